@@ -31,6 +31,7 @@ ballast_library(ganeti_rules ganeti/rules ballast_ganeti_model)
 ballast_library(ganeti_moves ganeti/moves ballast_ganeti_rules)
 ballast_library(ganeti_loading ganeti/loading ballast_ganeti_moves)
 ballast_library(ganeti_shown ganeti/shown ballast_ganeti_model)
+ballast_library(ganeti_words ganeti/words ballast_ganeti_rules)
 ballast_library(ganeti_score ganeti/score ballast_ganeti_moves ballast_ganeti_metrics)
 
 # Bytes to model and back: one folder a format. The first three serve the others.
@@ -51,7 +52,7 @@ ballast_bundle(ganeti_backend ballast_ganeti_rules_file ballast_ganeti_text ball
 # The questions that planners answer: one folder a question, on kernel, balance and planning.
 ballast_library(ganeti_kernel ganeti/search/kernel ballast_ganeti_score)
 ballast_library(ganeti_balance ganeti/search/balance ballast_ganeti_score Threads::Threads)
-ballast_library(ganeti_planning ganeti/search/planning ballast_ganeti_balance ballast_plan)
+ballast_library(ganeti_planning ganeti/search/planning ballast_ganeti_balance ballast_ganeti_words ballast_plan)
 ballast_library(ganeti_redundancy ganeti/search/redundancy ballast_ganeti_kernel ballast_ganeti_balance)
 ballast_library(ganeti_allocate ganeti/search/allocate ballast_ganeti_redundancy ballast_ganeti_shown)
 ballast_library(ganeti_capacity ganeti/search/capacity ballast_ganeti_redundancy)

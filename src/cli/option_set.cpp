@@ -3,6 +3,7 @@
 #include "option_set.hpp"
 #include "site_text.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 
 #include <CLI/CLI.hpp>
@@ -77,7 +78,7 @@ void relate(CLI::App& app, const Option& option) {
 bool contradict(const std::vector<Option>& table, std::string_view one, std::string_view other) {
   const auto excludes = [&](std::string_view a, std::string_view b) {
     return std::ranges::any_of(table, [&](const Option& option) {
-      return key_of(option) == a && std::ranges::find(option.excludes, b) != option.excludes.end();
+      return key_of(option) == a && contains(option.excludes, b);
     });
   };
   return excludes(one, other) || excludes(other, one);
@@ -110,7 +111,7 @@ Result<std::vector<Setting>> read_site_settings(std::string_view text, const std
                                ballast::quoted(item.name), tool),
                    item.name);
     }
-    if (std::ranges::find(kSections, section) == kSections.end()) {
+    if (!contains(kSections, section)) {
       return wrong(fmt::format("[{}]: expected the name of a tool{}", section,
                                did_you_mean(section, kSections)),
                    lines.place_of(section, "").line > 0 ? "" : item.name);

@@ -6,6 +6,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "option_set.hpp"
 #include "scan.hpp"
 #include "site.hpp"
@@ -47,8 +48,7 @@ std::string syntax_error(const Usage& usage, const std::vector<Option>& options,
 }
 
 bool takes(const Option& option, std::string_view command) {
-  return command.empty() || option.commands.empty() ||
-         std::ranges::find(option.commands, command) != option.commands.end();
+  return command.empty() || option.commands.empty() || contains(option.commands, command);
 }
 
 /// The first argument where it is a subcommand.

@@ -2,6 +2,7 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/file.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/report/plan_json.hpp"
 
@@ -48,7 +49,7 @@ bool is_ganeti_tool(std::string_view tool) {
   constexpr std::array<std::string_view, 10> kTools = {"hail",     "harep",   "hbal",  "hcheck",
                                                        "hinfo",    "hroller", "hscan", "hspace",
                                                        "hsqueeze", "htools"};
-  return std::ranges::find(kTools, tool) != kTools.end();
+  return contains(kTools, tool);
 }
 
 }  // namespace

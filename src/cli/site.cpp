@@ -4,6 +4,7 @@
 #include "ballast/core/file.hpp"
 #include "ballast/core/words.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "scan.hpp"
 
 #include <fmt/format.h>
@@ -67,9 +68,7 @@ std::vector<std::string> misspelt_variables(const std::vector<Option>& table) {
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     const std::string_view name = text.substr(0, text.find('='));
-    if (!name.starts_with(kHead) || std::ranges::find(known, name) != known.end() ||
-        std::ranges::find(kLookAlikes, name) != kLookAlikes.end())
-      continue;
+    if (!name.starts_with(kHead) || contains(known, name) || contains(kLookAlikes, name)) continue;
     if (const auto meant = nearest(name, known, most_slips(name)))
       notes.push_back(fmt::format("{} is not read; did you mean {}?", name, *meant));
   }

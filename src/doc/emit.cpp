@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/json_string.hpp"
 #include "ballast/core/visible.hpp"
@@ -33,7 +34,7 @@ bool is_old_word(std::string_view text) {
   std::ranges::transform(lower, lower.begin(), [](char c) {
     return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
   });
-  return std::ranges::find(kOldWords, lower) != kOldWords.end();
+  return contains(kOldWords, lower);
 }
 
 /// A text that every reader takes for that text. Digits, signs and dots in front could be numbers,

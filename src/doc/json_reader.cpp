@@ -3,13 +3,12 @@
 // places.
 #include <fmt/format.h>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/utf8.hpp"
 #include "reader.hpp"
 
 namespace ballast::doc {
 namespace {
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 void append_utf8(std::string& text, std::uint32_t code) {
   const auto put = [&](std::uint32_t byte) {

@@ -1,20 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/doc/tree.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
 namespace ballast::doc {
 namespace {
-
-template <class T>
-std::optional<T> number(std::string_view text) {
-  T value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 std::optional<double> special_float(std::string_view text) {
   const bool negative = text.starts_with('-');
@@ -170,14 +162,14 @@ bool Tree::erase(std::string_view key) {
 }
 
 std::optional<std::int64_t> Tree::as_int() const {
-  return kind_ == Kind::Integer ? number<std::int64_t>(text()) : std::nullopt;
+  return kind_ == Kind::Integer ? parse_number<std::int64_t>(text()) : std::nullopt;
 }
 
 std::optional<double> Tree::as_double() const {
   if (kind_ != Kind::Integer && kind_ != Kind::Float) return std::nullopt;
   if (const auto special = special_float(text())) return special;
   const std::string_view digits = text();
-  return number<double>(digits.starts_with('+') ? digits.substr(1) : digits);
+  return parse_number<double>(digits.starts_with('+') ? digits.substr(1) : digits);
 }
 
 std::optional<bool> Tree::as_bool() const {
@@ -253,6 +245,14 @@ std::string_view to_string(Tree::Kind kind) {
       return "mapping";
   }
   return "";
+}
+
+bool is_true(const Tree* tree) { return tree != nullptr && tree->as_bool() == true; }
+
+Tree& map_at(Tree& parent, std::string_view key) {
+  const Tree* found = parent.find(key);
+  if (found == nullptr || !found->is_map()) parent.set(key, Tree::map({}, parent.place()));
+  return *parent.find(key);
 }
 
 }  // namespace ballast::doc

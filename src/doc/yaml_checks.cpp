@@ -7,6 +7,7 @@
 #include <array>
 #include <charconv>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/utf8.hpp"
 
 namespace ballast::doc {
@@ -54,8 +55,6 @@ bool is_closed(std::string_view text, std::size_t quote) {
   }
   return false;
 }
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 std::size_t count_digits(std::string_view text, std::size_t from) {
   std::size_t end = from;

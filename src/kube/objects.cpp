@@ -2,9 +2,9 @@
 #include "ballast/kube/objects.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/kube/quantity.hpp"
 
 namespace ballast::kube {
@@ -70,18 +70,10 @@ class Amounts {
   const Complain& complain_;
 };
 
-std::optional<std::int64_t> number_in(std::string_view text) {
-  std::int64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (text.empty() || error != std::errc{} || stop != end || number < 0) return std::nullopt;
-  return number;
-}
-
 /// "2", or a percentage of `all`, rounded up.
 std::optional<std::int64_t> share_of(std::string_view text, std::int64_t all) {
-  if (!text.ends_with('%')) return number_in(text);
-  const auto percent = number_in(text.substr(0, text.size() - 1));
+  if (!text.ends_with('%')) return parse_count<std::int64_t>(text);
+  const auto percent = parse_count<std::int64_t>(text.substr(0, text.size() - 1));
   if (!percent || *percent > 100) return std::nullopt;
   return (*percent * all + 99) / 100;
 }
@@ -209,7 +201,8 @@ std::int64_t least_of(const std::vector<Budget>& budgets, std::int64_t all) {
 
 std::optional<std::int64_t> ordinal_of(std::string_view pod) {
   const std::size_t dash = pod.rfind('-');
-  return dash == std::string_view::npos ? std::nullopt : number_in(pod.substr(dash + 1));
+  return dash == std::string_view::npos ? std::nullopt
+                                        : parse_count<std::int64_t>(pod.substr(dash + 1));
 }
 
 Objects read_objects(const std::vector<Tree>& objects, const Complain& complain) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/diff.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 
@@ -49,7 +50,7 @@ std::vector<std::string> only_in_first(const std::vector<std::string>& first,
                                        const std::vector<std::string>& second) {
   std::vector<std::string> only;
   for (const std::string& text : first) {
-    if (std::ranges::find(second, text) == second.end()) only.push_back(text);
+    if (!contains(second, text)) only.push_back(text);
   }
   return only;
 }

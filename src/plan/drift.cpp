@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/drift.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 #include <array>
@@ -51,7 +52,7 @@ constexpr std::array<std::string_view, 5> kPlaces = {"primary", "secondary", "no
 DriftChange change_of(const Drift& drift) {
   if (drift.figure.empty() && drift.planned.is_null()) return DriftChange::Came;
   if (drift.figure.empty() && drift.found.is_null()) return DriftChange::Went;
-  const bool is_place = std::ranges::find(kPlaces, drift.figure) != kPlaces.end();
+  const bool is_place = contains(kPlaces, drift.figure);
   return !drift.kind.empty() && is_place ? DriftChange::Moved : DriftChange::Changed;
 }
 

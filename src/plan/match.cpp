@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/match.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <fmt/format.h>
 
@@ -56,8 +57,7 @@ std::vector<std::string_view> differing_parts(const Step& a, const Step& b) {
 std::vector<std::string> new_targets(const Step& planned, const Step& today) {
   std::vector<std::string> names;
   for (const Subject& target : today.targets) {
-    if (std::ranges::find(planned.targets, target) == planned.targets.end())
-      names.push_back(target.name);
+    if (!contains(planned.targets, target)) names.push_back(target.name);
   }
   return names;
 }

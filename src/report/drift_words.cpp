@@ -12,17 +12,15 @@
 namespace ballast::report {
 namespace {
 
-constexpr std::string_view kBytes = "_bytes";
-
 /// "primary n1, memory 4.0 GiB".
 std::string sized_text(const Value& figures) {
   const auto* map = figures.get<ValueMap>();
   if (map == nullptr) return value_text(figures);
   std::string text;
   for (const auto& [key, value] : *map) {
-    const bool is_bytes = key.ends_with(kBytes);
+    const bool is_bytes = key.ends_with(kBytesSuffix);
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ",
-                        key.substr(0, key.size() - (is_bytes ? kBytes.size() : 0)),
+                        key.substr(0, key.size() - (is_bytes ? kBytesSuffix.size() : 0)),
                         figure_text(is_bytes, value));
   }
   return text;
@@ -62,7 +60,7 @@ std::string drift_text(const plan::Drift& drift, std::string_view before) {
 }  // namespace
 
 std::string words_of_key(std::string_view key) {
-  if (key.ends_with(kBytes)) key.remove_suffix(kBytes.size());
+  if (key.ends_with(kBytesSuffix)) key.remove_suffix(kBytesSuffix.size());
   return key_in_words(key);
 }
 

@@ -12,8 +12,6 @@
 namespace ballast::report {
 namespace {
 
-constexpr std::string_view kBytes = "_bytes";
-
 class Collector {
  public:
   std::vector<FigureSection> run(const plan::Plan& plan) {
@@ -52,8 +50,8 @@ class Collector {
       return;
     }
     for (const auto& [key, item] : *map) {
-      const bool is_key_bytes = key.ends_with(kBytes);
-      std::string word = key.substr(0, key.size() - (is_key_bytes ? kBytes.size() : 0));
+      const bool is_key_bytes = key.ends_with(kBytesSuffix);
+      std::string word = key.substr(0, key.size() - (is_key_bytes ? kBytesSuffix.size() : 0));
       Path below = path;
       below.is_bytes |= is_key_bytes;
       if (path.figure.empty()) {

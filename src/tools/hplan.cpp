@@ -12,6 +12,7 @@
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/plan_json.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 
@@ -247,7 +248,7 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   if (words.empty()) return wrong_usage(wishes, "no command", streams);
   constexpr std::array<std::string_view, 6> kCommands = {"show", "check", "resume",
                                                          "undo", "after", "diff"};
-  if (std::ranges::find(kCommands, words[0]) == kCommands.end()) {
+  if (!contains(kCommands, words[0])) {
     return wrong_usage(wishes,
                        quoted(words[0]) + ": no such command" + did_you_mean(words[0], kCommands),
                        streams);

@@ -2,6 +2,7 @@
 #include "tools/hplan_operators.hpp"
 
 #include "ballast/cli/planner_words.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/fdb/cli/settings.hpp"
@@ -43,7 +44,7 @@ bool is_of_operators(const cli::Option& option) {
                                                             "metrics",
                                                             "quiet-if-nothing",
                                                             "ids"});
-  return std::ranges::find(kOthers, option.name) == kOthers.end();
+  return !contains(kOthers, option.name);
 }
 
 void add_collecting(std::vector<cli::Option>& options, cli::Option option, std::string_view tool,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_states.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/kube/documents.hpp"
@@ -42,7 +43,7 @@ std::optional<plan::System> system_of(const Tree& node) {
       {"TidbCluster", "Cluster", "PDGroup", "TiKVGroup", "TiDBGroup"});
   const std::string kind = kind_of(node);
   if (kind == "FoundationDBCluster") return plan::System::Fdb;
-  if (std::ranges::find(kTidb, kind) != kTidb.end()) return plan::System::Tidb;
+  if (contains(kTidb, kind)) return plan::System::Tidb;
   // A values file of the chart.
   if (kind.empty() && has_any(node, {"pd", "tikv", "tidb"})) return plan::System::Tidb;
   return std::nullopt;

@@ -11,6 +11,7 @@ namespace ballast {
 /// Exactly `decimals` digits after the point (none and no point for 0). NaN, Infinity, -Infinity
 /// are written so.
 std::string fixed(double value, int decimals);
+inline std::string rounded(double value) { return fixed(value, 0); }
 
 /// Fixed notation with all shortest digits and at least one on each side of the point: "1.0",
 /// "0.05".

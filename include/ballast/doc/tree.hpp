@@ -102,6 +102,10 @@ class Tree {
 std::string text_of(const Tree* tree);
 /// The same of what stands at a path of keys.
 std::string text_at(const Tree& tree, std::initializer_list<std::string_view> path);
+/// False for anything but the value true, and where there is nothing.
+bool is_true(const Tree* tree);
+/// The map at `key` of a map; it is made where nothing, or something else, stands there.
+Tree& map_at(Tree& parent, std::string_view key);
 
 /// "null", "true or false", "whole number", "number", "text", "list", "mapping": words for
 /// messages.

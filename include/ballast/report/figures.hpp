@@ -29,6 +29,9 @@ struct FigureRow {
   [[nodiscard]] bool is_changed() const { return before != after; }
 };
 
+/// How the key of a figure ends that counts bytes.
+constexpr std::string_view kBytesSuffix = "_bytes";
+
 /// The title of figures that have no word of their own: the name says it all.
 constexpr std::string_view kPlainFigure = "value";
 

@@ -44,15 +44,6 @@ class Resolver {
     if (context_.notes != nullptr) context_.notes->push_back({"alias", from + " is read as " + to});
   }
 
-  static Tree& child(Tree& parent, std::string_view key) {
-    Tree* found = parent.find(key);
-    if (found == nullptr || !found->is_map()) {
-      parent.set(key, Tree::map({}, parent.place()));
-      found = parent.find(key);
-    }
-    return *found;
-  }
-
   /// Moves `from` of `spec` to a path; a value that is there already wins.
   void move(Tree& spec, std::string_view from, std::initializer_list<std::string_view> path) {
     const Tree* old = spec.find(from);
@@ -63,7 +54,7 @@ class Resolver {
     std::string text = "spec";
     std::string_view last;
     for (const std::string_view part : path) {
-      if (!last.empty()) at = &child(*at, last);
+      if (!last.empty()) at = &map_at(*at, last);
       last = part;
       text += "." + std::string(part);
     }
@@ -115,7 +106,7 @@ class Resolver {
       const Place place = old->place();
       const bool replaces = old->as_bool().value_or(false);
       spec.erase("updatePodsByReplacement");
-      Tree& automation = child(spec, "automationOptions");
+      Tree& automation = map_at(spec, "automationOptions");
       if (automation.find("podUpdateStrategy") == nullptr) {
         automation.set("podUpdateStrategy", Tree::string(replaces ? "Replace" : "Delete", place));
       }
@@ -139,7 +130,7 @@ class Resolver {
     if (old == nullptr || !old->is_map()) return;
     const Tree services = *old;
     spec.erase("services");
-    Tree& routing = child(spec, "routing");
+    Tree& routing = map_at(spec, "routing");
     const auto take = [&](std::string_view from, std::string_view to) {
       const Tree* value = services.find(from);
       if (value == nullptr) return;
@@ -157,7 +148,7 @@ class Resolver {
         "podLabels", "podTemplate"};
     for (const std::string_view key :
          {"volumeClaim", "customParameters", "podTemplate", "volumeSize", "storageClass"}) {
-      if (spec.find(key) != nullptr) child(child(spec, "processes"), "general");
+      if (spec.find(key) != nullptr) map_at(map_at(spec, "processes"), "general");
     }
     move(spec, "podTemplate", {"processes", "general", "podTemplate"});
     move(spec, "customParameters", {"processes", "general", "customParameters"});
@@ -165,17 +156,17 @@ class Resolver {
     if (const Tree* size = spec.find("volumeSize")) {
       Tree value = *size;
       spec.erase("volumeSize");
-      Tree& claim = child(child(child(spec, "processes"), "general"), "volumeClaimTemplate");
-      Tree& requests = child(child(child(claim, "spec"), "resources"), "requests");
+      Tree& claim = map_at(map_at(map_at(spec, "processes"), "general"), "volumeClaimTemplate");
+      Tree& requests = map_at(map_at(map_at(claim, "spec"), "resources"), "requests");
       if (requests.find("storage") == nullptr) requests.set("storage", std::move(value));
       note("spec.volumeSize", "spec.processes.general.volumeClaimTemplate");
     }
     if (const Tree* storage_class = spec.find("storageClass")) {
       Tree value = *storage_class;
       spec.erase("storageClass");
-      Tree& claim = child(child(child(spec, "processes"), "general"), "volumeClaimTemplate");
-      if (child(claim, "spec").find("storageClassName") == nullptr)
-        child(claim, "spec").set("storageClassName", std::move(value));
+      Tree& claim = map_at(map_at(map_at(spec, "processes"), "general"), "volumeClaimTemplate");
+      if (map_at(claim, "spec").find("storageClassName") == nullptr)
+        map_at(claim, "spec").set("storageClassName", std::move(value));
       note("spec.storageClass", "spec.processes.general.volumeClaimTemplate");
     }
     for (const std::string_view key : kPodParts) move_pod_part(spec, key);
@@ -198,18 +189,18 @@ class Resolver {
     if (old == nullptr || key == "podTemplate") return;
     Tree value = *old;
     spec.erase(key);
-    Tree& pod = child(child(child(spec, "processes"), "general"), "podTemplate");
+    Tree& pod = map_at(map_at(map_at(spec, "processes"), "general"), "podTemplate");
     note("spec." + std::string(key), "spec.processes.general.podTemplate");
     if (key == "podLabels") {
-      child(pod, "metadata").set("labels", std::move(value));
+      map_at(pod, "metadata").set("labels", std::move(value));
     } else if (key == "podSecurityContext") {
-      child(pod, "spec").set("securityContext", std::move(value));
+      map_at(pod, "spec").set("securityContext", std::move(value));
     } else if (key == "resources") {
       Tree container =
           Tree::map({{"name", Tree::string("foundationdb")}, {"resources", std::move(value)}});
-      child(pod, "spec").set("containers", Tree::list({std::move(container)}));
+      map_at(pod, "spec").set("containers", Tree::list({std::move(container)}));
     } else {
-      child(pod, "spec").set(key, std::move(value));
+      map_at(pod, "spec").set(key, std::move(value));
     }
   }
 
@@ -220,7 +211,7 @@ class Resolver {
       if (old == nullptr) continue;
       Tree value = *old;
       spec.erase(key);
-      Tree& status = child(object_, "status");
+      Tree& status = map_at(object_, "status");
       if (key == "pendingRemovals") {
         status.set("pendingRemovalsByPod", std::move(value));
       } else if (status.find(key) == nullptr) {

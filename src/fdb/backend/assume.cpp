@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -83,8 +84,7 @@ void assume_coordinators(Cluster& cluster) {
     const std::string dns = pod_name(cluster.name, group.process_class, group.number) + ".";
     for (Process& process : group.processes) {
       for (const Address& address : connection->coordinators) {
-        const bool by_ip = std::find(process.addresses.begin(), process.addresses.end(), address) !=
-                           process.addresses.end();
+        const bool by_ip = contains(process.addresses, address);
         const bool by_name = process.number == 1 && address.host.rfind(dns, 0) == 0;
         process.is_coordinator = process.is_coordinator || by_ip || by_name;
       }
@@ -95,8 +95,7 @@ void assume_coordinators(Cluster& cluster) {
 bool answers(const Process& process, const Address& address) {
   Address named = process.addresses.empty() ? Address{} : process.addresses.front();
   named.host = process.dns_name;
-  return named == address ||
-         std::ranges::find(process.addresses, address) != process.addresses.end();
+  return named == address || contains(process.addresses, address);
 }
 
 bool is_known(const Cluster& cluster, const Address& address) {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/canonical.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -44,7 +45,7 @@ std::string canonical_json(const doc::Tree& node) {
 namespace {
 
 bool is_one_of(std::string_view key, std::initializer_list<std::string_view> keys) {
-  return std::find(keys.begin(), keys.end(), key) != keys.end();
+  return contains(keys, key);
 }
 
 /// Pointers are written whatever they hold; these are none. To affinities the operator adds rules

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -71,8 +72,7 @@ void read_roles(const Tree& node, Process& process) {
 void read_addresses(const Tree& node, Process& process) {
   const auto add_address = [&](std::string_view text) {
     const auto address = parse_address(text);
-    if (address && std::find(process.addresses.begin(), process.addresses.end(), *address) ==
-                       process.addresses.end()) {
+    if (address && !contains(process.addresses, *address)) {
       process.addresses.push_back(*address);
     }
   };

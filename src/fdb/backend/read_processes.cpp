@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/canonical.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -190,9 +191,8 @@ void check_parameters(const Tree* node, const std::vector<std::string>& paramete
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     const Place& place = i < node->items().size() ? node->items()[i].place() : node->place();
     const std::string parameter = parameters[i].substr(0, parameters[i].find('='));
-    const bool is_twice = std::find(names.begin(), names.end(), parameter) != names.end();
-    const bool is_reserved = parameter == "datadir" || std::find(kReserved.begin(), kReserved.end(),
-                                                                 parameter) != kReserved.end();
+    const bool is_twice = contains(names, parameter);
+    const bool is_reserved = parameter == "datadir" || contains(kReserved, parameter);
     if (is_twice)
       context.errors->add("F010", path, quoted(parameters[i]) + ": expected each parameter once",
                           place);

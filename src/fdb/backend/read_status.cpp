@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/address.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -186,8 +187,7 @@ void mark_old(ProcessGroup& group, const std::string& address, bool is_complete,
     group.marked_time_unknown = true;
   }
   if (is_complete && !group.excluded) group.excluded = now;
-  if (!address.empty() &&
-      std::find(group.addresses.begin(), group.addresses.end(), address) == group.addresses.end()) {
+  if (!address.empty() && !contains(group.addresses, address)) {
     group.addresses.push_back(address);
   }
 }

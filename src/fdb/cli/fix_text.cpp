@@ -7,7 +7,7 @@
 namespace ballast::fdb {
 namespace {
 
-constexpr std::size_t kTold = 4;  ///< commands of a step; the form shell has all
+constexpr std::size_t kCommandsTold = 4;  ///< commands of a step; the form shell has all
 
 std::string coordinator_text(const FixedCoordinator& row) {
   if (row.group.empty()) return row.before + " is of no group of this object and stays as it is";
@@ -30,11 +30,11 @@ std::string fixed_addresses_to_text(const FixedAddresses& fixed) {
   int number = 0;
   for (const plan::Remedy& step : fixed.steps) {
     text += fmt::format("\n{}. {}\n", ++number, step.text);
-    for (std::size_t i = 0; i < step.commands.size() && i < kTold; ++i)
+    for (std::size_t i = 0; i < step.commands.size() && i < kCommandsTold; ++i)
       text += "   " + step.commands[i] + "\n";
-    if (step.commands.size() > kTold) {
+    if (step.commands.size() > kCommandsTold) {
       text += fmt::format("   and {} more pods in the same way (--format shell has all)\n",
-                          step.commands.size() - kTold);
+                          step.commands.size() - kCommandsTold);
     }
   }
   return text;

@@ -20,13 +20,6 @@ using doc::Tree;
 
 using kube::text;
 
-/// The map at `key`, made where it is missing.
-Tree& child(Tree& map, std::string_view key) {
-  const Tree* found = map.find(key);
-  if (found == nullptr || !found->is_map()) map.set(key, Tree::map());
-  return *map.find(key);
-}
-
 Tree messages_node(const std::set<std::string>& names) {
   Tree list = Tree::list();
   for (const std::string& name : names) list.items().push_back(Tree::map({{"name", text(name)}}));
@@ -40,14 +33,14 @@ class DatabaseStatus {
 
   Tree document() {
     Tree document = given_.is_map() ? given_ : Tree::map();
-    set_client(child(document, "client"));
-    set_cluster(child(document, "cluster"));
+    set_client(map_at(document, "client"));
+    set_cluster(map_at(document, "cluster"));
     return document;
   }
 
  private:
   void set_client(Tree& client) const {
-    Tree& state = child(client, "database_status");
+    Tree& state = map_at(client, "database_status");
     state.set("available", Tree::boolean(db_.is_available));
     if (state.find("healthy") == nullptr) state.set("healthy", Tree::boolean(db_.is_available));
     client.set("timestamp", Tree::integer(world_.now));
@@ -60,7 +53,7 @@ class DatabaseStatus {
                                         {"reachable", Tree::boolean(coordinator.is_reachable)}}));
     }
     const bool has_quorum = db_.quorum_reachable && 2 * reachable > db_.coordinators.size();
-    Tree& coordinators = child(client, "coordinators");
+    Tree& coordinators = map_at(client, "coordinators");
     coordinators.set("coordinators", std::move(list));
     coordinators.set("quorum_reachable", Tree::boolean(has_quorum || db_.coordinators.empty()));
   }
@@ -80,16 +73,16 @@ class DatabaseStatus {
     }
     if (!given_.is_map()) {
       cluster.set("messages", messages_node(db_.messages));
-      child(cluster, "bounce_impact").set("can_clean_bounce", Tree::boolean(db_.can_clean_bounce));
+      map_at(cluster, "bounce_impact").set("can_clean_bounce", Tree::boolean(db_.can_clean_bounce));
     }
     if (!world_.status.is_configured)
-      child(cluster, "layers").set("_error", text("configurationMissing"));
+      map_at(cluster, "layers").set("_error", text("configurationMissing"));
     cluster.set("processes", processes());
   }
 
   void set_configuration(Tree& cluster) const {
     if (!db_.configuration) return;
-    Tree& configuration = child(cluster, "configuration");
+    Tree& configuration = map_at(cluster, "configuration");
     if (configuration.entries().empty() ||
         !(world_.snapshot->database.configuration == db_.configuration)) {
       configuration = configuration_node(*db_.configuration);
@@ -108,7 +101,7 @@ class DatabaseStatus {
 
   void set_data(Tree& cluster) const {
     if (!db_.total_kv_bytes && !db_.replicas_remaining && cluster.find("data") == nullptr) return;
-    Tree& data = child(cluster, "data");
+    Tree& data = map_at(cluster, "data");
     if (db_.total_kv_bytes) data.set("total_kv_size_bytes", Tree::integer(*db_.total_kv_bytes));
     if (db_.total_disk_used_bytes)
       data.set("total_disk_used_bytes", Tree::integer(*db_.total_disk_used_bytes));
@@ -116,8 +109,8 @@ class DatabaseStatus {
     for (const Member& group : world_.groups) {
       if (group.exclude_running) moving += group.stored_bytes().value_or(0);
     }
-    child(data, "moving_data").set("in_queue_bytes", Tree::integer(moving));
-    child(data, "state").set("healthy", Tree::boolean(db_.data_is_healthy));
+    map_at(data, "moving_data").set("in_queue_bytes", Tree::integer(moving));
+    map_at(data, "state").set("healthy", Tree::boolean(db_.data_is_healthy));
     if (!db_.replicas_remaining) return;
     const Tree old =
         data.find("team_trackers") == nullptr ? Tree::list() : *data.find("team_trackers");
@@ -125,7 +118,7 @@ class DatabaseStatus {
     for (std::size_t i = 0; i < db_.replicas_remaining->size(); ++i) {
       Tree tracker =
           i < old.items().size() ? old.items()[i] : Tree::map({{"primary", Tree::boolean(i == 0)}});
-      child(tracker, "state")
+      map_at(tracker, "state")
           .set("min_replicas_remaining", Tree::integer((*db_.replicas_remaining)[i]));
       trackers.items().push_back(std::move(tracker));
     }
@@ -149,7 +142,7 @@ class DatabaseStatus {
   }
 
   void set_recovery(Tree& cluster) const {
-    Tree& recovery = child(cluster, "recovery_state");
+    Tree& recovery = map_at(cluster, "recovery_state");
     if (db_.recovered_at)
       recovery.set("seconds_since_last_recovered", Tree::integer(world_.now - *db_.recovered_at));
     recovery.set("active_generations", Tree::integer(db_.active_generations.value_or(1)));
@@ -243,9 +236,9 @@ class DatabaseStatus {
 
   static void set_disk(Tree& node, const Process& process) {
     if (process.disk_free_bytes)
-      child(node, "disk").set("free_bytes", Tree::integer(*process.disk_free_bytes));
+      map_at(node, "disk").set("free_bytes", Tree::integer(*process.disk_free_bytes));
     if (process.disk_total_bytes)
-      child(node, "disk").set("total_bytes", Tree::integer(*process.disk_total_bytes));
+      map_at(node, "disk").set("total_bytes", Tree::integer(*process.disk_total_bytes));
   }
 
   static Tree storage_role(const Tree& given, const Process& process) {

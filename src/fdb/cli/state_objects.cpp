@@ -28,12 +28,6 @@ using kube::put;
 using kube::text;
 using kube::texts;
 
-/// The map at `key`, made where it is missing.
-Tree& child(Tree& map, std::string_view key) {
-  if (map.find(key) == nullptr) map.set(key, Tree::map());
-  return *map.find(key);
-}
-
 /// Objects as they were given, by kind and name; those of other kinds in their order.
 class GivenObjects {
  public:
@@ -115,7 +109,7 @@ class Objects {
     if (given == nullptr) return node;
     set_sidecar(node, pod);
     if (has_copied_map(group))
-      child(child(node, "metadata"), "annotations").set(kConfigHash, text(map_hash(group)));
+      map_at(map_at(node, "metadata"), "annotations").set(kConfigHash, text(map_hash(group)));
     return node;
   }
 
@@ -295,12 +289,12 @@ class Objects {
     if (given == nullptr) {
       metadata.set("labels", labels(group));
       if (!volume.spec_hash.empty())
-        child(metadata, "annotations")
+        map_at(metadata, "annotations")
             .set(std::string(kFront) + "last-applied-spec", text(volume.spec_hash));
     }
     if (!volume.metadata_differs) {
       for (const auto& [key, value] : settings(group).volume.labels)
-        child(metadata, "labels").set(key, text(value));
+        map_at(metadata, "labels").set(key, text(value));
     }
     std::optional<Time> since;
     if (volume.is_terminating && given == nullptr) since = world_.now;

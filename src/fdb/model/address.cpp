@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/address.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 namespace ballast::fdb {
 namespace {
 
 std::optional<int> port_number(std::string_view text) {
-  int port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  if (port < 0 || port > 65535) return std::nullopt;
+  const auto port = parse_count<int>(text);
+  if (!port || *port > 65535) return std::nullopt;
   return port;
 }
 

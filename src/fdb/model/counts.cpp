@@ -18,13 +18,6 @@ int main_priority(const Region& region) {
   return 0;
 }
 
-std::string main_id(const Region& region) {
-  for (const DataCenter& dc : region.data_centers) {
-    if (!dc.is_satellite) return dc.id;
-  }
-  return {};
-}
-
 void sort_regions(std::vector<Region>& regions) {
   for (Region& region : regions) {
     std::sort(region.data_centers.begin(), region.data_centers.end(),

@@ -1,20 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace ballast::fdb {
 namespace {
-
-std::optional<int> whole_number(std::string_view text) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size() || value < 0) {
-    return std::nullopt;
-  }
-  return value;
-}
 
 bool is_word(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
@@ -28,7 +19,7 @@ bool is_word(std::string_view text) {
 std::optional<GroupId> parse_group_id(std::string_view text) {
   const auto last = text.rfind('-');
   if (last == std::string_view::npos) return std::nullopt;
-  const auto number = whole_number(text.substr(last + 1));
+  const auto number = parse_count<int>(text.substr(last + 1));
   const auto front = text.substr(0, last);
   if (!number || !is_word(front)) return std::nullopt;
   GroupId id;
@@ -56,7 +47,7 @@ std::string group_of_process_id(std::string_view process_id) {
   const auto last = process_id.rfind('-');
   if (last == std::string_view::npos) return std::string(process_id);
   const auto front = process_id.substr(0, last);
-  const auto number = whole_number(process_id.substr(last + 1));
+  const auto number = parse_count<int>(process_id.substr(last + 1));
   if (number && parse_group_id(front)) return std::string(front);
   return std::string(process_id);
 }

@@ -7,6 +7,7 @@
 #include <set>
 #include <string_view>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/json_string.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -126,7 +127,7 @@ std::string unified_text(const CommandInputs& inputs, ProcessClass c) {
       return argument.starts_with(flag) && argument[flag.size()] == '=';
     };
     list += list.empty() ? "" : ",";
-    if (std::ranges::find(parameters, argument.substr(2)) != parameters.end()) {
+    if (contains(parameters, argument.substr(2))) {
       list += parameter_json(argument, family);
     } else if (is_of("--public_address")) {
       list += address_json("--public_address", "FDB_PUBLIC_IP", required, family);

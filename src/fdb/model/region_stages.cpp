@@ -16,11 +16,6 @@ auto main_of(R& region) {
   return found == region.data_centers.end() ? nullptr : &*found;
 }
 
-std::string main_id(const Region& region) {
-  const DataCenter* dc = main_of(region);
-  return dc == nullptr ? std::string() : dc->id;
-}
-
 int priority_of(const Region& region) {
   const DataCenter* dc = main_of(region);
   return dc == nullptr ? 0 : dc->priority;

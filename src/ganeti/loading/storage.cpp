@@ -70,8 +70,6 @@ void sort_keys(Cluster& cluster) {
   }
 }
 
-bool is_volume_group(const StorageKey& key) { return key.type == "drbd8" || key.type == "lvm-vg"; }
-
 /// The node's other unit on the same volume group that has a capacity already, or -1.
 std::int32_t shared_capacity(const Cluster& cluster, const Node& node, const StorageUnit& unit) {
   const StorageKey& key = cluster[unit.key];

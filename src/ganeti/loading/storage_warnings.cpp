@@ -51,7 +51,7 @@ void warn_different_parameters(const Cluster& cluster, Lines& lines) {
 }
 
 std::optional<bool> exclusive_flag(const StorageKey& key, const StorageUnit& unit) {
-  if (unit.parameters.empty() || (key.type != "lvm-vg" && key.type != "drbd8")) return std::nullopt;
+  if (unit.parameters.empty() || !is_volume_group(key)) return std::nullopt;
   const std::string& text = unit.parameters.front();
   if (text == "Y" || text == "true" || text == "True") return true;
   if (text == "N" || text == "false" || text == "False") return false;

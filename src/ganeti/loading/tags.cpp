@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "steps.hpp"
 
 namespace ballast::ganeti {
@@ -73,7 +74,7 @@ Views matching(const Texts& tags, const Texts& prefixes) {
 Views receivable(const Views& migration_tags, const TagRules& rules) {
   Views result = migration_tags;
   for (const auto& [needed, receiver] : rules.allowed_migrations) {
-    if (std::find(migration_tags.begin(), migration_tags.end(), receiver) != migration_tags.end()) {
+    if (contains(migration_tags, receiver)) {
       result.emplace_back(needed);
     }
   }

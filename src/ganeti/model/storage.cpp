@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/model/storage.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,11 +14,6 @@ constexpr std::array<std::string_view, 10> kKnownTypes{
 constexpr std::array<std::string_view, 5> kSharedTypes{"sharedfile", "gluster", "rados", "blockdev",
                                                        "ext"};
 
-template <class Texts>
-bool holds(const Texts& texts, std::string_view text) {
-  return std::find(texts.begin(), texts.end(), text) != texts.end();
-}
-
 }  // namespace
 
 std::string to_string(const StorageKey& key) { return key.type + "/" + key.key; }
@@ -26,8 +22,8 @@ std::string canonical_storage_type(std::string_view type) {
   return std::string(type == "drbd" ? std::string_view("drbd8") : type);
 }
 
-bool is_known_storage_type(std::string_view type) { return holds(kKnownTypes, type); }
-bool is_shared_storage_type(std::string_view type) { return holds(kSharedTypes, type); }
+bool is_known_storage_type(std::string_view type) { return contains(kKnownTypes, type); }
+bool is_shared_storage_type(std::string_view type) { return contains(kSharedTypes, type); }
 
 std::optional<std::string_view> storage_type_of(DiskTemplate disk_template) {
   switch (disk_template) {

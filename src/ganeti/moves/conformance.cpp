@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ops_support.hpp"
 
 namespace ballast::ganeti {
@@ -73,8 +74,7 @@ MaybeRefusal check_policy(const Cluster& cluster, NodeId id, const Instance& ins
   }
   if (first) return first;
   const auto& allowed = policy.disk_templates;
-  if (std::find(allowed.begin(), allowed.end(), instance.disk_template) != allowed.end())
-    return std::nullopt;
+  if (contains(allowed, instance.disk_template)) return std::nullopt;
   return refusal(FailReason::Disk, Rule::PolicyTemplate, id, 0, 0);
 }
 

@@ -31,7 +31,7 @@ bool stays_in_place(const Cluster& cluster, const Instance& instance, const Tier
 std::vector<std::string> volume_groups(const Cluster& cluster) {
   std::vector<std::string> groups;
   for (const StorageKey& key : cluster.storage_keys) {
-    if (key.type == "lvm-vg" || key.type == "drbd8") groups.push_back(key.key);
+    if (is_volume_group(key)) groups.push_back(key.key);
   }
   std::ranges::sort(groups);
   groups.erase(std::unique(groups.begin(), groups.end()), groups.end());

@@ -138,9 +138,7 @@ MaybeRefusal check_pins(const Cluster& cluster, const Relocation& change) {
 
 MaybeRefusal check_rules(const Cluster& cluster, const Relocation& change, const NodeView& view) {
   if (cluster.rules.empty()) return std::nullopt;
-  const bool is_moved = change.before.primary != change.after.primary ||
-                        change.before.secondary != change.after.secondary;
-  if (!is_moved) return std::nullopt;
+  if (is_same_place(change.before, change.after)) return std::nullopt;
   if (change.instance->is_kept)
     return spec_refusal(Rule::InstanceKept, change.instance->kept_by, change.before.primary);
   if (auto no = check_entry(cluster, change)) return no;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/glob.hpp"
 #include "ballast/ganeti/model/counters.hpp"
@@ -86,12 +87,11 @@ class RuleMaker {
     std::vector<bool> allowed;
     for (const Node& node : cluster_.nodes) {
       bool is_allowed = is_selected(spec.nodes, node);
-      if (!tag.empty() && std::ranges::find(node.tags, tag) != node.tags.end()) is_allowed = true;
+      if (!tag.empty() && contains(node.tags, tag)) is_allowed = true;
       // A pin of the instance's own: the rest is a tag of nodes, or names them.
       if (spec.tag_prefix == kOwnPin && !tag.empty()) {
         const std::string rest = tag.substr(kOwnPin.size());
-        is_allowed = is_allowed || is_name(rest, node.name) ||
-                     std::ranges::find(node.tags, rest) != node.tags.end();
+        is_allowed = is_allowed || is_name(rest, node.name) || contains(node.tags, rest);
       }
       allowed.push_back(is_allowed);
     }
@@ -166,7 +166,7 @@ void apply_to_node(Snapshot& snapshot, std::size_t spec_index, std::size_t index
       break;
     case RuleKind::ForbidUnits:
       for (StorageUnit& unit : node.units) {
-        if (std::ranges::find(spec.units, cluster[unit.key]) == spec.units.end()) continue;
+        if (!contains(spec.units, cluster[unit.key])) continue;
         unit.is_forbidden = true;
         unit.forbidden_by = number;
       }
@@ -233,8 +233,7 @@ Status check_spec(const Cluster& cluster, const RuleSpec& spec) {
 /// Pins that no node fulfils.
 void warn_of_empty_pins(const Cluster& cluster, std::vector<std::string>& warnings) {
   for (const PlacementRule& rule : cluster.rules.list) {
-    if (rule.kind != RuleKind::Pin || std::ranges::find(rule.allowed, true) != rule.allowed.end())
-      continue;
+    if (rule.kind != RuleKind::Pin || contains(rule.allowed, true)) continue;
     warnings.push_back(fmt::format("{}: no node is allowed", rule.name));
   }
 }

@@ -11,9 +11,7 @@ double count_of(const std::vector<InstanceId>& list) { return static_cast<double
 // Volume groups on a node with exclusive storage are filled by spindle, as the free-disk metric
 // counts them.
 bool counts_spindles(const Cluster& cluster, const Node& node, StorageKeyId unit) {
-  if (!node.has_exclusive_storage) return false;
-  const std::string& type = cluster[unit].type;
-  return type == "lvm-vg" || type == "drbd8";
+  return node.has_exclusive_storage && is_volume_group(cluster[unit]);
 }
 
 }  // namespace

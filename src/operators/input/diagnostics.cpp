@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/visible.hpp"
 
 namespace ballast::operators {
@@ -19,7 +20,7 @@ void Diagnostics::add(std::string code, std::string path, std::string message, P
 }
 
 void Diagnostics::rank(const std::string& file) {
-  if (!file.empty() && std::ranges::find(files_, file) == files_.end()) files_.push_back(file);
+  if (!file.empty() && !contains(files_, file)) files_.push_back(file);
 }
 
 std::size_t Diagnostics::rank_of(const std::string& file) const {

@@ -20,7 +20,7 @@ namespace ballast::report {
 namespace {
 
 /// A table with more rows is folded.
-constexpr std::size_t kMostOpen = 50;
+constexpr std::size_t kMostOpenRows = 50;
 
 std::string figure_words(std::string_view key, const Value& value) {
   if (const auto* is = value.get<bool>()) return *is ? "yes" : "no";
@@ -145,7 +145,7 @@ class DocumentPrinter {
     std::string title = html_text(key_words(data.name));
     if (!title.empty() && title.front() >= 'a' && title.front() <= 'z')
       title.front() = static_cast<char>(title.front() - 'a' + 'A');
-    if (data.rows.size() <= kMostOpen) {
+    if (data.rows.size() <= kMostOpenRows) {
       out_ += fmt::format("<h2>{}</h2>\n{}", title, table.text());
     } else {
       out_ += fmt::format(

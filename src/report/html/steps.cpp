@@ -15,7 +15,7 @@ namespace ballast::report {
 namespace {
 
 /// More steps than that are folded, into about that many folds.
-constexpr std::size_t kMostOpen = 50;
+constexpr std::size_t kMostOpenSteps = 50;
 constexpr std::size_t kFolds = 30;
 /// Beyond this many, commands that only look are left to the shell form.
 constexpr std::size_t kMostWithChecks = 1000;
@@ -46,7 +46,7 @@ class StepsPrinter {
 
   std::string run() {
     const std::vector<PhaseRange> phases = phases_of(plan_);
-    const bool is_folded = plan_.steps.size() > kMostOpen;
+    const bool is_folded = plan_.steps.size() > kMostOpenSteps;
     const std::size_t together = is_folded ? (phases.size() + kFolds - 1) / kFolds : 1;
     if (!has_checks_) {
       out_ +=

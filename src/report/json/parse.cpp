@@ -7,6 +7,7 @@
 
 #include "ballast/core/visible.hpp"
 #include "ballast/doc/tree.hpp"
+#include "text.hpp"
 
 namespace ballast::report {
 namespace {
@@ -14,7 +15,6 @@ namespace {
 using doc::Tree;
 
 constexpr std::size_t kDeepest = 100;
-constexpr std::int64_t kLargestExact = std::int64_t{1} << 53;
 
 Value large_integer_or(const std::string& text) {
   if (text.size() < 16 || text.size() > 20) return {text};

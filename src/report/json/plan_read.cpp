@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
 #include "plan_fields.hpp"
 #include "plan_value.hpp"
 #include "text.hpp"
@@ -76,9 +78,8 @@ class Reader {
   }
   void expect_no_other_keys() {
     if (error_) return;
-    const auto other = std::ranges::find_if(*map_, [&](const auto& entry) {
-      return std::ranges::find(known_, entry.first) == known_.end();
-    });
+    const auto other = std::ranges::find_if(
+        *map_, [&](const auto& entry) { return !contains(known_, entry.first); });
     if (other == map_->end()) return;
     path_.push_back({other->first, 0, false});
     error_ = FieldError{path_,
@@ -130,7 +131,6 @@ class Reader {
     field = static_cast<int>(*number);
   }
   void read(const Value& value, double& field) {
-    constexpr double kInfinity = std::numeric_limits<double>::infinity();
     if (const auto* number = value.get<double>()) {
       field = *number;
     } else if (const auto* integer = value.get<std::int64_t>()) {

@@ -15,8 +15,6 @@
 namespace ballast::report {
 namespace {
 
-constexpr std::int64_t kLargestExact = std::int64_t{1} << 53;
-
 void append_string(std::string& all, std::string_view text) {
   all += json_string(text, [](std::string& out, char32_t code, std::string_view bytes) {
     if (code == U'\n' || code == U'\t') {
@@ -44,9 +42,9 @@ void append_double(std::string& out, double value) {
   }
 }
 
-class Writer {
+class TextWriter {
  public:
-  explicit Writer(bool is_canonical) : is_canonical_(is_canonical) {}
+  explicit TextWriter(bool is_canonical) : is_canonical_(is_canonical) {}
 
   std::string run(const Value& value) {
     write(value, 0);
@@ -116,8 +114,8 @@ class Writer {
 
 }  // namespace
 
-std::string json_indented(const Value& value) { return Writer(false).run(value); }
+std::string json_indented(const Value& value) { return TextWriter(false).run(value); }
 
-std::string json_canonical(const Value& value) { return Writer(true).run(value); }
+std::string json_canonical(const Value& value) { return TextWriter(true).run(value); }
 
 }  // namespace ballast::report

@@ -10,6 +10,8 @@
 
 namespace ballast::report {
 
+inline constexpr std::int64_t kLargestExact = std::int64_t{1} << 53;
+
 /// Indented by two blanks, no final newline.
 std::string json_indented(const Value& value);
 

@@ -2,6 +2,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/report/render.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/report/facts.hpp"
 #include "ballast/report/words.hpp"
 #include "fold.hpp"
@@ -133,7 +134,7 @@ class TextPrinter {
         print_head(step);
         for (const Line& fact : lines_of(step)) {
           const Line open{with_open_names(fact.text, step), fact.ink};
-          const bool is_common = std::ranges::find(common, open) != common.end();
+          const bool is_common = contains(common, open);
           if (!is_said || !is_common) line(6, fact.text, fact.ink);
         }
       }
@@ -179,8 +180,7 @@ class TextPrinter {
       if (i == chunk.first) {
         common = std::move(open);
       } else {
-        std::erase_if(
-            common, [&](const Line& fact) { return std::ranges::find(open, fact) == open.end(); });
+        std::erase_if(common, [&](const Line& fact) { return !contains(open, fact); });
       }
     }
     return common;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/canonical.hpp"
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/doc/canonical.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -127,12 +128,7 @@ std::optional<std::int64_t> time_of(const Tree* node) {
 
 std::optional<std::uint64_t> id_of(const Tree* node) {
   if (node == nullptr || !node->is_scalar()) return std::nullopt;
-  const std::string& text = node->text();
-  std::uint64_t id = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, id);
-  if (text.empty() || error != std::errc{} || stop != end) return std::nullopt;
-  return id;
+  return parse_number<std::uint64_t>(node->text());
 }
 
 namespace {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/kube/documents.hpp"
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
@@ -81,7 +82,7 @@ class InfraReader {
       return;
     }
     for (const auto& [key, value] : item.entries()) {
-      if (std::ranges::find(known, key) != known.end()) continue;
+      if (contains(known, key)) continue;
       const auto near = std::ranges::find_if(
           known, [&key = key](std::string_view one) { return operators::is_slip_for(key, one); });
       errors_.add("E015", fmt::format("{}.{}", path, key),

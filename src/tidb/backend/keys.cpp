@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/keys.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 
 #include <algorithm>
@@ -181,10 +182,6 @@ constexpr std::array kOthers{
     std::string_view{"lightning"}, std::string_view{"tiDashboard"},
     std::string_view{"pdms"},      std::string_view{"scheduledBackup"},
 };
-
-bool contains(const auto& keys, std::string_view key) {
-  return std::ranges::find(keys, key) != keys.end();
-}
 
 std::optional<KeyUse> use_in(const auto& keys, std::string_view key) {
   const auto found = std::ranges::find(keys, key, &Key::name);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/load.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/backend/keys.hpp"
@@ -236,7 +237,7 @@ class Loader {
           errors_.add("E017", "-",
                       fmt::format("--order: unknown set {} of {}{}", quoted(set), name,
                                   did_you_mean(set, set_names(*component))));
-        } else if (std::ranges::find(order, set) != order.end()) {
+        } else if (contains(order, set)) {
           errors_.add("E017", "-",
                       fmt::format("--order: repeated set {} of {}", quoted(set), name));
         } else {

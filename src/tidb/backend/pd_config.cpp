@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/pd_config.hpp"
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 
 namespace ballast::tidb {
@@ -17,14 +17,6 @@ std::string_view trimmed(std::string_view text) {
   const std::size_t first = text.find_first_not_of(" \t\r\"'");
   if (first == std::string_view::npos) return {};
   return text.substr(first, text.find_last_not_of(" \t\r\"'") - first + 1);
-}
-
-std::optional<std::int64_t> whole(std::string_view text) {
-  std::int64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (text.empty() || error != std::errc{} || stop != end) return std::nullopt;
-  return number;
 }
 
 std::vector<std::string> labels_of(std::string_view text) {
@@ -46,7 +38,7 @@ void read_line(std::string_view line, Replication& result) {
   if (const std::size_t hash = value.find('#'); hash != std::string_view::npos)
     value = value.substr(0, hash);
   if (key == "max-replicas" || key == "replication.max-replicas")
-    result.max_replicas = whole(trimmed(value));
+    result.max_replicas = parse_number<std::int64_t>(trimmed(value));
   if (key == "location-labels" || key == "replication.location-labels") {
     result.location_labels = labels_of(value);
   }
@@ -89,7 +81,7 @@ std::optional<std::vector<std::int64_t>> read_slots(const Tree& value) {
     if (!text.starts_with('[') || !text.ends_with(']')) return std::nullopt;
     text = trimmed(text.substr(1, text.size() - 2));
     for (const std::string_view part : split(text, ',')) {
-      const auto slot = whole(trimmed(part));
+      const auto slot = parse_number<std::int64_t>(trimmed(part));
       if (!slot || *slot < 0 || part.find('"') != std::string_view::npos) return std::nullopt;
       slots.push_back(*slot);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "running_template.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 
 #include <algorithm>
@@ -104,9 +105,7 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
     shown.emplace_back("version");
     if (!running.pod_template.contains("image")) own.pod_template.erase("image");
   }
-  const auto is_shown = [&](const std::string& field) {
-    return std::ranges::find(shown, field) != shown.end();
-  };
+  const auto is_shown = [&](const std::string& field) { return contains(shown, field); };
   return std::ranges::all_of(restart_fields(running, wished), is_shown) &&
          std::ranges::none_of(restart_fields(own, wished), is_shown) &&
          !restart_fields(own, running).empty();

@@ -18,8 +18,6 @@ namespace {
 
 using doc::Tree;
 
-bool is_true(const Tree* node) { return node != nullptr && node->as_bool() == true; }
-
 class SpecReader {
  public:
   SpecReader(const Documents& side, const SpecOptions& options, Diagnostics& errors)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/stages.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
 
 #include <fmt/format.h>
@@ -14,7 +15,7 @@ namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-using Key = std::pair<Component, std::string>;
+using SetKey = std::pair<Component, std::string>;
 
 class Stager {
  public:
@@ -24,8 +25,8 @@ class Stager {
     for (const RawSet& set : wished.sets) after_[{set.component, set.name}] = plain(set.element);
   }
 
-  std::vector<Stage> make(const std::vector<Key>& first) {
-    const std::vector<Key> order = with_the_rest(first);
+  std::vector<Stage> make(const std::vector<SetKey>& first) {
+    const std::vector<SetKey> order = with_the_rest(first);
     std::vector<Stage> stages;
     for (std::size_t i = 0; i < order.size(); ++i) {
       done_.insert(order[i]);
@@ -48,14 +49,14 @@ class Stager {
 
   /// Sets that change and that the plan has no step for (it is blocked, or no pod is touched) come
   /// last.
-  std::vector<Key> with_the_rest(std::vector<Key> order) const {
+  std::vector<SetKey> with_the_rest(std::vector<SetKey> order) const {
     for (const Component c : kComponents) {
-      for (const Key& key : keys_of(c)) {
+      for (const SetKey& key : keys_of(c)) {
         const auto old = before_.find(key);
         const auto wanted = after_.find(key);
         const bool stays =
             old != before_.end() && wanted != after_.end() && old->second == wanted->second;
-        if (!stays && std::ranges::find(order, key) == order.end()) order.push_back(key);
+        if (!stays && !contains(order, key)) order.push_back(key);
       }
     }
     return order;
@@ -71,25 +72,25 @@ class Stager {
   }
 
   /// The element as it is at this stage; nullptr: it is not there.
-  const Tree* at_stage(const Key& key) const {
+  const Tree* at_stage(const SetKey& key) const {
     const auto& side = done_.contains(key) ? after_ : before_;
     const auto found = side.find(key);
     return found == side.end() ? nullptr : &found->second;
   }
 
   /// Sets of a component in the order of the desired file, then those that are still to be removed.
-  std::vector<Key> keys_of(Component c) const {
-    std::vector<Key> keys;
+  std::vector<SetKey> keys_of(Component c) const {
+    std::vector<SetKey> keys;
     for (const RawCluster* side : {&wished_, &now_}) {
       for (const RawSet& set : side->sets) {
-        const Key key{set.component, set.name};
-        if (set.component == c && std::ranges::find(keys, key) == keys.end()) keys.push_back(key);
+        const SetKey key{set.component, set.name};
+        if (set.component == c && !contains(keys, key)) keys.push_back(key);
       }
     }
     return keys;
   }
 
-  Tree with_version(Tree element, const Key& key) const {
+  Tree with_version(Tree element, const SetKey& key) const {
     const Tree* old_version = now_.root->find("version");
     const Tree* new_version = wished_.root->find("version");
     const bool differs =
@@ -101,7 +102,7 @@ class Stager {
 
   Tree list_of(Component c) const {
     Tree list = Tree::list();
-    for (const Key& key : keys_of(c)) {
+    for (const SetKey& key : keys_of(c)) {
       const Tree* element = at_stage(key);
       if (element == nullptr) continue;
       Tree item = Tree::map();
@@ -114,7 +115,7 @@ class Stager {
   }
 
   Tree mapping_of(Component c) const {
-    const Key first{c, std::string(kDefaultSet)};
+    const SetKey first{c, std::string(kDefaultSet)};
     const Tree* element = at_stage(first);
     if (element == nullptr) return {};
     Tree base = with_version(*element, first);
@@ -124,7 +125,7 @@ class Stager {
         service->erase(key);
     }
     Tree extra = Tree::list();
-    for (const Key& key : keys_of(c)) {
+    for (const SetKey& key : keys_of(c)) {
       const Tree* own = at_stage(key);
       if (key == first || own == nullptr) continue;
       Tree item = Tree::map();
@@ -158,9 +159,9 @@ class Stager {
   const RawCluster& now_;
   const RawCluster& wished_;
   const Documents& desired_;
-  std::map<Key, Tree> before_;
-  std::map<Key, Tree> after_;
-  std::set<Key> done_;
+  std::map<SetKey, Tree> before_;
+  std::map<SetKey, Tree> after_;
+  std::set<SetKey> done_;
 };
 
 /// A side in list form, so that both sides have one form.

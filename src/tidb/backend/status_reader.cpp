@@ -13,8 +13,6 @@ namespace {
 
 using doc::Tree;
 
-bool is_true(const Tree* node) { return node != nullptr && node->as_bool() == true; }
-
 /// Entries of a mapping, or none.
 const std::vector<Tree::Entry>& entries_of(const Tree* node) {
   static const std::vector<Tree::Entry> kNone;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "headline.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 
@@ -35,7 +36,7 @@ bool is_short_of_wish(const Outcome& outcome) {
       "W-CLASS-IGNORED", "W-COMPONENT-DROPPED", "W-NOT-PLANNED",   "W-SLOT-UNUSED",
       "W-SLOTS-IGNORED", "W-STORAGE-IGNORED",   "W-STORAGE-SHRINK"};
   return std::ranges::any_of(outcome.warnings, [&](const plan::Warning& warning) {
-    return std::ranges::find(kCodes, warning.code) != kCodes.end();
+    return contains(kCodes, warning.code);
   });
 }
 
@@ -230,9 +231,8 @@ std::vector<std::string> never_reached(const Outcome& outcome) {
                                                       "W-STORAGE-SHRINK"};
   std::vector<std::string> sets;
   for (const plan::Warning& warning : outcome.warnings) {
-    const bool is_meant = std::ranges::find(kCodes, warning.code) != kCodes.end();
-    if (is_meant && std::ranges::find(sets, warning.subject.name) == sets.end())
-      sets.push_back(warning.subject.name);
+    const bool is_meant = contains(kCodes, warning.code);
+    if (is_meant && !contains(sets, warning.subject.name)) sets.push_back(warning.subject.name);
   }
   return sets;
 }
@@ -272,8 +272,7 @@ std::string headline(const Input& input, const Counts& counts, const Outcome& ou
   }
   if (!ill.empty()) return fmt::format("No steps, but not all is well: {}.", ill);
   const auto& suspended = input.live.suspended;
-  if (std::ranges::find(suspended, true) != suspended.end())
-    return "No changes. The cluster is suspended, as wished.";
+  if (contains(suspended, true)) return "No changes. The cluster is suspended, as wished.";
   return "No changes. The cluster matches the wished state.";
 }
 

@@ -2,6 +2,7 @@
 #include "ballast/tidb/cli/settings.hpp"
 
 #include "ballast/cli/option_makers.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 
@@ -40,7 +41,7 @@ Status add_features(std::string_view list, std::set<std::string>& features) {
     const std::string_view name = feature.substr(0, equals);
     const std::string_view state =
         equals == std::string_view::npos ? "true" : feature.substr(equals + 1);
-    if (std::ranges::find(kKnown, name) == kKnown.end()) {
+    if (!contains(kKnown, name)) {
       return fail(fmt::format("{}: expected features that a plan depends on, of {}",
                               quoted(feature), fmt::join(kKnown, ", ")));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "stages.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/backend/stages.hpp"
 #include "ballast/tidb/cli/write_state.hpp"
 
@@ -23,7 +24,7 @@ std::vector<std::pair<Component, std::string>> order_of(const Outcome& outcome) 
                        step.action == Action::FailoverReplace;
     if (!step.component || step.set.empty() || aside) continue;
     const std::pair key{*step.component, step.set};
-    if (std::ranges::find(order, key) == order.end()) order.push_back(key);
+    if (!contains(order, key)) order.push_back(key);
   }
   return order;
 }

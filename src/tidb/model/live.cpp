@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/model/live.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace ballast::tidb {
 
@@ -99,11 +99,9 @@ std::optional<std::pair<std::string, std::int64_t>> split_pod_name(std::string_v
   const std::size_t hyphen = pod.rfind('-');
   if (hyphen == std::string_view::npos || hyphen == 0 || hyphen + 1 == pod.size())
     return std::nullopt;
-  std::int64_t ordinal = 0;
-  const char* end = pod.data() + pod.size();
-  const auto [stop, error] = std::from_chars(pod.data() + hyphen + 1, end, ordinal);
-  if (error != std::errc{} || stop != end || ordinal < 0) return std::nullopt;
-  return std::pair{std::string(pod.substr(0, hyphen)), ordinal};
+  const auto ordinal = parse_count<std::int64_t>(pod.substr(hyphen + 1));
+  if (!ordinal) return std::nullopt;
+  return std::pair{std::string(pod.substr(0, hyphen)), *ordinal};
 }
 
 }  // namespace ballast::tidb

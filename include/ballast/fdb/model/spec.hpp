@@ -36,6 +36,14 @@ struct Region {
   friend bool operator==(const Region&, const Region&) = default;
 };
 
+/// Of its first data center that is no satellite; empty where there is none.
+inline std::string main_id(const Region& region) {
+  for (const DataCenter& dc : region.data_centers) {
+    if (!dc.is_satellite) return dc.id;
+  }
+  return {};
+}
+
 /// Role counts of 0 mean "the default" in a wish and never occur in a normalised configuration.
 struct DatabaseConfiguration {
   std::string redundancy_mode = "double";

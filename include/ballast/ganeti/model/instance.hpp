@@ -80,4 +80,9 @@ struct Placement {
   friend bool operator==(const Placement&, const Placement&) = default;
 };
 
+/// The same nodes in the same roles, whatever the location scores are.
+inline bool is_same_place(const Placement& a, const Placement& b) {
+  return a.primary == b.primary && a.secondary == b.secondary;
+}
+
 }  // namespace ballast::ganeti

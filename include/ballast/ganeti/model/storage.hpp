@@ -23,6 +23,10 @@ struct StorageKey {
 };
 
 std::string to_string(const StorageKey& key);  ///< "lvm-vg/xenvg"
+/// One volume group of LVM may be seen under both of these types.
+inline bool is_volume_group(const StorageKey& key) {
+  return key.type == "drbd8" || key.type == "lvm-vg";
+}
 /// "drbd8" for "drbd"; any other text unchanged.
 std::string canonical_storage_type(std::string_view type);
 bool is_known_storage_type(std::string_view type);

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/enums.hpp"
 #include "ballast/ganeti/moves/move.hpp"
 
@@ -33,9 +34,7 @@ struct MoveKindRow {
   std::string_view action;          ///< in plans, of a running instance
   std::string_view stopped_action;  ///< and of one that is down
 
-  [[nodiscard]] constexpr bool has(Leg leg) const {
-    return std::find(legs.begin(), legs.end(), leg) != legs.end();
-  }
+  [[nodiscard]] constexpr bool has(Leg leg) const { return contains(legs, leg); }
   [[nodiscard]] constexpr bool has_target() const { return has(Leg::Replace) || has(Leg::GoTo); }
 };
 

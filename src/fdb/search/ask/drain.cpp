@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
 
@@ -25,8 +26,7 @@ std::optional<int> step_with(const std::vector<TraceStep>& steps, Action action,
                              const std::string& id) {
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const auto& targets = steps[i].targets;
-    if (steps[i].action == action && std::ranges::find(targets, id) != targets.end())
-      return static_cast<int>(i) + 1;
+    if (steps[i].action == action && contains(targets, id)) return static_cast<int>(i) + 1;
   }
   return std::nullopt;
 }
@@ -121,8 +121,7 @@ std::vector<std::string> groups_of(const std::vector<DrainPart>& parts) {
 
 ClusterSpec with_removals(ClusterSpec spec, const std::vector<std::string>& groups) {
   for (const std::string& id : groups) {
-    if (std::ranges::find(spec.groups_to_remove, id) == spec.groups_to_remove.end())
-      spec.groups_to_remove.push_back(id);
+    if (!contains(spec.groups_to_remove, id)) spec.groups_to_remove.push_back(id);
   }
   return spec;
 }

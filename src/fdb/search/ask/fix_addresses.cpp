@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/fdb/model/identity.hpp"
 
@@ -13,9 +14,7 @@ namespace {
 
 const ProcessGroup* holder_of(const Cluster& cluster, const std::string& host) {
   const auto found = std::ranges::find_if(cluster.groups, [&](const ProcessGroup& group) {
-    return std::ranges::find(group.addresses, host) != group.addresses.end() ||
-           (group.pod &&
-            std::ranges::find(group.pod->public_ips, host) != group.pod->public_ips.end());
+    return contains(group.addresses, host) || (group.pod && contains(group.pod->public_ips, host));
   });
   return found == cluster.groups.end() ? nullptr : &*found;
 }

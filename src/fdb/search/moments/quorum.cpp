@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 
@@ -31,7 +32,7 @@ bool is_at(const Cluster& cluster, const ProcessGroup& group, const Address& add
   if (group.processes.empty() && names_pod(address.host, cluster, group)) return true;
   return std::ranges::any_of(group.processes, [&](const Process& process) {
     return (!process.dns_name.empty() && process.dns_name == address.host) ||
-           std::ranges::find(process.addresses, address) != process.addresses.end();
+           contains(process.addresses, address);
   });
 }
 

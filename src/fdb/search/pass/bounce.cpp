@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 
@@ -31,7 +32,7 @@ bool is_ignored(const World& world, const Member& group) {
 
 bool is_spared(const World& world, const Member& group) {
   const auto& spared = world.spec.buggify.ignore_during_restart;
-  return std::ranges::find(spared, group.id) != spared.end();
+  return contains(spared, group.id);
 }
 
 bool is_match(const World& world, const Member& group) {
@@ -114,12 +115,6 @@ struct Readiness {
   std::vector<std::string> missing;  ///< groups that are waited for
   std::optional<Time> ignored_from;  ///< when the last of them no longer counts
 };
-
-std::vector<std::string> ids_of(const std::vector<Member*>& groups) {
-  std::vector<std::string> ids;
-  for (const Member* group : groups) ids.push_back(group->id);
-  return ids;
-}
 
 /// An incompatible upgrade kills all at once or nobody: servers of two versions do not see each
 /// other. False where some that should be there are not ready.

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/templates.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
@@ -30,9 +31,7 @@ int free_number(const World& world, ProcessClass c, const std::set<int>& taken, 
     const std::string id = group_id(world.spec.group_prefix, c, number);
     const auto& named = world.spec.groups_to_remove;
     const auto& without = world.spec.groups_to_remove_without_exclusion;
-    if (is_excluded_in_database(world, id) ||
-        std::find(named.begin(), named.end(), id) != named.end() ||
-        std::find(without.begin(), without.end(), id) != without.end()) {
+    if (is_excluded_in_database(world, id) || contains(named, id) || contains(without, id)) {
       continue;
     }
     return number;

@@ -72,13 +72,6 @@ PerClass<ClassWork> class_work(World& world) {
   return work;
 }
 
-template <class Group>
-std::vector<std::string> ids(const std::vector<Group*>& groups) {
-  std::vector<std::string> list;
-  for (const Member* group : groups) list.push_back(group->id);
-  return list;
-}
-
 std::vector<std::string> targets_of(const World& world, const Member& group) {
   if (world.by_locality()) return {locality_target(group.id)};
   return group.addresses;
@@ -156,13 +149,13 @@ bool has_room(World& world, const std::vector<Member*>& leaving, Findings& findi
   if (space.is_refused) {
     std::string text;
     for (const std::string& line : space.numbers) text += (text.empty() ? "" : "; ") + line;
-    world.block(Reconciler::ExcludeProcesses, "no-space", ids(leaving), text);
+    world.block(Reconciler::ExcludeProcesses, "no-space", ids_of(leaving), text);
     return false;
   }
   std::string shortage;
   if (has_zone_shortage(world, leaving, shortage)) {
     if (!world.options.allow_unsafe) {
-      world.block(Reconciler::ExcludeProcesses, "zone-shortage", ids(leaving), shortage);
+      world.block(Reconciler::ExcludeProcesses, "zone-shortage", ids_of(leaving), shortage);
       return false;
     }
     findings.unserved = std::move(shortage);
@@ -182,7 +175,7 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, Findings fin
   world.release(Reconciler::ExcludeProcesses, "exclude-budget", 1);
   world.release(Reconciler::ExcludeProcesses, "recovery-age",
                 world.options.flags.recovery_for_exclusion);
-  TraceStep& step = world.emit(Reconciler::ExcludeProcesses, Action::Exclude, ids(leaving));
+  TraceStep& step = world.emit(Reconciler::ExcludeProcesses, Action::Exclude, ids_of(leaving));
   step.reason = "already-marked";
   step.because = "they are marked for removal; the database moves their data and roles away";
   step.commands = {command};
@@ -280,15 +273,15 @@ void hold(World& world, const PerClass<ClassWork>& work, const Admission& admiss
     waits_for_world = waits_for_world || own.ongoing > 0;
   }
   if (until || waits_for_world || is_partial) {
-    world.wait(Reconciler::ExcludeProcesses, "exclude-budget", 1, ids(admission.held), until,
+    world.wait(Reconciler::ExcludeProcesses, "exclude-budget", 1, ids_of(admission.held), until,
                observed, admission.stopped_by);
     return;
   }
   const std::string pending = unschedulable(world, work);
   if (pending.empty()) {
-    world.block(Reconciler::ExcludeProcesses, "exclude-budget", ids(admission.held), observed);
+    world.block(Reconciler::ExcludeProcesses, "exclude-budget", ids_of(admission.held), observed);
   } else {
-    world.block(Reconciler::ExcludeProcesses, "replacement-unschedulable", ids(admission.held),
+    world.block(Reconciler::ExcludeProcesses, "replacement-unschedulable", ids_of(admission.held),
                 pending);
   }
 }
@@ -297,7 +290,7 @@ void hold(World& world, const PerClass<ClassWork>& work, const Admission& admiss
 
 void tell_exclusion(World& world, const std::vector<const Member*>& moving) {
   const Reconciler self = Reconciler::RemoveProcessGroups;
-  world.wait(self, "exclusion-complete", 1, ids(moving), std::nullopt,
+  world.wait(self, "exclusion-complete", 1, ids_of(moving), std::nullopt,
              "excluded already; data and roles still move away");
   world.pass.waits.pop_back();
   TraceStep& step = world.steps.back();
@@ -312,7 +305,7 @@ void exclude_processes(World& world) {
   for (const ClassWork& own : work) all.insert(all.end(), own.targets.begin(), own.targets.end());
   if (all.empty()) return;
   const DatabaseGate gate{Reconciler::ExcludeProcesses, world.options.flags.recovery_for_exclusion,
-                          true, ids(all)};
+                          true, ids_of(all)};
   if (!passes(world, gate)) {
     world.delay_pass(10);
     return;
@@ -322,7 +315,7 @@ void exclude_processes(World& world) {
     Findings findings;
     if (!has_room(world, admission.chosen, findings)) return;
     findings.uses_slack = admission.uses_slack;
-    if (!takes_lock(world, Reconciler::ExcludeProcesses, ids(admission.chosen))) {
+    if (!takes_lock(world, Reconciler::ExcludeProcesses, ids_of(admission.chosen))) {
       world.delay_pass(10);
       return;
     }

@@ -10,14 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {
-
-bool contains(const std::vector<std::string>& list, const std::string& id) {
-  return std::find(list.begin(), list.end(), id) != list.end();
-}
 
 /// Groups on tainted nodes are replaced while not too many fault domains have them.
 bool are_taints_allowed(const World& world) {

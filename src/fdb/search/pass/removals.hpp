@@ -8,6 +8,8 @@
 
 namespace ballast::fdb {
 
+inline constexpr Reconciler kRemover = Reconciler::RemoveProcessGroups;
+
 struct Removals {
   std::vector<Member*> to_verify;
   std::vector<Member*> ready;        ///< excluded, may be removed

@@ -11,6 +11,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "removals.hpp"
@@ -18,7 +19,6 @@
 namespace ballast::fdb {
 namespace {
 
-constexpr Reconciler kSelf = Reconciler::RemoveProcessGroups;
 constexpr const char* kUnknownZone = "foundationdb.org/unknown";
 
 bool is_gone(const Member& group) {
@@ -33,17 +33,6 @@ bool has_leftovers(const Member& group) {
          (group.has_service && !group.pod_deleted);
 }
 
-bool contains(const std::vector<std::string>& list, const std::string& id) {
-  return std::find(list.begin(), list.end(), id) != list.end();
-}
-
-std::vector<std::string> ids(const std::vector<Member*>& groups) {
-  std::vector<std::string> list;
-  list.reserve(groups.size());
-  for (const Member* group : groups) list.push_back(group->id);
-  return list;  // whoever records a step sorts its targets
-}
-
 /// Groups that are excluded but that buggify keeps.
 void hold_back(World& world, std::vector<Member*>& ready) {
   const auto& names = world.spec.buggify.block_removal;
@@ -51,7 +40,7 @@ void hold_back(World& world, std::vector<Member*>& ready) {
   std::copy_if(ready.begin(), ready.end(), std::back_inserter(kept),
                [&](const Member* group) { return contains(names, group->id); });
   if (kept.empty()) return;
-  world.block(kSelf, "block-removal", ids(kept), "buggify.blockRemoval names it");
+  world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval names it");
   std::erase_if(ready, [&](const Member* group) { return contains(names, group->id); });
 }
 
@@ -90,7 +79,7 @@ std::string all_zones(const std::vector<Member*>& groups) {
 std::vector<Member*> batch(World& world, const std::vector<Member*>& ready, std::string& zone) {
   const Mode mode = world.is_seed() ? Mode::All : world.spec.automation.removal_mode;
   if (mode == Mode::None) {
-    world.block(kSelf, "mode-none", ids(ready), "removalMode is None");
+    world.block(kRemover, "mode-none", ids_of(ready), "removalMode is None");
     return {};
   }
   if (mode == Mode::All) {
@@ -118,11 +107,11 @@ void delete_resources(World& world, const std::vector<Member*>& chosen, const st
     }
   }
   if (!isolated.empty())
-    world.block(kSelf, "isolated", isolated, "annotation isolate-process-group keeps the pods");
+    world.block(kRemover, "isolated", isolated, "annotation isolate-process-group keeps the pods");
   if (deletable.empty()) return;
-  world.release(kSelf, "between-removals", world.spec.automation.wait_between_removals_seconds);
-  world.release(kSelf, "recovery-age", world.options.flags.recovery_for_exclusion);
-  TraceStep& step = world.emit(kSelf, Action::DeleteResources, ids(deletable), zone);
+  world.release(kRemover, "between-removals", world.spec.automation.wait_between_removals_seconds);
+  world.release(kRemover, "recovery-age", world.options.flags.recovery_for_exclusion);
+  TraceStep& step = world.emit(kRemover, Action::DeleteResources, ids_of(deletable), zone);
   step.because = "their exclusion is complete; pod, volume claim and service go together";
   for (const Member* group : deletable) {
     if (group->exclusion_skipped) step.because = "they are removed without exclusion";
@@ -154,7 +143,7 @@ std::vector<std::string> listed(const World& world, const Member& group) {
 }
 
 /// Whether `listed` has anything, mostly without asking it: at each pass that waits there are many.
-bool is_listed(const World& world, const Member& group) {
+bool has_listed(const World& world, const Member& group) {
   const bool is_certain =
       !group.exclusion_skipped && (world.by_locality() || !group.addresses.empty());
   return is_certain || !listed(world, group).empty();
@@ -167,27 +156,27 @@ void include(World& world, const std::vector<Member*>& terminating) {
   for (Member* group : terminating) {
     if (!is_gone(*group) || group->resources_deleted) continue;
     gone.push_back(group);
-    if (is_listed(world, *group)) listed_groups.push_back(group);
+    if (has_listed(world, *group)) listed_groups.push_back(group);
   }
   if (gone.empty()) return;
   if (!listed_groups.empty()) {
     const auto& state = world.db.recovery_state;
     if (!state.empty() && state != "fully_recovered" && state != "all_logs_recruited" &&
         !world.options.assume_healthy) {
-      world.block(kSelf, "recovery-state", ids(listed_groups), "recovery state is " + state);
+      world.block(kRemover, "recovery-state", ids_of(listed_groups), "recovery state is " + state);
       world.delay_pass(60);
       return;
     }
     const std::int64_t age = world.options.flags.recovery_for_inclusion;
-    if (!passes(world, {kSelf, age, true, ids(listed_groups)})) {
+    if (!passes(world, {kRemover, age, true, ids_of(listed_groups)})) {
       world.delay_pass(60);
       return;
     }
-    if (!takes_lock(world, kSelf, ids(listed_groups))) {
+    if (!takes_lock(world, kRemover, ids_of(listed_groups))) {
       world.delay_pass(60);
       return;
     }
-    world.release(kSelf, "recovery-age", age);
+    world.release(kRemover, "recovery-age", age);
     std::string command = "include";
     std::vector<std::string> all_targets;
     for (const Member* group : listed_groups) {
@@ -196,14 +185,14 @@ void include(World& world, const std::vector<Member*>& terminating) {
         all_targets.push_back(std::move(target));
       }
     }
-    TraceStep& step = world.emit(kSelf, Action::Include, ids(listed_groups));
+    TraceStep& step = world.emit(kRemover, Action::Include, ids_of(listed_groups));
     step.because = "all their resources are gone; addresses and localities may be used again";
     step.commands = {command};
     step.needs_lock = world.spec.uses_locks;
     for (const std::string& target : all_targets) world.db.exclusions.erase(target);
     world.recovered();
   }
-  world.emit(kSelf, Action::DropProcessGroup, ids(gone)).because = "nothing of them is left";
+  world.emit(kRemover, Action::DropProcessGroup, ids_of(gone)).because = "nothing of them is left";
   const std::vector<std::string> dropped = world.steps.back().targets;
   std::erase_if(world.groups,
                 [&](const Member& group) { return std::ranges::binary_search(dropped, group.id); });
@@ -221,7 +210,7 @@ bool may_remove(World& world, const std::vector<Member*>& ready) {
   }
   const std::int64_t gap = world.spec.automation.wait_between_removals_seconds;
   if (!newest || *newest <= world.now - gap) return true;
-  world.wait(kSelf, "between-removals", gap, ids(ready), *newest + gap);
+  world.wait(kRemover, "between-removals", gap, ids_of(ready), *newest + gap);
   world.end_pass(*newest + gap - world.now);
   return false;
 }
@@ -245,7 +234,7 @@ void remove_groups(World& world) {
   }
   std::vector<Member*> all = work.ready;
   all.insert(all.end(), terminating.begin(), terminating.end());
-  if (!is_tolerant(world, {kSelf, 0, false, ids(all)})) {
+  if (!is_tolerant(world, {kRemover, 0, false, ids_of(all)})) {
     world.end_pass(30);
     return;
   }

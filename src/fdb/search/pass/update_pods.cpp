@@ -7,13 +7,14 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-constexpr Reconciler kSelf = Reconciler::UpdatePods;
+constexpr Reconciler kUpdater = Reconciler::UpdatePods;
 
 bool is_pending_long(const World& world, const Member& group) {
   return group.conditions.has(Condition::PodPending) &&
@@ -53,12 +54,6 @@ std::vector<Member*> candidates(World& world) {
   return list;
 }
 
-std::vector<std::string> ids(const std::vector<Member*>& groups) {
-  std::vector<std::string> list;
-  for (const Member* group : groups) list.push_back(group->id);
-  return list;
-}
-
 /// Only groups in zones that are unavailable anyway, where the limit is reached. False: nothing may
 /// be updated.
 bool apply_zone_limit(World& world, std::vector<Member*>& list) {
@@ -66,13 +61,13 @@ bool apply_zone_limit(World& world, std::vector<Member*>& list) {
   if (!limit) return true;
   const auto zones = unavailable_zones(world);
   const auto allowed = static_cast<std::size_t>(std::max(0, *limit));
-  const auto all = ids(list);
+  const auto all = ids_of(list);
   if (zones.size() == allowed) {
     std::erase_if(list, [&](const Member* g) { return !zones.contains(g->fault_domain); });
   }
   if (zones.size() <= allowed && !list.empty()) return true;
   if (!all.empty()) {
-    world.block(kSelf, "unavailable-zones", all,
+    world.block(kUpdater, "unavailable-zones", all,
                 fmt::format("{} zones with unavailable pods, at most {} are accepted", zones.size(),
                             *limit));
   }
@@ -118,9 +113,9 @@ std::vector<Member*> batch(const World& world, const std::vector<Member*>& list,
 void hold_for_maintenance(World& world, const std::vector<Member*>& list) {
   const std::string observed = "zone " + world.db.maintenance_zone + " is under maintenance";
   if (world.db.maintenance_until) {
-    world.wait(kSelf, "maintenance", 1, ids(list), world.db.maintenance_until, observed);
+    world.wait(kUpdater, "maintenance", 1, ids_of(list), world.db.maintenance_until, observed);
   } else {
-    world.block(kSelf, "maintenance", ids(list), observed);
+    world.block(kUpdater, "maintenance", ids_of(list), observed);
   }
 }
 
@@ -146,7 +141,7 @@ bool enter_maintenance(World& world, const std::vector<Member*>& list, const std
     world.db.maintenance_until.reset();
     return true;
   }
-  TraceStep& step = world.emit(kSelf, Action::SetMaintenance, {zone}, std::to_string(seconds));
+  TraceStep& step = world.emit(kUpdater, Action::SetMaintenance, {zone}, std::to_string(seconds));
   step.because =
       "storage pods of the zone are about to restart; the database need not copy their data "
       "meanwhile";
@@ -176,7 +171,7 @@ void update_pods(World& world) {
     return;
   }
   if (rules.deletion_mode == Mode::None) {
-    world.block(kSelf, "mode-none", ids(list), "deletionMode is None");
+    world.block(kUpdater, "mode-none", ids_of(list), "deletionMode is None");
     world.end_pass(0);
     return;
   }
@@ -187,25 +182,25 @@ void update_pods(World& world) {
     world.end_pass(15);
     return;
   }
-  if (!is_tolerant(world, {kSelf, 0, false, ids(chosen)})) {
+  if (!is_tolerant(world, {kUpdater, 0, false, ids_of(chosen)})) {
     world.end_pass(15);
     return;
   }
-  if (rules.deletion_mode != Mode::All && !takes_lock(world, kSelf, ids(chosen))) {
+  if (rules.deletion_mode != Mode::All && !takes_lock(world, kUpdater, ids_of(chosen))) {
     world.delay_pass(15);
     return;
   }
   if (!enter_maintenance(world, chosen, zone)) return;
-  const std::vector<std::string> tried = ids(chosen);
+  const std::vector<std::string> tried = ids_of(chosen);
   std::erase_if(chosen, is_terminating);
   if (chosen.empty()) {
-    world.block(kSelf, "held-pods", tried,
+    world.block(kUpdater, "held-pods", tried,
                 "finalizers hold the pods: to delete them again changes nothing");
     world.delay_pass(10);
     return;
   }
-  world.release(kSelf, "maintenance", 1);
-  TraceStep& step = world.emit(kSelf, Action::DeletePod, ids(chosen));
+  world.release(kUpdater, "maintenance", 1);
+  TraceStep& step = world.emit(kUpdater, Action::DeletePod, ids_of(chosen));
   step.reason = "pod-spec";
   step.because = "the pod spec differs; the pod is made anew under its name, the volume stays";
   step.needs_lock = world.spec.uses_locks && rules.deletion_mode != Mode::All;
@@ -318,10 +313,7 @@ void delete_buggified_pods(World& world) {
   const Buggify& now = world.spec.buggify;
   const auto differs = [](const std::vector<std::string>& a, const std::vector<std::string>& b,
                           const std::string& id) {
-    const auto has = [&](const auto& list) {
-      return std::find(list.begin(), list.end(), id) != list.end() ||
-             std::find(list.begin(), list.end(), "*") != list.end();
-    };
+    const auto has = [&](const auto& list) { return contains(list, id) || contains(list, "*"); };
     return has(a) != has(b);
   };
   std::vector<std::string> changed;

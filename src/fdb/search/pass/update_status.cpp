@@ -5,15 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 
 namespace ballast::fdb {
 namespace {
-
-bool contains(const std::vector<std::string>& list, const std::string& id) {
-  return std::find(list.begin(), list.end(), id) != list.end();
-}
 
 void mark_named(World& world) {
   std::vector<std::string> named;
@@ -246,7 +243,7 @@ bool can_settle(const World& world, const Member& group) {
 
 template <class T>
 void insert_once(std::vector<T>& list, T value) {
-  if (std::find(list.begin(), list.end(), value) == list.end()) list.push_back(value);
+  if (!contains(list, value)) list.push_back(value);
 }
 
 /// The zone that the latest of its processes reports.

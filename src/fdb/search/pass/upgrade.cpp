@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
@@ -46,7 +47,7 @@ std::vector<std::pair<std::string, std::string>> unsupported_clients(const World
     if (version.protocol == "Unknown") continue;
     if (speaks(parse_version(version.version), world.spec.version)) continue;
     for (const auto& client : version.clients) {
-      if (std::find(ignored.begin(), ignored.end(), client.second) != ignored.end()) continue;
+      if (contains(ignored, client.second)) continue;
       const auto address = parse_address(client.first);
       if (address && hosts.contains(address->host)) continue;
       if (seen.insert(client).second) unable.push_back(client);
@@ -144,12 +145,9 @@ void remove_incompatible_processes(World& world) {
     if (!group.pod || group.pod_created || group.was_touched || !group.processes.empty()) continue;
     if (group.pod->version.empty() || group.pod->version == to_string(world.status.running_version))
       continue;
-    const bool reported =
-        std::any_of(world.db.incompatible_connections.begin(),
-                    world.db.incompatible_connections.end(), [&](const Address& a) {
-                      return std::find(group.addresses.begin(), group.addresses.end(), a.host) !=
-                             group.addresses.end();
-                    });
+    const bool reported = std::any_of(
+        world.db.incompatible_connections.begin(), world.db.incompatible_connections.end(),
+        [&](const Address& a) { return contains(group.addresses, a.host); });
     if (!reported) continue;
     group.pod_deleted = true;
     wrong.push_back(group.id);

@@ -14,16 +14,8 @@
 namespace ballast::fdb {
 namespace {
 
-constexpr Reconciler kSelf = Reconciler::RemoveProcessGroups;
 constexpr std::int64_t kPendingForgiven =
     3600;  ///< a pod without address that is pending for longer holds nothing
-
-std::vector<std::string> ids(const std::vector<Member*>& groups) {
-  std::vector<std::string> list;
-  list.reserve(groups.size());
-  for (const Member* group : groups) list.push_back(group->id);
-  return list;  // whoever records a step sorts its targets
-}
 
 bool is_excluded_by(const World& world, const Member& group) {
   if (world.by_locality()) return world.db.exclusions.contains(locality_target(group.id));
@@ -50,7 +42,7 @@ bool holds_up_as_coordinator(World& world, const Member& group) {
   if (!group.is_coordinator()) return false;
   // Before its exclusion nobody asks it to hand that over: what holds the exclusion up is told.
   if (!group.is_excluded() && !is_excluded_by(world, group)) return true;
-  world.block(kSelf, "coordinators", {group.id},
+  world.block(kRemover, "coordinators", {group.id},
               "is still a coordinator and is never removed as one");
   return true;
 }
@@ -68,7 +60,7 @@ bool is_done(World& world, Member& group) {
     if (is_pending)
       text += "; the operator would remove it without exclusion from " +
               kube::format_time(since + kPendingForgiven) + " on";
-    world.block(kSelf, "no-address", {group.id}, text);
+    world.block(kRemover, "no-address", {group.id}, text);
     return false;
   }
   if (holds_up_as_coordinator(world, group)) return false;
@@ -93,7 +85,7 @@ void exclude_unseen(World& world, const std::vector<Member*>& confirmed) {
     }
   }
   if (unseen.empty()) return;
-  TraceStep& step = world.emit(kSelf, Action::Exclude, std::move(unseen), "bytes 0");
+  TraceStep& step = world.emit(kRemover, Action::Exclude, std::move(unseen), "bytes 0");
   step.reason = "already-marked";
   step.because = "no server of theirs reports; the exclude only returns once nothing is left there";
   step.commands = {command};
@@ -150,12 +142,12 @@ bool verify_exclusions(World& world, Removals& work) {
       held.push_back(group);
   }
   if (!any_started) held.clear();
-  if (!passes(world, {kSelf, age, true, ids(held)})) {
+  if (!passes(world, {kRemover, age, true, ids_of(held)})) {
     world.end_pass(10);  // an error, not a delay
     return false;
   }
   if (const auto hidden = hides_roles(world)) {
-    world.block(kSelf, "generations", ids(work.to_verify), *hidden);
+    world.block(kRemover, "generations", ids_of(work.to_verify), *hidden);
     work.waiting = work.to_verify;
     return true;
   }

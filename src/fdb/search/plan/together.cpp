@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/search/check/second_opinion.hpp"
@@ -105,7 +106,7 @@ class Merger {
   }
 
   static void add_once(std::vector<plan::CodedText>& list, const plan::CodedText& text) {
-    if (std::ranges::find(list, text) == list.end()) list.push_back(text);
+    if (!contains(list, text)) list.push_back(text);
   }
 
   void take_warning(plan::Warning warning, std::size_t object) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Each remedy is planned again, alone, on top of the user's edit; the first that is not blocked
 // wins, and alternatives that are not blocked either stand beside it.
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
 
 #include <fmt/format.h>
@@ -74,8 +75,7 @@ std::vector<plan::Remedy> find_remedies(const Cluster& snapshot, const ClusterSp
     if (!working.empty() && !edit.is_alternative) continue;
     Tried tried = try_out(context, edit);
     auto& list = tried.works ? working : stuck;
-    if (std::ranges::find(list, tried.remedy) == list.end())
-      list.push_back(std::move(tried.remedy));
+    if (!contains(list, tried.remedy)) list.push_back(std::move(tried.remedy));
   }
   return working.empty() ? stuck : working;
 }

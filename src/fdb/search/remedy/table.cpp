@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
@@ -304,8 +305,7 @@ class Table {
     if (edit.commands.empty()) return;
     edit.apply = [ids = dead_end_.targets, apply](Trial& trial, int) {
       for (ProcessGroup& group : trial.snapshot.groups) {
-        if (group.pod && std::find(ids.begin(), ids.end(), group.id) != ids.end())
-          apply(*group.pod);
+        if (group.pod && contains(ids, group.id)) apply(*group.pod);
       }
     };
     edit.loss = Loss::None;

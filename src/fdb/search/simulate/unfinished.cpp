@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/simulate/simulate.hpp"
@@ -16,10 +17,6 @@
 
 namespace ballast::fdb {
 namespace {
-
-bool contains(const std::vector<std::string>& list, const std::string& id) {
-  return std::find(list.begin(), list.end(), id) != list.end();
-}
 
 /// Conditions that a reconciler ends, once it may.
 bool is_mere_difference(Condition c) {

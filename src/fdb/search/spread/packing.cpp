@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/search/spread/packing.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 
 namespace ballast::fdb {
@@ -150,12 +150,7 @@ std::optional<int> domain_of_key(ProcessClass c, std::string_view key) {
       key[front.size()] != '-') {
     return std::nullopt;
   }
-  const auto digits = key.substr(front.size() + 1);
-  int domain = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), domain);
-  if (error != std::errc() || end != digits.data() + digits.size() || domain < 0)
-    return std::nullopt;
-  return domain;
+  return parse_count<int>(key.substr(front.size() + 1));
 }
 
 }  // namespace ballast::fdb

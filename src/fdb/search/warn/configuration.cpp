@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
@@ -14,8 +15,7 @@ namespace {
 
 bool names_any(const std::vector<std::string>& names, const TraceStep& step) {
   return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
-    return name == "*" ||
-           std::find(step.targets.begin(), step.targets.end(), name) != step.targets.end();
+    return name == "*" || contains(step.targets, name);
   });
 }
 

@@ -7,6 +7,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
@@ -44,7 +45,7 @@ std::vector<std::string> churned_groups(const WarningList& list) {
     for (const std::string& id : steps[i].targets) {
       const auto leave = leaves.find(id);
       if (leave == leaves.end() || leave->second < i) continue;
-      if (std::find(churned.begin(), churned.end(), id) == churned.end()) churned.push_back(id);
+      if (!contains(churned, id)) churned.push_back(id);
     }
   }
   return churned;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -131,7 +132,7 @@ void warn_of_stopped_servers(WarningList& list) {
              "buggify.emptyMonitorConf: no pod starts a server, so the database stops; the plan "
              "takes them as running");
   }
-  if (std::ranges::find(buggify.crash_loop, "*") != buggify.crash_loop.end()) {
+  if (contains(buggify.crash_loop, "*")) {
     list.add("servers-stop", plan::Severity::Danger,
              "buggify.crashLoop names all pods: each that is made anew crashes again and again; "
              "the plan takes them as running");

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
@@ -30,7 +31,7 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
     int left = 0;
     for (const ProcessGroup& other : list.snapshot.groups)
       left += other.process_class == group->process_class && !other.is_marked() &&
-                      std::ranges::find(without, other.id) == without.end()
+                      !contains(without, other.id)
                   ? 1
                   : 0;
     text += fmt::format("; left without it: {} {} groups, fault tolerance {}", left,
@@ -80,7 +81,7 @@ void unseen_exclusions(WarningList& list) {
   }
 }
 
-int present(const WarningList& list, ProcessClass c) {
+int unmarked_groups(const WarningList& list, ProcessClass c) {
   int count = 0;
   for (const ProcessGroup& group : list.snapshot.groups)
     count += group.process_class == c && !group.is_marked() ? 1 : 0;
@@ -97,8 +98,8 @@ void shrink_victim(WarningList& list, const std::string& id, int step) {
         {step}, id);
     return;
   }
-  const bool shrinks =
-      wanted_pods(list.desired)[index(group->process_class)] < present(list, group->process_class);
+  const bool shrinks = wanted_pods(list.desired)[index(group->process_class)] <
+                       unmarked_groups(list, group->process_class);
   if (!shrinks) {
     std::string text =
         fmt::format("{} is marked although class {} does not shrink: it has not reported", id,

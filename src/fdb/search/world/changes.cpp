@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 
 namespace ballast::fdb {
@@ -160,7 +161,7 @@ Value text_or_null(std::string_view text) {
 void add_change(Changes& changes, std::string path, Value from, Value to) {
   if (from == to) return;
   plan::Change change{std::move(path), std::move(from), std::move(to)};
-  if (std::ranges::find(changes, change) == changes.end()) changes.push_back(std::move(change));
+  if (!contains(changes, change)) changes.push_back(std::move(change));
 }
 
 Changes pod_changes(const World& world, const std::vector<std::string>& groups) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
 namespace ballast::fdb {
@@ -142,8 +143,7 @@ bool differs(const World& world, const Member& group, bool shape_differs) {
 }
 
 bool lacks(const Pairs& held, const Pairs& wanted) {
-  return std::ranges::any_of(
-      wanted, [&held](const auto& entry) { return std::ranges::find(held, entry) == held.end(); });
+  return std::ranges::any_of(wanted, [&held](const auto& entry) { return !contains(held, entry); });
 }
 
 /// Labels and annotations are added and changed; those that a template no longer has stay.

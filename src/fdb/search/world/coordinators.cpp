@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
 
@@ -113,9 +114,7 @@ void follow_coordinators(World& world) {
     const Process& process = group->processes.front();
     Address named = coordinator.address;
     named.host = dns_of(world, {&process, group, &group->id, group->process_class});
-    if (process.addresses.empty() ||
-        std::ranges::find(connection->coordinators, named) == connection->coordinators.end())
-      continue;
+    if (process.addresses.empty() || !contains(connection->coordinators, named)) continue;
     coordinator.address.host = process.addresses.front().host;
     coordinator.is_reachable = coordinator.is_lost;
     coordinator.is_lost = false;

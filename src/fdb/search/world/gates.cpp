@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
 namespace ballast::fdb {
@@ -182,7 +183,7 @@ bool takes_lock(World& world, Reconciler reconciler, const std::vector<std::stri
   if (!world.spec.uses_locks || world.is_seed()) return true;
   const std::string& own = world.spec.group_prefix;
   const auto& denied = world.spec.lock_deny_list;
-  if (std::ranges::find(denied, own) != denied.end() || world.db.lock_denied.contains(own)) {
+  if (contains(denied, own) || world.db.lock_denied.contains(own)) {
     world.block(reconciler, "lock", targets,
                 fmt::format("\"{}\", the ID of this object, is on the deny list of locks", own));
     return false;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
 
@@ -106,8 +107,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
   if (pod.public_ips.empty()) pod.public_ips = {next_address(group)};
   const std::string ip = pod.public_ips.front();
   if (!group.is_marked()) group.addresses.clear();
-  if (std::ranges::find(group.addresses, ip) == group.addresses.end())
-    group.addresses.push_back(ip);
+  if (!contains(group.addresses, ip)) group.addresses.push_back(ip);
   group.fault_domain = zones.zone_for(group);
   for (const Condition c :
        {Condition::MissingPod, Condition::MissingPvc, Condition::MissingProcesses,

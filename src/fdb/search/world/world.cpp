@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
 #include "ballast/fdb/search/world/commands.hpp"
@@ -38,7 +39,7 @@ void complete_status(World& world) {
   const ClusterSpec& old = world.snapshot->spec;
   ClusterStatus& status = world.status;
   const auto add = [](std::vector<int> list, int value) {
-    if (std::find(list.begin(), list.end(), value) == list.end()) list.push_back(value);
+    if (!contains(list, value)) list.push_back(value);
     std::sort(list.begin(), list.end());
     return list;
   };

@@ -10,7 +10,7 @@ namespace ballast::ganeti::json {
 namespace {
 
 /// Beyond this exponent the number is shown as it was written.
-constexpr std::int64_t kMostDigits = 1000;
+constexpr std::int64_t kMostShownExponent = 1000;
 
 /// digits / divisor where that leaves no rest; one digit at a time.
 bool divide(std::string& digits, int divisor) {
@@ -41,7 +41,7 @@ void multiply(std::string& digits, int factor) {
 std::string fraction(std::string_view raw) {
   Decimal number = decimal_of(raw);
   if (number.digits.empty()) return "0 % 1";
-  if (std::abs(number.exponent) > kMostDigits) return std::string(raw);
+  if (std::abs(number.exponent) > kMostShownExponent) return std::string(raw);
   std::string denominator = "1";
   if (number.exponent >= 0) {
     number.digits.append(static_cast<std::size_t>(number.exponent), '0');

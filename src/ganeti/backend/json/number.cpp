@@ -10,12 +10,12 @@
 #include <optional>
 #include <string>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/utf8.hpp"
 
 namespace ballast::ganeti {
 namespace {
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_octal(char c) { return c >= '0' && c <= '7'; }
 bool is_hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
 bool is_name_char(char c) {

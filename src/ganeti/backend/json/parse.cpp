@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <cstring>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/utf8.hpp"
 #include "ballast/ganeti/backend/json/json.hpp"
@@ -22,8 +23,6 @@ constexpr auto kIsPlain = [] {
     plain[byte] = byte != '"' && byte != '\\';
   return plain;
 }();
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 bool is_unicode_blank(char32_t code) {
   return code == 0x85 || code == 0xA0 || code == 0x1680 || (code >= 0x2000 && code <= 0x200A) ||

@@ -34,7 +34,7 @@ std::string pretty_number(Value number) {
 }
 
 /// An open container and what is still to be written of it.
-struct Frame {
+struct OpenValue {
   Value at;
   std::uint32_t left;
   bool is_object;
@@ -44,7 +44,7 @@ struct Frame {
 
 std::string pretty(Value value) {
   std::string result;
-  std::vector<Frame> open;
+  std::vector<OpenValue> open;
   const auto write = [&](Value one) {
     switch (one.kind()) {
       case Kind::Null:
@@ -71,7 +71,7 @@ std::string pretty(Value value) {
   };
   write(value);
   while (!open.empty()) {
-    Frame& frame = open.back();
+    OpenValue& frame = open.back();
     if (frame.left == 0) {
       result += frame.is_object ? '}' : ']';
       open.pop_back();

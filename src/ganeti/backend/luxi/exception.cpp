@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 
 namespace ballast::ganeti {
@@ -108,7 +109,7 @@ Result<std::string> text_of(const std::string& name, Value arguments) {
   }
   const auto worded = std::find_if(kOneText.begin(), kOneText.end(),
                                    [&](const OneText& entry) { return entry.name == name; });
-  const bool is_shown = std::find(kShown.begin(), kShown.end(), name) != kShown.end();
+  const bool is_shown = contains(kShown, name);
   if (worded == kOneText.end() && !is_shown) return fail("Unknown exception '" + name + "'");
   const auto texts = json::to_strings(arguments);
   if (!texts) return fail(texts.error());

@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/objects/dictionary.hpp"
 
@@ -28,7 +29,7 @@ Result<std::string> to_category(Value value) {
     return fail("Invalid JSON value " + json::internal(value) + " for type DCCategory");
   constexpr std::array<std::string_view, 4> kKnown{"instance", "storage", "daemon", "hypervisor"};
   std::string name = value.text();
-  if (std::find(kKnown.begin(), kKnown.end(), name) == kKnown.end())
+  if (!contains(kKnown, name))
     return fail("Invalid category name " + name + " for type DCCategory");
   return name;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/backend/objects/cluster_objects.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 #include <array>
@@ -80,7 +81,7 @@ MaybeError read_nic(Nic& nic, Value value, const std::string& instance) {
   if (auto e = read_optional(nic.ip, plain, "ip", json::to_string)) return e;
   const bool has_mode = !json::optional(value, "mode").is_missing();
   if (auto e = read_optional(nic.mode, plain, "mode", json::to_string)) return e;
-  if (has_mode && std::find(kNicModes.begin(), kNicModes.end(), nic.mode) == kNicModes.end()) {
+  if (has_mode && !contains(kNicModes, nic.mode)) {
     return Error{"invalid NIC mode in instance " + instance, {}, Fault::Input};
   }
   if (auto e = read_optional(nic.link, plain, "link", json::to_string)) return e;

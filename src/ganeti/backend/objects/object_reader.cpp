@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/objects/dictionary.hpp"
 
@@ -51,7 +52,7 @@ Result<std::string> to_hypervisor(Value value) {
   return enumerated(value, "Hypervisor", [](std::string_view text) {
     constexpr std::array<std::string_view, 6> kKnown{"kvm",     "xen-pvm", "chroot",
                                                      "xen-hvm", "lxc",     "fake"};
-    const bool is_known = std::find(kKnown.begin(), kKnown.end(), text) != kKnown.end();
+    const bool is_known = contains(kKnown, text);
     return is_known ? std::optional(std::string(text)) : std::nullopt;
   });
 }

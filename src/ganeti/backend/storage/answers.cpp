@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/backend/objects/object_reader.hpp"
 
 namespace ballast::ganeti {
@@ -148,7 +149,7 @@ Result<std::optional<Value>> job_result(Value status, Value results, std::string
   const auto word = json::to_string(status);
   if (!word) return unexpected_value(fmt::format("job {}", job), status, "a status");
   constexpr std::array<std::string_view, 3> kEnded{"success", "error", "canceled"};
-  if (std::find(kEnded.begin(), kEnded.end(), *word) == kEnded.end()) return std::nullopt;
+  if (!contains(kEnded, *word)) return std::nullopt;
   if (*word != "success")
     return fail(fmt::format("job {} ended as {}: {}", job, *word, shortened(results)));
   if (!results.is(Kind::Array) || results.size() != 1)

@@ -2,6 +2,7 @@
 // From what query jobs told to the snapshot's storage units.
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
 #include "ballast/ganeti/backend/storage/query.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
@@ -14,9 +15,7 @@ std::vector<std::string_view> unit_types(std::string_view type, const StorageFac
   if (type != "lvm-vg") return {type};
   std::vector<std::string_view> types;
   for (const DiskTemplate disk_template : {DiskTemplate::Drbd, DiskTemplate::Plain}) {
-    if (std::find(facts.templates.begin(), facts.templates.end(), disk_template) !=
-        facts.templates.end())
-      types.push_back(*storage_type_of(disk_template));
+    if (contains(facts.templates, disk_template)) types.push_back(*storage_type_of(disk_template));
   }
   return types;
 }

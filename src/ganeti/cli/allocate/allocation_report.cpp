@@ -4,39 +4,39 @@
 #include "ways_text.hpp"
 
 #include "ballast/ganeti/model/unit_rules.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
+#include "ballast/ganeti/words/names.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
 
-std::string whole(double value) { return fixed(value, 0); }
-
 std::string policy_text(const Cluster& cluster, const Refusal& refusal, std::string_view what,
                         std::string_view unit) {
   const std::string_view end = refusal.wanted < refusal.available ? "minimum" : "maximum";
-  return fmt::format("{} {}{}, policy {} is {}{} (policy of group {})", what, whole(refusal.wanted),
-                     unit, end, whole(refusal.available), unit,
+  return fmt::format("{} {}{}, policy {} is {}{} (policy of group {})", what,
+                     rounded(refusal.wanted), unit, end, rounded(refusal.available), unit,
                      cluster[cluster[refusal.node].group].name);
 }
 
 std::string unit_text(const Cluster& cluster, const Refusal& refusal) {
   return fmt::format("disk {}: {} MiB wanted in {}, {} MiB free", refusal.disk,
-                     whole(refusal.wanted), to_string(cluster[refusal.unit]),
-                     whole(refusal.available));
+                     rounded(refusal.wanted), to_string(cluster[refusal.unit]),
+                     rounded(refusal.available));
 }
 
 std::string mark_text(const Refusal& refusal, std::string_view where) {
   return fmt::format("{}: {} MiB must stay free, {} MiB would be left", where,
-                     whole(refusal.wanted), whole(refusal.available));
+                     rounded(refusal.wanted), rounded(refusal.available));
 }
 
 const InstancePolicy& policy_of(const Cluster& cluster, const Refusal& refusal) {
@@ -44,8 +44,8 @@ const InstancePolicy& policy_of(const Cluster& cluster, const Refusal& refusal) 
 }
 
 std::string node_rule_text(const Cluster& cluster, const Refusal& refusal) {
-  const std::string wanted = whole(refusal.wanted);
-  const std::string available = whole(refusal.available);
+  const std::string wanted = rounded(refusal.wanted);
+  const std::string available = rounded(refusal.available);
   switch (refusal.rule) {
     case Rule::MemoryUnallocated:
       return fmt::format("memory: {}{} MiB wanted, {} MiB not allocated",
@@ -113,8 +113,7 @@ std::vector<Cause> causes_of(const Cluster& cluster, const Instance& wanted,
     }
     ++cause->count;
     const NodeId node = one.refusal->node;
-    if (std::find(cause->nodes.begin(), cause->nodes.end(), node) == cause->nodes.end())
-      cause->nodes.push_back(node);
+    if (!contains(cause->nodes, node)) cause->nodes.push_back(node);
   }
   for (Cause& cause : causes) std::sort(cause.nodes.begin(), cause.nodes.end());
   std::stable_sort(causes.begin(), causes.end(),
@@ -138,11 +137,6 @@ std::string causes_text(const Cluster& cluster, const Instance& wanted,
   return text;
 }
 
-std::string placement_text(const Cluster& cluster, const Placement& at) {
-  const std::string& primary = cluster[at.primary].name;
-  return at.secondary.is_none() ? primary : primary + ":" + cluster[at.secondary].name;
-}
-
 /// "web1 from a to b", "the mirror of web1 from a to b", "web1 from a:b to c:d"
 std::string move_text(const Cluster& cluster, const BalanceStep& step) {
   const std::string& name = cluster[step.instance].name;
@@ -154,8 +148,8 @@ std::string move_text(const Cluster& cluster, const BalanceStep& step) {
   }
   const bool keeps_nodes = before.secondary == after.secondary || before.secondary == after.primary;
   if (!keeps_nodes || (before.secondary == after.primary && after.secondary != before.primary)) {
-    return fmt::format("{} from {} to {}", name, placement_text(cluster, before),
-                       placement_text(cluster, after));
+    return fmt::format("{} from {} to {}", name, place_names(cluster, before),
+                       place_names(cluster, after));
   }
   return fmt::format("{} from {} to {}", name, cluster[before.primary].name,
                      cluster[after.primary].name);
@@ -171,7 +165,7 @@ std::string room_text(const Cluster& cluster, const MadeRoom& room) {
   std::string text = fmt::format("{} moves would make room for {}:\n", room.moves.size(), where);
   for (const BalanceStep& step : room.moves) {
     text += fmt::format("  {}: {} => {}\n", cluster[step.instance].name,
-                        placement_text(cluster, step.before), placement_text(cluster, step.after));
+                        place_names(cluster, step.before), place_names(cluster, step.after));
   }
   return text;
 }
@@ -255,7 +249,7 @@ std::string verdict_text(const Cluster& cluster, const Instance& wanted,
   if (one.refusal->rule != Rule::GlobalNPlusOne) return cause_text(cluster, wanted, *one.refusal);
   return fmt::format("node {} could no longer be emptied: instance {} ({} MiB) would find no place",
                      cluster[one.refusal->node].name, one.stuck_instance,
-                     whole(one.refusal->wanted));
+                     rounded(one.refusal->wanted));
 }
 
 std::string explanation_table(const Cluster& cluster, const Instance& wanted,

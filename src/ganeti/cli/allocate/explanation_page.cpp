@@ -10,8 +10,9 @@
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/allocate/allocation_report.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
+#include "ballast/ganeti/cli/tables/cluster_tables.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "ways_text.hpp"
 
 namespace ballast::ganeti::cli {
@@ -49,14 +50,10 @@ report::Finding finding_of(const Cluster& cluster, const InstanceExplanation& on
   return finding;
 }
 
-Value node_name(const Cluster& cluster, NodeId node) {
-  return node.is_none() ? Value() : Value(cluster[node].name);
-}
-
 /// Where a rule looked, which one it is, what it wants and what there is. In the rule's own units:
 /// MiB, CPUs, ratios.
 void add_refusal(const Cluster& cluster, const Refusal& refusal, ValueList& row) {
-  row.push_back(node_name(cluster, refusal.node));
+  row.push_back(name_of(cluster, refusal.node));
   row.emplace_back(std::string(name_of(refusal.rule)));
   const bool has_figures = refusal.wanted != 0 || refusal.available != 0;
   row.push_back(has_figures ? Value(refusal.wanted) : Value());
@@ -67,8 +64,8 @@ void add_rows(const Cluster& cluster, const InstanceExplanation& one, report::Da
   for (const CandidateVerdict& candidate : one.explanation.candidates) {
     const bool fits = !candidate.refusal;
     ValueList row{one.instance.name,
-                  node_name(cluster, candidate.primary),
-                  node_name(cluster, candidate.secondary),
+                  name_of(cluster, candidate.primary),
+                  name_of(cluster, candidate.secondary),
                   fits ? Value(candidate.score) : Value(),
                   fits && candidate.price != 0 ? Value(candidate.price) : Value(),
                   fits ? std::string("fits") : std::string(text_of(candidate.refusal->reason)),
@@ -86,8 +83,8 @@ void add_changes(const Cluster& cluster, const InstanceExplanation& one, report:
   if (!one.explanation.change) return;
   const CandidateVerdict& candidate = one.explanation.change->candidate;
   for (const Refusal& lifted : one.explanation.change->lifted) {
-    ValueList row{one.instance.name, node_name(cluster, candidate.primary),
-                  node_name(cluster, candidate.secondary)};
+    ValueList row{one.instance.name, name_of(cluster, candidate.primary),
+                  name_of(cluster, candidate.secondary)};
     add_refusal(cluster, lifted, row);
     table.rows.push_back(std::move(row));
   }
@@ -123,9 +120,9 @@ void add_room(const Cluster& cluster, const InstanceExplanation& one, report::Da
   if (!one.explanation.room) return;
   for (const BalanceStep& step : one.explanation.room->moves) {
     table.rows.push_back(
-        {one.instance.name, cluster[step.instance].name, node_name(cluster, step.before.primary),
-         node_name(cluster, step.before.secondary), node_name(cluster, step.after.primary),
-         node_name(cluster, step.after.secondary)});
+        {one.instance.name, cluster[step.instance].name, name_of(cluster, step.before.primary),
+         name_of(cluster, step.before.secondary), name_of(cluster, step.after.primary),
+         name_of(cluster, step.after.secondary)});
   }
 }
 

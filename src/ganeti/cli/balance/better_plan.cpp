@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/balance/better_plan.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
@@ -198,7 +199,7 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const Settin
   const StorageKeyId id(static_cast<std::size_t>(key - keys.begin()));
   const std::vector<StorageKeyId> scored =
       cluster.has_storage ? scored_units(cluster, part.nodes) : std::vector<StorageKeyId>();
-  if (key == keys.end() || std::find(scored.begin(), scored.end(), id) == scored.end()) {
+  if (key == keys.end() || !contains(scored, id)) {
     std::string known;
     for (const StorageKeyId one : scored)
       known += (known.empty() ? "" : ", ") + to_string(cluster[one]);

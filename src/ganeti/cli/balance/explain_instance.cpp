@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
@@ -40,8 +41,7 @@ std::optional<NodeId> named_node(const Cluster& cluster, const Part& part, std::
   constexpr std::string_view kKind = "node=";
   if (text.starts_with(kKind)) text.remove_prefix(kKind.size());
   const auto index = resolve_name(cluster.nodes, text);
-  if (!index || std::ranges::find(part.nodes, NodeId(*index)) == part.nodes.end())
-    return std::nullopt;
+  if (!index || !contains(part.nodes, NodeId(*index))) return std::nullopt;
   return NodeId(*index);
 }
 
@@ -103,8 +103,7 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part, const 
                               Output& output) {
   const std::string& text = *settings.tool.explained_instance;
   const auto index = resolve_name(snapshot.cluster.instances, text);
-  const bool is_there =
-      index && std::ranges::find(part.instances, InstanceId(*index)) != part.instances.end();
+  const bool is_there = index && contains(part.instances, InstanceId(*index));
   if (!is_there) {
     if (auto told = explain_place(snapshot, part, settings, text, output)) return *told;
     std::string hint = near_name(text, snapshot.cluster.instances);

@@ -7,16 +7,13 @@
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
+#include "ballast/ganeti/cli/tables/cluster_tables.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
 
 using report::Document;
 using report::Finding;
-
-Value node_name(const Cluster& cluster, NodeId node) {
-  return node.is_none() ? Value() : Value(cluster[node].name);
-}
 
 std::string verdict(const Explanation& explanation, std::size_t index) {
   const ExplainedMove& move = explanation.moves[index];
@@ -56,7 +53,7 @@ Document explanation_document(Document started, const Cluster& cluster,
   const Instance& instance = cluster[explanation.instance];
   document.summary.set("instance", instance.name)
       .set("disk_template", text_of(instance.disk_template))
-      .set("primary", node_name(cluster, explanation.placement.primary))
+      .set("primary", name_of(cluster, explanation.placement.primary))
       .set("score", explanation.score);
   for (const std::string& obstacle : explanation.obstacles) {
     Finding finding;
@@ -72,8 +69,8 @@ Document explanation_document(Document started, const Cluster& cluster,
   for (std::size_t i = 0; i < explanation.moves.size(); ++i) {
     const ExplainedMove& move = explanation.moves[i];
     table.rows.push_back({moves_text(cluster, move.move, move.after),
-                          node_name(cluster, move.after.primary),
-                          node_name(cluster, move.after.secondary), move.copied_mib * kBytesPerMib,
+                          name_of(cluster, move.after.primary),
+                          name_of(cluster, move.after.secondary), move.copied_mib * kBytesPerMib,
                           move.score ? Value(*move.score) : Value(), verdict(explanation, i)});
   }
   document.tables.push_back(std::move(table));

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/balance/mending.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/backend/json/number.hpp"
 #include "ballast/ganeti/search/mend/left.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 #include <fmt/format.h>
 
@@ -206,8 +207,7 @@ void add_breaches(const Cluster& cluster, const State& before, const State& afte
   }
   for (const Breach& breach : breaches_of(cluster, before, part)) {
     std::string text = breach_text(cluster, before, breach);
-    if (std::ranges::find(left, text) == left.end())
-      plan.notes.push_back({"RULE_MENDED", std::move(text)});
+    if (!contains(left, text)) plan.notes.push_back({"RULE_MENDED", std::move(text)});
   }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "dates.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <fmt/format.h>
 
@@ -9,8 +10,6 @@
 
 namespace ballast::ganeti::cli {
 namespace {
-
-bool is_digit(char c) { return std::isdigit(static_cast<unsigned char>(c)) != 0; }
 
 /// The number of exactly that many digits at the place; none where there are others.
 std::optional<int> digits_at(std::string_view text, std::size_t at, std::size_t count) {

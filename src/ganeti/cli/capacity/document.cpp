@@ -8,6 +8,7 @@
 #include "ballast/core/table.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/capacity/report.hpp"
+#include "ballast/ganeti/cli/tables/cluster_tables.hpp"
 #include "ballast/ganeti/cli/tables/unit_table.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
 
@@ -17,8 +18,6 @@ namespace {
 using report::DataTable;
 using report::Document;
 using report::Finding;
-
-std::string_view word_of(RunKind kind) { return kind == RunKind::Tiered ? "tiered" : "standard"; }
 
 Value summary_of(const CapacityFindings& findings) {
   const ClusterTotals& before = findings.before;
@@ -76,10 +75,6 @@ std::vector<Finding> findings_of(const CapacityFindings& findings) {
   }
   for (Finding& finding : why_findings(findings)) all.push_back(std::move(finding));
   return all;
-}
-
-Value name_of(const Cluster& cluster, NodeId node) {
-  return node.is_none() ? Value() : Value(cluster[node].name);
 }
 
 DataTable placed_table(const CapacityAnswer& answer) {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/words.hpp"
@@ -101,8 +102,7 @@ class Forecast {
   void note_nodes(const Snapshot& snapshot) {
     const auto online = std::count_if(snapshot.cluster.nodes.begin(), snapshot.cluster.nodes.end(),
                                       [](const Node& node) { return !node.is_offline; });
-    if (std::find(node_counts_.begin(), node_counts_.end(), online) == node_counts_.end())
-      node_counts_.push_back(online);
+    if (!contains(node_counts_, online)) node_counts_.push_back(online);
   }
 
   void add_group(Snapshot& snapshot, const Part& part) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "ballast/core/bytes.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
@@ -14,8 +15,6 @@
 
 namespace ballast::ganeti::cli {
 namespace {
-
-std::string_view word_of(RunKind kind) { return kind == RunKind::Tiered ? "tiered" : "standard"; }
 
 /// Nodes that refuse by one rule, with the one that comes closest.
 struct Barrier {
@@ -50,8 +49,7 @@ std::vector<Barrier> barriers_of(const Cluster& cluster, const std::vector<FullN
     if (found == barriers.end()) found = barriers.insert(barriers.end(), Barrier{group, one, {}});
     if (missing(one) < missing(found->closest)) found->closest = one;
     const NodeId node = place_of(one);
-    if (std::find(found->nodes.begin(), found->nodes.end(), node) == found->nodes.end())
-      found->nodes.push_back(node);
+    if (!contains(found->nodes, node)) found->nodes.push_back(node);
   }
   std::stable_sort(barriers.begin(), barriers.end(), [](const Barrier& a, const Barrier& b) {
     if (a.group != b.group) return a.group < b.group;

@@ -12,7 +12,7 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-constexpr std::array<HealthCheckWords, kHealthChecks> kWords{{
+constexpr std::array<HealthCheckWords, kHealthChecks> kCheckWords{{
     {"N1_FAIL", "Nodes not N+1 happy"},
     {"CONFLICT_TAGS", "Nodes with conflicting instances"},
     {"OFFLINE_PRI", "Instances having the primary node offline"},
@@ -30,14 +30,14 @@ std::string_view key_prefix(Stage stage) { return stage == Stage::Initial ? "INI
 std::string count_rows(std::span<const std::int64_t> counts) {
   std::string text;
   for (std::size_t i = 0; i < counts.size(); ++i)
-    text += fmt::format("    {}: {}\n", kWords.at(i).label, counts[i]);
+    text += fmt::format("    {}: {}\n", kCheckWords.at(i).label, counts[i]);
   return text;
 }
 
 std::string count_lines(std::string_view scope, std::span<const std::int64_t> counts) {
   std::string text;
   for (std::size_t i = 0; i < counts.size(); ++i) {
-    text += machine_line(kPrefix, fmt::format("{}_{}", scope, kWords.at(i).key),
+    text += machine_line(kPrefix, fmt::format("{}_{}", scope, kCheckWords.at(i).key),
                          std::to_string(counts[i]));
   }
   return text;
@@ -46,7 +46,7 @@ std::string count_lines(std::string_view scope, std::span<const std::int64_t> co
 }  // namespace
 
 const HealthCheckWords& words_of(HealthCheck check) {
-  return kWords.at(static_cast<std::size_t>(check));
+  return kCheckWords.at(static_cast<std::size_t>(check));
 }
 
 std::string group_blocks(const Cluster& cluster, std::span<const GroupHealth> groups, Stage stage) {
@@ -64,7 +64,8 @@ std::string cluster_block(std::span<const GroupHealth> groups, bool needs_rebala
                           Stage stage) {
   const std::vector<std::int64_t> totals = total_counts(groups);
   // Without groups the verdict takes the place of the first count: a quirk that is kept.
-  const std::string_view verdict = totals.empty() ? kWords.front().label : "Cluster is not healthy";
+  const std::string_view verdict =
+      totals.empty() ? kCheckWords.front().label : "Cluster is not healthy";
   return fmt::format("\nCluster statistics {}\n{}    {}: {}\n", when(stage), count_rows(totals),
                      verdict, needs_rebalancing ? "True" : "False");
 }
@@ -91,7 +92,7 @@ std::string cluster_lines(std::span<const GroupHealth> groups, bool needs_rebala
                           Stage stage) {
   const std::vector<std::int64_t> totals = total_counts(groups);
   const std::string scope = fmt::format("{}_CLUSTER", key_prefix(stage));
-  const std::string_view verdict = totals.empty() ? kWords.front().key : "NEED_REBALANCE";
+  const std::string_view verdict = totals.empty() ? kCheckWords.front().key : "NEED_REBALANCE";
   return count_lines(scope, totals) +
          machine_line(kPrefix, fmt::format("{}_{}", scope, verdict), needs_rebalancing ? "1" : "0");
 }

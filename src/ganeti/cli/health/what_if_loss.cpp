@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/result.hpp"
@@ -13,6 +14,7 @@
 #include "ballast/ganeti/model/near_name.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
+#include "ballast/ganeti/words/names.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -54,11 +56,10 @@ Status add_location(const Cluster& cluster, std::string_view tag, Loss& loss) {
   std::vector<std::string> known;
   for (const NodeId id : node_ids(cluster)) {
     const Node& node = cluster[id];
-    if (std::find(node.tags.begin(), node.tags.end(), tag) != node.tags.end())
-      loss.nodes.push_back(id);
+    if (contains(node.tags, tag)) loss.nodes.push_back(id);
     for (const TagId location : node.location_tags) {
       const std::string& text = cluster.symbols[location.index()];
-      if (std::find(known.begin(), known.end(), text) == known.end()) known.push_back(text);
+      if (!contains(known, text)) known.push_back(text);
     }
   }
   if (loss.nodes.size() > before) return {};
@@ -80,13 +81,6 @@ std::optional<StorageKeyId> find_unit(const Cluster& cluster, std::string_view t
 }
 
 bool has_unit(const Node& node, StorageKeyId unit) { return find_unit(node, unit) != nullptr; }
-
-std::string unit_names(const Cluster& cluster) {
-  std::string names;
-  for (const StorageKey& key : cluster.storage_keys)
-    names += (names.empty() ? "" : ", ") + to_string(key);
-  return names;
-}
 
 Status add_unit(const Cluster& cluster, std::string_view text, Loss& loss) {
   if (!cluster.has_storage)

@@ -58,7 +58,7 @@ std::string instance_rows(const Cluster& cluster, const State& state, const What
   return table.render("  ");
 }
 
-std::string survivor_rows(const Cluster& cluster, const WhatIf& answer) {
+std::string survivors_text(const Cluster& cluster, const WhatIf& answer) {
   TextTable table{{{"Node", Align::Left},
                    {"Comes", Align::Right},
                    {"MiB_Free", Align::Right},
@@ -83,7 +83,8 @@ std::string what_if_text(const Cluster& cluster, const State& state, const Loss&
                          const WhatIf& answer) {
   std::string text = fmt::format("Without {}:\n{}", loss_text(cluster, loss), summary_text(answer));
   if (!answer.affected.empty()) text += instance_rows(cluster, state, answer);
-  if (!answer.survivors.empty()) text += "Nodes that take over:\n" + survivor_rows(cluster, answer);
+  if (!answer.survivors.empty())
+    text += "Nodes that take over:\n" + survivors_text(cluster, answer);
   return text;
 }
 

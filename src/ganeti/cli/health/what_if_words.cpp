@@ -6,13 +6,13 @@
 #include <algorithm>
 
 #include "ballast/core/listed.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
 
 /// By Fate.
-constexpr std::array<FateWords, 6> kWords{{
+constexpr std::array<FateWords, 6> kFateWords{{
     {"fails_over", "fails over", "fails over", "fail over"},
     {"restarts", "restarts", "restarts elsewhere", "restart elsewhere"},
     {"loses_mirror", "loses its mirror", "loses its mirror", "lose their mirror"},
@@ -29,7 +29,7 @@ void append(std::string& list, std::string_view text) {
 
 }  // namespace
 
-const FateWords& words_of(Fate fate) { return kWords.at(static_cast<std::size_t>(fate)); }
+const FateWords& words_of(Fate fate) { return kFateWords.at(static_cast<std::size_t>(fate)); }
 
 std::size_t count_of(const WhatIf& answer, Fate fate) {
   return static_cast<std::size_t>(

@@ -5,8 +5,9 @@
 
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -30,8 +31,7 @@ std::string bond_text(const Cluster& cluster, const std::vector<InstanceId>& set
   for (const InstanceId id : set) {
     for (const RuleId rule : cluster[id].rules) {
       const PlacementRule& one = cluster.rules[rule];
-      if (one.is_bond() && std::ranges::find(names, one.name) == names.end())
-        names.push_back(one.name);
+      if (one.is_bond() && !contains(names, one.name)) names.push_back(one.name);
     }
   }
   return ", kept together by " + join(names, ", ");
@@ -56,7 +56,7 @@ std::string left_text(const Cluster& cluster, const State& state, const Instance
   std::vector<std::string> reasons;
   for (const NotThere& one : left.tried) {
     std::string reason = not_there_text(cluster, state, one, left.set.size() > 1);
-    if (std::ranges::find(reasons, reason) == reasons.end()) reasons.push_back(std::move(reason));
+    if (!contains(reasons, reason)) reasons.push_back(std::move(reason));
   }
   const std::size_t told = std::min(kMostTold, reasons.size());
   for (std::size_t i = 0; i < told; ++i) text += (i == 0 ? ": " : "; ") + reasons[i];

@@ -154,9 +154,6 @@ Status set_answer_limit(Settings& settings, MaybeText value) {
   return {};
 }
 
-constexpr bool kReference = true;
-constexpr bool kOurs = false;
-
 const auto kInput = std::to_array<CatalogueRow>({
     {'t', "text-data", Takes::Value, "FILE", "file", "read the snapshot from the text file FILE", kReference,
      [](Settings& s, MaybeText v) -> Status { s.source.text_file = text_of_value(v); return {}; }},

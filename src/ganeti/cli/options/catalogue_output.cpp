@@ -45,8 +45,6 @@ Status set_answer_format(Settings& settings, MaybeText value) {
   return set_one_of(kWords, settings, value);
 }
 
-constexpr bool kReference = true;
-constexpr bool kOurs = false;
 constexpr ballast::cli::Range kTransfers{1, 1'000'000};
 
 const auto kOutput = std::to_array<CatalogueRow>({

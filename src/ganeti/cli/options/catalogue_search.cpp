@@ -51,9 +51,6 @@ Status set_size(std::optional<InstanceSize>& size, std::string_view kind, MaybeT
   return {};
 }
 
-constexpr bool kReference = true;
-constexpr bool kOurs = false;
-
 const auto kSearch = std::to_array<CatalogueRow>({
     {'E', "evac-mode", Takes::Nothing, "", "none", "only move instances away from offline nodes", kReference,
      [](Settings& s, MaybeText) -> Status { s.balance.evacuation = true; return {}; }},

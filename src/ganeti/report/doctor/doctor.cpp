@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "checks.hpp"
 
 namespace ballast::ganeti {
@@ -55,7 +56,7 @@ std::vector<std::string> names(const Cluster& cluster, const std::vector<IdType>
 std::vector<InstanceId> each_once(const std::vector<InstanceId>& ids) {
   std::vector<InstanceId> once;
   for (const InstanceId id : ids) {
-    if (std::find(once.begin(), once.end(), id) == once.end()) once.push_back(id);
+    if (!contains(once, id)) once.push_back(id);
   }
   return once;
 }

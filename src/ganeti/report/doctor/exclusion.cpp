@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "checks.hpp"
 #include "parting.hpp"
 
@@ -19,8 +20,7 @@ std::vector<Conflict> conflicts_on(const Patient& patient, NodeId node) {
     Conflict conflict{node, tag, {}};
     for (const InstanceId id : state.forth_primaries) {
       const std::vector<TagId>& tags = patient.cluster[id].exclusion_tags;
-      if (std::find(tags.begin(), tags.end(), conflict.tag) != tags.end())
-        conflict.instances.push_back(id);
+      if (contains(tags, conflict.tag)) conflict.instances.push_back(id);
     }
     auto& ids = conflict.instances;
     std::sort(ids.begin(), ids.end());

@@ -6,15 +6,12 @@
 #include <map>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
 #include "checks.hpp"
 
 namespace ballast::ganeti::doctor {
 namespace {
-
-bool has(const std::vector<TagId>& tags, TagId tag) {
-  return std::ranges::find(tags, tag) != tags.end();
-}
 
 std::string commands_text(const Cluster& cluster, InstanceId id, const ExplainedMove& move) {
   std::string text;
@@ -77,10 +74,10 @@ class LocationCheck {
   /// Whether a member runs at a location that the node has.
   [[nodiscard]] bool meets_member(NodeId node, TagId tag, InstanceId except) const {
     for (const InstanceId other : part_.instances) {
-      if (other == except || !has(cluster_[other].exclusion_tags, tag)) continue;
+      if (other == except || !contains(cluster_[other].exclusion_tags, tag)) continue;
       const auto& there = cluster_[state_[other].primary].location_tags;
       for (const TagId location : cluster_[node].location_tags) {
-        if (has(there, location)) return true;
+        if (contains(there, location)) return true;
       }
     }
     return false;
@@ -91,7 +88,7 @@ class LocationCheck {
     for (std::size_t round = 1; round < instances.size(); ++round) {
       std::vector<InstanceId> left;
       std::ranges::copy_if(instances, std::back_inserter(left), [&](InstanceId id) {
-        return has(cluster_[state_[id].primary].location_tags, place.first);
+        return contains(cluster_[state_[id].primary].location_tags, place.first);
       });
       if (left.size() < 2) break;
       const auto leaves = [&](InstanceId id, const ExplainedMove& move) {
@@ -154,7 +151,7 @@ class LocationCheck {
       if (!has_secondary(cluster_[id].disk_template) || at.secondary.is_none()) continue;
       std::vector<std::string> shared;
       for (const TagId tag : cluster_[at.primary].location_tags) {
-        if (has(cluster_[at.secondary].location_tags, tag))
+        if (contains(cluster_[at.secondary].location_tags, tag))
           shared.push_back(cluster_.symbols[tag.index()]);
       }
       if (shared.empty()) continue;
@@ -175,7 +172,7 @@ class LocationCheck {
     const auto spreads = [&](InstanceId, const ExplainedMove& move) {
       const auto& there = cluster_[move.after.secondary].location_tags;
       return std::ranges::none_of(cluster_[move.after.primary].location_tags,
-                                  [&](TagId tag) { return has(there, tag); });
+                                  [&](TagId tag) { return contains(there, tag); });
     };
     const std::string way = best_way({id}, spreads);
     return way.empty() ? why_not({id}, spreads) : way;

@@ -6,10 +6,11 @@
 #include <cmath>
 #include <map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "checks.hpp"
 
 namespace ballast::ganeti::doctor {
@@ -79,7 +80,7 @@ void look_at_templates(const Patient& patient, const Part& part, Findings& findi
   std::map<DiskTemplate, std::vector<InstanceId>> strangers;
   for (const InstanceId id : part.instances) {
     const DiskTemplate own = cluster[id].disk_template;
-    if (std::ranges::find(allowed, own) == allowed.end()) strangers[own].push_back(id);
+    if (!contains(allowed, own)) strangers[own].push_back(id);
   }
   std::vector<std::string> allowed_names;
   for (const DiskTemplate one : allowed) allowed_names.emplace_back(text_of(one));

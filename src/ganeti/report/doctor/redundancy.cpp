@@ -3,9 +3,9 @@
 // whose instances do not all find another place.
 #include <fmt/format.h>
 
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
 #include "ballast/ganeti/search/redundancy/nplus1.hpp"
 #include "ballast/ganeti/search/redundancy/what_if.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "checks.hpp"
 
 namespace ballast::ganeti::doctor {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "ballast/core/decimal.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 #include "checks.hpp"
 
 namespace ballast::ganeti::doctor {

@@ -8,6 +8,7 @@
 #include <array>
 #include <optional>
 
+#include "ballast/core/contains.hpp"
 #include "checks.hpp"
 
 namespace ballast::ganeti::doctor {
@@ -110,7 +111,7 @@ void look_for_carriers(const Cluster& cluster, const std::string& tag, Findings&
 }
 
 bool is_declared(const Cluster& cluster, std::string_view tag) {
-  return std::ranges::find(cluster.tags, tag) != cluster.tags.end();
+  return contains(cluster.tags, tag);
 }
 
 /// What a misplaced tag was meant to say: the cluster declares the prefix, the carrier has the tag.

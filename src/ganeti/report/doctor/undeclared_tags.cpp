@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/moves/move.hpp"
 #include "checks.hpp"
@@ -56,9 +57,7 @@ struct Crossing {
   std::size_t crossing = 0;
 };
 
-bool has_tag(const Node& node, const std::string& tag) {
-  return std::find(node.tags.begin(), node.tags.end(), tag) != node.tags.end();
-}
+bool has_tag(const Node& node, const std::string& tag) { return contains(node.tags, tag); }
 
 Crossing crossings(const Patient& patient, const Carriers& values) {
   Crossing result;

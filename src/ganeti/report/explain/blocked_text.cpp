@@ -6,9 +6,10 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -83,8 +84,7 @@ std::string BlockedTexts::refusals_of(const InstanceExplanation& one) const {
   for (const CandidateVerdict& candidate : one.explanation.candidates) {
     if (!candidate.refusal) continue;
     std::string text = refusal_text(cluster_, state_, one.instance, *candidate.refusal);
-    if (std::find(causes.begin(), causes.end(), text) == causes.end())
-      causes.push_back(std::move(text));
+    if (!contains(causes, text)) causes.push_back(std::move(text));
   }
   const std::size_t shown = std::min(causes.size(), kMost);
   std::string text = "no node can take it: " + join(std::span(causes).first(shown), "; ");

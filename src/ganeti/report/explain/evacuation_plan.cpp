@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/report/explain/evacuation_plan.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "ballast/plan/select.hpp"
 #include "blocked_text.hpp"
@@ -53,7 +54,7 @@ EvacuateResult as_evacuation(const Cluster& cluster, const Placement& start,
 std::string left_nodes(const Cluster& cluster, const Placement& start, const MovedInstance& one) {
   std::string text;
   for (const NodeId node : {start.primary, start.secondary}) {
-    if (node.is_none() || std::ranges::find(one.nodes, node) != one.nodes.end()) continue;
+    if (node.is_none() || contains(one.nodes, node)) continue;
     text += (text.empty() ? "" : " and ") + cluster[node].name;
   }
   return text;

@@ -6,10 +6,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -266,8 +267,7 @@ Blockers blockers_of(const Cluster& cluster, const State& state, InstanceId id, 
     if (why.node.is_none()) return false;
     Instance& instance = lifted.instances[id.index()];
     std::string change = change_for(lifted, trial[why.node], instance, why);
-    if (std::ranges::find(found.changes, change) == found.changes.end())
-      found.changes.push_back(std::move(change));
+    if (!contains(found.changes, change)) found.changes.push_back(std::move(change));
     return lift(why, lifted, trial[why.node], instance);
   };
   Lifted all = lift_all(attempt, lift_one);

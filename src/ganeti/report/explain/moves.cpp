@@ -14,7 +14,7 @@ namespace {
 class MoveExplainer {
  public:
   MoveExplainer(const ScopedCluster& scope, const Record& record, const Evacuator::Plan& plan)
-      : scope_(scope), record_(record), plan_(plan), nodes_(nodes_of_group()) {}
+      : scope_(scope), record_(record), plan_(plan), nodes_(nodes_of_group(scope, plan.group)) {}
 
   AllocationExplanation run() {
     const Mirroring mirroring = mirroring_of(record_.instance->disk_template);
@@ -38,14 +38,6 @@ class MoveExplainer {
  private:
   [[nodiscard]] std::vector<NodeId> primaries() const {
     return plan_.primary.is_none() ? plan_.targets : std::vector{plan_.primary};
-  }
-
-  [[nodiscard]] std::vector<NodeId> nodes_of_group() const {
-    std::vector<NodeId> nodes;
-    for (const NodeId node : scope_.nodes) {
-      if ((*scope_.cluster)[node].group == plan_.group) nodes.push_back(node);
-    }
-    return nodes;
   }
 
   void note(NodeId primary, NodeId secondary, const MaybeRefusal& refusal, const Overlay& overlay) {

@@ -8,18 +8,14 @@
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/report/explain/place.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ballast/ganeti/words/names.hpp"
 
 namespace ballast::ganeti {
 namespace {
 
-std::string nodes_text(const Cluster& cluster, const Placement& at) {
-  if (at.secondary.is_none()) return cluster[at.primary].alias;
-  return cluster[at.primary].alias + ":" + cluster[at.secondary].alias;
-}
-
 std::string move_text(const Cluster& cluster, const ExplainedMove& move) {
   return fmt::format("{} ({})", moves_text(cluster, move.move, move.after),
-                     nodes_text(cluster, move.after));
+                     place_aliases(cluster, move.after));
 }
 
 /// The rules against the wished move and what would have to change, a line each.
@@ -45,7 +41,7 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
   for (const InstanceAtPlace& one : all) {
     const std::string head = fmt::format("  {} ({}, {}): ", cluster[one.instance].name,
                                          state[one.instance].primary == node ? "runs" : "mirror",
-                                         nodes_text(cluster, state[one.instance]));
+                                         place_aliases(cluster, state[one.instance]));
     if (can_go(one)) {
       text += head + "can leave by " + move_text(cluster, *one.allowed) + "\n";
       continue;
@@ -74,7 +70,7 @@ std::string group_explanation_text(const Cluster& cluster, const State& state, c
   text += "Forbidden moves that would lower it most, and what stands against them:\n";
   for (const InstanceAtPlace& one : all) {
     text += fmt::format("  {} ({}): {}, score {}\n", cluster[one.instance].name,
-                        nodes_text(cluster, state[one.instance]),
+                        place_aliases(cluster, state[one.instance]),
                         move_text(cluster, *one.forbidden), fixed(*one.forbidden->score, 8)) +
             rules_lines(*one.forbidden);
   }

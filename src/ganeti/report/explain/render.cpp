@@ -5,18 +5,16 @@
 #include <array>
 
 #include "ballast/core/bytes.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/search/planning/move_step.hpp"
+#include "ballast/ganeti/words/names.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 namespace ballast::ganeti {
 namespace {
-
-std::string nodes_text(const Cluster& cluster, const Placement& placement) {
-  if (placement.secondary.is_none()) return cluster[placement.primary].alias;
-  return cluster[placement.primary].alias + ":" + cluster[placement.secondary].alias;
-}
 
 std::string score_text(const std::optional<double>& score) {
   return score ? fixed(*score, 8) : "-";
@@ -44,7 +42,7 @@ std::string other_rules_text(const Cluster& cluster, const Explanation& explanat
     const ExplainedMove& move = explanation.moves[i];
     if (i == explanation.best_forbidden || move.blockers.texts.size() < 2) continue;
     text += rules_text(fmt::format("{} ({})", moves_text(cluster, move.move, move.after),
-                                   nodes_text(cluster, move.after)),
+                                   place_aliases(cluster, move.after)),
                        move.blockers);
   }
   return text;
@@ -55,7 +53,7 @@ std::string change_text(const Cluster& cluster, const Explanation& explanation) 
   const ExplainedMove& best = explanation.moves[*explanation.best_forbidden];
   std::string text = fmt::format("Best forbidden move: {} ({}), score {}\n",
                                  moves_text(cluster, best.move, best.after),
-                                 nodes_text(cluster, best.after), score_text(best.score));
+                                 place_aliases(cluster, best.after), score_text(best.score));
   const Blockers& blockers = best.blockers;
   if (blockers.texts.size() > 1) text += rules_text("it", blockers);
   if (!explanation.change) {
@@ -75,13 +73,6 @@ std::string change_text(const Cluster& cluster, const Explanation& explanation) 
   return text;
 }
 
-Value placement_value(const Cluster& cluster, const Placement& placement) {
-  Value value = Value::map();
-  value.set("primary", cluster[placement.primary].name);
-  if (!placement.secondary.is_none()) value.set("secondary", cluster[placement.secondary].name);
-  return value;
-}
-
 /// Sizes in bytes; ratios and counts as they are.
 Value figure_value(Rule rule, double figure) {
   const bool is_ratio = rule == Rule::CpuRatio || rule == Rule::ForthcomingCpuRatio;
@@ -93,7 +84,7 @@ Value figure_value(Rule rule, double figure) {
                                Rule::ForthcomingSpindles,
                                Rule::SpindleRatio,
                                Rule::ForthcomingSpindleRatio};
-  const bool is_count = std::find(kCounts.begin(), kCounts.end(), rule) != kCounts.end();
+  const bool is_count = contains(kCounts, rule);
   return truncated(figure) * (is_count ? 1 : kBytesPerMib);
 }
 
@@ -154,7 +145,7 @@ std::string explanation_text(const Cluster& cluster, const Explanation& explanat
   const Instance& instance = cluster[explanation.instance];
   std::string text = fmt::format(
       "{}: {} instance on {}, score now {}\n", instance.name, text_of(instance.disk_template),
-      nodes_text(cluster, explanation.placement), fixed(explanation.score, 8));
+      place_aliases(cluster, explanation.placement), fixed(explanation.score, 8));
   for (const std::string& obstacle : explanation.obstacles) text += "  " + obstacle + "\n";
   if (explanation.moves.empty()) return text + "There is no move to try.\n";
   TextTable table;
@@ -166,7 +157,7 @@ std::string explanation_text(const Cluster& cluster, const Explanation& explanat
   for (std::size_t i = 0; i < explanation.moves.size(); ++i) {
     const ExplainedMove& move = explanation.moves[i];
     table.rows.push_back({moves_text(cluster, move.move, move.after),
-                          nodes_text(cluster, move.after), std::to_string(move.copied_mib),
+                          place_aliases(cluster, move.after), std::to_string(move.copied_mib),
                           score_text(move.score), verdict(explanation, i)});
   }
   return text + without_trailing_blanks(table.render(" ")) + change_text(cluster, explanation) +

@@ -15,20 +15,14 @@
 #include "ballast/ganeti/model/unit_resolver.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
+#include "ballast/ganeti/words/names.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/plan/select.hpp"
 
 namespace ballast::ganeti {
 namespace {
-
-std::string unit_names(const Cluster& cluster) {
-  std::string names;
-  for (const StorageKey& key : cluster.storage_keys)
-    names += (names.empty() ? "" : ", ") + to_string(key);
-  return names;
-}
 
 std::optional<DiskTemplate> template_of(std::string_view type) {
   for (const DiskTemplate one : kDiskTemplates) {

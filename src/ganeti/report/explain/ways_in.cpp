@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 #include "moves.hpp"
 
@@ -102,8 +103,7 @@ class Ways {
       AllocatorOptions how = options_;
       how.ignore_all_soft_errors = all.ignore_all_soft_errors = true;
       join_in("--ignore-soft-errors=all");
-      const bool is_known =
-          std::find(found.begin(), found.end(), "--ignore-soft-errors") != found.end();
+      const bool is_known = contains(found, "--ignore-soft-errors");
       if (!is_known) try_with("--ignore-soft-errors=all", how);
     }
     if (found.empty() && names.find(' ') != std::string::npos) try_with(names, all);

@@ -13,14 +13,6 @@ namespace {
 
 using Kind = AllocatorOperation::Kind;
 
-std::vector<NodeId> nodes_of_group(const ScopedCluster& scope, GroupId group) {
-  std::vector<NodeId> nodes;
-  for (const NodeId node : scope.nodes) {
-    if ((*scope.cluster)[node].group == group) nodes.push_back(node);
-  }
-  return nodes;
-}
-
 std::vector<std::size_t> first_numbers(std::size_t count) {
   std::vector<std::size_t> numbers(count);
   std::iota(numbers.begin(), numbers.end(), std::size_t{0});

@@ -6,16 +6,13 @@
 #include <memory>
 #include <numeric>
 
+#include "ballast/core/contains.hpp"
 #include "pair_bound.hpp"
 #include "pair_scan.hpp"
 #include "screen.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
-
-bool has(std::span<const NodeId> nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
 
 /// Nodes as one choice of the new primary leaves them, whatever the new secondary.
 struct Settled {
@@ -174,7 +171,7 @@ std::optional<std::vector<TargetPair>> promising_pairs(const ScopedCluster& scop
   if (targets.size() < 2) return std::vector<TargetPair>();
   // Where a target is one of the nodes that are left, its share depends on the pair.
   const Placement& at = record.placement;
-  if (has(targets, at.primary) || has(targets, at.secondary)) return std::nullopt;
+  if (contains(targets, at.primary) || contains(targets, at.secondary)) return std::nullopt;
   return PairEvacuation(scope, record, targets, scored, force).run();
 }
 

@@ -5,16 +5,13 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/allocate/evacuate.hpp"
 #include "evacuate_steps.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
-
-bool has(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::ranges::find(nodes, node) != nodes.end();
-}
 
 bool is_mirrored(const Record& record) {
   return record.instance->disk_template == DiskTemplate::Drbd;
@@ -28,13 +25,6 @@ bool goes_to_mirror(const Record& record, const Evacuator::Plan& plan) {
 bool changes_primary(const Record& record, const Evacuator::Plan& plan) {
   if (plan.mode == EvacuateMode::Secondary) return false;
   return plan.leaving.is_none() || plan.leaving == record.placement.primary;
-}
-
-std::vector<NodeId> nodes_of_group(const ScopedCluster& scope, GroupId group) {
-  std::vector<NodeId> nodes;
-  std::ranges::copy_if(scope.nodes, std::back_inserter(nodes),
-                       [&](NodeId node) { return (*scope.cluster)[node].group == group; });
-  return nodes;
 }
 
 /// The rule that keeps all, or most, of them together.
@@ -98,7 +88,7 @@ Outcome<Evacuator::Moved> Evacuator::move_to(const Record& record, Plan plan) {
     if (record.placement.secondary == primary) return move(record, plan);
     return tl::unexpected(Text("its mirror is on another node"));
   }
-  if (!has(plan.targets, primary)) return tl::unexpected(Text("it may not go there"));
+  if (!contains(plan.targets, primary)) return tl::unexpected(Text("it may not go there"));
   if (!is_mirrored(record)) {
     plan.targets = {primary};
     return move(record, plan);

@@ -25,14 +25,6 @@ std::vector<GroupId> populated_groups(const ScopedCluster& scope) {
   return {groups.begin(), groups.end()};
 }
 
-std::vector<NodeId> nodes_of(const ScopedCluster& scope, GroupId group) {
-  std::vector<NodeId> nodes;
-  for (const NodeId node : scope.nodes) {
-    if ((*scope.cluster)[node].group == group) nodes.push_back(node);
-  }
-  return nodes;
-}
-
 bool has_networks(const Group& group, const Instance& instance) {
   if (instance.nics.empty()) return true;
   const std::unordered_set<std::string_view> networks(group.networks.begin(), group.networks.end());
@@ -124,7 +116,7 @@ Outcome<GroupChoice> choose_group(const ScopedCluster& scope, const WantedInstan
       const ScopedCluster part = part_of_scope(scope, group);
       tried.push_back({group, search_nodes(part, part.nodes, wanted, options)});
     } else {
-      tried.push_back({group, search_nodes(scope, nodes_of(scope, group), wanted, options)});
+      tried.push_back({group, search_nodes(scope, nodes_of_group(scope, group), wanted, options)});
     }
   }
   for (const Tried& one : tried) messages.push_back(group_text(cluster, one.group, one.outcome));
@@ -161,7 +153,7 @@ Outcome<GroupId> find_group(const Cluster& cluster, const std::string& name) {
 ScopedCluster part_of_scope(const ScopedCluster& scope, GroupId group) {
   ScopedCluster part;
   part.cluster = scope.cluster;
-  part.nodes = nodes_of(scope, group);
+  part.nodes = nodes_of_group(scope, group);
   part.states.assign(scope.states.size(), nullptr);
   for (const NodeId node : part.nodes) part.states[node.index()] = scope.states[node.index()];
   const auto slots = scope.instances.slots();

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/score/root_bounds.hpp"
 
 namespace ballast::ganeti::alloc {
@@ -12,7 +12,6 @@ namespace {
 
 using Aggregate = Running::Aggregate;
 
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
 constexpr std::size_t kReserved = ScoreColumns::column_of(MetricId::ReservedMem);
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/search/allocate/singles.hpp"
 #include "ballast/ganeti/search/redundancy/emptying_check.hpp"
 #include "pair_pick.hpp"
@@ -179,7 +180,7 @@ class PairSearch {
 
   [[nodiscard]] bool holds_itself(NodeId primary) const {
     const auto& all = candidates_.secondaries;
-    return std::find(all.begin(), all.end(), primary) != all.end();
+    return contains(all, primary);
   }
 
   static bool refuse(Solution& solution) {

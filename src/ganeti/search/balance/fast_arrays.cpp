@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 #include <utility>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
 #include "fast_kernels.hpp"
@@ -15,9 +15,6 @@ namespace ballast::ganeti::fast {
 namespace {
 
 constexpr double kNoLimit = 1e300;
-constexpr double kUlp = std::numeric_limits<double>::epsilon() / 2;
-
-double number(std::int64_t value) { return static_cast<double>(value); }
 
 // The largest number of CPUs in use that passes "ratio >= 0 and ratio < used / total fails"; the
 // quotient rounds, so it is tried.
@@ -30,12 +27,12 @@ double cpu_limit(const Node& node) {
 }
 
 double free_after_reserve(std::int64_t free, std::int64_t reserve) {
-  return reserve > 0 ? number(free - reserve) : kNoLimit;
+  return reserve > 0 ? as_double(free - reserve) : kNoLimit;
 }
 
 // Limits on what a unit may give; the model takes and checks disk by disk, so their sum must fit.
 double unit_limit(const Capacity& capacity, bool force) {
-  return capacity.is_shared ? kNoLimit : number(most_to_take(capacity, force));
+  return capacity.is_shared ? kNoLimit : as_double(most_to_take(capacity, force));
 }
 
 // Room of any sign must let "does not ask for it" (a hugely negative demand) pass, and -1 stand for
@@ -65,34 +62,34 @@ Deviation deviation_from(double count, double weight, double centre, const Exten
 double above(std::int64_t free, std::int64_t low) {
   std::int64_t room = 0;
   if (__builtin_sub_overflow(free, low, &room)) return low < 0 ? kNoLimit : -kNoLimit;
-  return number(room);
+  return as_double(room);
 }
 
 }  // namespace
 
 Limits limits_of(const Cluster& cluster, NodeId id, const NodeState& state, bool force) {
   const Node& node = cluster[id];
-  const double unallocated = number(unallocated_mem(node, state));
+  const double unallocated = as_double(unallocated_mem(node, state));
   Limits limits;
   limits.memory = unallocated - 1;
   limits.forth_memory = limits.spindles = limits.cpus = limits.reserve = limits.own_reserve =
       kNoLimit;
-  limits.disk = number(state.free_disk) - 1;
+  limits.disk = as_double(state.free_disk) - 1;
   if (node.disk_reserve > 0)
     limits.disk = std::min(limits.disk, free_after_reserve(state.free_disk, node.disk_reserve));
   if (force) return limits;
   if (!state.fails_n1) {
-    limits.memory = std::min(limits.memory, unallocated - number(state.reserved_mem) - 1);
-    limits.reserve = number(state.reserved_mem) < unallocated ? unallocated - 1 : -kNoLimit;
+    limits.memory = std::min(limits.memory, unallocated - as_double(state.reserved_mem) - 1);
+    limits.reserve = as_double(state.reserved_mem) < unallocated ? unallocated - 1 : -kNoLimit;
   }
-  limits.own_reserve = std::min(unallocated - 1, number(state.forth_free_mem) - 1);
-  limits.forth_memory = number(state.forth_free_mem) - 1;
+  limits.own_reserve = std::min(unallocated - 1, as_double(state.forth_free_mem) - 1);
+  limits.forth_memory = as_double(state.forth_free_mem) - 1;
   limits.disk =
       std::min({limits.disk, above(state.free_disk, node.low_disk),
-                number(state.forth_free_disk) - 1, above(state.forth_free_disk, node.low_disk)});
+                as_double(state.forth_free_disk) - 1, above(state.forth_free_disk, node.low_disk)});
   limits.spindles =
       std::floor(node.high_spindles) - std::max(state.inst_spindles, state.forth_inst_spindles);
-  limits.cpus = cpu_limit(node) - number(std::max(state.used_cpu, state.forth_used_cpu));
+  limits.cpus = cpu_limit(node) - as_double(std::max(state.used_cpu, state.forth_used_cpu));
   return limits;
 }
 
@@ -170,9 +167,9 @@ void ArrayBuilder::update(NodeId node) {
     a.node_scale[target * layout_.width + c] = cell.scale;
   }
   const NodeState& state = state_[node];
-  a.reserved[target] = number(state.reserved_mem);
+  a.reserved[target] = as_double(state.reserved_mem);
   a.reserved_scale[target] = 1 / cluster_[node].total_mem;
-  a.unallocated[target] = number(unallocated_mem(cluster_[node], state));
+  a.unallocated[target] = as_double(unallocated_mem(cluster_[node], state));
   a.failing[target] = state.fails_n1 ? 1 : 0;
   a.residents[target] = static_cast<double>(state.primaries.size() + state.secondaries.size());
   update_room(node, target);
@@ -217,7 +214,7 @@ void ArrayBuilder::centre_channel(std::size_t channel) {
 
 void ArrayBuilder::centre_reserved() {
   const Arrays& a = arrays_;
-  const auto count = number(static_cast<std::int64_t>(a.count));
+  const auto count = as_double(static_cast<std::int64_t>(a.count));
   double sum = 0;
   for (std::size_t t = 0; t < a.count; ++t) sum += a.reserved[t] * a.reserved_scale[t];
   centres_[layout_.width].count = count;

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/score/root_bounds.hpp"
 
 namespace ballast::ganeti::fast {
@@ -12,9 +12,6 @@ namespace ballast::ganeti::fast {
 namespace {
 
 using enum MoveKind;
-
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
-constexpr double kUlp = std::numeric_limits<double>::epsilon() / 2;
 
 double value_at(const Deviation& d, double change) {
   return d.factor * std::sqrt(std::max(0.0, d.spread + change));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The share of the bounds that belongs to the instances and the nodes that they leave.
 #include <algorithm>
-#include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "fast_bounds.hpp"
 
 namespace ballast::ganeti::fast {
@@ -11,11 +11,10 @@ namespace {
 
 using enum MoveKind;
 
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
 /// Instances whose terms are computed at a time.
 constexpr std::size_t kChunk = 64;
 /// Below, another thread costs more than it saves.
-constexpr std::size_t kLeastPerThread = 256;
+constexpr std::size_t kLeastSourcesPerThread = 256;
 
 // The least of slope * (x (lean + squeeze x) + bend x) + price * x for x between from and to.
 double least_of(double slope, double squeeze, double lean, double bend, double price, double from,
@@ -122,7 +121,7 @@ void Bounds::pass_sources(std::span<const Movable> movable, std::span<const Sour
       }
     }
   };
-  team_.divide(places.size(), kLeastPerThread, work);
+  team_.divide(places.size(), kLeastSourcesPerThread, work);
 }
 
 void Bounds::update_source(const Movable& movable, const SourcePlace& place, std::size_t index,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The share of the bounds that belongs to the targets: rows by box of similar instances.
 #include <algorithm>
-#include <limits>
 #include <numeric>
 
+#include "ballast/core/numbers.hpp"
 #include "fast_bounds.hpp"
 
 namespace ballast::ganeti::fast {
@@ -12,7 +12,6 @@ namespace {
 
 using enum MoveKind;
 
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
 constexpr std::array<std::size_t, 2> kToPrimary{index_of(ReplaceAndFailover),
                                                 index_of(ReplacePrimary)};
 constexpr std::array<std::size_t, 2> kToSecondary{index_of(ReplaceSecondary),

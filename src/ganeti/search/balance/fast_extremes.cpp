@@ -2,17 +2,11 @@
 // What the members of the team have seen, brought together: least and most do not depend on who
 // saw what.
 #include <algorithm>
-#include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "fast_bounds.hpp"
 
 namespace ballast::ganeti::fast {
-
-namespace {
-
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
-
-}  // namespace
 
 void Bounds::Extremes::see(std::size_t place, double least, double most) {
   ranges[place].low = std::min(ranges[place].low, least);

@@ -24,7 +24,7 @@ bool is_before(const Best& a, const Best& b) {
 constexpr std::size_t kMostInBlock = 32;
 
 /// Instances: below, a thread costs more than it saves.
-constexpr std::size_t kLeastPerThread = 1500;
+constexpr std::size_t kLeastInstancesPerThread = 1500;
 
 std::size_t count_movable(const Cluster& cluster, const Part& part) {
   return static_cast<std::size_t>(std::count_if(
@@ -33,7 +33,7 @@ std::size_t count_movable(const Cluster& cluster, const Part& part) {
 }
 
 std::size_t threads_for(const Cluster& cluster, const Part& part, const BalanceOptions& options) {
-  return std::clamp<std::size_t>(count_movable(cluster, part) / kLeastPerThread, 1,
+  return std::clamp<std::size_t>(count_movable(cluster, part) / kLeastInstancesPerThread, 1,
                                  static_cast<std::size_t>(std::max(1, options.threads)));
 }
 

@@ -2,8 +2,8 @@
 #include "fast_kernels.hpp"
 
 #include <cmath>
-#include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/wide_vectors.hpp"
 
 namespace ballast::ganeti::fast {
@@ -12,7 +12,6 @@ namespace {
 
 constexpr std::size_t kGroup = 4;
 constexpr std::size_t kLanes = 8;
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
 }  // namespace
 

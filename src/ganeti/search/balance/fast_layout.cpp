@@ -109,8 +109,6 @@ double secondary_amount(const Instance& instance, MetricId metric) {
   }
 }
 
-bool is_volume_group(const StorageKey& key) { return key.type == "drbd8" || key.type == "lvm-vg"; }
-
 // A drbd8 and an lvm-vg unit of one name are the same volume group.
 bool draws_on(const Cluster& cluster, StorageKeyId asked, StorageKeyId unit) {
   if (asked == unit) return true;

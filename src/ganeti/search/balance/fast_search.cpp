@@ -2,8 +2,8 @@
 // One step: the bounds brought up to date, and what they leave looked at, lowest bound first.
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "fast_finder.hpp"
 
 namespace ballast::ganeti::fast {
@@ -12,8 +12,6 @@ namespace {
 
 using enum MoveKind;
 
-constexpr double kInfinity = std::numeric_limits<double>::infinity();
-constexpr double kUlp = std::numeric_limits<double>::epsilon() / 2;
 constexpr std::array kAllKinds{Failover,           FailoverToAny,  ReplaceSecondary,
                                ReplaceAndFailover, ReplacePrimary, FailoverAndReplace};
 /// What looking at one instance's row costs besides its entries, in entries.
@@ -26,7 +24,7 @@ constexpr std::size_t kWorkOfRebuild = 8;
 constexpr std::size_t kFewEquals = 4;
 constexpr std::size_t kMostWaiting = 4 * ScoreSheet::kTogether;
 /// Instances that are read; below, another thread costs more than it saves.
-constexpr std::size_t kLeastPerThread = 8;
+constexpr std::size_t kLeastReadsPerThread = 8;
 
 }  // namespace
 
@@ -38,7 +36,7 @@ void FastFinder::set_block(Block& block) const {
 }
 
 void FastFinder::rebuild(double current) {
-  team_.divide(changed_.size(), kLeastPerThread,
+  team_.divide(changed_.size(), kLeastReadsPerThread,
                [&](std::size_t begin, std::size_t end, std::size_t member) {
                  for (std::size_t i = begin; i < end; ++i)
                    read_source(changed_[i], scratch_[member]);
@@ -70,7 +68,7 @@ void FastFinder::follow() {
       bounds_.update_box(box, targets, member);
     }
   };
-  team_.divide(changed_.size(), kLeastPerThread, work);
+  team_.divide(changed_.size(), kLeastReadsPerThread, work);
   count_irregular();
   set_changed_blocks();
   changed_.clear();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/model/tag_conflicts.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
@@ -20,8 +21,6 @@ constexpr double kOfflinePrimary = weight_of(MetricId::OfflinePrimary);
 constexpr double kTags = weight_of(MetricId::ExclusionTags);
 constexpr double kPairs = weight_of(MetricId::LocationExclusion);
 constexpr double kLocation = weight_of(MetricId::Location);
-
-double number(std::int64_t value) { return static_cast<double>(value); }
 
 double residents(const NodeState& state) {
   return static_cast<double>(state.primaries.size() + state.secondaries.size());
@@ -76,8 +75,8 @@ bool SourceReader::overflows(const Amounts& amounts, NodeId id) const {
       if (layout_.channels[c].unit == layout_.units[u]) taken = std::max(taken, amounts.primary[c]);
     }
     const Capacity& capacity = state_[id].capacities[static_cast<std::size_t>(held->capacity)];
-    const auto free = number(std::max(capacity.free_mib, capacity.forth_free_mib));
-    if (taken > 0 && free + taken > number(capacity.total_mib)) return true;
+    const auto free = as_double(std::max(capacity.free_mib, capacity.forth_free_mib));
+    if (taken > 0 && free + taken > as_double(capacity.total_mib)) return true;
   }
   return false;
 }
@@ -113,19 +112,19 @@ Source SourceReader::read(InstanceId id) const {
       placement,
       state_[placement.primary],
       secondary,
-      number(unallocated_mem(cluster_[placement.primary], state_[placement.primary])),
-      is_mirrored ? number(unallocated_mem(cluster_[placement.secondary], *secondary)) : 0};
+      as_double(unallocated_mem(cluster_[placement.primary], state_[placement.primary])),
+      is_mirrored ? as_double(unallocated_mem(cluster_[placement.secondary], *secondary)) : 0};
   if (is_mirrored) {
-    const double old = number(peer_memory(*secondary, placement.primary));
+    const double old = as_double(peer_memory(*secondary, placement.primary));
     double largest = std::max(0.0, old - ends.amounts.reserved);
     for (const auto& [node, memory] : secondary->peers) {
       if (node == placement.primary) continue;
-      largest = std::max(largest, number(memory));
+      largest = std::max(largest, as_double(memory));
       break;
     }
     source.reserved_left =
-        old < number(secondary->reserved_mem) ? number(secondary->reserved_mem) : largest;
-    source.peer_entry = number(peer_memory(ends.primary, placement.secondary));
+        old < as_double(secondary->reserved_mem) ? as_double(secondary->reserved_mem) : largest;
+    source.peer_entry = as_double(peer_memory(ends.primary, placement.secondary));
   }
   const MoveKinds kinds = move_kinds(cluster_, state_, options_, id);
   source.possible[index_of(Failover)] = kinds.failover;
@@ -168,8 +167,8 @@ bool SourceReader::fits_on_primary(const Ends& ends, bool relaxed, bool ignore_d
   if (relaxed) return true;
   const double room = ends.primary_room + ends.amounts.memory;
   const double need = ends.amounts.reserved;
-  const double reserved = number(state.reserved_mem);
-  if (need >= room || need >= number(state.forth_free_mem) + ends.amounts.forth_memory)
+  const double reserved = as_double(state.reserved_mem);
+  if (need >= room || need >= as_double(state.forth_free_mem) + ends.amounts.forth_memory)
     return false;
   if (room <= std::max(reserved, peer_entry + need) && room > reserved) return false;
   const Limits limits = limits_of(cluster_, ends.placement.primary, state, false);
@@ -220,7 +219,7 @@ double SourceReader::tag_change(const Instance& instance, NodeId from, NodeId to
       change += conflict_change(primaries_with(state_[to], tag), count);
     }
   }
-  return number(change);
+  return as_double(change);
 }
 
 double SourceReader::pair_change(const Instance& instance, NodeId from, NodeId to) const {
@@ -234,21 +233,21 @@ double SourceReader::pair_change(const Instance& instance, NodeId from, NodeId t
   };
   shift(from, -1);
   shift(to, 1);
-  return number(pairs_.change_by(shifts));
+  return as_double(pairs_.change_by(shifts));
 }
 
 // Location score that goes with the instance from its primary.
 double SourceReader::leaving(const Instance& instance, const Placement& placement) const {
   if (!is_online(placement.primary)) return 0;
-  return number(-placement.location_score -
-                location_deficit(instance, cluster_[placement.primary]));
+  return as_double(-placement.location_score -
+                   location_deficit(instance, cluster_[placement.primary]));
 }
 
 void SourceReader::read_offsets(const Ends& ends, Source& source) const {
   const Placement& placement = ends.placement;
   const double mine = residents(ends.primary);
   const double room = ends.primary_room + ends.amounts.memory;
-  const double reserved = number(ends.primary.reserved_mem);
+  const double reserved = as_double(ends.primary.reserved_mem);
   const double need = ends.amounts.reserved;
   auto& offset = source.offset;
   const auto add = [&](MoveKind kind, double value) { offset[index_of(kind)] += value; };
@@ -294,7 +293,7 @@ void SourceReader::read_offsets(const Ends& ends, Source& source) const {
          {ReplaceAndFailover, ReplacePrimary, FailoverToAny, FailoverAndReplace, Failover})
       add(kind, gone);
     if (is_online(placement.primary))
-      add(ReplaceSecondary, -kLocation * number(placement.location_score));
+      add(ReplaceSecondary, -kLocation * as_double(placement.location_score));
   }
 }
 
@@ -305,7 +304,8 @@ double SourceReader::target_offset(InstanceId id, MoveKind kind, NodeId target) 
   if (instance.exclusion_tags.empty() && !has_locations) return 0;
   if (kind == ReplaceSecondary) {
     if (!has_locations || !is_online(placement.primary)) return 0;
-    return kLocation * number(common_location_tags(cluster_[placement.primary], cluster_[target]));
+    return kLocation *
+           as_double(common_location_tags(cluster_[placement.primary], cluster_[target]));
   }
   const auto [primary, secondary] =
       ends_after(kind, placement.primary, placement.secondary, target);
@@ -318,10 +318,10 @@ double SourceReader::target_offset(InstanceId id, MoveKind kind, NodeId target) 
   }
   if (has_locations && is_online(primary)) {
     const bool keeps = kind == FailoverToAny || kind == Failover;
-    offset += kLocation * number(location_deficit(instance, cluster_[primary]));
+    offset += kLocation * as_double(location_deficit(instance, cluster_[primary]));
     offset +=
-        kLocation * number(keeps ? placement.location_score
-                                 : common_location_tags(cluster_[primary], cluster_[secondary]));
+        kLocation * as_double(keeps ? placement.location_score
+                                    : common_location_tags(cluster_[primary], cluster_[secondary]));
   }
   return offset;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
 
 namespace ballast::ganeti {
@@ -16,8 +17,7 @@ std::vector<NodeId> nodes_of(const Cluster& cluster, const BalanceStep& step) {
 }
 
 bool overlaps(const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
-  return std::any_of(a.begin(), a.end(),
-                     [&](NodeId node) { return std::find(b.begin(), b.end(), node) != b.end(); });
+  return std::any_of(a.begin(), a.end(), [&](NodeId node) { return contains(b, node); });
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/balance/work_state.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include <algorithm>
 #include <utility>
@@ -32,7 +33,7 @@ bool WorkState::allows(InstanceId instance, Move move) const {
   if (move.target == state()[instance].primary || move.target == state()[instance].secondary)
     return false;
   const auto kinds = allowed.per_target();
-  return std::ranges::find(kinds, move.kind) != kinds.end();
+  return contains(kinds, move.kind);
 }
 
 std::optional<double> WorkState::score_below(double limit, InstanceId instance, Move move) const {

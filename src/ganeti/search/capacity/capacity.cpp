@@ -7,6 +7,7 @@
 #include <range/v3/range/conversion.hpp>
 #include <range/v3/view/filter.hpp>
 
+#include "ballast/core/contains.hpp"
 #include "filler.hpp"
 #include "thorough.hpp"
 #include "why_full.hpp"
@@ -115,9 +116,7 @@ class CapacityPlanner::Impl {
 
   bool is_unallocable(GroupId group) {
     if (cluster_[group].alloc_policy == AllocPolicy::Unallocable) return true;
-    const auto is_in = [&](const auto& list, auto wanted) {
-      return std::find(list.begin(), list.end(), wanted) != list.end();
-    };
+    const auto is_in = [&](const auto& list, auto wanted) { return contains(list, wanted); };
     const bool has_bad_node = std::any_of(bad_nodes_.begin(), bad_nodes_.end(), [&](NodeId node) {
       return cluster_[node].group == group;
     });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "thorough.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -101,7 +102,7 @@ ThoroughSearch::ThoroughSearch(const Cluster& cluster, const State& state,
       least.disk_mib = std::max(least.disk_mib, kLeastDisk);
       least.vcpus = std::max<std::int64_t>(least.vcpus, 1);
       least.spindles = std::max<std::int64_t>(least.spindles, 1);
-      if (std::find(least_.begin(), least_.end(), least) == least_.end()) least_.push_back(least);
+      if (!contains(least_, least)) least_.push_back(least);
     }
   }
   if (least_.empty()) least_.push_back({kLeastMemory, kLeastDisk, 1, 1});
@@ -167,8 +168,7 @@ std::vector<InstanceSize> ThoroughSearch::first_sizes(std::span<const InstanceSi
   constexpr int kBetween = 6;
   std::vector<InstanceSize> firsts(sizes.begin(), sizes.end());
   const auto add = [&](const InstanceSize& size) {
-    if (size.memory_mib > 0 && std::find(firsts.begin(), firsts.end(), size) == firsts.end())
-      firsts.push_back(size);
+    if (size.memory_mib > 0 && !contains(firsts, size)) firsts.push_back(size);
   };
   for (const InstanceSize& size : sizes) {
     for (int i = 1; i < kBetween; ++i)

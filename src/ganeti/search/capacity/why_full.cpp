@@ -5,6 +5,7 @@
 
 #include "ballast/ganeti/search/redundancy/emptying_check.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "no_worse.hpp"
 #include "place.hpp"
@@ -82,10 +83,8 @@ class Refusing {
           filled_.cluster.instances.begin(),
           filled_.cluster.instances.begin() + static_cast<std::ptrdiff_t>(filled_.existing),
           [&](const Instance& one) { return one.name == stuck->instance->name; });
-      found_.push_back(
-          {primary, NodeId(), refusal, stuck->instance->name, !is_old,
-           std::find(was_stuck_.begin(), was_stuck_.end(), stuck->node) != was_stuck_.end(),
-           false});
+      found_.push_back({primary, NodeId(), refusal, stuck->instance->name, !is_old,
+                        contains(was_stuck_, stuck->node), false});
     } catch (const ReferenceDies&) {
       throw CapacityStop{CapacityFailure::ReferenceWouldDie};
     }

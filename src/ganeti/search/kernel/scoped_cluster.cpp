@@ -95,6 +95,14 @@ MaybeRefusal replace_secondary(Overlay& overlay, Record& record, NodeId target, 
   return make(overlay, record, {MoveKind::ReplaceSecondary, target}, force, Asking::All);
 }
 
+std::vector<NodeId> nodes_of_group(const ScopedCluster& scope, GroupId group) {
+  std::vector<NodeId> nodes;
+  for (const NodeId node : scope.nodes) {
+    if ((*scope.cluster)[node].group == group) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 NodeView view_of(const ScopedCluster& scope) {
   return
       [&scope](NodeId node) -> const NodeState& { return scope.has(node) ? scope[node] : kNobody; };

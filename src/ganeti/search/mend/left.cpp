@@ -7,7 +7,7 @@
 #include <map>
 
 #include "ballast/ganeti/search/balance/work_state.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 namespace ballast::ganeti {
 namespace {

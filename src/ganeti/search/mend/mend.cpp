@@ -8,6 +8,8 @@
 #include <set>
 #include <tuple>
 
+#include "ballast/core/contains.hpp"
+#include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/rules/prices.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
@@ -33,10 +35,6 @@ bool is_before(const Choice& a, const Choice& b) {
   if (is_less(a.left, b.left)) return true;
   if (is_less(b.left, a.left)) return false;
   return std::tie(a.price, a.mib, a.score) < std::tie(b.price, b.mib, b.score);
-}
-
-std::span<const MoveEffect::Changed> changed_of(const MoveEffect& effect) {
-  return std::span(effect.nodes).first(static_cast<std::size_t>(effect.count));
 }
 
 Deficit total_of(const Goal& goal, const Part& part, const State& state) {
@@ -102,7 +100,7 @@ class Mender {
       left.amount += now.amount - before.amount;
       return !is_less(before, now);
     };
-    for (const MoveEffect::Changed& changed : changed_of(effect)) {
+    for (const MoveEffect::Changed& changed : changed_nodes(effect)) {
       if (!replace(goal_.of_node(changed.node, state[changed.node]),
                    goal_.of_node(changed.node, changed.state)))
         return std::nullopt;
@@ -122,7 +120,7 @@ class Mender {
   /// How much is wrong with the instance and the nodes that it changes.
   [[nodiscard]] double wrongness(InstanceId id, const MoveEffect& effect) const {
     Deficit sum = goal_.of_instance(id, work_.state(), effect.placement);
-    for (const MoveEffect::Changed& changed : changed_of(effect))
+    for (const MoveEffect::Changed& changed : changed_nodes(effect))
       sum += goal_.of_node(changed.node, changed.state);
     return static_cast<double>(sum.count);
   }
@@ -138,7 +136,7 @@ class Mender {
     const NodeId secondary = work_.state()[id].secondary;
     each_move(id, [&](Move move) {
       const NodeId enters = move.target.is_none() ? secondary : move.target;
-      if (!only.empty() && std::ranges::find(only, enters) == only.end()) return;
+      if (!only.empty() && !contains(only, enters)) return;
       ++trials_;
       const auto effect = work_.effect(id, move);
       if (!effect) return;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/mend/mend.hpp"
@@ -146,7 +147,7 @@ class RepairGoal final : public Goal {
     for (const TagId tag : cluster_[id].exclusion_tags) {
       for (const InstanceId other : before[node].forth_primaries) {
         const auto& tags = cluster_[other].exclusion_tags;
-        if (other == id || std::ranges::find(tags, tag) == tags.end()) continue;
+        if (other == id || !contains(tags, tag)) continue;
         return fmt::format("parts it from {} on {} (exclusion tag {})", cluster_[other].alias,
                            cluster_[node].alias, cluster_.symbols[tag.index()]);
       }

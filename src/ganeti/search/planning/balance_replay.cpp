@@ -5,7 +5,7 @@
 
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 #include <fmt/format.h>
 

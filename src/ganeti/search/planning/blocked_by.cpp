@@ -3,8 +3,8 @@
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 #include <fmt/format.h>
 

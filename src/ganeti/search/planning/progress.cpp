@@ -16,18 +16,16 @@
 namespace ballast::ganeti {
 namespace {
 
-bool is_at(const Placement& now, const Placement& place) {
-  return now.primary == place.primary && now.secondary == place.secondary;
-}
-
 /// Is the instance, which stands there, as it was before the step?
 bool is_before(const Cluster& cluster, const Placement& now, const ResolvedStep& step) {
-  return is_at(now, step.from) && !(step.tier && is_on_tier(cluster[step.instance], *step.tier));
+  return is_same_place(now, step.from) &&
+         !(step.tier && is_on_tier(cluster[step.instance], *step.tier));
 }
 
 /// ... and as the step leaves it?
 bool is_after(const Cluster& cluster, const Placement& now, const ResolvedStep& step) {
-  return is_at(now, step.to) && (!step.tier || is_on_tier(cluster[step.instance], *step.tier));
+  return is_same_place(now, step.to) &&
+         (!step.tier || is_on_tier(cluster[step.instance], *step.tier));
 }
 
 /// How many of an instance's steps are made, `told` of them for certain; none where no number fits.

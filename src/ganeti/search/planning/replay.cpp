@@ -3,12 +3,14 @@
 #include "ballast/core/bytes.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
+#include "ballast/ganeti/words/names.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 #include <fmt/format.h>
 
@@ -22,16 +24,6 @@ using plan::ProblemKind;
 
 tl::unexpected<Problem> problem(ProblemKind kind, std::string text) {
   return tl::unexpected<Problem>({kind, std::move(text)});
-}
-
-bool is_same_place(const Placement& a, const Placement& b) {
-  return a.primary == b.primary && a.secondary == b.secondary;
-}
-
-std::string place_text(const Cluster& cluster, const Placement& placement) {
-  const std::string& primary = cluster[placement.primary].name;
-  return placement.secondary.is_none() ? primary
-                                       : primary + ":" + cluster[placement.secondary].name;
 }
 
 Problem refused(const Cluster& cluster, const Refusal& refusal) {
@@ -110,13 +102,13 @@ tl::expected<ResolvedStep, Problem> StepResolver::resolve(const plan::Step& step
   }
   if (!move) {
     return problem(ProblemKind::NotAStep,
-                   fmt::format("no single move leads from {} to {}", place_text(cluster_, *from),
-                               place_text(cluster_, *to)));
+                   fmt::format("no single move leads from {} to {}", place_names(cluster_, *from),
+                               place_names(cluster_, *to)));
   }
   if (!is_action_of(step.action, *move, cluster_[known->second])) {
     return problem(ProblemKind::NotAStep,
                    fmt::format("{} does not lead from {} to {}", quoted(step.action),
-                               place_text(cluster_, *from), place_text(cluster_, *to)));
+                               place_names(cluster_, *from), place_names(cluster_, *to)));
   }
   return ResolvedStep{{}, known->second, *from, *to, *move, {}};
 }
@@ -189,7 +181,7 @@ std::vector<InstanceId> PlanState::held_by(NodeId node) const {
   for (const auto* list :
        {&now.primaries, &now.secondaries, &now.forth_primaries, &now.forth_secondaries}) {
     for (const InstanceId i : *list) {
-      if (std::ranges::find(held, i) == held.end()) held.push_back(i);
+      if (!contains(held, i)) held.push_back(i);
     }
   }
   return held;
@@ -240,8 +232,8 @@ std::optional<Problem> PlanState::apply_move(const std::string& name, const Reso
   const Placement& now = state_[step.instance];
   if (!is_same_place(now, step.from)) {
     return Problem{ProblemKind::OtherState,
-                   fmt::format("{} is on {}, expected on {}", name, place_text(cluster_, now),
-                               place_text(cluster_, step.from))};
+                   fmt::format("{} is on {}, expected on {}", name, place_names(cluster_, now),
+                               place_names(cluster_, step.from))};
   }
   if (step.tier) return apply_tier_change(step);
   const NodeId new_primary = step.to.primary == now.primary ? NodeId() : step.to.primary;
@@ -308,8 +300,8 @@ std::optional<int> SamePhase::find_clash(const plan::Step& step, const std::vect
   for (const Use& earlier : uses_) {
     if (!use.is_of_node && !earlier.is_of_node) continue;
     if (use.waited_for.contains(earlier.step)) continue;
-    const bool is_shared = std::ranges::any_of(
-        earlier.nodes, [&](NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); });
+    const bool is_shared =
+        std::ranges::any_of(earlier.nodes, [&](NodeId node) { return contains(nodes, node); });
     if (is_shared) return earlier.step;
   }
   uses_.push_back(std::move(use));
@@ -322,9 +314,7 @@ std::optional<Problem> PlanState::reboot(NodeId node, int phase) {
     return Problem{ProblemKind::OtherState, fmt::format("{} is offline", name)};
   if (phase != reboot_phase_) rebooting_.clear();
   reboot_phase_ = phase;
-  const auto reboots_too = [&](NodeId other) {
-    return std::ranges::find(rebooting_, other) != rebooting_.end();
-  };
+  const auto reboots_too = [&](NodeId other) { return contains(rebooting_, other); };
   const NodeState& now = state_[node];
   for (const auto* held : {&now.primaries, &now.secondaries}) {
     for (const InstanceId i : *held) {

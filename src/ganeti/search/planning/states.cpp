@@ -5,8 +5,8 @@
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/moves/soft_rules.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 #include <fmt/format.h>
 

@@ -54,7 +54,7 @@ bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
 bool make(const Cluster& cluster, const Part& part, const BalanceOptions& options,
           BalanceStep& step, State& state) {
   const Placement& now = state[step.instance];
-  if (now.primary != step.before.primary || now.secondary != step.before.secondary) return false;
+  if (!is_same_place(now, step.before)) return false;
   auto effect = evaluate(cluster, state, step.instance, step.move, options.ignore_soft_errors);
   if (!effect) return false;
   step.before = now;

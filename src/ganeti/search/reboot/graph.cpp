@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/reboot/graph.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 
 #include <algorithm>
@@ -71,7 +72,7 @@ class Painter {
   void paint(std::size_t v) {
     const std::vector<int> used = neighbour_colours(v);
     int colour = 0;
-    while (std::ranges::find(used, colour) != used.end()) ++colour;
+    while (contains(used, colour)) ++colour;
     colour_[v] = colour;
   }
 

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "scene.hpp"
 
@@ -137,7 +138,7 @@ class Planner {
       MovingSet set;
       set.all = companions_on(cluster_, scene.state(scene.placement(i).primary), i);
       for (const InstanceId one : set.all) {
-        if (std::ranges::find(instances, one) != instances.end()) {
+        if (contains(instances, one)) {
           set.of_its_own.push_back(one);
           continue;
         }
@@ -196,7 +197,7 @@ class Planner {
       stuck.clear();
       const std::vector<NodeId> cleared = clear(list, scene, instances_of, relocate, stuck);
       if (cleared.empty()) return false;
-      std::erase_if(list, [&](NodeId n) { return std::ranges::find(cleared, n) != cleared.end(); });
+      std::erase_if(list, [&](NodeId n) { return contains(cleared, n); });
       scene.forget_history();
       groups.push_back({cleared, std::move(scene)});
     }
@@ -210,8 +211,7 @@ class Planner {
 };
 
 bool has_any_tag(const Node& node, const std::vector<std::string>& tags) {
-  return std::ranges::any_of(
-      node.tags, [&](const std::string& t) { return std::ranges::find(tags, t) != tags.end(); });
+  return std::ranges::any_of(node.tags, [&](const std::string& t) { return contains(tags, t); });
 }
 
 std::vector<bool> eligible_nodes(const Cluster& cluster, const State& state,
@@ -268,7 +268,7 @@ std::vector<RebootGroup> ordered(std::vector<RebootGroup> groups, const std::vec
     return a.nodes.size() > b.nodes.size();
   });
   std::stable_partition(groups.begin(), groups.end(), [&](const RebootGroup& group) {
-    return master.is_none() || std::ranges::find(group.nodes, master) == group.nodes.end();
+    return master.is_none() || !contains(group.nodes, master);
   });
   return groups;
 }
@@ -302,7 +302,7 @@ std::optional<std::vector<SceneGroup>> first_groups(const Planner& planner,
 RebootPlan plan_reboots(const Cluster& cluster, const State& state, const RebootOptions& options) {
   RebootPlan plan;
   const std::vector<bool> eligible = eligible_nodes(cluster, state, options);
-  if (std::ranges::find(eligible, true) == eligible.end()) {
+  if (!contains(eligible, true)) {
     plan.failure = RebootFailure::NoNodes;
     return plan;
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 
 namespace ballast::ganeti {
@@ -20,8 +21,8 @@ std::vector<NodeId> set_targets(const Cluster& cluster, const State& state, Inst
   const auto add_target = [&](NodeId node) {
     const bool is_usable = !node.is_none() && node != now.primary && !cluster[node].is_offline &&
                            cluster[node].group == cluster[now.primary].group &&
-                           std::ranges::find(group.nodes, node) == group.nodes.end();
-    if (is_usable && std::ranges::find(targets, node) == targets.end()) targets.push_back(node);
+                           !contains(group.nodes, node);
+    if (is_usable && !contains(targets, node)) targets.push_back(node);
   };
   if (const auto told = told_place(instance, group)) add_target(told->primary);
   add_target(now.secondary);

@@ -7,12 +7,13 @@
 #include "set_places.hpp"
 #include "words.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
 #include "ballast/ganeti/search/planning/round_trips.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "ballast/plan/select.hpp"
 
@@ -123,7 +124,7 @@ class RebootWriter {
     const Placement& now = trips_.state()[i];
     const bool is_swap = to.primary == now.secondary && to.secondary == now.primary;
     for (const NodeId node : {to.primary, is_swap ? NodeId() : to.secondary}) {
-      if (node.is_none() || std::ranges::find(group.nodes, node) == group.nodes.end()) continue;
+      if (node.is_none() || !contains(group.nodes, node)) continue;
       plan::Blocked blocked;
       blocked.text = cluster_[node].name + " reboots at the same time";
       blocked.gate = "reboots_together";

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/search/redundancy/nplus1.hpp"
 #include "ballast/ganeti/search/redundancy/spare_nodes.hpp"
@@ -79,15 +80,13 @@ class LeavingSearch {
       if (at.primary == node || at.secondary == node)
         return KeptNode{node, KeptNode::Why::InstanceStays, id, NodeId()};
     }
-    const auto is_out = [&](NodeId other) {
-      return other == node || std::find(is_gone_.begin(), is_gone_.end(), other) != is_gone_.end();
-    };
+    const auto is_out = [&](NodeId other) { return other == node || contains(is_gone_, other); };
     for (const NodeId other : node_ids(cluster_)) {
       if (!is_out(other) && after[other].fails_n1 && !state_[other].fails_n1)
         return KeptNode{node, KeptNode::Why::LosesN1, InstanceId(), other};
     }
     for (const NodeId other : nodes_that_cannot_be_emptied(remaining(node), after)) {
-      if (!is_out(other) && std::find(stuck_.begin(), stuck_.end(), other) == stuck_.end())
+      if (!is_out(other) && !contains(stuck_, other))
         return KeptNode{node, KeptNode::Why::CannotBeEmptied, InstanceId(), other};
     }
     return std::nullopt;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/search/redundancy/emptying.hpp"
 #include "failure_steps.hpp"
 
@@ -134,10 +135,7 @@ const std::optional<StuckInstance>& EvacuationCheck::stuck() const { return impl
 
 bool must_be_evacuable(const Cluster& cluster, NodeId node, const RedundancyOptions& options) {
   if (options.online_only && cluster[node].is_offline) return false;
-  const auto is_in = [](const auto& list, auto wanted) {
-    return std::find(list.begin(), list.end(), wanted) != list.end();
-  };
-  return !is_in(options.exempt, cluster[node].group) && !is_in(options.exempt_nodes, node);
+  return !contains(options.exempt, cluster[node].group) && !contains(options.exempt_nodes, node);
 }
 
 Evacuation global_redundancy(const Cluster& cluster, const State& state,

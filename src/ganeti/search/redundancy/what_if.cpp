@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/search/redundancy/emptying.hpp"
 #include "failure_steps.hpp"
 
@@ -50,8 +51,7 @@ class Damage {
   }
 
   [[nodiscard]] bool is_unit_gone(NodeId node, StorageKeyId unit) const {
-    return !unit.is_none() && std::find(gone_units_.begin(), gone_units_.end(),
-                                        std::pair(node, unit)) != gone_units_.end();
+    return !unit.is_none() && contains(gone_units_, std::pair(node, unit));
   }
 
   const Cluster& cluster_;
@@ -90,7 +90,7 @@ class Failure {
   [[nodiscard]] std::vector<InstanceId> hit_primaries(NodeId node) const {
     std::vector<InstanceId> hit;
     for (const InstanceId id : before_[node].primaries) {
-      const bool is_known = std::find(hit.begin(), hit.end(), id) != hit.end();
+      const bool is_known = contains(hit, id);
       if (!is_known && damage_.is_hit(cluster_[id], node)) hit.push_back(id);
     }
     return hit;

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/squeeze/steps.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "ballast/plan/select.hpp"
 
@@ -43,7 +44,7 @@ Steps move_steps(const State& before, const SqueezePlan& found, int first_step, 
     for (plan::Wait& wait : step.waits_for) *wait.step += first_step;
     for (plan::Unprotected& unprotected : step.unprotected) unprotected.until_step = step.n;
     const NodeId left = moves[i].before.primary;
-    if (std::ranges::find(found.nodes, left) == found.nodes.end()) continue;
+    if (!contains(found.nodes, left)) continue;
     if (found.action != SqueezeAction::Squeeze) continue;
     step.reason.code = "EMPTY_NODE";
     step.reason.text =

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/basis/outcome.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <fmt/format.h>
 
@@ -73,8 +74,7 @@ Severity severity_of(std::string_view code) {
   constexpr std::array<std::string_view, 7> kDangers = {
       "W-DOWNGRADE",         "W-FORCE-UPGRADE", "W-LEAVE-TOGETHER", "W-MEMBER-LEFT",
       "W-RESTART-WITH-DOWN", "W-SUSPEND",       "W-ZONE-EMPTIED"};
-  const bool is_danger =
-      code.starts_with("U-") || std::ranges::find(kDangers, code) != kDangers.end();
+  const bool is_danger = code.starts_with("U-") || contains(kDangers, code);
   return is_danger ? Severity::Danger : Severity::Warning;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/basis/wellness.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <fmt/format.h>
 
@@ -16,7 +17,7 @@ bool is_stuck_reason(std::string_view reason) {
   static constexpr std::array<std::string_view, 5> kReasons{"ImagePullBackOff", "ErrImagePull",
                                                             "InvalidImageName", "CrashLoopBackOff",
                                                             "CreateContainerConfigError"};
-  return std::ranges::find(kReasons, reason) != kReasons.end();
+  return contains(kReasons, reason);
 }
 
 }  // namespace

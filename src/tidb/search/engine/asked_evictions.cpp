@@ -4,6 +4,7 @@
 // else the operator does, as long as every store is Up.
 #include "ballast/tidb/search/engine/engine.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "store_word.hpp"
 
 #include <fmt/format.h>
@@ -20,8 +21,7 @@ void Engine::serve_evictions(Component c) {
   for (LiveSet& live : live_.of(c)) {
     for (LivePod& pod : live.pods) {
       Store* store = live_.store_of(pod.name);
-      const bool is_begun =
-          std::ranges::find(live_.asked_evictions, pod.name) != live_.asked_evictions.end();
+      const bool is_begun = contains(live_.asked_evictions, pod.name);
       if (store == nullptr) continue;
       if (pod.asked_eviction.empty()) {
         if (is_begun) end_when_ready(live, pod, *store);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include "ballast/tidb/search/engine/engine.hpp"
 
@@ -17,7 +18,7 @@ bool stops_later_components(std::string_view code) {
 }
 
 void add_once(std::vector<plan::CodedText>& list, plan::CodedText text) {
-  if (std::ranges::find(list, text) == list.end()) list.push_back(std::move(text));
+  if (!contains(list, text)) list.push_back(std::move(text));
 }
 
 }  // namespace

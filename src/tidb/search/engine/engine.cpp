@@ -2,6 +2,7 @@
 #include "ballast/tidb/search/engine/engine.hpp"
 #include "ballast/core/words.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 
 #include <fmt/format.h>
@@ -25,7 +26,7 @@ Engine::Engine(const Input& input)
       }
     }
     for (const SetSpec& set : input.desired.of(c)) {
-      if (std::ranges::find(order, set.name) == order.end()) order.push_back(set.name);
+      if (!contains(order, set.name)) order.push_back(set.name);
     }
     // A component that the wished side does not name at all stays as it is.
     if (!input.desired.given[index_of(c)]) continue;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/engine/engine.hpp"
@@ -88,7 +89,7 @@ bool Engine::limit_reached(const SetSpec& spec, const LiveSet& live, const std::
                                 : static_cast<std::int64_t>(live.failures.size());
   if (used < spec.max_failover) return false;
   std::vector<std::string>& left = unreplaced_[live.statefulset];
-  if (std::ranges::find(left, pod) == left.end()) left.push_back(pod);
+  if (!contains(left, pod)) left.push_back(pod);
   std::erase_if(out_.warnings, [&](const plan::Warning& w) {
     return w.code == "W-FAILOVER-LIMIT" && w.subject.name == live.statefulset;
   });

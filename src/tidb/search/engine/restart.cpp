@@ -5,6 +5,7 @@
 #include "ballast/tidb/search/basis/wellness.hpp"
 #include "ballast/tidb/search/engine/engine.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "store_word.hpp"
 
 #include <fmt/format.h>
@@ -183,7 +184,7 @@ const LivePod* Engine::next_to_evict(const LiveSet& live, std::int64_t below,
                                      const std::vector<std::string>& passed_over) const {
   for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) {
     const Store* store = live_.store_of(pod->name);
-    const bool is_passed = std::ranges::find(passed_over, pod->name) != passed_over.end();
+    const bool is_passed = contains(passed_over, pod->name);
     if (pod->ordinal >= below || is_passed || pod->updated) continue;
     if (store != nullptr && store->state != StoreState::Tombstone) return &*pod;
   }
@@ -193,9 +194,8 @@ const LivePod* Engine::next_to_evict(const LiveSet& live, std::int64_t below,
 /// Pods that came in the last pass have no store yet and are passed over: what is emptied first is
 /// the next outdated one.
 void Engine::tell_early_eviction(const LiveSet& live, const std::vector<std::string>& added) {
-  const bool waits = std::ranges::any_of(live.pods, [&](const LivePod& pod) {
-    return !pod.updated && std::ranges::find(added, pod.name) != added.end();
-  });
+  const bool waits = std::ranges::any_of(
+      live.pods, [&](const LivePod& pod) { return !pod.updated && contains(added, pod.name); });
   const LivePod* next = waits ? next_to_evict(live, live.pods.back().ordinal, added) : nullptr;
   if (next != nullptr && !next->evict_begin) evicted_early_ = next->name;
 }

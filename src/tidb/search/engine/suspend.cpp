@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // suspendAction.suspendStatefulSet: the StatefulSets of a component go with all of their pods, and
 // come again when it is taken off. Claims, volumes, services and ConfigMaps stay.
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/engine/engine.hpp"
@@ -129,7 +130,7 @@ bool Engine::other_goes(const std::string& name) const {
   const auto phase = live_.other_phases.find(name);
   const bool already = phase != live_.other_phases.end() && phase->second == "Suspend";
   const bool runs = input_.current && input_.current->other_components.contains(name);
-  return runs && !already && std::ranges::find(others, name) != others.end();
+  return runs && !already && contains(others, name);
 }
 
 void Engine::suspend_other(const std::string& name) {
@@ -145,9 +146,7 @@ void Engine::resume_other(const std::string& name) {
   const auto phase = live_.other_phases.find(name);
   if (phase == live_.other_phases.end() || phase->second != "Suspend" || !stop_code_.empty())
     return;
-  if (!input_.desired.other_components.contains(name) ||
-      std::ranges::find(others, name) != others.end())
-    return;
+  if (!input_.desired.other_components.contains(name) || contains(others, name)) return;
   Line step;
   step.action = Action::CreateStatefulSet;
   step.other = name;

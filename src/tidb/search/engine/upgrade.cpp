@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/search/basis/changes.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
@@ -80,7 +81,7 @@ void Engine::update_configs(const SetSpec& spec, LiveSet& live) {
 Engine::Going Engine::may_change_template(const SetSpec& spec, LiveSet& live,
                                           const std::vector<std::string>& fields) {
   const Component c = spec.component;
-  if (std::ranges::find(fields, "dataSubDir") != fields.end()) {
+  if (contains(fields, "dataSubDir")) {
     const std::string pod = live.pods.empty() ? "-" : live.pods.back().name;
     if (!refuse(c, spec.name, pod, "U-DATA-SUBDIR", "dataSubDir must stay as it is",
                 "it changes, and the pods would start on an empty directory")) {
@@ -89,7 +90,7 @@ Engine::Going Engine::may_change_template(const SetSpec& spec, LiveSet& live,
   }
   std::int64_t total = 0;
   for (const std::string& set : order_[index_of(c)]) total += target(c, set);
-  const bool requests = std::ranges::find(fields, "requests") != fields.end();
+  const bool requests = contains(fields, "requests");
   if (requests) {
     std::vector<std::string> pods;
     for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) pods.push_back(pod->name);
@@ -127,7 +128,7 @@ Engine::Going Engine::update_template(const SetSpec& spec, LiveSet& live) {
   step.reason = by_hand   ? "pods are not restarted; delete them by hand"
                 : is_free ? "the partition holds nothing back: pods restart at once"
                           : "the partition holds all pods back, so nothing restarts yet";
-  if (std::ranges::find(fields, "config") != fields.end()) {
+  if (contains(fields, "config")) {
     step.substeps.push_back(fmt::format("write ConfigMap {} (+digest)", spec.config_map));
   }
   step.substeps.push_back(

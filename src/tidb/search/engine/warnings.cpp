@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
@@ -343,7 +344,7 @@ void Engine::finish() {
       scales[index_of(*step.component)] = true;
     if (step.set.empty() || step.action == Action::LabelPods) continue;
     auto& sets = changed[index_of(*step.component)];
-    if (std::ranges::find(sets, step.set) == sets.end()) sets.push_back(step.set);
+    if (!contains(sets, step.set)) sets.push_back(step.set);
   }
   if (std::ranges::any_of(changed, [](const auto& sets) { return sets.size() > 1; })) {
     note("N-SET-ORDER",

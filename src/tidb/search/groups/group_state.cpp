@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "group_state.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -67,7 +68,7 @@ std::size_t weakest(const GroupState& group, bool updated, const std::string& le
     if (instance.pod.updated == updated && counts(instance)) left.push_back(i);
   }
   const auto pod = [&](std::size_t i) -> const LivePod& { return group.instances[i].pod; };
-  prefer(left, [&](std::size_t i) { return std::ranges::find(preferred, i) != preferred.end(); });
+  prefer(left, [&](std::size_t i) { return contains(preferred, i); });
   if (!leader.empty()) prefer(left, [&](std::size_t i) { return pod(i).name != leader; });
   prefer(left, [&](std::size_t i) { return !pod(i).running; });
   prefer(left, [&](std::size_t i) { return !pod(i).ready || group.instances[i].fresh; });

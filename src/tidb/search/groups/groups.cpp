@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/groups/groups.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
@@ -122,7 +123,7 @@ void GroupPlanner::component(Component c) {
 void GroupPlanner::open_gates(Component c) {
   if (c == Component::Pd || input_.desired.no_constraints) return;
   for (GroupState& group : groups_[index_of(c)]) {
-    if (std::ranges::find(group.fields, "version") == group.fields.end()) continue;
+    if (!contains(group.fields, "version")) continue;
     const auto wanted = parse_version(group.wished->version);
     for (const Component before : kComponents) {
       if (before >= c) break;
@@ -181,7 +182,7 @@ GroupPlanner::Going GroupPlanner::begin(GroupState& group) {
     return true;
   }
   if (group.wished == nullptr) return true;
-  const bool requests = std::ranges::find(group.fields, "requests") != group.fields.end();
+  const bool requests = contains(group.fields, "requests");
   if (requests) {
     std::vector<std::string> names;
     for (const Instance& instance : group.instances) names.push_back(instance.pod.name);

@@ -1,26 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/placement/node_match.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 namespace ballast::tidb {
 
 namespace {
 
-std::optional<std::int64_t> whole(const std::string& text) {
-  std::int64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (text.empty() || error != std::errc{} || stop != end) return std::nullopt;
-  return number;
-}
-
 bool compares(const Requirement& requirement, const std::string& label) {
   if (requirement.values.size() != 1) return false;
-  const auto left = whole(label);
-  const auto right = whole(requirement.values.front());
+  const auto left = parse_number<std::int64_t>(label);
+  const auto right = parse_number<std::int64_t>(requirement.values.front());
   if (!left || !right) return false;
   return requirement.op == Requirement::Op::Gt ? *left > *right : *left < *right;
 }
@@ -28,8 +21,7 @@ bool compares(const Requirement& requirement, const std::string& label) {
 bool matches(const Requirement& requirement, const std::map<std::string, std::string>& labels) {
   const auto label = labels.find(requirement.key);
   const bool exists = label != labels.end();
-  const bool listed =
-      exists && std::ranges::find(requirement.values, label->second) != requirement.values.end();
+  const bool listed = exists && contains(requirement.values, label->second);
   switch (requirement.op) {
     case Requirement::Op::In:
       return listed;

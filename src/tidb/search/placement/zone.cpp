@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/placement/zone.hpp"
+#include "ballast/core/contains.hpp"
 
 #include <algorithm>
 #include <array>
@@ -12,9 +13,7 @@ constexpr std::array kZoneKeys{std::string_view{"topology.kubernetes.io/zone"},
                                std::string_view{"failure-domain.beta.kubernetes.io/zone"},
                                std::string_view{"zone"}};
 
-bool is_zone_key(std::string_view key) {
-  return std::ranges::find(kZoneKeys, key) != kZoneKeys.end();
-}
+bool is_zone_key(std::string_view key) { return contains(kZoneKeys, key); }
 
 }  // namespace
 
@@ -63,8 +62,7 @@ std::string ZoneFinder::pinned_to(const SetSpec& set) const {
     std::string here;
     for (const Requirement& requirement : term) {
       const bool fixes = requirement.op == Requirement::Op::In && requirement.values.size() == 1;
-      if (fixes && std::ranges::find(keys_, requirement.key) != keys_.end())
-        here = requirement.values.front();
+      if (fixes && contains(keys_, requirement.key)) here = requirement.values.front();
     }
     if (here.empty() || (!zone.empty() && here != zone)) return "";
     zone = here;

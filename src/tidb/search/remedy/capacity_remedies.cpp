@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -194,7 +195,7 @@ void uncordoned(Candidates& into, const Input& input) {
   const auto apply = [](const std::vector<std::string>& names) {
     return [names](Input& tried) {
       for (Machine& node : tried.live.nodes) {
-        if (std::ranges::find(names, node.name) != names.end()) node.unschedulable = false;
+        if (contains(names, node.name)) node.unschedulable = false;
       }
     };
   };

@@ -2,6 +2,7 @@
 #include "ballast/tidb/search/remedy/parts.hpp"
 #include "ballast/core/words.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 
 #include <fmt/format.h>
@@ -83,7 +84,7 @@ void add_slots(Candidates& into, const Input& input, const Line& block,
   std::vector<std::int64_t> named = spec->slots;
   const auto most = static_cast<std::size_t>(live->replicas - spec->replicas) + named.size();
   for (const LivePod& pod : live->pods) {
-    const bool listed = std::ranges::find(pods, pod.name) != pods.end();
+    const bool listed = contains(pods, pod.name);
     if (listed && named.size() < most) named.push_back(pod.ordinal);
   }
   std::ranges::sort(named);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
 #include "ballast/tidb/search/steps/plan_steps.hpp"
@@ -146,9 +147,8 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
       "data is not needed, or mark it with tidb.pingcap.com/pvc-defer-deleting",
       {Loss::Data, "what the claim holds is lost"}, {}, std::move(commands),
       [claims](Input& changed) {
-        std::erase_if(changed.live.claims, [&](const Claim& claim) {
-          return std::ranges::find(claims, claim.name) != claims.end();
-        });
+        std::erase_if(changed.live.claims,
+                      [&](const Claim& claim) { return contains(claims, claim.name); });
       });
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/replay/after_steps.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
 #include "live_edit.hpp"
 
@@ -77,9 +78,8 @@ class Applier {
         replace(set, step);
         return;
       case Action::FailoverClear:
-        std::erase_if(set.failures, [&](const Failure& failure) {
-          return std::ranges::find(step.dropped, failure.pod) != step.dropped.end();
-        });
+        std::erase_if(set.failures,
+                      [&](const Failure& failure) { return contains(step.dropped, failure.pod); });
         return;
       case Action::ExpandVolume:
         if (wished != nullptr) expand(set, *wished, step);

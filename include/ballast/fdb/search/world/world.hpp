@@ -274,4 +274,12 @@ bool is_tolerant(World& world, const DatabaseGate& gate);
 /// The fault tolerance that the configured mode wants is there; otherwise why not.
 std::optional<std::string> lacks_fault_tolerance(const World& world);
 
+/// In their order: whoever records a step sorts its targets.
+inline std::vector<std::string> ids_of(const std::vector<Member*>& groups) {
+  std::vector<std::string> ids;
+  ids.reserve(groups.size());
+  for (const Member* group : groups) ids.push_back(group->id);
+  return ids;
+}
+
 }  // namespace ballast::fdb

@@ -15,6 +15,9 @@
 namespace ballast::ganeti::cli {
 
 enum class RunKind { Tiered, Standard };
+constexpr std::string_view word_of(RunKind kind) {
+  return kind == RunKind::Tiered ? "tiered" : "standard";
+}
 
 /// A finished run with what is said about it.
 struct CapacityAnswer {

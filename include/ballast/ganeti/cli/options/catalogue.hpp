@@ -24,6 +24,10 @@ struct CatalogueRow {
   std::optional<ballast::cli::Range> range = {};
 };
 
+/// Values of `is_reference`, for the tables.
+inline constexpr bool kReference = true;
+inline constexpr bool kOurs = false;
+
 std::span<const CatalogueRow> input_rows();
 std::span<const CatalogueRow> output_rows();
 std::span<const CatalogueRow> search_rows();

@@ -14,6 +14,7 @@
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
+#include "ballast/ganeti/search/kernel/reference_sort.hpp"
 
 namespace ballast::ganeti::alloc {
 
@@ -75,6 +76,9 @@ struct ScopedCluster {
     return *states[node.index()];
   }
 };
+
+/// Those of the scope, ascending.
+std::vector<NodeId> nodes_of_group(const ScopedCluster& scope, GroupId group);
 
 /// Keeps the states that a run of steps makes; addresses stay valid.
 using StateStore = std::deque<NodeState>;
@@ -138,9 +142,6 @@ double price_of_change(const ScopedCluster& scope, const Record& record, const P
 
 /// Gives the lists' negative entries the key of the instance that was just placed.
 void rename_new(NodeState& state, std::int32_t key);
-
-/// The reference's order of doubles: every comparison with NaN says "greater".
-inline bool is_greater(double a, double b) { return !(a < b) && !(a == b); }
 
 /// Stable bottom-up merge sort that only asks "greater(i, j)" of positions below `count`. Where
 /// that is no order (NaN), the exact steps are part of the answer.

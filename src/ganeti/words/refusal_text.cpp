@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 namespace ballast::ganeti {
 namespace {
-
-std::string whole(double value) { return fixed(value, 0); }
 
 class Teller {
  public:
@@ -31,8 +30,8 @@ class Teller {
  private:
   [[nodiscard]] const Node& node() const { return cluster_[refusal_.node]; }
   [[nodiscard]] const NodeState& node_state() const { return state_[refusal_.node]; }
-  [[nodiscard]] std::string wanted() const { return whole(refusal_.wanted); }
-  [[nodiscard]] std::string available() const { return whole(refusal_.available); }
+  [[nodiscard]] std::string wanted() const { return rounded(refusal_.wanted); }
+  [[nodiscard]] std::string available() const { return rounded(refusal_.available); }
   /// Where as much as is wanted is there, and still it is refused: something must be left.
   [[nodiscard]] std::string_view more_than() const {
     return refusal_.wanted <= refusal_.available ? "more than " : "";
@@ -114,7 +113,7 @@ class Teller {
     for (const TagId tag : instance_.exclusion_tags) {
       for (const InstanceId other : node_state().forth_primaries) {
         const auto& tags = cluster_[other].exclusion_tags;
-        if (std::find(tags.begin(), tags.end(), tag) == tags.end()) continue;
+        if (!contains(tags, tag)) continue;
         return fmt::format("exclusion tag {}: {} with the same tag is{}",
                            cluster_.symbols[tag.index()], cluster_[other].alias, where());
       }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/planning/rule_text.hpp"
+#include "ballast/ganeti/words/rule_text.hpp"
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/words.hpp"
@@ -12,8 +12,6 @@
 
 namespace ballast::ganeti {
 namespace {
-
-std::string whole(double value) { return fixed(value, 0); }
 
 const PlacementRule* rule_of(const Cluster& cluster, RuleId id) {
   return id < 0 ? nullptr : &cluster.rules[id];
@@ -90,8 +88,8 @@ std::string some_of(std::span<const std::string_view> names) {
 std::string rule_text(const Cluster& cluster, const Refusal& refusal, std::string_view others) {
   const std::string where =
       refusal.node.is_none() ? std::string() : " on " + cluster[refusal.node].alias;
-  const std::string wanted = whole(refusal.wanted);
-  const std::string available = whole(refusal.available);
+  const std::string wanted = rounded(refusal.wanted);
+  const std::string available = rounded(refusal.available);
   const std::string name = refusal.rule_spec >= 0 ? name_of_spec(cluster, refusal.rule_spec)
                                                   : name_of_rule(cluster, refusal.placement_rule);
   const std::string whom = others.empty() ? "" : fmt::format(" ({})", others);
