@@ -85,15 +85,6 @@ class Mover {
   bool relaxes_;  ///< for what leaves an offline node
 };
 
-class StatesOf final : public NodeStates {
- public:
-  explicit StatesOf(const State& state) : state_(state) {}
-  [[nodiscard]] const NodeState& at(NodeId node) const override { return state_[node]; }
-
- private:
-  const State& state_;
-};
-
 InstanceRef own(const Cluster& cluster, const State& state, InstanceId id) {
   return {id, &cluster[id], state[id], false};
 }
@@ -291,11 +282,6 @@ MaybeRefusal soft_refusal(const Cluster& cluster, const State& state, InstanceId
   Mover mover(cluster, states, own(cluster, state, id), Checks::All, false);
   const Evaluation strict = evaluate_kind(mover, move);
   return strict ? std::nullopt : MaybeRefusal(strict.error());
-}
-
-Evaluation evaluate_emergency(const Cluster& cluster, const State& state, InstanceId id,
-                              Move move) {
-  return evaluate_on(cluster, StatesOf(state), own(cluster, state, id), move, Checks::Hard);
 }
 
 Evaluation evaluate_unchecked(const Cluster& cluster, const State& state, InstanceId id,

@@ -46,10 +46,6 @@ struct MoveEffect {
 /// A missing secondary where the reference dies (drbd without one): reason Internal, rule Internal.
 tl::expected<MoveEffect, Refusal> evaluate(const Cluster& cluster, const State& state,
                                            InstanceId instance, Move move, bool force);
-/// What would have to happen if a node failed: forced, and neither reserves nor unknown units stand
-/// in the way, nor rules of administrators.
-tl::expected<MoveEffect, Refusal> evaluate_emergency(const Cluster& cluster, const State& state,
-                                                     InstanceId instance, Move move);
 /// What a move would give if no rule forbade it; fails only where there is no secondary to work
 /// with.
 tl::expected<MoveEffect, Refusal> evaluate_unchecked(const Cluster& cluster, const State& state,

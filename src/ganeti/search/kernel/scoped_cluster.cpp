@@ -7,24 +7,12 @@
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/moves/on_nodes.hpp"
 #include "ballast/ganeti/rules/prices.hpp"
-#include "ballast/ganeti/search/kernel/emergency.hpp"
 #include "ballast/ganeti/search/kernel/reference_sort.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
 
 const NodeState kNobody;
-
-class StatesOf final : public NodeStates {
- public:
-  explicit StatesOf(const Overlay& overlay) : overlay_(overlay) {}
-  [[nodiscard]] const NodeState& at(NodeId node) const override { return overlay_[node]; }
-
- private:
-  const Overlay& overlay_;
-};
-
-enum class Asking : std::uint8_t { All, NoRules };
 
 /// Reserves of the nodes that a step changes, and the rules of administrators.
 MaybeRefusal check_step(const Overlay& overlay, const Record& record, const MoveEffect& effect) {
@@ -40,41 +28,30 @@ MaybeRefusal check_step(const Overlay& overlay, const Record& record, const Move
       view_of(overlay));
 }
 
-MaybeRefusal make(Overlay& overlay, Record& record, Move move, bool force, Asking asking) {
+MaybeRefusal make(Overlay& overlay, Record& record, Move move, bool force) {
   auto effect = evaluate_on(overlay.cluster(), StatesOf(overlay), record.ref(), move,
                             force ? Checks::Hard : Checks::All);
   if (!effect) return effect.error();
-  if (asking == Asking::All) {
-    if (auto no = check_step(overlay, record, *effect)) return no;
-  }
-  for (MoveEffect::Changed& changed : changed_nodes(*effect))
-    overlay.put(changed.node, std::move(changed.state));
-  record.placement = effect->placement;
+  if (auto no = check_step(overlay, record, *effect)) return no;
+  overlay.make(record, std::move(*effect));
   return std::nullopt;
-}
-
-MaybeRefusal fail_over_asking(Overlay& overlay, Record& record, bool force, Asking asking) {
-  (void)overlay[record.placement.primary];  // dies before anything is checked
-  (void)overlay[record.placement.secondary];
-  return make(overlay, record, {MoveKind::Failover, NodeId()}, force, asking);
 }
 
 }  // namespace
 
-MaybeRefusal fail_over(Overlay& overlay, Record& record, bool force) {
-  return fail_over_asking(overlay, record, force, Asking::All);
+void Overlay::make(Record& record, MoveEffect&& effect) {
+  for (MoveEffect::Changed& changed : changed_nodes(effect))
+    put(changed.node, std::move(changed.state));
+  record.placement = effect.placement;
 }
 
-MaybeRefusal fail_over_in_emergency(Overlay& overlay, Record& record) {
-  return fail_over_asking(overlay, record, true, Asking::NoRules);
+MaybeRefusal fail_over(Overlay& overlay, Record& record, bool force) {
+  overlay.scope().look_up(record.placement);
+  return make(overlay, record, {MoveKind::Failover, NodeId()}, force);
 }
 
 MaybeRefusal fail_over_to(Overlay& overlay, Record& record, NodeId target, bool force) {
-  return make(overlay, record, {MoveKind::FailoverToAny, target}, force, Asking::All);
-}
-
-MaybeRefusal fail_over_to_in_emergency(Overlay& overlay, Record& record, NodeId target) {
-  return make(overlay, record, {MoveKind::FailoverToAny, target}, true, Asking::NoRules);
+  return make(overlay, record, {MoveKind::FailoverToAny, target}, force);
 }
 
 MaybeRefusal replace_secondary(Overlay& overlay, Record& record, NodeId target, bool force) {
@@ -92,7 +69,7 @@ MaybeRefusal replace_secondary(Overlay& overlay, Record& record, NodeId target, 
   }
   (void)overlay[target];
   (void)overlay[primary];
-  return make(overlay, record, {MoveKind::ReplaceSecondary, target}, force, Asking::All);
+  return make(overlay, record, {MoveKind::ReplaceSecondary, target}, force);
 }
 
 std::vector<NodeId> nodes_of_group(const ScopedCluster& scope, GroupId group) {

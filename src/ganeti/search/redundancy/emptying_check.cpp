@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/redundancy/emptying_check.hpp"
-#include "ballast/ganeti/search/kernel/emergency.hpp"
 
 #include <algorithm>
 
 #include "ballast/ganeti/search/redundancy/emptying.hpp"
 #include "ballast/ganeti/search/redundancy/emptying_summary.hpp"
+#include "rescue.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
@@ -40,7 +40,6 @@ class Emptying {
   Emptying(const Attached& attached, NodeId node)
       : attached_(attached),
         node_(node),
-        group_((*attached.scope->cluster)[node].group),
         overlay_(*attached.scope),
         keys_(attached.scope->instances.count()) {
     for (const auto& [id, state] : attached.states) overlay_.put(id, state);
@@ -55,13 +54,26 @@ class Emptying {
 
   // The steps of empty_by().
   std::optional<StuckNode> fail_over(InstanceId id) {
-    Record record = current(id.value());
-    if (auto no = fail_over_in_emergency(overlay_, record)) return stuck(record, *no);
-    moved_.emplace_back(id.value(), record);
+    const Record record = current(id.value());
+    attached_.scope->look_up(record.placement);
+    return move(id, record, rescue_.fail_over(record.ref()));
+  }
+  std::optional<StuckNode> restart(InstanceId id) {
+    const Record record = current(id.value());
+    return move(id, record, rescue_.restart(record.ref(), escapes(), table(group_nodes())));
+  }
+  std::optional<StuckNode> recreate(InstanceId id) {
+    const Record record = current(id.value());
+    Rescued made = rescue_.recreate(record.ref(), escapes(), table(attached_.scope->nodes));
+    if (!made) {
+      std::ranges::reverse(made.error());
+      return stuck(record, made.error());
+    }
+    auto& [target, state] = made->nodes.front();
+    rename_new(state, ++keys_);
+    overlay_.put(target, std::move(state));
     return std::nullopt;
   }
-  std::optional<StuckNode> restart(InstanceId id) { return move_shared(id.value()); }
-  std::optional<StuckNode> recreate(InstanceId id) { return recreate(current(id.value())); }
   static bool surely_take(const std::vector<InstanceId>&, const std::vector<InstanceId>&) {
     return false;  // what can be said cheaply, CapacitySummary said before
   }
@@ -74,16 +86,27 @@ class Emptying {
     return attached_.record(key);
   }
 
-  [[nodiscard]] StuckNode stuck(const Record& record, const Refusal& refusal) const {
-    return {node_, record.instance, refusal};
+  std::optional<StuckNode> move(InstanceId id, Record record, Rescued&& rescued) {
+    if (!rescued) return stuck(record, rescued.error());
+    overlay_.make(record, std::move(*rescued));
+    moved_.emplace_back(id.value(), record);
+    return std::nullopt;
   }
 
-  template <class Visit>
-  void for_each_escape(Visit visit) const {
-    const Cluster& cluster = *attached_.scope->cluster;
-    for (const NodeId target : attached_.scope->nodes) {
-      if (target != node_ && cluster[target].group == group_) visit(target);
-    }
+  /// The last node's refusal stands for all.
+  [[nodiscard]] StuckNode stuck(const Record& record, const std::vector<Refusal>& refusals) const {
+    const Refusal alone{FailReason::Mem, Rule::GlobalNPlusOne, node_, -1, {}, 0, 0};
+    return {node_, record.instance, refusals.empty() ? alone : refusals.back()};
+  }
+
+  [[nodiscard]] std::vector<NodeId> group_nodes() const {
+    return nodes_of_group(*attached_.scope, overlay_.cluster()[node_].group);
+  }
+
+  [[nodiscard]] std::vector<NodeId> escapes() const {
+    std::vector<NodeId> others = group_nodes();
+    std::erase(others, node_);
+    return others;
   }
 
   [[nodiscard]] ScoreSheet table(std::span<const NodeId> nodes) const {
@@ -92,74 +115,11 @@ class Emptying {
     return {*attached_.scope->cluster, states, nodes};
   }
 
-  std::optional<StuckNode> move_shared(std::int32_t key) {
-    const Record record = current(key);
-    const ScoreSheet scores = table(group_nodes());
-    std::optional<Overlay> best;
-    double best_score = 0;
-    Record best_record;
-    Refusal last{FailReason::Mem, Rule::GlobalNPlusOne, node_, -1, {}, 0, 0};
-    for_each_escape([&](NodeId target) {
-      Overlay tried = overlay_;
-      Record placed = record;
-      if (auto no = fail_over_to_in_emergency(tried, placed, target)) {
-        last = *no;
-        return;
-      }
-      const double score = scores.total_with(tried.changes());
-      if (best && best_score < score) return;
-      best.emplace(std::move(tried));
-      best_score = score;
-      best_record = placed;
-    });
-    if (!best) return stuck(record, last);
-    overlay_ = std::move(*best);
-    moved_.emplace_back(key, best_record);
-    return std::nullopt;
-  }
-
-  [[nodiscard]] std::vector<NodeId> group_nodes() const {
-    std::vector<NodeId> nodes;
-    for (const NodeId node : attached_.scope->nodes) {
-      if ((*attached_.scope->cluster)[node].group == group_) nodes.push_back(node);
-    }
-    return nodes;
-  }
-
-  std::optional<StuckNode> recreate(Record record) {
-    const Cluster& cluster = *attached_.scope->cluster;
-    const ScoreSheet scores = table(attached_.scope->nodes);
-    std::vector<std::pair<NodeId, NodeState>> placed;
-    std::vector<double> metrics;
-    Refusal last{FailReason::Mem, Rule::GlobalNPlusOne, node_, -1, {}, 0, 0};
-    for_each_escape([&](NodeId target) {
-      record.placement = {target, NodeId(), record.placement.location_score};
-      MaybeRefusal no = check_policy(cluster, target, *record.instance);
-      NodeState state = overlay_[target];
-      if (!no) no = add_primary(cluster, target, state, record.ref(), true);
-      if (no) {
-        last = *no;
-        return;
-      }
-      const ChangedNode change{target, &state};
-      metrics.push_back(scores.total_with(std::span(&change, 1)));
-      placed.emplace_back(target, std::move(state));
-    });
-    if (placed.empty()) return stuck(record, last);
-    std::reverse(metrics.begin(), metrics.end());
-    const auto order = reference_order(metrics.size(), [&](std::size_t a, std::size_t b) {
-      return is_greater(metrics[a], metrics[b]);
-    });
-    auto& [target, state] = placed[placed.size() - 1 - order.front()];
-    rename_new(state, ++keys_);
-    overlay_.put(target, std::move(state));
-    return std::nullopt;
-  }
-
   const Attached& attached_;
   NodeId node_;
-  GroupId group_;
   Overlay overlay_;
+  StatesOf<Overlay> nodes_{overlay_};
+  Rescue rescue_{overlay_.cluster(), nodes_};
   std::int32_t keys_;  ///< entries of the map, the new instance included once it is attached
   std::vector<std::pair<std::int32_t, Record>> moved_;
 };

@@ -75,6 +75,11 @@ struct ScopedCluster {
     if (!has(node)) throw ReferenceDies{node.value()};
     return *states[node.index()];
   }
+  /// Dies where one of the two nodes is not in scope, as the reference does before a failover.
+  void look_up(const Placement& placement) const {
+    (void)(*this)[placement.primary];
+    (void)(*this)[placement.secondary];
+  }
 };
 
 /// Those of the scope, ascending.
@@ -111,6 +116,8 @@ class Overlay {
     }
     changed_.emplace_back(node, std::move(state));
   }
+  /// The nodes and the record become as the effect says.
+  void make(Record& record, MoveEffect&& effect);
   [[nodiscard]] const std::vector<std::pair<NodeId, NodeState>>& changed() const {
     return changed_;
   }
