@@ -19,6 +19,7 @@ function(ballast_library name folder)
     target_link_libraries(ballast_${name} PUBLIC $<BUILD_INTERFACE:ballast_options>)
     target_link_libraries(ballast_${name} PUBLIC ${ARGN})
     ballast_exported(${name} PUBLIC)
+    ballast_unity(ballast_${name})
     if(BALLAST_IS_HARDENED AND name IN_LIST BALLAST_INNER_LOOPS)
       target_compile_options(ballast_${name} PRIVATE -U_GLIBCXX_ASSERTIONS)  # not what the precompiled headers were read with
     else()

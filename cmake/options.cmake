@@ -20,7 +20,7 @@ target_compile_options(ballast_options INTERFACE
   -Woverloaded-virtual -Wformat=2 -Wnull-dereference)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(ballast_options INTERFACE
-    -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast)
+    -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast -Wzero-as-null-pointer-constant)
 endif()
 if(BALLAST_WERROR)
   target_compile_options(ballast_options INTERFACE -Werror)
@@ -58,8 +58,10 @@ if(BALLAST_SANITIZE)
   target_link_options(ballast_options INTERFACE ${sanitize})
 endif()
 
-# Most of a small file's compile time goes into the same few headers of the standard library and of fmt: they are read once.
-# The dev preset goes without, so that no file lives on an include of this list.
+# Most of a small file's compile time goes into the same headers and the same templates. So the commonest headers are read once, and the
+# files of a folder are compiled as one (a unity build): names that are local to a file have to be unique in their folder.
+# The dev preset goes without both, so that no file lives on what another includes.
+option(BALLAST_UNITY "Compile each folder as one file" ON)
 option(BALLAST_PRECOMPILE "Precompiled headers" ON)
 if(BALLAST_PRECOMPILE)
   file(WRITE "${CMAKE_BINARY_DIR}/generated/precompiled.cpp.tmp" "// Carries the precompiled headers that all targets share.\n")
@@ -77,5 +79,14 @@ endif()
 function(ballast_precompiled_headers target)
   if(BALLAST_PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM ballast_precompiled)
+  endif()
+endfunction()
+
+# ballast_unity(TARGET): its sources are compiled as one.
+function(ballast_unity target)
+  if(BALLAST_UNITY)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+    # GCC takes an included source for a header, in which local types would be a mistake.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   endif()
 endfunction()

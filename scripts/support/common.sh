@@ -49,6 +49,6 @@ build() {
   configure "$preset"
   log=$(mktemp)
   say "building build/$preset (the first time takes some minutes)"
-  ninja -C "build/$preset" "$@" >"$log" 2>&1 || { cat "$log" >&2; rm -f "$log"; exit 1; }
+  ninja -C "build/$preset" -j "$(nproc)" "$@" >"$log" 2>&1 || { cat "$log" >&2; rm -f "$log"; exit 1; }
   rm -f "$log"
 }

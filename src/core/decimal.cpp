@@ -84,7 +84,7 @@ std::string round_digits(std::string_view digits, std::size_t count) {
   return "1" + kept;
 }
 
-std::string join(std::string integer, const std::string& fraction) {
+std::string with_point(std::string integer, const std::string& fraction) {
   if (integer.empty()) integer = "0";
   return fraction.empty() ? integer : integer + "." + fraction;
 }
@@ -95,13 +95,13 @@ std::string fixed_magnitude(const Digits& number, int decimals) {
     const auto whole = static_cast<std::size_t>(number.exponent);
     const std::string rounded = round_digits(number.digits, whole + places);
     const std::size_t integer = whole + (rounded.size() - whole - places);
-    return join(rounded.substr(0, integer), rounded.substr(integer));
+    return with_point(rounded.substr(0, integer), rounded.substr(integer));
   }
   const std::string padded =
       std::string(static_cast<std::size_t>(-number.exponent), '0') + number.digits;
   const std::string rounded = round_digits(padded, places);
   const std::size_t integer = rounded.size() - places;
-  return join(rounded.substr(0, integer), rounded.substr(integer));
+  return with_point(rounded.substr(0, integer), rounded.substr(integer));
 }
 
 std::string plain_magnitude(const Digits& number) {

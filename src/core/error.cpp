@@ -20,7 +20,7 @@ std::string to_string(const Error& error) {
   return place.empty() ? error.message : place + ": " + error.message;
 }
 
-std::string quoted(std::string_view text) {
+std::string Quote::operator()(std::string_view text) const {
   constexpr std::size_t kMostCharacters = 60;
   std::string result = "\"";
   std::size_t characters = 0;

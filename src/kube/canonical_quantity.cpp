@@ -9,13 +9,13 @@
 namespace ballast::kube {
 namespace {
 
-__extension__ using Wide = __int128;
+__extension__ using SignedWide = __int128;
 
 constexpr std::array<std::string_view, 6> kBinary = {"Ki", "Mi", "Gi", "Ti", "Pi", "Ei"};
 constexpr std::array<std::string_view, 10> kDecimal = {"n", "u", "m", "",  "k",
                                                        "M", "G", "T", "P", "E"};
 
-std::string digits(Wide value) {
+std::string digits(SignedWide value) {
   if (value == 0) return "0";
   std::string text;
   for (const bool negative = value < 0; value != 0 || (negative && text.empty()); value /= 10) {
@@ -26,7 +26,7 @@ std::string digits(Wide value) {
   return text;
 }
 
-std::string with_suffix(Wide value, Wide factor, std::size_t first, std::size_t last,
+std::string with_suffix(SignedWide value, SignedWide factor, std::size_t first, std::size_t last,
                         const std::string_view* names) {
   std::size_t i = first;
   while (i < last && value % factor == 0) {
@@ -37,8 +37,8 @@ std::string with_suffix(Wide value, Wide factor, std::size_t first, std::size_t 
 }
 
 /// Value in 10^-9; nothing where the number is too long for that.
-std::optional<Wide> nano(std::string_view number) {
-  Wide value = 0;
+std::optional<SignedWide> nano(std::string_view number) {
+  SignedWide value = 0;
   int scale = 9;
   bool behind = false;
   for (const char c : number) {
@@ -50,7 +50,7 @@ std::optional<Wide> nano(std::string_view number) {
     if (behind && scale == 0) return std::nullopt;
     value = value * 10 + (c - '0');
     if (behind) --scale;
-    if (value > (Wide{1} << 90)) return std::nullopt;
+    if (value > (SignedWide{1} << 90)) return std::nullopt;
   }
   for (; scale > 0; --scale) value *= 10;
   return value;
@@ -74,7 +74,7 @@ std::string canonical_quantity(std::string_view text) {
   const auto binary = std::find(kBinary.begin(), kBinary.end(), suffix);
   if (binary != kBinary.end()) {
     for (auto i = kBinary.begin(); i <= binary; ++i) *value *= 1024;
-    const Wide whole = *value / 1'000'000'000 + (*value % 1'000'000'000 != 0 ? 1 : 0);
+    const SignedWide whole = *value / 1'000'000'000 + (*value % 1'000'000'000 != 0 ? 1 : 0);
     if (whole >= 1024 && whole % 1024 == 0) {
       result = with_suffix(whole / 1024, 1024, 0, kBinary.size() - 1, kBinary.data());
     } else {

@@ -32,7 +32,7 @@ Status read_text(const Tree& map, std::string_view prefix, std::string_view key,
   return {};
 }
 
-Status read_texts(const Tree& metadata, std::string_view key, Texts& texts) {
+Status read_metadata_texts(const Tree& metadata, std::string_view key, Texts& texts) {
   const Tree* map = metadata.find(key);
   if (map == nullptr || map->is_null()) return {};
   const std::string path = fmt::format("metadata.{}", key);
@@ -55,8 +55,9 @@ Status read_inner(const Tree& metadata, ObjectMeta& result) {
   for (const auto& [key, text] : fields) {
     if (Status status = read_text(metadata, "metadata.", key, *text); !status) return status;
   }
-  if (Status status = read_texts(metadata, "labels", result.labels); !status) return status;
-  if (Status status = read_texts(metadata, "annotations", result.annotations); !status)
+  if (Status status = read_metadata_texts(metadata, "labels", result.labels); !status)
+    return status;
+  if (Status status = read_metadata_texts(metadata, "annotations", result.annotations); !status)
     return status;
   const Tree* generation = metadata.find("generation");
   if (generation == nullptr || generation->is_null()) return {};

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """Two classes of one name in one namespace: the linker takes the members of either for both, and says nothing. And no file's name repeats
-that of its folder."""
+that of its folder. And, as a folder is compiled as one file, no source calls something by a name that an earlier one has for a local
+function: the call would find that, too."""
 import collections
 import pathlib
 import re
@@ -11,6 +12,10 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 OPENING = re.compile(r"^(?:inline )?namespace (?:([\w:]+) )?\{")
 CLOSING = re.compile(r"^\}  // namespace")
 CLASS = re.compile(r"^(?:class|struct|enum class|enum) (\w+(?:::\w+)?)\b[^;(]*\{")
+LOCAL_PART = re.compile(r"^namespace \{\n(.*?)^\}  // namespace$", re.S | re.M)
+FUNCTION = re.compile(r"^[\w\[][^(=\n]*[ *&]([a-z]\w*)\(", re.M)
+NO_CODE = re.compile(r'"(?:[^"\\\n]|\\.)*"|//(?! namespace).*')
+CALL = re.compile(r"(?<![\w.>:])(\w+)\(")
 HIDDEN = "(hidden)"
 
 
@@ -25,9 +30,24 @@ def classes_of(path):
             yield "::".join([*spaces, found.group(1)])
 
 
+def is_member_or_lambda(name, code):
+    return re.search(rf"::{name}\(|auto {name} =|^  +(?!return)[\w\[][\w:<>\[\]&* ]*[\w>&*] {name}\(", code, re.M)
+
+
+def captured_calls(folder):
+    owners = {}
+    for path in sorted(folder.glob("*.cpp")):
+        code = NO_CODE.sub("", path.read_text())
+        for name in sorted(owners.keys() & CALL.findall(code)):
+            if not is_member_or_lambda(name, code):
+                yield f"{path.relative_to(ROOT)}: {name} is also a local function of {owners[name]}"
+        owners |= {name: path.name for part in LOCAL_PART.findall(code) for name in FUNCTION.findall(part)}
+
+
 def main():
     places = collections.defaultdict(list)
-    problems = []
+    libraries = sorted({path.parent for path in (ROOT / "src").rglob("*.cpp")} - {ROOT / "src/tools"})
+    problems = [problem for folder in libraries for problem in captured_calls(folder)]
     for top in ("include/ballast", "src"):
         for path in sorted((ROOT / top).rglob("*.[ch]pp")):
             if path.name.startswith(path.parent.name + "_"):

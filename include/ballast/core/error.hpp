@@ -42,7 +42,11 @@ struct Error {
 std::string to_string(const Error& error);
 
 /// `text` in double quotes, cut after 60 characters with "...", control characters and invalid
-/// UTF-8 as \xNN: fit for one line.
-std::string quoted(std::string_view text);
+/// UTF-8 as \xNN: fit for one line. An object, as a function would lose against std::quoted
+/// wherever <iomanip> is included.
+struct Quote {
+  std::string operator()(std::string_view text) const;
+};
+inline constexpr Quote quoted;  // NOLINT(readability-identifier-naming): called as a function
 
 }  // namespace ballast

@@ -16,7 +16,7 @@ struct Finding {
   std::string text;              ///< one sentence with the figures
   Value subject = Value::map();  ///< names by kind: "group", "node", "instance", "unit", "tag"
   Value figures = Value::map();  ///< numbers by name; sizes in bytes, names end in _bytes
-  std::string action;            ///< what to do about it
+  std::string action{};          ///< what to do about it
 };
 
 }  // namespace ballast

@@ -30,7 +30,8 @@ std::optional<std::int64_t> whole_at(const Tree& node,
   return static_cast<std::int64_t>(*value);
 }
 
-std::optional<double> number_at(const Tree& node, std::initializer_list<std::string_view> path) {
+std::optional<double> status_number(const Tree& node,
+                                    std::initializer_list<std::string_view> path) {
   const Tree* found = node.at(path);
   return found == nullptr ? std::nullopt : found->as_double();
 }
@@ -102,7 +103,7 @@ Process read_process(const Tree& node, Time now) {
   process.data_hall = text_at(node, {"locality", "data_hall"});
   process.dns_name = text_at(node, {"locality", "dns_name"});
   process.is_excluded = flag_at(node, {"excluded"}, false);
-  process.run_loop_busy = number_at(node, {"run_loop_busy"}).value_or(0);
+  process.run_loop_busy = status_number(node, {"run_loop_busy"}).value_or(0);
   if (const auto uptime = whole_at(node, {"uptime_seconds"})) process.started = now - *uptime;
   process.disk_free_bytes = whole_at(node, {"disk", "free_bytes"});
   process.disk_total_bytes = whole_at(node, {"disk", "total_bytes"});
@@ -270,16 +271,17 @@ void read_cluster_section(const Tree& document, Cluster& cluster, Time now,
   if (const auto count = whole_at(*section, {"recovery_state", "active_generations"}))
     db.active_generations = static_cast<int>(*count);
   db.recovery_state = text_at(*section, {"recovery_state", "name"});
-  db.data_lag_seconds = number_at(*section, {"qos", "worst_data_lag_storage_server", "seconds"});
+  db.data_lag_seconds =
+      status_number(*section, {"qos", "worst_data_lag_storage_server", "seconds"});
   db.durability_lag_seconds =
-      number_at(*section, {"qos", "worst_durability_lag_storage_server", "seconds"});
+      status_number(*section, {"qos", "worst_durability_lag_storage_server", "seconds"});
   db.log_queue_bytes = whole_at(*section, {"qos", "worst_queue_bytes_log_server"});
   db.storage_queue_bytes = whole_at(*section, {"qos", "worst_queue_bytes_storage_server"});
   db.limited_by = text_at(*section, {"qos", "performance_limited_by", "name"});
   db.can_clean_bounce = flag_at(*section, {"bounce_impact", "can_clean_bounce"}, true);
   db.maintenance_zone = text_at(*section, {"maintenance_zone"});
   if (db.maintenance_zone == "0") db.maintenance_zone.clear();
-  if (const auto left = number_at(*section, {"maintenance_seconds_remaining"}))
+  if (const auto left = status_number(*section, {"maintenance_seconds_remaining"}))
     db.maintenance_until = now + static_cast<Time>(*left);
   db.layers_missing_configuration =
       text_at(*section, {"layers", "_error"}) == "configurationMissing";

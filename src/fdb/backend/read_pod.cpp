@@ -142,7 +142,7 @@ void read_claim_name(const Tree& object, Pod& pod) {
   }
 }
 
-void read_version(Pod& pod) {
+void read_pod_version(Pod& pod) {
   for (const Container& container : pod.containers) {
     const bool is_main = container.name == "foundationdb";
     if (!is_main && container.name != "foundationdb-kubernetes-sidecar") continue;
@@ -196,7 +196,7 @@ Pod pod_of(const Tree& object, const ObjectMeta& metadata, ProcessClass c,
   pod.has_node_note = !annotation(metadata, "current-node").empty();
   pod.is_isolated = annotation(metadata, "isolate-process-group") == "true";
   read_claim_name(object, pod);
-  read_version(pod);
+  read_pod_version(pod);
   return pod;
 }
 

@@ -46,7 +46,8 @@ void count_locations(const Node& node, NodeState& state, const Instance& instanc
 }
 
 /// Shadow disk figures after taking (`sign` -1) or giving back (+1).
-void shift_shadow_disk(const Node& node, NodeState& state, const InstanceRef& ref, int sign) {
+void shift_primary_shadow_disk(const Node& node, NodeState& state, const InstanceRef& ref,
+                               int sign) {
   const Instance& instance = *ref.instance;
   if (uses_local_disk(instance.disk_template)) state.forth_free_disk += sign * instance.disk_mib;
   state.forth_free_spindles = spindles_left(node, state.forth_free_spindles, instance, sign);
@@ -97,7 +98,7 @@ void remove_primary(const Cluster& cluster, NodeId id, NodeState& state, const I
   erase_first(state.forth_primaries, ref.id);
   state.forth_free_mem += instance.memory_mib;
   state.forth_mem_fraction = static_cast<double>(state.forth_free_mem) / node.total_mem;
-  shift_shadow_disk(node, state, ref, 1);
+  shift_primary_shadow_disk(node, state, ref, 1);
   shift_shadow_cpu(node, state, instance, -1);
   state.forth_load -= instance.load;
   state.forth_inst_spindles = spindle_load(node, state.forth_inst_spindles, instance, -1);
@@ -201,7 +202,7 @@ void add_shadow_primary(const Node& node, NodeState& state, const InstanceRef& r
   push_front(state.forth_primaries, ref.id);
   state.forth_free_mem -= instance.memory_mib;
   state.forth_mem_fraction = static_cast<double>(state.forth_free_mem) / node.total_mem;
-  shift_shadow_disk(node, state, ref, -1);
+  shift_primary_shadow_disk(node, state, ref, -1);
   shift_shadow_cpu(node, state, instance, 1);
   state.forth_load += instance.load;
   state.forth_inst_spindles = spindle_load(node, state.forth_inst_spindles, instance, 1);
@@ -255,7 +256,7 @@ void load_primary(const Cluster& cluster, NodeId id, NodeState& state, const Ins
     state.location_score += ref.placement.location_score + location_deficit(instance, node);
     count_locations(node, state, instance, true);
   } else {
-    shift_shadow_disk(node, state, ref, -1);
+    shift_primary_shadow_disk(node, state, ref, -1);
     if (cluster.has_storage) take_units(node, state, ref, kShadowFigure);
   }
   count_up(state.primary_tags, instance.exclusion_tags);

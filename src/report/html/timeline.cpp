@@ -54,10 +54,7 @@ class Kinds {
 class Drawing {
  public:
   Drawing(const plan::Plan& plan, const Timeline& timeline, const Kinds& kinds)
-      : plan_(plan),
-        timeline_(timeline),
-        kinds_(kinds),
-        scale_(timeline.length > 0 ? kWidth / timeline.length : 1) {
+      : plan_(plan), kinds_(kinds), scale_(timeline.length > 0 ? kWidth / timeline.length : 1) {
     std::size_t spans = 0;
     for (const Lane& lane : timeline.lanes) spans += lane.spans.size();
     is_linked_ = spans <= kMostLinked;
@@ -109,7 +106,6 @@ class Drawing {
   }
 
   const plan::Plan& plan_;
-  const Timeline& timeline_;
   const Kinds& kinds_;
   double scale_;
   bool is_linked_ = true;

@@ -12,7 +12,7 @@ void set_unless_empty(Value& map, std::string_view key, const Value& members) {
     map.set(key, members);
 }
 
-Value value_of(const Finding& finding) {
+Value finding_value(const Finding& finding) {
   Value value = Value::map();
   value.set("severity", severity_word(finding.severity)).set("code", finding.code);
   set_unless_empty(value, "subject", finding.subject);
@@ -41,7 +41,7 @@ std::string document_to_json(const Document& document) {
   if (!document.fingerprint.empty()) value.set("fingerprint", document.fingerprint);
   value.set("summary", document.summary);
   Value findings = Value::list();
-  for (const Finding& finding : document.findings) findings.push(value_of(finding));
+  for (const Finding& finding : document.findings) findings.push(finding_value(finding));
   value.set("findings", std::move(findings));
   Value tables = Value::map();
   for (const DataTable& table : document.tables) tables.set(table.name, rows_of(table));

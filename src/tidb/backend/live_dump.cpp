@@ -20,7 +20,7 @@ using kube::text;
 
 Tree whole(std::int64_t value) { return Tree::integer(value); }
 
-Tree container_of(Component component, const std::string& image) {
+Tree dumped_container(Component component, const std::string& image) {
   Tree container = Tree::map({{"name", text(name_of(component))}});
   put(container, "image", image);
   return container;
@@ -76,7 +76,7 @@ Tree statefulset_of(const LiveSet& set, const std::string& ns) {
     strategy.set("rollingUpdate", std::move(rolling));
   }
   Tree pod_spec =
-      Tree::map({{"containers", Tree::list({container_of(set.component, set.spec.image)})}});
+      Tree::map({{"containers", Tree::list({dumped_container(set.component, set.spec.image)})}});
   Tree spec = Tree::map({{"replicas", whole(set.replicas)},
                          {"updateStrategy", std::move(strategy)},
                          {"template", Tree::map({{"spec", std::move(pod_spec)}})}});
@@ -138,7 +138,7 @@ Tree pod_of(const LiveSet& set, const LivePod& pod, const std::string& cluster,
   }
   Tree spec = Tree::map();
   put(spec, "nodeName", pod.node);
-  Tree containers = Tree::list({container_of(set.component, pod.image)});
+  Tree containers = Tree::list({dumped_container(set.component, pod.image)});
   if (pod.requests_known) {
     // All requests of the pod together; which container asks for what is not kept.
     containers.items().push_back(Tree::map(

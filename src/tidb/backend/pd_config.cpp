@@ -19,7 +19,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(" \t\r\"'") - first + 1);
 }
 
-std::vector<std::string> labels_of(std::string_view text) {
+std::vector<std::string> labels_in(std::string_view text) {
   text = trimmed(text);
   if (text.starts_with('[')) text.remove_prefix(1);
   if (text.ends_with(']')) text.remove_suffix(1);
@@ -40,14 +40,14 @@ void read_line(std::string_view line, Replication& result) {
   if (key == "max-replicas" || key == "replication.max-replicas")
     result.max_replicas = parse_number<std::int64_t>(trimmed(value));
   if (key == "location-labels" || key == "replication.location-labels") {
-    result.location_labels = labels_of(value);
+    result.location_labels = labels_in(value);
   }
 }
 
 }  // namespace
 
 std::vector<std::string> label_list(const Tree& node) {
-  if (!node.is_list()) return labels_of(node.text());
+  if (!node.is_list()) return labels_in(node.text());
   std::vector<std::string> result;
   for (const Tree& item : node.items()) result.push_back(item.text());
   return result;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/doc/edit.hpp"
+#include "first_document.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -9,15 +10,9 @@ using doc::Tree;
 
 namespace {
 
-Tree yaml(std::string_view text) {
-  const auto documents = doc::parse_yaml(text, "f");
-  REQUIRE(documents.has_value());
-  return documents->empty() ? Tree() : documents->front();
-}
-
 /// The document after the assignment, or the error.
 std::string after(std::string_view document, std::string_view assignment) {
-  Tree node = yaml(document);
+  Tree node = first_of(document);
   const Tree before = node;
   if (const Status status = doc::set_path(node, assignment); !status) {
     CHECK(node == before);
@@ -94,17 +89,17 @@ TEST_CASE("set_path says what it cannot do") {
 }
 
 TEST_CASE("set_path_below starts at its prefix, and what is set has no place") {
-  Tree node = yaml("{kind: X}");
+  Tree node = first_of("{kind: X}");
   REQUIRE(doc::set_path_below(node, {"spec"}, "processCounts.storage=5").has_value());
   CHECK(doc::emit_json(node) == R"({"kind":"X","spec":{"processCounts":{"storage":5}}})");
   CHECK(node.at({"spec", "processCounts", "storage"})->place() == Place{});
 }
 
 TEST_CASE("differences name leaves, removed ones last") {
-  CHECK(shown(yaml("{a: 1, b: {c: 2, gone: 3}, l: [1, 2], s: 1}"),
-              yaml("{b: {c: 5, d: {e: 6}}, l: [1, 3, {x: 4}], s: [1]}")) ==
+  CHECK(shown(first_of("{a: 1, b: {c: 2, gone: 3}, l: [1, 2], s: 1}"),
+              first_of("{b: {c: 5, d: {e: 6}}, l: [1, 3, {x: 4}], s: [1]}")) ==
         "b.c 2 5\nb.d.e - 6\nl[1] 2 3\nl[2].x - 4\ns 1 [1]\nb.gone 3 -\na 1 -\n");
-  CHECK(shown(yaml("{a: {}, b: []}"), yaml("{a: {x.y: 1}, b: []}")) == "a.x\\.y - 1\n");
-  CHECK(shown(yaml("{a: 1, b: 2}"), yaml("{b: 2, a: 1}")).empty());
-  CHECK(shown(yaml("{a: x}"), yaml("{a: x, c: {}}")) == "c - {}\n");
+  CHECK(shown(first_of("{a: {}, b: []}"), first_of("{a: {x.y: 1}, b: []}")) == "a.x\\.y - 1\n");
+  CHECK(shown(first_of("{a: 1, b: 2}"), first_of("{b: 2, a: 1}")).empty());
+  CHECK(shown(first_of("{a: x}"), first_of("{a: x, c: {}}")) == "c - {}\n");
 }

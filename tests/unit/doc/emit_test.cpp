@@ -5,24 +5,14 @@
 
 #include "ballast/core/random.hpp"
 #include "ballast/doc/tree.hpp"
+#include "first_document.hpp"
 
 using namespace ballast;
 using doc::Tree;
 
-namespace {
-
-Tree yaml(std::string_view text) {
-  const auto documents = doc::parse_yaml(text, "f");
-  REQUIRE_MESSAGE(documents.has_value(), (documents ? "" : to_string(documents.error())), "\n",
-                  text);
-  return documents->empty() ? Tree() : documents->front();
-}
-
-}  // namespace
-
 TEST_CASE("emit_yaml writes block style as kubectl does") {
   CHECK(
-      doc::emit_yaml(yaml(
+      doc::emit_yaml(first_of(
           "{a: {b: [1, {c: x, d: []}, [2, 3]], e: {}}, f: null, g: \"1\", h: yes, i: \"a: b\"}")) ==
       "a:\n  b:\n  - 1\n  - c: x\n    d: []\n  - - 2\n    - 3\n  e: {}\nf: null\ng: \"1\"\nh: "
       "\"yes\"\ni: \"a: b\"\n");
@@ -81,7 +71,7 @@ TEST_CASE("emit_yaml quotes what some reader takes for something else") {
                            "a"}) {
     const Tree node = Tree::map({{"k", Tree::string(text)}, {text, Tree::integer(1)}});
     CAPTURE(text);
-    CHECK(yaml(doc::emit_yaml(node)) == node);
+    CHECK(first_of(doc::emit_yaml(node)) == node);
   }
   for (const char* plain : {"a", "storage-1", "1Gi", "500m", "a/b", "7.3.69", "10.1.0.1", "7zone",
                             "x y", "a:1@b,c", "a[1]", "a-b_c.d", "k=v"}) {
@@ -91,7 +81,8 @@ TEST_CASE("emit_yaml quotes what some reader takes for something else") {
 }
 
 TEST_CASE("emit_json is one line of valid JSON") {
-  CHECK(doc::emit_json(yaml("{a: [1, 1.50, .5, .inf, true, null], \"b\\n\\x01\": \"\\\"\\\\\"}")) ==
+  CHECK(doc::emit_json(
+            first_of("{a: [1, 1.50, .5, .inf, true, null], \"b\\n\\x01\": \"\\\"\\\\\"}")) ==
         R"({"a":[1,1.50,0.5,".inf",true,null],"b\n\u0001":"\"\\"})");
 }
 
@@ -140,8 +131,8 @@ TEST_CASE("what is emitted reads back equal") {
     CAPTURE(seed);
     const std::string text = doc::emit_yaml(node);
     CAPTURE(text);
-    CHECK(yaml(text) == node);
-    CHECK(doc::emit_yaml(yaml(text)) == text);
+    CHECK(first_of(text) == node);
+    CHECK(doc::emit_yaml(first_of(text)) == text);
     if (node.is_null()) continue;
     const auto documents = doc::parse_json(doc::emit_json(node), "f");
     REQUIRE(documents.has_value());

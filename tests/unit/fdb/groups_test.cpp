@@ -10,11 +10,11 @@ using namespace ballast::fdb;
 
 namespace {
 
-struct Scene {
+struct GroupsScene {
   Cluster cluster;
   World world;
 
-  Scene() {
+  GroupsScene() {
     cluster.name = "demo";
     cluster.name_space = "fdb";
     cluster.now = 1772366400;
@@ -49,7 +49,7 @@ struct Scene {
 }  // namespace
 
 TEST_CASE("group table: conditions stand with the oldest first, flags say what matters") {
-  Scene scene;
+  GroupsScene scene;
   Member& group = scene.world.groups[1];
   group.conditions.set(Condition::MissingPod, 1772366000);
   group.conditions.set(Condition::MissingProcesses, 1772365000);
@@ -75,7 +75,7 @@ TEST_CASE("group table: conditions stand with the oldest first, flags say what m
 }
 
 TEST_CASE("group table: a rebuilt one says what is lost") {
-  Scene scene;
+  GroupsScene scene;
   CHECK(group_table(scene.world).not_recoverable.empty());
   scene.cluster.given.status = false;
   const GroupTable table = group_table(scene.world);
@@ -85,7 +85,7 @@ TEST_CASE("group table: a rebuilt one says what is lost") {
 }
 
 TEST_CASE("status document: groups as a list, or as a map by ID") {
-  Scene scene;
+  GroupsScene scene;
   scene.world.groups[0].marked = 1772366000;
   scene.world.groups[0].conditions.set(Condition::PodFailing, 7);
   const auto list = status_node(scene.world, false);
@@ -100,7 +100,7 @@ TEST_CASE("status document: groups as a list, or as a map by ID") {
 }
 
 TEST_CASE("drain: groups of a node and of a zone") {
-  Scene scene;
+  GroupsScene scene;
   scene.cluster.groups[1].pod->distribution_key = "storage-4";
   CHECK(groups_on_node(scene.cluster, "host-2") == std::vector<std::string>{"storage-2"});
   CHECK(groups_on_node(scene.cluster, "").empty());

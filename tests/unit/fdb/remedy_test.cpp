@@ -15,13 +15,13 @@ namespace {
 
 using Sets = std::vector<std::vector<std::string>>;
 
-struct Scene {
+struct RemedyScene {
   Cluster cluster;
   ClusterSpec wish;
   Simulation simulation;
   TraceStep dead_end;
 
-  Scene() {
+  RemedyScene() {
     cluster.name = "demo";
     cluster.spec.version = {7, 3, 69};
     cluster.spec.counts.fill(-1);
@@ -59,7 +59,7 @@ struct Scene {
 }  // namespace
 
 TEST_CASE("remedies of a lag, an unavailable database and many generations: wait") {
-  Scene scene;
+  RemedyScene scene;
   for (const char* gate : {"lag", "unavailable", "generations"}) {
     const auto edits = scene.edits(gate);
     REQUIRE(edits.size() == 1);
@@ -69,7 +69,7 @@ TEST_CASE("remedies of a lag, an unavailable database and many generations: wait
 }
 
 TEST_CASE("remedies of an exclusion budget: more replacements at once, then more groups") {
-  Scene scene;
+  RemedyScene scene;
   CHECK(scene.sets("exclude-budget") ==
         Sets{{"automationOptions.replacements.maxConcurrentReplacements={}"},
              {"processCounts.storage={}"}});
@@ -86,7 +86,7 @@ TEST_CASE("remedies of an exclusion budget: more replacements at once, then more
 }
 
 TEST_CASE("the remedy of held pods: take the finalizers off") {
-  Scene scene;
+  RemedyScene scene;
   CHECK(scene.edits("held-pods").empty());
   scene.group(1, "zone-1", "node-1");
   scene.group(2, "zone-2", "node-2");
@@ -108,7 +108,7 @@ TEST_CASE("the remedy of held pods: take the finalizers off") {
 }
 
 TEST_CASE("remedies of a zone shortage: more fault domains only where the packing makes them") {
-  Scene scene;
+  RemedyScene scene;
   CHECK(scene.sets("zone-shortage") == Sets{{"processCounts.storage={}"}});
   scene.wish.fault_domain.distribution = {true, 3, false};
   const auto edits = scene.edits("zone-shortage");
@@ -121,7 +121,7 @@ TEST_CASE("remedies of a zone shortage: more fault domains only where the packin
 }
 
 TEST_CASE("remedies of coordinators: three data halls need nine hosts and three zones") {
-  Scene scene;
+  RemedyScene scene;
   scene.wish.database.redundancy_mode = "triple";
   scene.wish.fault_domain.key = "topology.kubernetes.io/zone";
   for (int i = 1; i <= 8; ++i)
@@ -145,7 +145,7 @@ TEST_CASE("remedies of coordinators: three data halls need nine hosts and three 
 }
 
 TEST_CASE("remedies of a group without address: by locality where the version can, and without") {
-  Scene scene;
+  RemedyScene scene;
   scene.dead_end.targets = {"log-2"};
   scene.wish.automation.use_localities = false;
   scene.simulation.world.spec = scene.wish;

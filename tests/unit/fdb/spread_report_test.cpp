@@ -11,11 +11,11 @@ using namespace ballast::fdb;
 
 namespace {
 
-struct Scene {
+struct SpreadScene {
   Cluster cluster;
   ClusterSpec spec;
 
-  Scene() {
+  SpreadScene() {
     cluster.name = "demo";
     cluster.name_space = "fdb";
     cluster.given.pods = true;
@@ -42,7 +42,7 @@ struct Scene {
 }  // namespace
 
 TEST_CASE("spread text: domains on several hosts, a shared host and the rounds") {
-  Scene scene;
+  SpreadScene scene;
   scene.group(1, "storage-0", "node-1");
   scene.group(2, "storage-1", "node-3");
   scene.group(3, "storage-2", "node-3");
@@ -65,7 +65,7 @@ TEST_CASE("spread text: domains on several hosts, a shared host and the rounds")
 }
 
 TEST_CASE("spread text: who leaves, who comes, and why") {
-  Scene scene;
+  SpreadScene scene;
   for (int i = 1; i <= 6; ++i) scene.group(i, domain_key(ProcessClass::Storage, (i - 1) % 3), "h");
   scene.cluster.given.pods = false;
   for (ProcessGroup& group : scene.cluster.groups) group.pod->is_assumed = true;
@@ -82,7 +82,7 @@ TEST_CASE("spread text: who leaves, who comes, and why") {
 }
 
 TEST_CASE("spread affinity: a required term is bare, and pods without a key repel nobody") {
-  const Scene scene;
+  const SpreadScene scene;
   const Spread spread = plan_spread(scene.cluster, scene.spec, {2, true, true});
   const std::string yaml = ballast::doc::emit_yaml(
       spread_affinity(spread, scene.cluster, ProcessClass::Storage, "storage-1"));
@@ -118,7 +118,7 @@ podAntiAffinity:
 }
 
 TEST_CASE("spread document holds every class, its domains and its victims") {
-  Scene scene;
+  SpreadScene scene;
   for (int i = 1; i <= 6; ++i) scene.group(i, domain_key(ProcessClass::Storage, (i - 1) % 3), "h");
   const Spread spread = plan_spread(scene.cluster, scene.spec, {4, false, false});
   const ballast::report::Document document = spread_document(spread, scene.cluster);

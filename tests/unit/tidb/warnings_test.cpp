@@ -30,7 +30,7 @@ std::set<std::string> said(const std::string& current, const std::string& desire
 }
 
 /// A TidbCluster in single form with these lines of its spec, beside PD 3, TiKV 3 and TiDB 2.
-std::string object(const std::string& spec, const std::string& metadata = "") {
+std::string cluster_object(const std::string& spec, const std::string& metadata = "") {
   return "kind: TidbCluster\nmetadata: {name: demo, namespace: db" + metadata +
          "}\nspec:\n  version: v7.1.0\n" + spec;
 }
@@ -56,13 +56,14 @@ TEST_CASE("warnings about what the files say") {
              "kind: TidbCluster\nmetadata: {name: demo}\nspec:\n  tikv: [{name: a, replicas: 1, "
              "image: \"i:v1\"}]\n")
             .contains("W-NO-DEFAULT"));
-  CHECK(said(object(kAll), object(kAll + "  paused: true\n")).contains("W-PAUSED"));
-  CHECK(said(object(kAll), object(kAll + "  tiflash: {replicas: 1}\n")).contains("W-NOT-PLANNED"));
+  CHECK(said(cluster_object(kAll), cluster_object(kAll + "  paused: true\n")).contains("W-PAUSED"));
+  CHECK(said(cluster_object(kAll), cluster_object(kAll + "  tiflash: {replicas: 1}\n"))
+            .contains("W-NOT-PLANNED"));
   const std::string suspended =
       with(kAll, "{replicas: 2", "{suspendAction: {suspendStatefulSet: true}, replicas: 2");
-  CHECK(said(object(kAll), object(suspended)).contains("W-SUSPEND"));
+  CHECK(said(cluster_object(kAll), cluster_object(suspended)).contains("W-SUSPEND"));
   const std::string slots = ", annotations: {tikv.tidb.pingcap.com/delete-slots: \"[1]\"}";
-  CHECK(said(object(kAll), object(kAll, slots)).contains("W-SLOTS-IGNORED"));
+  CHECK(said(cluster_object(kAll), cluster_object(kAll, slots)).contains("W-SLOTS-IGNORED"));
   CHECK(
       said("kind: TidbCluster\nmetadata: {name: demo}\nspec: {tikv: [{name: default, replicas: 3, "
            "image: \"i:v1\"}, {name: a, replicas: 1, image: \"i:v1\"}]}\nstatus: {tikv: "
@@ -70,9 +71,10 @@ TEST_CASE("warnings about what the files say") {
            "[{replicas: 3}]}}\n",
            "")
           .contains("W-STATUS-IGNORED"));
-  CHECK(said(object(kAll), object(kAll) + "---\nkind: TidbCluster\nmetadata: {name: b, namespace: "
-                                          "db}\nspec:\n  version: v7.1.0\n  cluster: {name: demo}\n"
-                                          "  tikv: {replicas: 1, requests: {storage: 1Gi}}\n")
+  CHECK(said(cluster_object(kAll), cluster_object(kAll) +
+                                       "---\nkind: TidbCluster\nmetadata: {name: b, namespace: "
+                                       "db}\nspec:\n  version: v7.1.0\n  cluster: {name: demo}\n"
+                                       "  tikv: {replicas: 1, requests: {storage: 1Gi}}\n")
             .contains("N-HETERO"));
 }
 
@@ -94,8 +96,8 @@ TEST_CASE("warnings about names") {
 
 TEST_CASE("warnings about storage") {
   const auto sized = [](const char* size, const char* storage_class) {
-    return object(kPd + "  tikv: {replicas: 3, storageClassName: " + storage_class +
-                  ", requests: {storage: " + size + "}}\n" + kTidb);
+    return cluster_object(kPd + "  tikv: {replicas: 3, storageClassName: " + storage_class +
+                          ", requests: {storage: " + size + "}}\n" + kTidb);
   };
   CHECK(said(sized("10Gi", "a"), sized("5Gi", "a")).contains("W-STORAGE-SHRINK"));
   CHECK(said(sized("10Gi", "a"), sized("10Gi", "b")).contains("W-CLASS-IGNORED"));
@@ -116,14 +118,15 @@ TEST_CASE("warnings about storage") {
 TEST_CASE("warnings about upgrades") {
   CHECK(said(values(1), values(1, "", "v2.2.0")).contains("W-SINGLE-TIKV"));
   CHECK(said(values(3), values(4, "", "v2.2.0")).contains("W-SCALE-OLD-TEMPLATE"));
-  const std::string newer = with(object(kAll), "v7.1.0", "v7.2.0");
-  CHECK(said(object(kPd + kTikv + "  tidb: {replicas: 1}\n"),
-             with(object(kPd + kTikv + "  tidb: {replicas: 1}\n"), "v7.1.0", "v7.2.0"))
+  const std::string newer = with(cluster_object(kAll), "v7.1.0", "v7.2.0");
+  CHECK(said(cluster_object(kPd + kTikv + "  tidb: {replicas: 1}\n"),
+             with(cluster_object(kPd + kTikv + "  tidb: {replicas: 1}\n"), "v7.1.0", "v7.2.0"))
             .contains("W-TIDB-SINGLE"));
-  CHECK(said(object(kAll),
-             with(object(kAll + "  statefulSetUpdateStrategy: OnDelete\n"), "v7.1.0", "v7.2.0"))
+  CHECK(said(cluster_object(kAll),
+             with(cluster_object(kAll + "  statefulSetUpdateStrategy: OnDelete\n"), "v7.1.0",
+                  "v7.2.0"))
             .contains("W-ONDELETE"));
-  Input down = input_from(request_for(object(kAll), newer));
+  Input down = input_from(request_for(cluster_object(kAll), newer));
   down.live.stores[0].state = StoreState::Down;
   const auto codes = said_of(plan_cluster(down));
   CHECK(codes.contains("W-DOWN-STORE-UPGRADE"));
@@ -137,8 +140,9 @@ TEST_CASE("warnings about upgrades") {
   alone.live.members.push_back({0, "elsewhere-2", true, true, {}});
   CHECK(said_of(plan_cluster(alone)).contains("W-NO-TRANSFER"));
   Input forced = input_from(request_for(
-      object(kAll), with(object(kAll, ", annotations: {tidb.pingcap.com/force-upgrade: \"true\"}"),
-                         "v7.1.0", "v7.2.0")));
+      cluster_object(kAll),
+      with(cluster_object(kAll, ", annotations: {tidb.pingcap.com/force-upgrade: \"true\"}"),
+           "v7.1.0", "v7.2.0")));
   forced.live.synced[0] = false;
   CHECK(said_of(plan_cluster(forced)).contains("W-FORCE-UPGRADE"));
 }
@@ -201,23 +205,24 @@ TEST_CASE("what failover does not do") {
 }
 
 TEST_CASE("errors of objects and options") {
-  CHECK(
-      errors_of(request_for("", object(kPd + "  tikv: {replicas: 1, extra: [{name: a}]}\n  tikvs: "
-                                             "[{name: b, replicas: 1}]\n"))) == "E013 spec.tikvs");
-  CHECK(errors_of(request_for(object(kAll), with(object(kAll), "name: demo", "name: other"))) ==
-        "E014 -");
-  CHECK(errors_of(request_for("", object(kAll,
-                                         ", annotations: {tikv.tidb.pingcap.com/delete-slots: "
-                                         "\"1\"}")))
+  CHECK(errors_of(request_for(
+            "", cluster_object(kPd + "  tikv: {replicas: 1, extra: [{name: a}]}\n  tikvs: "
+                                     "[{name: b, replicas: 1}]\n"))) == "E013 spec.tikvs");
+  CHECK(errors_of(request_for(cluster_object(kAll), with(cluster_object(kAll), "name: demo",
+                                                         "name: other"))) == "E014 -");
+  CHECK(errors_of(
+            request_for("", cluster_object(kAll,
+                                           ", annotations: {tikv.tidb.pingcap.com/delete-slots: "
+                                           "\"1\"}")))
             .starts_with("E018"));
-  CHECK(errors_of(request_for("", object(kAll) +
+  CHECK(errors_of(request_for("", cluster_object(kAll) +
                                       "---\nkind: TidbCluster\nmetadata: {name: other}\n"
                                       "spec:\n" +
                                       kAll)) == "E010 -");
   CHECK(errors_of(
             request_for(
                 "",
-                object(kPd + "  tikv: {replicas: 1, extra: [{name: a-tikv}]}\n" + kTidb) +
+                cluster_object(kPd + "  tikv: {replicas: 1, extra: [{name: a-tikv}]}\n" + kTidb) +
                     "---\nkind: TidbCluster\nmetadata: {name: demo-tikv-a, namespace: db}\nspec:\n"
                     "  version: v7.1.0\n  cluster: {name: demo}\n  tikv: {replicas: 1}\n"))
             .starts_with("E016"));

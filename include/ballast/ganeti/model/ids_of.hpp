@@ -14,7 +14,7 @@ namespace ballast::ganeti {
 template <class IdOf>
 class IdRange {
  public:
-  class iterator {
+  class Iterator {
    public:
     using value_type = IdOf;
     using reference = IdOf;
@@ -22,27 +22,27 @@ class IdRange {
     using difference_type = std::ptrdiff_t;
     using iterator_category = std::forward_iterator_tag;
 
-    iterator() = default;
-    explicit iterator(std::int32_t value) : value_(value) {}
+    Iterator() = default;
+    explicit Iterator(std::int32_t value) : value_(value) {}
     IdOf operator*() const { return IdOf(value_); }
-    iterator& operator++() {
+    Iterator& operator++() {
       ++value_;
       return *this;
     }
-    iterator operator++(int) {
-      iterator old = *this;
+    Iterator operator++(int) {
+      Iterator old = *this;
       ++value_;
       return old;
     }
-    friend bool operator==(iterator, iterator) = default;
+    friend bool operator==(Iterator, Iterator) = default;
 
    private:
     std::int32_t value_ = 0;
   };
 
   explicit IdRange(std::size_t count) : count_(static_cast<std::int32_t>(count)) {}
-  [[nodiscard]] iterator begin() const { return iterator(0); }
-  [[nodiscard]] iterator end() const { return iterator(count_); }
+  [[nodiscard]] Iterator begin() const { return Iterator(0); }
+  [[nodiscard]] Iterator end() const { return Iterator(count_); }
 
  private:
   std::int32_t count_;

@@ -76,7 +76,8 @@ std::string all_zones(const std::vector<Member*>& groups) {
 }
 
 /// Groups to delete now under the removal mode.
-std::vector<Member*> batch(World& world, const std::vector<Member*>& ready, std::string& zone) {
+std::vector<Member*> removal_batch(World& world, const std::vector<Member*>& ready,
+                                   std::string& zone) {
   const Mode mode = world.is_seed() ? Mode::All : world.spec.automation.removal_mode;
   if (mode == Mode::None) {
     world.block(kRemover, "mode-none", ids_of(ready), "removalMode is None");
@@ -245,7 +246,7 @@ void remove_groups(World& world) {
   if (!may_remove(world, is_told ? terminating : work.ready)) return;
   std::string zone;
   std::vector<Member*> chosen;
-  if (!work.ready.empty()) chosen = batch(world, work.ready, zone);
+  if (!work.ready.empty()) chosen = removal_batch(world, work.ready, zone);
   std::ranges::copy_if(terminating, std::back_inserter(chosen), [](const Member* group) {
     return has_leftovers(*group) && !group->resources_deleted;
   });

@@ -119,7 +119,7 @@ void hold_for_maintenance(World& world, const std::vector<Member*>& list) {
   }
 }
 
-bool is_terminating(const Member* group) { return group->pod->terminating_since.has_value(); }
+bool has_terminating_pod(const Member* group) { return group->pod->terminating_since.has_value(); }
 
 /// False where another zone is under maintenance.
 bool enter_maintenance(World& world, const std::vector<Member*>& list, const std::string& zone) {
@@ -136,7 +136,7 @@ bool enter_maintenance(World& world, const std::vector<Member*>& list, const std
   world.db.maintenance_zone = zone;
   world.db.maintenance_until = world.now + seconds;
   for (const Member* group : list) world.maintenance_groups[group->id] = world.now;
-  if (std::ranges::all_of(list, is_terminating)) {
+  if (std::ranges::all_of(list, has_terminating_pod)) {
     // For pods that hang it is prolonged with each try, and so never ends by itself.
     world.db.maintenance_until.reset();
     return true;
@@ -192,7 +192,7 @@ void update_pods(World& world) {
   }
   if (!enter_maintenance(world, chosen, zone)) return;
   const std::vector<std::string> tried = ids_of(chosen);
-  std::erase_if(chosen, is_terminating);
+  std::erase_if(chosen, has_terminating_pod);
   if (chosen.empty()) {
     world.block(kUpdater, "held-pods", tried,
                 "finalizers hold the pods: to delete them again changes nothing");

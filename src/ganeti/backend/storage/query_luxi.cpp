@@ -24,7 +24,7 @@ Result<LuxiReply> ask(LuxiClient& client, std::string_view method, Json argument
 
 /// Submits one operation and gives its result to `read`.
 template <class Read>
-Status run_job(LuxiClient& client, Json operation, std::chrono::seconds timeout, Read read) {
+Status run_luxi_job(LuxiClient& client, Json operation, std::chrono::seconds timeout, Read read) {
   operation["debug_level"] = 0;
   operation["priority"] = 0;
   operation["dry_run"] = false;
@@ -84,13 +84,13 @@ Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
   }
   for (const std::string& type : queried_types(facts)) {
     if (nodes.empty()) break;  // an empty list would mean all
-    const auto status = run_job(client, node_query(nodes, type), timeout, [&](Value rows) {
+    const auto status = run_luxi_job(client, node_query(nodes, type), timeout, [&](Value rows) {
       return read_places(facts, type, rows, std::nullopt);
     });
     if (!status) return fail(status.error());
   }
-  const auto status = run_job(client, instance_query(), timeout,
-                              [&](Value details) { return read_details(facts, details); });
+  const auto status = run_luxi_job(client, instance_query(), timeout,
+                                   [&](Value details) { return read_details(facts, details); });
   if (!status) return fail(status.error());
   return facts;
 }

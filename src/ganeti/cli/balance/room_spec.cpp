@@ -11,14 +11,14 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-bool set_size(std::int64_t& target_mib, std::string_view text) {
+bool set_spec_size(std::int64_t& target_mib, std::string_view text) {
   const auto size = parse_size(text);
   if (!size || *size < 0) return false;
   target_mib = *size;
   return true;
 }
 
-bool set_count(std::int64_t& target, std::string_view text) {
+bool set_spec_count(std::int64_t& target, std::string_view text) {
   const auto number = parse_int("vcpus", text);
   if (!number || *number < 1) return false;
   target = *number;
@@ -37,9 +37,9 @@ bool set_part(RoomSpec& room, std::string_view part) {
   if (equals == std::string_view::npos) return false;
   const std::string_view key = part.substr(0, equals);
   const std::string_view text = part.substr(equals + 1);
-  if (key == "memory") return set_size(room.memory_mib, text);
-  if (key == "disk") return set_size(room.disk_mib, text);
-  if (key == "vcpus") return set_count(room.vcpus, text);
+  if (key == "memory") return set_spec_size(room.memory_mib, text);
+  if (key == "disk") return set_spec_size(room.disk_mib, text);
+  if (key == "vcpus") return set_spec_count(room.vcpus, text);
   return key == "template" && set_template(room.disk_template, text);
 }
 

@@ -12,7 +12,7 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-std::string counts_text(std::span<const Finding> findings) {
+std::string severities_text(std::span<const Finding> findings) {
   std::string text;
   for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
     const auto count =
@@ -29,7 +29,7 @@ std::string counts_text(std::span<const Finding> findings) {
 
 std::string doctor_text(std::span<const Finding> findings) {
   if (findings.empty()) return "\nDoctor: nothing found.\n";
-  std::string text = fmt::format("\nDoctor: {}\n", counts_text(findings));
+  std::string text = fmt::format("\nDoctor: {}\n", severities_text(findings));
   for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
     for (const Finding& finding : findings) {
       if (finding.severity != severity) continue;

@@ -18,7 +18,7 @@ namespace {
 constexpr double kMib = 1024.0 * 1024.0;
 
 /// Sizes of a document are whole bytes.
-std::int64_t bytes_of(double mib) { return truncated(mib * kMib); }
+std::int64_t whole_bytes(double mib) { return truncated(mib * kMib); }
 
 /// JSON knows no infinity.
 Value finite_or_null(double number) {
@@ -88,8 +88,8 @@ void ScanDocument::add(const std::string& name, const ScanFigures& figures,
                   counted(figures.instances, "instance"), fixed(figures.score, 8)));
   document_.tables.front().rows.push_back(
       {name, figures.nodes, figures.instances, figures.bad_nodes, figures.bad_instances,
-       bytes_of(figures.total_mem), bytes_of(static_cast<double>(figures.free_mem)),
-       bytes_of(figures.total_disk), bytes_of(static_cast<double>(figures.free_disk)),
+       whole_bytes(figures.total_mem), whole_bytes(static_cast<double>(figures.free_mem)),
+       whole_bytes(figures.total_disk), whole_bytes(static_cast<double>(figures.free_disk)),
        finite_or_null(figures.score), file});
 }
 

@@ -20,7 +20,7 @@ namespace ballast::ganeti::cli {
 namespace {
 
 template <class Named>
-std::string names_of(const std::vector<Named>& all) {
+std::string known_names(const std::vector<Named>& all) {
   std::vector<std::string> names;
   for (const Named& one : all) names.push_back(one.name);
   return listed(names, 10);
@@ -30,7 +30,7 @@ Status add_node(const Cluster& cluster, std::string_view name, Loss& loss) {
   const auto index = resolve_name(cluster.nodes, name);
   if (!index) {
     return fail(fmt::format("{}: no node of that name, or several{}; there are {}", quoted(name),
-                            near_name(name, cluster.nodes), names_of(cluster.nodes)));
+                            near_name(name, cluster.nodes), known_names(cluster.nodes)));
   }
   loss.nodes.emplace_back(*index);
   return {};
@@ -41,7 +41,7 @@ Status add_group(const Cluster& cluster, std::string_view name, Loss& loss) {
                                   [&](const Group& g) { return is_called(g, name); });
   if (group == cluster.groups.end()) {
     return fail(fmt::format("{}: no such node group{}; there are {}", quoted(name),
-                            near_name(name, cluster.groups), names_of(cluster.groups)));
+                            near_name(name, cluster.groups), known_names(cluster.groups)));
   }
   const GroupId id(static_cast<std::size_t>(group - cluster.groups.begin()));
   for (const NodeId node : node_ids(cluster)) {

@@ -10,6 +10,8 @@
 namespace ballast::ganeti::cli {
 namespace {
 
+using Align = TextTable::Align;
+
 void add_unit(UnitSummary& summary, const Capacity& capacity) {
   summary.smallest_free_mib = summary.nodes == 0
                                   ? capacity.free_mib
@@ -55,7 +57,6 @@ std::string unit_table(const Cluster& cluster, const State& state, std::span<con
                        const State* after) {
   const std::vector<UnitSummary> units = unit_summaries(cluster, state, nodes);
   if (units.empty()) return "";
-  using Align = TextTable::Align;
   TextTable table{{{"Unit", Align::Left},
                    {"Nodes", Align::Right},
                    {"Total", Align::Right},

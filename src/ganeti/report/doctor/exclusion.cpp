@@ -30,7 +30,7 @@ std::vector<Conflict> conflicts_on(const Patient& patient, NodeId node) {
   return conflicts;
 }
 
-Finding finding_of(const Cluster& cluster, const Conflict& conflict, std::string advice) {
+Finding conflict_finding(const Cluster& cluster, const Conflict& conflict, std::string advice) {
   const std::vector<std::string> names = names_of(cluster, conflict.instances);
   const std::string& tag = cluster.symbols[conflict.tag.index()];
   Finding finding;
@@ -53,7 +53,7 @@ void look_at_exclusion(const Patient& patient, Findings& findings) {
     Parting parting(patient, part);
     for (const NodeId node : part.nodes) {
       for (const Conflict& conflict : conflicts_on(patient, node))
-        findings.push_back(finding_of(patient.cluster, conflict, parting.advice(conflict)));
+        findings.push_back(conflict_finding(patient.cluster, conflict, parting.advice(conflict)));
     }
   }
 }

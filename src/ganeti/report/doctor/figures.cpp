@@ -60,7 +60,7 @@ struct Words {
   std::string_view less;  ///< where there is more than the total
 };
 
-Finding finding_of(const Node& node, const Account& account, const Words& words) {
+Finding account_finding(const Node& node, const Account& account, const Words& words) {
   const bool is_missing = account.missing() > 0;
   Finding finding;
   finding.severity = Severity::Warning;
@@ -88,7 +88,7 @@ void compare(const Patient& patient, const std::vector<Account>& accounts, std::
     const Node& node = patient.cluster.nodes[n];
     const std::int64_t missing = accounts[n].missing();
     if (node.is_offline || (missing <= tolerance && missing >= -tolerance)) continue;
-    findings.push_back(finding_of(node, accounts[n], words));
+    findings.push_back(account_finding(node, accounts[n], words));
   }
 }
 

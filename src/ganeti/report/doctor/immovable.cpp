@@ -64,8 +64,8 @@ void add_hand_moves(const Patient& patient, const Part& part, const std::vector<
                   copied, moves_text(patient.cluster, hand.moves), fixed(hand.score_after, 2));
 }
 
-Finding finding_of(const Patient& patient, const Part& part, const std::string& why,
-                   const std::vector<InstanceId>& ids) {
+Finding immovable_finding(const Patient& patient, const Part& part, const std::string& why,
+                          const std::vector<InstanceId>& ids) {
   const Cluster& cluster = patient.cluster;
   const std::vector<std::string> names = names_of(cluster, ids);
   std::int64_t memory = 0;
@@ -100,7 +100,7 @@ void look_at_immovable(const Patient& patient, Findings& findings) {
       if (!why.empty()) by_reason[std::move(why)].push_back(id);
     }
     for (const auto& [why, ids] : by_reason)
-      findings.push_back(finding_of(patient, part, why, ids));
+      findings.push_back(immovable_finding(patient, part, why, ids));
   }
 }
 

@@ -106,8 +106,7 @@ void look_at_missing_storage(const Patient& patient, Findings& findings) {
       findings.push_back(without_storage(cluster, node));
   }
   if (!cluster.has_storage) return;
-  for (std::size_t i = 0; i < cluster.instances.size(); ++i) {
-    const InstanceId id(i);
+  for (const InstanceId id : instance_ids(cluster)) {
     if (cluster[id].is_unit_unknown) {
       findings.push_back(unknown_unit(cluster[id]));
       continue;

@@ -50,8 +50,8 @@ class Usage {
   std::vector<std::vector<std::int64_t>> used_;
 };
 
-Finding finding_of(const Node& node, const std::string& unit, const Capacity& room,
-                   std::int64_t used) {
+Finding unit_figures_finding(const Node& node, const std::string& unit, const Capacity& room,
+                             std::int64_t used) {
   const std::int64_t missing = room.total_mib - room.free_mib - used;
   const bool is_missing = missing > 0;
   Finding finding;
@@ -87,7 +87,8 @@ void compare_units(const Patient& patient, Findings& findings) {
       const std::int64_t used = usage.at(n, index);
       const std::int64_t missing = room.total_mib - room.free_mib - used;
       if (missing > kToleranceMib || missing < 0)
-        findings.push_back(finding_of(node, to_string(patient.cluster[unit.key]), room, used));
+        findings.push_back(
+            unit_figures_finding(node, to_string(patient.cluster[unit.key]), room, used));
     }
   }
 }

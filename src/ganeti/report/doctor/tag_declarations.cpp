@@ -110,7 +110,7 @@ void look_for_carriers(const Cluster& cluster, const std::string& tag, Findings&
   findings.push_back(std::move(finding));
 }
 
-bool is_declared(const Cluster& cluster, std::string_view tag) {
+bool has_declaration(const Cluster& cluster, std::string_view tag) {
   return contains(cluster.tags, tag);
 }
 
@@ -143,7 +143,7 @@ std::string commands_for(const Cluster& cluster, const Meaning& meaning, const s
     text += (text.empty() ? "" : ", ") + command;
   };
   for (const std::string& one : meaning.cluster_tags) {
-    if (!is_declared(cluster, one)) add("gnt-cluster add-tags " + shell_operand(one));
+    if (!has_declaration(cluster, one)) add("gnt-cluster add-tags " + shell_operand(one));
   }
   for (const std::string& name : carriers) {
     if (!meaning.own_tag.empty())

@@ -175,7 +175,7 @@ std::int32_t joined_moves(const std::vector<MovedInstance>& moved, std::size_t a
   return static_cast<std::int32_t>(count);
 }
 
-std::string headline_of(const plan::Plan& plan) {
+std::string evacuation_headline(const plan::Plan& plan) {
   const std::int64_t moves = plan.totals.moved.value_or(0);
   std::string text =
       fmt::format("{} {}", counted(moves, "instance"), of_count(moves, "moves", "move"));
@@ -224,7 +224,7 @@ plan::Plan evacuation_plan(const Cluster& cluster, const State& state, const Req
   plan.totals.bytes = 0;
   plan.totals.moved = 0;
   plan::renumber(plan);
-  plan.headline = headline_of(plan);
+  plan.headline = evacuation_headline(plan);
   (void)fill_states(plan, cluster, state, part, force);
   return plan;
 }

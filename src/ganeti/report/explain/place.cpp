@@ -20,9 +20,9 @@ bool has_better_score(const ExplainedMove& move, const std::optional<ExplainedMo
 
 /// `is_meant`: which moves count at all.
 template <class Meant>
-InstanceAtPlace choose(const Cluster& cluster, const State& state, const Part& part,
-                       const BalanceOptions& options, InstanceId id, bool fewest_rules,
-                       Meant is_meant) {
+InstanceAtPlace choose_for_place(const Cluster& cluster, const State& state, const Part& part,
+                                 const BalanceOptions& options, InstanceId id, bool fewest_rules,
+                                 Meant is_meant) {
   InstanceAtPlace result;
   result.instance = id;
   const auto order = [](const ExplainedMove& move) {
@@ -58,9 +58,10 @@ std::vector<InstanceAtPlace> explain_node(const Cluster& cluster, const State& s
   there.insert(state[node].secondaries.begin(), state[node].secondaries.end());
   std::vector<InstanceAtPlace> all;
   for (const InstanceId id : there) {
-    all.push_back(choose(cluster, state, part, options, id, true, [&](const ExplainedMove& move) {
-      return move.after.primary != node && move.after.secondary != node;
-    }));
+    all.push_back(
+        choose_for_place(cluster, state, part, options, id, true, [&](const ExplainedMove& move) {
+          return move.after.primary != node && move.after.secondary != node;
+        }));
   }
   return all;
 }
@@ -71,8 +72,9 @@ std::vector<InstanceAtPlace> explain_group(const Cluster& cluster, const State& 
   const double now = full_score(cluster, state, part.nodes);
   std::vector<InstanceAtPlace> all;
   for (const InstanceId id : part.instances) {
-    InstanceAtPlace one = choose(cluster, state, part, options, id, false,
-                                 [](const ExplainedMove& move) { return move.score.has_value(); });
+    InstanceAtPlace one =
+        choose_for_place(cluster, state, part, options, id, false,
+                         [](const ExplainedMove& move) { return move.score.has_value(); });
     if (!one.forbidden || !(*one.forbidden->score < now)) continue;
     if (one.allowed && *one.allowed->score <= *one.forbidden->score) continue;
     all.push_back(std::move(one));

@@ -11,8 +11,6 @@
 namespace ballast::ganeti::alloc {
 namespace {
 
-using Kind = AllocatorOperation::Kind;
-
 std::vector<std::size_t> first_numbers(std::size_t count) {
   std::vector<std::size_t> numbers(count);
   std::iota(numbers.begin(), numbers.end(), std::size_t{0});
@@ -89,7 +87,8 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
     if (best && best_score < score) continue;
     best_score = score;
     best = Moved{moved, overlay.changed(), job};
-    best->job.push_back({is_mirrored ? Kind::ReplaceSecondary : move_kind(record), target});
+    best->job.push_back(
+        {is_mirrored ? AllocatorOperation::Kind::ReplaceSecondary : move_kind(record), target});
   }
   if (!best) return tl::unexpected("Can't find any good node: " + failures);
   return std::move(*best);
@@ -148,7 +147,7 @@ class Evacuator::PairSearch {
     if (best_ && best_score_ < score) return;
     best_score_ = score;
     best_ = Moved{moved, overlay.changed(), half.job};
-    best_->job.push_back({Kind::ReplaceSecondary, secondary});
+    best_->job.push_back({AllocatorOperation::Kind::ReplaceSecondary, secondary});
   }
 
   const ScopedCluster& scope_;

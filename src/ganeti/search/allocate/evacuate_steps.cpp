@@ -3,10 +3,9 @@
 
 namespace ballast::ganeti::alloc {
 
-using Kind = AllocatorOperation::Kind;
-
-Kind move_kind(const Record& record) {
-  return record.instance->is_forthcoming ? Kind::Failover : Kind::Migrate;
+AllocatorOperation::Kind move_kind(const Record& record) {
+  return record.instance->is_forthcoming ? AllocatorOperation::Kind::Failover
+                                         : AllocatorOperation::Kind::Migrate;
 }
 
 std::string failed_step(std::string_view step, const Refusal& refusal) {
@@ -26,7 +25,7 @@ Outcome<Halfway> move_primary(const ScopedCluster& scope, const Record& record, 
   if (auto no = replace_secondary(half.overlay, half.record, target, force)) {
     return tl::unexpected(failed_step("Changing secondary to new primary", *no));
   }
-  half.job.push_back({Kind::ReplaceSecondary, target});
+  half.job.push_back({AllocatorOperation::Kind::ReplaceSecondary, target});
   if (auto no = fail_over(half.overlay, half.record, force)) {
     return tl::unexpected(failed_step("Failing over to new primary", *no));
   }

@@ -5,15 +5,9 @@
 
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/wide_vectors.hpp"
+#include "ballast/ganeti/search/balance/fast_arrays.hpp"
 
 namespace ballast::ganeti::fast {
-
-namespace {
-
-constexpr std::size_t kGroup = 4;
-constexpr std::size_t kLanes = 8;
-
-}  // namespace
 
 BALLAST_WIDE_VECTORS void source_terms(const SourceJob& job, const SourcePlace* places,
                                        std::size_t count, double* linear) {

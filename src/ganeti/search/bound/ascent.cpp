@@ -17,13 +17,13 @@ constexpr double kEnough = 3e-8;  // of score, that rounds must gain
 
 using Vector = std::vector<double>;
 
-double dot(const Vector& a, const Vector& b) {
+double inner_product(const Vector& a, const Vector& b) {
   double sum = 0;
   for (std::size_t i = 0; i < a.size(); ++i) sum += a[i] * b[i];
   return sum;
 }
 
-void add(Vector& to, double times, const Vector& what) {
+void add_scaled(Vector& to, double times, const Vector& what) {
   for (std::size_t i = 0; i < to.size(); ++i) to[i] += times * what[i];
 }
 
@@ -73,17 +73,20 @@ Vector direction_of(const Vector& slope, const std::deque<Stride>& steps) {
   Vector times(steps.size());
   for (std::size_t i = steps.size(); i-- > 0;) {
     const Stride& step = steps[i];
-    times[i] = dot(step.moved, way) / dot(step.flatter, step.moved);
-    add(way, -times[i], step.flatter);
+    times[i] = inner_product(step.moved, way) / inner_product(step.flatter, step.moved);
+    add_scaled(way, -times[i], step.flatter);
   }
   if (!steps.empty()) {
     const Stride& last = steps.back();
-    const double scale = dot(last.moved, last.flatter) / dot(last.flatter, last.flatter);
+    const double scale =
+        inner_product(last.moved, last.flatter) / inner_product(last.flatter, last.flatter);
     for (double& x : way) x *= scale;
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const Stride& step = steps[i];
-    add(way, times[i] - dot(step.flatter, way) / dot(step.flatter, step.moved), step.moved);
+    add_scaled(
+        way, times[i] - inner_product(step.flatter, way) / inner_product(step.flatter, step.moved),
+        step.moved);
   }
   return way;
 }
@@ -102,11 +105,11 @@ class Climb {
     Vector slope = frame_.slope(here.slope);
     for (int round = 0; round < kRounds; ++round) {
       Vector way = direction_of(slope, steps);
-      double rise = dot(way, slope);
+      double rise = inner_product(way, slope);
       if (!(rise > 0)) {
         steps.clear();
         way = slope;
-        rise = dot(slope, slope);
+        rise = inner_product(slope, slope);
       }
       Vector to;
       Seen there;
@@ -114,17 +117,17 @@ class Climb {
       int tries = 0;
       for (; tries < kShorter; ++tries, length *= 0.4) {
         to = x;
-        add(to, length, way);
+        add_scaled(to, length, way);
         there = look(to, softness);
         if (there.smooth >= here.smooth + 1e-4 * length * rise) break;
       }
       if (tries == kShorter) return;
       Vector next = frame_.slope(there.slope);
       Stride step{to, slope};
-      add(step.moved, -1, x);
-      add(step.flatter, -1, next);
+      add_scaled(step.moved, -1, x);
+      add_scaled(step.flatter, -1, next);
       const double gained = there.smooth - here.smooth;
-      if (dot(step.moved, step.flatter) > 1e-15) steps.push_back(std::move(step));
+      if (inner_product(step.moved, step.flatter) > 1e-15) steps.push_back(std::move(step));
       if (steps.size() > kRemembered) steps.pop_front();
       x = std::move(to);
       slope = std::move(next);

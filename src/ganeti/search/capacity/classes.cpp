@@ -10,12 +10,12 @@ namespace {
 
 constexpr ClassId kNoClass = static_cast<ClassId>(-1);
 
-void append(std::string& text) { (void)text; }
+void append_to_key(std::string& text) { (void)text; }
 
 template <class First, class... Rest>
-void append(std::string& text, const First& first, const Rest&... rest) {
+void append_to_key(std::string& text, const First& first, const Rest&... rest) {
   text.append(reinterpret_cast<const char*>(&first), sizeof first);
-  append(text, rest...);
+  append_to_key(text, rest...);
 }
 
 }  // namespace
@@ -25,25 +25,27 @@ void append(std::string& text, const First& first, const Rest&... rest) {
 std::string node_signature(const Cluster& cluster, NodeId id, const NodeState& s) {
   const Node& node = cluster[id];
   std::string text;
-  append(text, node.group, node.total_mem, node.node_mem, node.total_disk, node.total_cpu,
-         node.cpu_speed, node.total_spindles, node.has_exclusive_storage, node.low_disk,
-         node.disk_reserve, node.memory_reserve, node.takes_nothing, node.high_spindles,
-         node.vcpu_ratio);
-  append(text, s.inst_mem, s.lost_mem, s.free_disk, s.free_spindles, s.used_cpu, s.reserved_mem,
-         s.inst_spindles, s.mem_fraction, s.disk_fraction, s.cpu_ratio, s.reserved_fraction,
-         s.load.cpu, s.load.mem, s.load.disk, s.load.net, s.fails_n1, s.location_score);
-  append(text, s.forth_free_mem, s.forth_free_disk, s.forth_used_cpu, s.forth_free_spindles,
-         s.forth_inst_spindles, s.forth_mem_fraction, s.forth_disk_fraction, s.forth_cpu_ratio,
-         s.forth_load.cpu, s.forth_load.mem, s.forth_load.disk, s.forth_load.net);
-  append(text, s.primaries.size(), s.secondaries.size(), conflicting_primaries(s));
-  append(text, node.location_tags.size());
-  for (const TagId tag : node.location_tags) append(text, tag.value());
+  append_to_key(text, node.group, node.total_mem, node.node_mem, node.total_disk, node.total_cpu,
+                node.cpu_speed, node.total_spindles, node.has_exclusive_storage, node.low_disk,
+                node.disk_reserve, node.memory_reserve, node.takes_nothing, node.high_spindles,
+                node.vcpu_ratio);
+  append_to_key(text, s.inst_mem, s.lost_mem, s.free_disk, s.free_spindles, s.used_cpu,
+                s.reserved_mem, s.inst_spindles, s.mem_fraction, s.disk_fraction, s.cpu_ratio,
+                s.reserved_fraction, s.load.cpu, s.load.mem, s.load.disk, s.load.net, s.fails_n1,
+                s.location_score);
+  append_to_key(text, s.forth_free_mem, s.forth_free_disk, s.forth_used_cpu, s.forth_free_spindles,
+                s.forth_inst_spindles, s.forth_mem_fraction, s.forth_disk_fraction,
+                s.forth_cpu_ratio, s.forth_load.cpu, s.forth_load.mem, s.forth_load.disk,
+                s.forth_load.net);
+  append_to_key(text, s.primaries.size(), s.secondaries.size(), conflicting_primaries(s));
+  append_to_key(text, node.location_tags.size());
+  for (const TagId tag : node.location_tags) append_to_key(text, tag.value());
   for (const StorageUnit& unit : node.units)
-    append(text, unit.key.value(), unit.capacity, unit.is_forbidden);
+    append_to_key(text, unit.key.value(), unit.capacity, unit.is_forbidden);
   for (const Capacity& one : s.capacities) {
-    append(text, one.total_mib, one.free_mib, one.forth_free_mib, one.excess_mib,
-           one.forth_excess_mib, one.is_shared);
-    for (const UnitRule& rule : kUnitRules) append(text, kept_by(rule, one));
+    append_to_key(text, one.total_mib, one.free_mib, one.forth_free_mib, one.excess_mib,
+                  one.forth_excess_mib, one.is_shared);
+    for (const UnitRule& rule : kUnitRules) append_to_key(text, kept_by(rule, one));
   }
   return text;
 }

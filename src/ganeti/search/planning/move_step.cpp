@@ -18,8 +18,8 @@ std::string_view action_of(MoveKind kind, const Instance& instance, bool is_runn
   return is_running ? row_of(kind).action : row_of(kind).stopped_action;
 }
 
-plan::Cost cost_of(const Cluster& cluster, InstanceId instance, Move move,
-                   const Placement& before) {
+plan::Cost move_cost(const Cluster& cluster, InstanceId instance, Move move,
+                     const Placement& before) {
   plan::Cost cost;
   cost.bytes = copied_mib(cluster, instance, move) * kBytesPerMib;
   if (*cost.bytes > 0) {
@@ -71,7 +71,7 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
   }
   step.done_when.push_back({fmt::format("{} is on {}", instance.name, place_text(cluster, after)),
                             placement_check(cluster, id, after)});
-  step.cost = cost_of(cluster, id, move, before);
+  step.cost = move_cost(cluster, id, move, before);
   if (std::string loss = loss_of(instance, move.kind); !loss.empty())
     step.unprotected.push_back({std::move(loss), instance.name, n});
   return step;

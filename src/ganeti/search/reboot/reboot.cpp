@@ -119,7 +119,7 @@ class Planner {
     std::vector<InstanceId> of_its_own;  ///< those of them that are moved now
     bool is_bound = false;  ///< the others fail over to `follows` when the node is emptied, none:
                             ///< to several nodes, or not at all
-    NodeId follows;
+    NodeId follows{};
   };
 
   static bool is_moved(std::optional<NotThere> refused, std::vector<NotThere>& tried) {
@@ -239,8 +239,7 @@ const ColourClasses& fewest_colours(const std::array<Colouring, 3>& colourings) 
 std::vector<RebootPlacement> moves_between(const Cluster& cluster, const RebootScene& before,
                                            const RebootScene& after) {
   std::vector<RebootPlacement> moves;
-  for (std::size_t index = 0; index < cluster.instances.size(); ++index) {
-    const InstanceId i(index);
+  for (const InstanceId i : instance_ids(cluster)) {
     const Placement& from = before.placement(i);
     const Placement& to = after.placement(i);
     const bool is_mirrored = has_secondary(cluster[i].disk_template);

@@ -30,7 +30,7 @@ std::vector<std::string> scale_in_of_store(const Input& input, const Line& block
                       block.set)};
 }
 
-std::vector<std::string> quorum(const Input& input, const Line& block) {
+std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
   const SetSpec* spec = input.desired.find(Component::Pd, block.set);
   const LiveSet* live = input.live.find(Component::Pd, block.set);
   const bool leaves = live != nullptr && (spec == nullptr || spec->replicas < live->replicas);
@@ -70,7 +70,7 @@ std::vector<std::string> cycle_of(const Input& input, const Line& block) {
   const std::string& code = block.code;
   if (code == "B-TIKV-MAXREPLICAS" || code == "U-TIKV-MAXREPLICAS")
     return scale_in_of_store(input, block);
-  if (code == "U-PD-QUORUM") return quorum(input, block);
+  if (code == "U-PD-QUORUM") return quorum_cycle(input, block);
   if (code == "B-PD-NO-QUORUM" && failover_waits(input)) {
     return {"a majority of healthy members", "the sick members replaced by failover"};
   }

@@ -43,7 +43,7 @@ TEST_CASE("deviations with one value replaced are those of a sum from left to ri
 
 namespace {
 
-struct Situation {
+struct RunningSituation {
   Cluster cluster;
   State state;
   std::vector<NodeId> nodes;
@@ -74,9 +74,9 @@ NodeState random_state(ballast::Random& random, std::size_t units) {
 }
 
 /// Some nodes are offline, some lack units.
-Situation random_situation(std::uint64_t seed) {
+RunningSituation random_situation(std::uint64_t seed) {
   ballast::Random random(seed);
-  Situation s;
+  RunningSituation s;
   s.cluster.groups.emplace_back();
   s.cluster.has_storage = random.below(2) == 0;
   s.cluster.symbols = {"a", "b", "c"};
@@ -106,7 +106,7 @@ Situation random_situation(std::uint64_t seed) {
 
 TEST_CASE("running sums of a state give its score; updated ones come as close as they tell") {
   for (std::uint64_t seed = 0; seed < 30; ++seed) {
-    Situation s = random_situation(seed);
+    RunningSituation s = random_situation(seed);
     ballast::Random random(seed + 1000);
     Running running = ScoreSheet(s.cluster, s.state, s.nodes).running();
     CHECK(running.score() == ballast::test::plain_score(s.cluster, s.state, s.nodes).total);
@@ -127,7 +127,7 @@ TEST_CASE("running sums of a state give its score; updated ones come as close as
 }
 
 TEST_CASE("an update to the same values changes nothing, and one of tag pairs makes no promise") {
-  const Situation s = random_situation(5);
+  const RunningSituation s = random_situation(5);
   const Running start = ScoreSheet(s.cluster, s.state, s.nodes).running();
   Running running = start;
   running.update(s.cluster, s.nodes.front(), s.state.nodes.front(), s.state.nodes.front());
@@ -140,7 +140,7 @@ TEST_CASE("an update to the same values changes nothing, and one of tag pairs ma
 }
 
 TEST_CASE("equal nodes that are counted at once come to almost the same sums") {
-  Situation s = random_situation(3);
+  RunningSituation s = random_situation(3);
   for (Node& node : s.cluster.nodes) node.is_offline = false;
   for (std::size_t n = 1; n < 5; ++n) {
     s.cluster.nodes[n] = s.cluster.nodes.front();
@@ -159,7 +159,7 @@ TEST_CASE("equal nodes that are counted at once come to almost the same sums") {
 
 TEST_CASE("scores of many changes are those of each change alone, to the last bit") {
   for (std::uint64_t seed = 0; seed < 30; ++seed) {
-    const Situation s = random_situation(seed);
+    const RunningSituation s = random_situation(seed);
     ballast::Random random(seed + 2000);
     const ScoreSheet sheet(s.cluster, s.state, s.nodes);
     std::vector<NodeState> states;
@@ -193,7 +193,7 @@ TEST_CASE("scores of many changes are those of each change alone, to the last bi
 }
 
 TEST_CASE("a sheet follows tag pairs from state to state") {
-  Situation s = random_situation(9);
+  RunningSituation s = random_situation(9);
   ballast::Random random(9);
   ScoreSheet sheet(s.cluster, s.state, s.nodes);
   for (int step = 0; step < 50; ++step) {

@@ -275,7 +275,8 @@ bool is_tolerant(World& world, const DatabaseGate& gate);
 std::optional<std::string> lacks_fault_tolerance(const World& world);
 
 /// In their order: whoever records a step sorts its targets.
-inline std::vector<std::string> ids_of(const std::vector<Member*>& groups) {
+template <class Group>
+std::vector<std::string> ids_of(const std::vector<Group*>& groups) {
   std::vector<std::string> ids;
   ids.reserve(groups.size());
   for (const Member* group : groups) ids.push_back(group->id);

@@ -27,6 +27,7 @@ struct Metric {
 };
 std::string to_string(const Metric& metric);
 bool is_less(const Metric& a, const Metric& b);
+using ganeti::is_greater;  // of doubles
 /// The reference's "greater": true also where one is not a number.
 bool is_greater(const Metric& a, const Metric& b);
 

@@ -12,7 +12,7 @@ using ballast::ganeti::test::ClusterText;
 namespace {
 
 const std::string kNode = "n1|1000|10|500|10000|5000|4|M|uuid-g|1||N|0|1|1.0";
-const std::string kInstance = "i1|100|200|1|running|Y|n1||plain||1|-|N";
+const std::string kPlainInstance = "i1|100|200|1|running|Y|n1||plain||1|-|N";
 
 ClusterText with_storage(const std::string& column) {
   ClusterText text;
@@ -23,11 +23,11 @@ ClusterText with_storage(const std::string& column) {
 ClusterText with_disks(const std::string& column) {
   ClusterText text;
   text.nodes = kNode + "|1,2,lvm-vg,x\n";
-  text.instances = kInstance + "|" + column + "\n";
+  text.instances = kPlainInstance + "|" + column + "\n";
   return text;
 }
 
-std::string error_of(const ClusterText& text) {
+std::string storage_error(const ClusterText& text) {
   const auto snapshot = read_text(text.text(), "f.data", {});
   return snapshot ? std::string("no error") : to_string(snapshot.error());
 }
@@ -37,7 +37,7 @@ std::string place(std::size_t offset) {
   return "f.data:3:" + std::to_string(kNode.size() + 2 + offset) + ": ";
 }
 std::string disk_place(std::size_t offset) {
-  return "f.data:5:" + std::to_string(kInstance.size() + 2 + offset) + ": ";
+  return "f.data:5:" + std::to_string(kPlainInstance.size() + 2 + offset) + ": ";
 }
 
 std::string rewritten(const ClusterText& text) {
@@ -80,30 +80,31 @@ TEST_CASE("a backslash makes the next character literal, a bare bar ends the col
 }
 
 TEST_CASE("bad storage entries are refused with file, line and column") {
-  CHECK(error_of(with_storage("1,2,file")) ==
+  CHECK(storage_error(with_storage("1,2,file")) ==
         place(0) + R"(storage entry "1,2,file": 3 fields instead of 4 or more)");
-  CHECK(error_of(with_storage("x,4000,drbd8,vg")) ==
+  CHECK(storage_error(with_storage("x,4000,drbd8,vg")) ==
         place(0) + R"(storage entry "x,4000,drbd8,vg": free is not a number)");
-  CHECK(error_of(with_storage("1,,drbd8,vg")) ==
+  CHECK(storage_error(with_storage("1,,drbd8,vg")) ==
         place(2) + R"(storage entry "1,,drbd8,vg": total is not a number)");
-  CHECK(error_of(with_storage("1,1.5,drbd8,vg")) ==
+  CHECK(storage_error(with_storage("1,1.5,drbd8,vg")) ==
         place(2) + R"(storage entry "1,1.5,drbd8,vg": total is not a number)");
-  CHECK(error_of(with_storage("-1,2,drbd8,vg")) ==
+  CHECK(storage_error(with_storage("-1,2,drbd8,vg")) ==
         place(0) + R"(storage entry "-1,2,drbd8,vg": free is negative)");
-  CHECK(error_of(with_storage("3,2,drbd8,vg")) ==
+  CHECK(storage_error(with_storage("3,2,drbd8,vg")) ==
         place(0) + R"(storage entry "3,2,drbd8,vg": free 3 is above total 2)");
-  CHECK(error_of(with_storage("1,2,a,b;1,2,a,b")) ==
+  CHECK(storage_error(with_storage("1,2,a,b;1,2,a,b")) ==
         place(8) + R"(storage entry "1,2,a,b": the node has a unit a/b already)");
-  CHECK(error_of(with_storage("1,2,drbd,b;1,2,drbd8,b")) ==
+  CHECK(storage_error(with_storage("1,2,drbd,b;1,2,drbd8,b")) ==
         place(11) + R"(storage entry "1,2,drbd8,b": the node has a unit drbd8/b already)");
-  CHECK(error_of(with_storage("1,2,,b")) == place(4) + R"(storage entry "1,2,,b": type is empty)");
-  CHECK(error_of(with_storage("1,2,a,b;")) ==
+  CHECK(storage_error(with_storage("1,2,,b")) ==
+        place(4) + R"(storage entry "1,2,,b": type is empty)");
+  CHECK(storage_error(with_storage("1,2,a,b;")) ==
         place(8) + R"(storage entry "": 1 field instead of 4 or more)");
-  CHECK(error_of(with_storage("1,2,a,b\\")) ==
+  CHECK(storage_error(with_storage("1,2,a,b\\")) ==
         place(7) + R"(storage entry "1,2,a,b\\": a backslash with nothing after it)");
-  CHECK(error_of(with_storage("1,2,a,b\r")) ==
+  CHECK(storage_error(with_storage("1,2,a,b\r")) ==
         place(7) + R"(storage entry "1,2,a,b\x0d": a control character)");
-  CHECK(error_of(with_storage("1,99999999999999999999,a,b")) ==
+  CHECK(storage_error(with_storage("1,99999999999999999999,a,b")) ==
         place(2) + R"(storage entry "1,99999999999999999999,a,b": total is too large a number)");
 }
 
@@ -115,13 +116,13 @@ TEST_CASE("disks tell size, type, key and parameters") {
   CHECK(to_string(snapshot.cluster[instance.disks[1].unit]) == "file//srv/a");
   CHECK(rewritten(with_disks("150,lvm-vg,x;50,file,/srv/a,p"))
             .find("|N|150,lvm-vg,x;50,file,/srv/a,p\n") != std::string::npos);
-  CHECK(rewritten(with_disks("")).find(kInstance + "|\n") != std::string::npos);
+  CHECK(rewritten(with_disks("")).find(kPlainInstance + "|\n") != std::string::npos);
 }
 
 TEST_CASE("bad disk entries are refused with file, line and column") {
-  CHECK(error_of(with_disks("1,lvm-vg")) ==
+  CHECK(storage_error(with_disks("1,lvm-vg")) ==
         disk_place(0) + R"(disks entry "1,lvm-vg": 2 fields instead of 3 or more)");
-  CHECK(error_of(with_disks("1,lvm-vg,x;y,lvm-vg,x")) ==
+  CHECK(storage_error(with_disks("1,lvm-vg,x;y,lvm-vg,x")) ==
         disk_place(11) + R"(disks entry "y,lvm-vg,x": size is not a number)");
 }
 
@@ -134,12 +135,12 @@ TEST_CASE("the spindles of column 12 survive a list of disks") {
 
 TEST_CASE("ignored storage is not even parsed") {
   ClusterText text = with_storage("nonsense");
-  text.instances = kInstance + "|more nonsense\n";
+  text.instances = kPlainInstance + "|more nonsense\n";
   PipelineOptions options;
   options.ignore_storage = true;
   const Snapshot snapshot = test::load(text, options);
   CHECK_FALSE(snapshot.cluster.has_storage);
   const std::string written = write_text(snapshot.cluster, snapshot.state);
   CHECK(written.find(kNode + "\n") != std::string::npos);
-  CHECK(written.find(kInstance + "\n") != std::string::npos);
+  CHECK(written.find(kPlainInstance + "\n") != std::string::npos);
 }

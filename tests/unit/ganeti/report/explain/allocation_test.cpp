@@ -15,8 +15,8 @@ namespace {
 
 using Role = InstanceExplanation::Role;
 
-struct Scene {
-  explicit Scene(const test::ClusterText& text) : snapshot(test::load(text)) {
+struct RequestScene {
+  explicit RequestScene(const test::ClusterText& text) : snapshot(test::load(text)) {
     options.capacity_checks = false;
   }
 
@@ -82,7 +82,7 @@ test::ClusterText crowded() {
 }  // namespace
 
 TEST_CASE("a secondary: each other node of the group, with the rule that forbids it") {
-  const Scene scene(uneven());
+  const RequestScene scene(uneven());
   const auto all = scene.explain(AllocateSecondaryRequest{scene.id("local")});
   REQUIRE(all.size() == 1);
   CHECK(all[0].role == Role::Mirrored);
@@ -103,7 +103,7 @@ TEST_CASE("a secondary: each other node of the group, with the rule that forbids
 }
 
 TEST_CASE("the score of a secondary is that of the answer") {
-  const Scene scene(uneven());
+  const RequestScene scene(uneven());
   const AllocateSecondaryRequest request{scene.id("local")};
   const auto answer =
       answer_request(scene.snapshot.cluster, scene.snapshot.state, request, scene.options);
@@ -119,7 +119,7 @@ TEST_CASE("the score of a secondary is that of the answer") {
 TEST_CASE("no secondary: the smallest change, and no search for room") {
   auto text = uneven();
   text.nodes = text.nodes.substr(0, text.nodes.find("\nd|") + 1);
-  const Scene scene(text);
+  const RequestScene scene(text);
   const auto all = scene.explain(AllocateSecondaryRequest{scene.id("local")});
   REQUIRE(all[0].explanation.change);
   CHECK(all[0].explanation.change->lifted.size() == 1);
@@ -130,12 +130,12 @@ TEST_CASE("no secondary: the smallest change, and no search for room") {
 TEST_CASE("an instance that has a secondary is not explained") {
   auto text = uneven();
   text.instances = "mirrored|1024|2048|1|running|Y|a|e|drbd||1|-\n";
-  const Scene scene(text);
+  const RequestScene scene(text);
   CHECK(scene.explain(AllocateSecondaryRequest{scene.id("mirrored")}).empty());
 }
 
 TEST_CASE("room: one move where one is enough, several only where all is asked for") {
-  const Scene scene(crowded());
+  const RequestScene scene(crowded());
   const auto one = scene.explain(AllocateRequest{wanted(7000, DiskTemplate::Ext), {}}, false);
   REQUIRE(one[0].explanation.room);
   CHECK(one[0].explanation.room->moves.size() == 1);
@@ -148,7 +148,7 @@ TEST_CASE("room: one move where one is enough, several only where all is asked f
 }
 
 TEST_CASE("room: the nodes of the request's list only") {
-  const Scene scene(crowded());
+  const RequestScene scene(crowded());
   const AllocateRequest request{wanted(7000, DiskTemplate::Ext), std::vector<std::string>{"n3"}};
   const auto all = scene.explain(request);
   REQUIRE(all[0].explanation.room);
@@ -159,7 +159,7 @@ TEST_CASE("room: the nodes of the request's list only") {
 
 TEST_CASE(
     "room: not looked for where something fits, or only rules forbid that moves do not change") {
-  const Scene scene(crowded());
+  const RequestScene scene(crowded());
   CHECK(scene.explain(AllocateRequest{wanted(1024, DiskTemplate::Ext), {}})[0]
             .explanation.moves_sought == 0);
   const auto all = scene.explain(AllocateRequest{wanted(40000, DiskTemplate::Ext), {}});
@@ -169,7 +169,7 @@ TEST_CASE(
 }
 
 TEST_CASE("room: for the second of several, with the first in place") {
-  const Scene scene(crowded());
+  const RequestScene scene(crowded());
   MultiAllocateRequest request;
   request.wanted = {wanted(5000, DiskTemplate::Ext), wanted(7000, DiskTemplate::Ext)};
   request.wanted[0].group = request.wanted[1].group = "g";
@@ -183,7 +183,7 @@ TEST_CASE("room: for the second of several, with the first in place") {
 TEST_CASE("evacuation: instances that move are only told where all is asked for") {
   auto text = uneven();
   text.instances += "shared|1024|1024|1|running|Y|a||ext||1|-\n";
-  const Scene scene(text);
+  const RequestScene scene(text);
   const NodeEvacuateRequest request{{scene.id("local"), scene.id("shared")}, EvacuateMode::All};
   const auto few = scene.explain(request, false);
   REQUIRE(few.size() == 1);

@@ -12,8 +12,8 @@ using namespace ballast::ganeti;
 
 namespace {
 
-struct Scene {
-  explicit Scene(const test::ClusterText& text) : snapshot(test::load(text)) {}
+struct EvacuationScene {
+  explicit EvacuationScene(const test::ClusterText& text) : snapshot(test::load(text)) {}
 
   [[nodiscard]] InstanceId id(const std::string& name) const {
     return test::instance(snapshot, name);
@@ -71,7 +71,7 @@ TEST_CASE("only requests that move what exists have plans") {
 TEST_CASE("one step for each operation, each waiting for the one before on its nodes") {
   auto text = four_nodes();
   text.instances = line("web", "n1|n2", "drbd");
-  const plan::Plan plan = Scene(text).evacuate({"web"}, EvacuateMode::All);
+  const plan::Plan plan = EvacuationScene(text).evacuate({"web"}, EvacuateMode::All);
   REQUIRE(plan.steps.size() == 3);
   CHECK(plan.result == plan::Outcome::Changes);
   CHECK(plan.steps[0].n == 1);
@@ -86,7 +86,7 @@ TEST_CASE("one step for each operation, each waiting for the one before on its n
 TEST_CASE("steps on different nodes share a phase") {
   auto text = four_nodes();
   text.instances = line("web", "n1|n2", "drbd") + line("db", "n3|n4", "drbd");
-  const plan::Plan plan = Scene(text).evacuate({"web", "db"}, EvacuateMode::Primary);
+  const plan::Plan plan = EvacuationScene(text).evacuate({"web", "db"}, EvacuateMode::Primary);
   REQUIRE(plan.steps.size() == 2);
   CHECK(plan.steps[0].phase == 1);
   CHECK(plan.steps[1].phase == 1);
@@ -96,13 +96,13 @@ TEST_CASE("steps on different nodes share a phase") {
 TEST_CASE("an instance that is listed twice moves once") {
   auto text = four_nodes();
   text.instances = line("web", "n1|n2", "drbd");
-  CHECK(Scene(text).evacuate({"web", "web"}, EvacuateMode::Primary).steps.size() == 1);
+  CHECK(EvacuationScene(text).evacuate({"web", "web"}, EvacuateMode::Primary).steps.size() == 1);
 }
 
 TEST_CASE("a move to an offline node is no step") {
   auto text = four_nodes("Y");
   text.instances = line("web", "n1|n2", "drbd");
-  const plan::Plan plan = Scene(text).evacuate({"web"}, EvacuateMode::Primary);
+  const plan::Plan plan = EvacuationScene(text).evacuate({"web"}, EvacuateMode::Primary);
   CHECK(plan.steps.empty());
   CHECK(plan.result == plan::Outcome::Blocked);
   CHECK(blocked_of(plan, "web") == "UNSAFE_ANSWER: the answer moves it to n2, which is offline");
@@ -112,7 +112,7 @@ TEST_CASE("what stays is told in words") {
   auto text = four_nodes();
   text.instances = line("local", "n1|", "plain") + line("large", "n1|", "ext", 20000) +
                    line("shared", "n1|", "ext");
-  const Scene scene(text);
+  const EvacuationScene scene(text);
   const plan::Plan plan = scene.evacuate({"local", "large", "shared"}, EvacuateMode::All);
   CHECK(plan.headline == "1 instance moves, 2 cannot");
   CHECK(blocked_of(plan, "local") ==
@@ -129,7 +129,7 @@ TEST_CASE("a group that takes nothing is told in words") {
   text.groups += "h|uuid-h|preferred||\n";
   text.nodes += "m1|4096|0|4096|100000|90000|16|N|uuid-h|1||N|0|1|1.0\n";
   text.instances = line("large", "n1|", "ext", 8000);
-  const Scene scene(text);
+  const EvacuationScene scene(text);
   CHECK(blocked_of(scene.plan(ChangeGroupRequest{{scene.id("large")}, {}}), "large") ==
         "NO_PLACE: no allowed group has a place for it: group h (preferred): no place, refused for "
         "memory: 1");
@@ -140,7 +140,7 @@ TEST_CASE("a group that takes nothing is told in words") {
 TEST_CASE("relocation: one step, or why not") {
   auto text = four_nodes();
   text.instances = line("web", "n1|n2", "drbd") + line("local", "n1|", "plain");
-  const Scene scene(text);
+  const EvacuationScene scene(text);
   const NodeId n1 = test::node(scene.snapshot, "n1");
   const NodeId n2 = test::node(scene.snapshot, "n2");
   const plan::Plan plan = scene.plan(RelocateRequest{scene.id("web"), 1, {n2}});

@@ -37,7 +37,7 @@ struct Scene {
 };
 
 /// db on a and b; c is empty but for what `more` puts there.
-ClusterText three_nodes(const std::string& c_memory = "4096|61440", const std::string& more = "") {
+ClusterText nodes_abc(const std::string& c_memory = "4096|61440", const std::string& more = "") {
   ClusterText text;
   const std::string tail = "|100000|50000|16|N|uuid-g|12||N|0|1|1.0\n";
   text.nodes =
@@ -49,7 +49,7 @@ ClusterText three_nodes(const std::string& c_memory = "4096|61440", const std::s
 }  // namespace
 
 TEST_CASE("every candidate is listed with the score that the search would see") {
-  const Scene scene(three_nodes());
+  const Scene scene(nodes_abc());
   const Explanation explanation = scene.of("db");
   REQUIRE(explanation.moves.size() == 5);
   CHECK(explanation.obstacles.empty());
@@ -71,7 +71,7 @@ TEST_CASE("every candidate is listed with the score that the search would see") 
 TEST_CASE("N+1 is named with its figures and the instance because of which") {
   const std::string more =
       "hog|55000|1000|1|running|Y|c|b|drbd||1|-|N\nlight|1|1000|1|running|N|c|b|drbd||1|-|N\n";
-  const Scene scene(three_nodes("4096|6440", more));
+  const Scene scene(nodes_abc("4096|6440", more));
   const Explanation explanation = scene.of("db");
   const ExplainedMove& swap = scene.find(explanation, "f");
   REQUIRE(swap.refusal);
@@ -127,7 +127,7 @@ TEST_CASE("where the unit is nowhere else, a unit there would help") {
 }
 
 TEST_CASE("the CPU ratio can be raised") {
-  ClusterText text = three_nodes();
+  ClusterText text = nodes_abc();
   text.instances = "db|8192|10000|64|running|Y|a|b|drbd|x:1|1|-|N\n";
   const Scene scene(text);
   const Explanation explanation = scene.of("db");
@@ -138,7 +138,7 @@ TEST_CASE("the CPU ratio can be raised") {
 }
 
 TEST_CASE("an exclusion tag can be taken off") {
-  ClusterText text = three_nodes(
+  ClusterText text = nodes_abc(
       "4096|61440",
       "other|1|1|1|running|N|b||file|x:1|1|-|N\nthird|1|1|1|running|N|c||file|x:1|1|-|N\n");
   text.tags = "htools:iextags:x\n";
@@ -149,7 +149,7 @@ TEST_CASE("an exclusion tag can be taken off") {
 }
 
 TEST_CASE("migration can be allowed between tags") {
-  ClusterText text = three_nodes();
+  ClusterText text = nodes_abc();
   text.nodes.replace(text.nodes.find("12||N"), 5, "12|v:1|N");
   for (int i = 0; i < 2; ++i) text.nodes.replace(text.nodes.find("12||N"), 5, "12|v:2|N");
   text.tags = "htools:migration:v\n";
@@ -160,14 +160,14 @@ TEST_CASE("migration can be allowed between tags") {
 }
 
 TEST_CASE("a reserve or a low-water mark can be lowered") {
-  Scene reserved(three_nodes());
+  Scene reserved(nodes_abc());
   REQUIRE(set_reserves(reserved.snapshot, {{std::nullopt, 45000}}));
   const Explanation by_reserve = reserved.of("db");
   CHECK(reserved.find(by_reserve, "r:c").why ==
         "reserve: 40000 MiB of disk would be left on c, 45000 MiB must stay free");
   REQUIRE(by_reserve.change);
   CHECK(by_reserve.change->text == "--reserve=40000");
-  Scene low(three_nodes());
+  Scene low(nodes_abc());
   set_min_disk(low.snapshot, 0.45);
   const Explanation by_mark = low.of("db");
   CHECK(low.find(by_mark, "r:c").why ==
@@ -177,7 +177,7 @@ TEST_CASE("a reserve or a low-water mark can be lowered") {
 }
 
 TEST_CASE("obstacles say why the balancer does not look at an instance") {
-  const Scene scene(three_nodes("4096|61440", "p|1|1|1|running|N|c||plain||1|-|N\n"));
+  const Scene scene(nodes_abc("4096|61440", "p|1|1|1|running|N|c||plain||1|-|N\n"));
   const Explanation explanation = scene.of("p");
   CHECK(explanation.moves.empty());
   CHECK(explanation.obstacles ==
@@ -189,7 +189,7 @@ TEST_CASE("obstacles say why the balancer does not look at an instance") {
 }
 
 TEST_CASE("offline nodes are one line each") {
-  Scene scene(three_nodes());
+  Scene scene(nodes_abc());
   REQUIRE(set_offline(scene.snapshot, {"c"}));
   const Explanation explanation = scene.of("db");
   REQUIRE(explanation.moves.size() == 2);
@@ -198,7 +198,7 @@ TEST_CASE("offline nodes are one line each") {
 }
 
 TEST_CASE("the value holds the same as the text, sizes in bytes") {
-  const Scene scene(three_nodes());
+  const Scene scene(nodes_abc());
   const Value value = explanation_value(scene.snapshot.cluster, scene.of("db"));
   REQUIRE(value.find("moves") != nullptr);
   const ValueList& moves = *value.find("moves")->get<ValueList>();

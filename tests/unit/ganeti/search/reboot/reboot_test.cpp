@@ -59,8 +59,8 @@ void check_proper(const RebootGraph& graph, const Colouring& colouring) {
   CHECK(seen.size() == graph.adjacency.size());
 }
 
-const NodeId kA(0);
-const NodeId kB(1);
+const NodeId kNodeA(0);
+const NodeId kNodeB(1);
 const NodeId kC(2);
 
 }  // namespace
@@ -68,17 +68,17 @@ const NodeId kC(2);
 TEST_CASE("both nodes of a mirror, and two primaries with one secondary, keep apart") {
   const Snapshot snapshot = cluster_of(3, mirrored("i0", "a", "c") + mirrored("i1", "b", "c"));
   const RebootGraph graph = graph_of(snapshot);
-  CHECK(has_edge(graph, kA, kC));
-  CHECK(has_edge(graph, kC, kA));
-  CHECK(has_edge(graph, kA, kB));
-  CHECK(has_edge(graph, kB, kA));
+  CHECK(has_edge(graph, kNodeA, kC));
+  CHECK(has_edge(graph, kC, kNodeA));
+  CHECK(has_edge(graph, kNodeA, kNodeB));
+  CHECK(has_edge(graph, kNodeB, kNodeA));
 }
 
 TEST_CASE("instances that are down need no secondary: primaries that share one may go together") {
   const Snapshot snapshot = cluster_of(3, mirrored("i0", "a", "c") + mirrored("i1", "b", "c"));
   const RebootGraph graph = graph_of(snapshot, true);
-  CHECK(has_edge(graph, kA, kC));
-  CHECK_FALSE(has_edge(graph, kA, kB));
+  CHECK(has_edge(graph, kNodeA, kC));
+  CHECK_FALSE(has_edge(graph, kNodeA, kNodeB));
 }
 
 TEST_CASE("each colouring is one, on a ring, a star and a graph without edges") {
@@ -99,12 +99,12 @@ TEST_CASE("each colouring is one, on a ring, a star and a graph without edges") 
 TEST_CASE("two nodes that mirror each other reboot one after the other, the master last") {
   const Snapshot snapshot = cluster_of(2, mirrored("i0", "a", "b"));
   RebootOptions options;
-  options.master = kA;
+  options.master = kNodeA;
   const RebootPlan plan = plan_reboots(snapshot.cluster, snapshot.state, options);
   REQUIRE_FALSE(plan.failure);
   REQUIRE(plan.groups.size() == 2);
-  CHECK(plan.groups[0].nodes == std::vector<NodeId>{kB});
-  CHECK(plan.groups[1].nodes == std::vector<NodeId>{kA});
+  CHECK(plan.groups[0].nodes == std::vector<NodeId>{kNodeB});
+  CHECK(plan.groups[1].nodes == std::vector<NodeId>{kNodeA});
 }
 
 TEST_CASE("an instance without a copy goes to another node, or is told where none takes it") {
@@ -128,7 +128,7 @@ TEST_CASE("an instance without a copy goes to another node, or is told where non
   skips.skip_non_redundant = true;
   const RebootPlan skipped = plan_reboots(roomy.cluster, roomy.state, skips);
   for (const RebootGroup& group : skipped.groups)
-    CHECK(std::ranges::find(group.nodes, kA) == group.nodes.end());
+    CHECK(std::ranges::find(group.nodes, kNodeA) == group.nodes.end());
 }
 
 TEST_CASE("only nodes with one of the tags reboot") {
@@ -141,7 +141,7 @@ TEST_CASE("only nodes with one of the tags reboot") {
   options.node_tags = {"old"};
   const RebootPlan plan = plan_reboots(snapshot.cluster, snapshot.state, options);
   REQUIRE(plan.groups.size() == 1);
-  CHECK(plan.groups[0].nodes == std::vector<NodeId>{kA});
+  CHECK(plan.groups[0].nodes == std::vector<NodeId>{kNodeA});
   options.node_tags = {"none"};
   const RebootPlan none = plan_reboots(snapshot.cluster, snapshot.state, options);
   REQUIRE(none.failure);
