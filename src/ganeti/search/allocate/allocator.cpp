@@ -234,8 +234,7 @@ class Answering {
     for (const InstanceId id : request.instances) {
       const Record& record = scope_.instances.at(id.value());
       const NodeId primary = record.placement.primary;
-      Evacuator::Plan plan{request.mode, cluster_[primary].group, {}, engine_.force, NodeId(),
-                           NodeId()};
+      Evacuator::Plan plan{request.mode, cluster_[primary].group, {}, engine_.force, NodeId()};
       if (in_place) plan.leaving = leaving_node(record, common);
       const bool keeps_half = !plan.leaving.is_none();
       for (const NodeId node : scope_.nodes) {

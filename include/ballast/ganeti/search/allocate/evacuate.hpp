@@ -21,7 +21,7 @@ class Evacuator {
     NodeId leaving;           ///< in place: the node that is emptied; none: both halves move
     bool one_by_one = false;  ///< every candidate gets its exact score: what the fast form is
                               ///< tested against
-    NodeId primary;           ///< the only new primary that counts; none: any
+    NodeId primary{};         ///< the only new primary that counts; none: any
   };
 
   struct Leaving {
