@@ -121,6 +121,7 @@ Result<std::vector<Setting>> read_site_settings(std::string_view text, const std
         table, [&](const Option& option) { return key_of(option) == item.name; });
     if (!is_known) {
       std::vector<std::string_view> known;
+      known.reserve(table.size());
       for (const Option& option : table) known.push_back(option.name);
       return wrong(fmt::format("{}: {} has no such option{}", ballast::quoted(item.name), tool,
                                did_you_mean(item.name, known)),

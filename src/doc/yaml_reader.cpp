@@ -227,7 +227,7 @@ class Builder : public YAML::EventHandler {
     }
   }
 
-  void add_value(Frame& frame, Tree value) {
+  static void add_value(Frame& frame, Tree value) {
     frame.has_key = false;
     if (!frame.is_merge) {
       frame.node.entries().emplace_back(std::move(frame.key), std::move(value));

@@ -28,7 +28,7 @@ Status check_object_names(const Tree& document) {
     const Tree* name = document.at({"metadata", key});
     if (name == nullptr || !name->is_scalar() || name->is_null() || name->text().empty()) continue;
     if (is_object_name(name->text())) continue;
-    return fail(fmt::format("metadata.{}: {}: expected lower case letters, digits, \"-\" and \".\"",
+    return fail(fmt::format(R"(metadata.{}: {}: expected lower case letters, digits, "-" and ".")",
                             key, quoted(name->text())),
                 name->place());
   }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
 
@@ -46,12 +47,12 @@ Status read_metadata_texts(const Tree& metadata, std::string_view key, Texts& te
 }
 
 Status read_inner(const Tree& metadata, ObjectMeta& result) {
-  const std::pair<std::string_view, std::string*> fields[] = {
-      {"name", &result.name},
-      {"namespace", &result.name_space},
-      {"uid", &result.uid},
-      {"creationTimestamp", &result.creation_timestamp},
-      {"deletionTimestamp", &result.deletion_timestamp}};
+  const auto fields = std::to_array<std::pair<std::string_view, std::string*>>(
+      {{"name", &result.name},
+       {"namespace", &result.name_space},
+       {"uid", &result.uid},
+       {"creationTimestamp", &result.creation_timestamp},
+       {"deletionTimestamp", &result.deletion_timestamp}});
   for (const auto& [key, text] : fields) {
     if (Status status = read_text(metadata, "metadata.", key, *text); !status) return status;
   }

@@ -30,7 +30,7 @@ std::vector<std::string> target_texts(const std::vector<plan::Subject>& targets)
 
 class FactList {
  public:
-  void add(FactKind kind, std::string text) {
+  void add(FactKind kind, const std::string& text) {
     if (!text.empty()) facts_.push_back({kind, one_line(text)});
   }
   std::vector<Fact> take() { return std::move(facts_); }

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 
 namespace ballast::report {
@@ -281,10 +282,13 @@ std::string totals_text(const plan::Plan& plan) {
   append_part(text, bytes_text(plan));
   if (totals.seconds_at_least)
     append_part(text, "at least " + duration_text(*totals.seconds_at_least));
-  const std::pair<std::optional<std::int64_t>, const char*> counts[] = {
-      {totals.added, "added"},         {totals.removed, "removed"},
-      {totals.replaced, "replaced"},   {totals.restarted, "restarted"},
-      {totals.recreated, "recreated"}, {totals.moved, "moved"}};
+  const auto counts = std::to_array<std::pair<std::optional<std::int64_t>, const char*>>(
+      {{totals.added, "added"},
+       {totals.removed, "removed"},
+       {totals.replaced, "replaced"},
+       {totals.restarted, "restarted"},
+       {totals.recreated, "recreated"},
+       {totals.moved, "moved"}});
   for (const auto& [count, word] : counts) {
     if (count && *count != 0) append_part(text, fmt::format("{} {}", *count, word));
   }

@@ -40,7 +40,7 @@ class Resolver {
   }
 
  private:
-  void note(const std::string& from, const std::string& to) {
+  void note(const std::string& from, const std::string& to) const {
     if (context_.notes != nullptr) context_.notes->push_back({"alias", from + " is read as " + to});
   }
 

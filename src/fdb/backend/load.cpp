@@ -115,6 +115,7 @@ class Loader {
   /// The name that --name may have been meant to be.
   [[nodiscard]] std::string name_hint(const std::vector<Tree*>& clusters) const {
     std::vector<std::string> names;
+    names.reserve(clusters.size());
     for (const Tree* cluster : clusters) names.push_back(text_at(*cluster, {"metadata", "name"}));
     return did_you_mean(request_.name, std::vector<std::string_view>(names.begin(), names.end()));
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // `spec.automationOptions`.
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <iterator>
 #include <string_view>
@@ -34,8 +35,8 @@ void read_duration(MapReader& reader, std::string_view key, std::int64_t& second
     is_good = read.ec == std::errc() && value >= 0;
     if (!is_good) break;
     rest.remove_prefix(static_cast<std::size_t>(read.ptr - rest.data()));
-    constexpr std::pair<std::string_view, double> kUnits[] = {
-        {"ms", 0.001}, {"h", 3600}, {"m", 60}, {"s", 1}};
+    constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>(
+        {{"ms", 0.001}, {"h", 3600}, {"m", 60}, {"s", 1}});
     const auto* const unit = std::ranges::find_if(
         kUnits, [&](const auto& entry) { return rest.starts_with(entry.first); });
     is_good = unit != std::end(kUnits);

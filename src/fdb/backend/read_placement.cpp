@@ -41,7 +41,7 @@ void read_fault_domain(MapReader reader, ClusterSpec& spec) {
     domain.distribution.is_required = *i == 1;
   packing.finish();
   reader.finish();
-  if (!domain.distribution.enabled) return;
+  if (given == nullptr || !domain.distribution.enabled) return;
   const Tree& place = wanted != nullptr ? *wanted : *given;
   if (domain.distribution.domains < std::max(1, redundancy.minimum_domains)) {
     packing.complain(

@@ -97,7 +97,7 @@ ProcessGroup new_group(const std::string& id, ProcessClass c) {
   return group;
 }
 
-void add_group(const Tree& node, std::string id, const Place& place, const std::string& path,
+void add_group(const Tree& node, const std::string& id, const Place& place, const std::string& path,
                Cluster& cluster, std::set<std::string>& seen, const ReadContext& context) {
   const auto parsed = parse_group_id(id);
   if (!parsed || !is_address_text(id)) {
@@ -151,7 +151,7 @@ void read_groups(const Tree* node, Cluster& cluster, const ReadContext& context)
 /// A name that older fields use: group ID, process ID or pod name.
 std::string group_of_name(const Cluster& cluster, const std::string& name) {
   if (cluster.find(name) != nullptr) return name;
-  const std::string of_process = group_of_process_id(name);
+  std::string of_process = group_of_process_id(name);
   if (cluster.find(of_process) != nullptr) return of_process;
   const std::string front = cluster.name + "-";
   if (name.rfind(front, 0) == 0) {

@@ -47,6 +47,7 @@ std::string terminating_text(const TerminatingResource& resource) {
 template <class T, class Text>
 std::vector<std::string> texts_of(const std::vector<T>& items, const Text& text) {
   std::vector<std::string> texts;
+  texts.reserve(items.size());
   for (const T& item : items) texts.push_back(text(item));
   return texts;
 }

@@ -20,7 +20,7 @@ constexpr std::array<std::string_view, kColumns> kHeads{
     "ID",     "CLASS",  "DOMAIN",   "ADDRESSES",  "PROCESSES",
     "STORED", "MARKED", "EXCLUDED", "CONDITIONS", "FLAGS"};
 
-std::string or_dash(std::string text) { return text.empty() ? "-" : text; }
+std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
 std::string time_text(const std::optional<Time>& time) {
   return time ? kube::format_time(*time) : "-";

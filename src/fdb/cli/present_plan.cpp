@@ -132,6 +132,7 @@ std::vector<LoadRequest> requests_of(const Settings& settings) {
 Answer present_plan_together(const std::vector<Loaded>& objects, const Settings& settings,
                              cli::Streams& streams) {
   std::vector<ObjectWish> wishes;
+  wishes.reserve(objects.size());
   for (const Loaded& loaded : objects)
     wishes.push_back({&loaded.snapshot, loaded.desired, loaded.desired_generation});
   JointPlan joint = plan_together(wishes, settings.plan);

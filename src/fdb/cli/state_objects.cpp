@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Kubernetes objects of a state of the simulation.
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -251,10 +252,11 @@ class Objects {
     return node;
   }
 
-  [[nodiscard]] Tree pod_status(const Member& group) const {
+  [[nodiscard]] static Tree pod_status(const Member& group) {
     const Pod& pod = *group.pod;
     if (group.pod_created) return Tree::map({{"phase", text("Pending")}});
-    constexpr std::string_view kPhases[] = {"Pending", "Running", "Succeeded", "Failed"};
+    constexpr auto kPhases =
+        std::to_array<std::string_view>({"Pending", "Running", "Succeeded", "Failed"});
     Tree status = Tree::map({{"phase", text(kPhases[static_cast<std::size_t>(pod.phase)])}});
     if (pod.public_ip_source == IpSource::Pod && !pod.public_ips.empty()) {
       status.set("podIP", text(pod.public_ips.front()));

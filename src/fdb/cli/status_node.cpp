@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include <array>
 #include <utility>
 
 #include "ballast/fdb/cli/groups_report.hpp"
@@ -84,14 +85,14 @@ Tree configuration_node(const DatabaseConfiguration& configuration) {
       regions.items().push_back(region_node(region));
     node.set("regions", std::move(regions));
   }
-  const std::pair<std::string_view, int> counts[] = {
-      {"logs", configuration.logs},
-      {"proxies", configuration.proxies},
-      {"commit_proxies", configuration.commit_proxies},
-      {"grv_proxies", configuration.grv_proxies},
-      {"resolvers", configuration.resolvers},
-      {"log_routers", configuration.log_routers},
-      {"remote_logs", configuration.remote_logs}};
+  const auto counts = std::to_array<std::pair<std::string_view, int>>(
+      {{"logs", configuration.logs},
+       {"proxies", configuration.proxies},
+       {"commit_proxies", configuration.commit_proxies},
+       {"grv_proxies", configuration.grv_proxies},
+       {"resolvers", configuration.resolvers},
+       {"log_routers", configuration.log_routers},
+       {"remote_logs", configuration.remote_logs}});
   for (const auto& [key, count] : counts) {
     if (count != 0) node.set(key, Tree::integer(count));
   }

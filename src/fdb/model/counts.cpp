@@ -2,6 +2,7 @@
 #include "ballast/fdb/model/counts.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace ballast::fdb {
 namespace {
@@ -115,7 +116,7 @@ std::string region_json(const std::vector<Region>& regions) {
     text += r > 0 ? ",{\"datacenters\":[" : "{\"datacenters\":[";
     for (std::size_t d = 0; d < regions[r].data_centers.size(); ++d) {
       const DataCenter& dc = regions[r].data_centers[d];
-      text += d > 0 ? ",{\"id\":\"" : "{\"id\":\"";
+      text += d > 0 ? R"(,{"id":")" : R"({"id":")";
       text += dc.id + "\"";
       if (dc.priority != 0) text += ",\"priority\":" + std::to_string(dc.priority);
       if (dc.is_satellite) text += ",\"satellite\":1";
@@ -126,7 +127,7 @@ std::string region_json(const std::vector<Region>& regions) {
       text += ",\"satellite_logs\":" + std::to_string(regions[r].satellite_logs);
     }
     if (!regions[r].satellite_redundancy_mode.empty()) {
-      text += ",\"satellite_redundancy_mode\":\"" + regions[r].satellite_redundancy_mode + "\"";
+      text += R"(,"satellite_redundancy_mode":")" + regions[r].satellite_redundancy_mode + "\"";
     }
     text += "}";
   }
@@ -211,11 +212,15 @@ std::map<std::string, std::string> configuration_fields(const DatabaseConfigurat
   fields["redundancy_mode"] = c.redundancy_mode;
   fields["storage_engine"] = c.storage_engine;
   if (!c.regions.empty()) fields["regions"] = region_json(c.regions);
-  const std::pair<const char*, int> counts[] = {
-      {"usable_regions", c.usable_regions}, {"logs", c.logs},
-      {"resolvers", c.resolvers},           {"log_routers", c.log_routers},
-      {"remote_logs", c.remote_logs},       {"proxies", c.proxies},
-      {"commit_proxies", c.commit_proxies}, {"grv_proxies", c.grv_proxies}};
+  const auto counts =
+      std::to_array<std::pair<const char*, int>>({{"usable_regions", c.usable_regions},
+                                                  {"logs", c.logs},
+                                                  {"resolvers", c.resolvers},
+                                                  {"log_routers", c.log_routers},
+                                                  {"remote_logs", c.remote_logs},
+                                                  {"proxies", c.proxies},
+                                                  {"commit_proxies", c.commit_proxies},
+                                                  {"grv_proxies", c.grv_proxies}});
   for (const auto& [key, count] : counts) {
     if (count != 0) fields[key] = std::to_string(count);
   }

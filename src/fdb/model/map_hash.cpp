@@ -34,24 +34,23 @@ class Pieces {
  public:
   void literal(std::string_view text) { add("{\"value\":" + go_string(text) + "}"); }
   void typed_literal(std::string_view text) {
-    add("{\"type\":\"Literal\",\"value\":" + go_string(text) + "}");
+    add(R"({"type":"Literal","value":)" + go_string(text) + "}");
   }
   void variable(std::string_view name) {
-    add("{\"type\":\"Environment\",\"source\":" + go_string(name) + "}");
+    add(R"({"type":"Environment","source":)" + go_string(name) + "}");
   }
   /// One that lists addresses; `family` picks among them, 0 takes the text as it is.
   void addresses(std::string_view name, int family) {
     if (family == 0) return variable(name);
-    add(fmt::format("{{\"type\":\"IPList\",\"source\":{},\"ipFamily\":{}}}", go_string(name),
-                    family));
+    add(fmt::format(R"({{"type":"IPList","source":{},"ipFamily":{}}})", go_string(name), family));
   }
-  void number() { add("{\"type\":\"ProcessNumber\"}"); }
+  void number() { add(R"({"type":"ProcessNumber"})"); }
   /// The port of the first server; each further one has the next but one.
   void port(int first) {
-    add(fmt::format("{{\"type\":\"ProcessNumber\",\"multiplier\":2,\"offset\":{}}}", first - 2));
+    add(fmt::format(R"({{"type":"ProcessNumber","multiplier":2,"offset":{}}})", first - 2));
   }
   [[nodiscard]] std::string concatenated() const {
-    return "{\"type\":\"Concatenate\",\"values\":[" + text_ + "]}";
+    return R"({"type":"Concatenate","values":[)" + text_ + "]}";
   }
   [[nodiscard]] const std::string& text() const { return text_; }
 
@@ -137,7 +136,7 @@ std::string unified_text(const CommandInputs& inputs, ProcessClass c) {
       list += template_json(argument);
     }
   }
-  return fmt::format("{{\"version\":\"{}\",\"arguments\":[{}]}}", to_string(inputs.spec->version),
+  return fmt::format(R"({{"version":"{}","arguments":[{}]}})", to_string(inputs.spec->version),
                      list);
 }
 

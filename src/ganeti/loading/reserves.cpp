@@ -65,7 +65,7 @@ Status set_reserves(Snapshot& snapshot, const std::vector<Reserve>& given) {
   for (Reserve& reserve : reserves) {
     if (reserve.unit) reserve.unit->type = canonical_storage_type(reserve.unit->type);
   }
-  if (const Status status = check_units(cluster, reserves); !status) return status;
+  if (Status status = check_units(cluster, reserves); !status) return status;
   const LargestDisks largest = largest_disks(snapshot);
   const auto amount = [&](const Reserve& reserve, GroupId group,
                           StorageKeyId unit) -> std::int64_t {

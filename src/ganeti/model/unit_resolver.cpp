@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace ballast::ganeti {
 
@@ -20,8 +21,8 @@ void set_usual_takings(Instance& instance) {
   for (Disk& disk : instance.disks) disk.taken_mib = disk.size_mib + more;
 }
 
-UnitResolver::UnitResolver(Cluster& cluster, const std::vector<StorageKey>& defaults)
-    : cluster_(cluster), defaults_(defaults) {
+UnitResolver::UnitResolver(Cluster& cluster, std::vector<StorageKey> defaults)
+    : cluster_(cluster), defaults_(std::move(defaults)) {
   for (StorageKey& key : defaults_) key.type = canonical_storage_type(key.type);
   for (const Node& node : cluster.nodes) {
     for (const StorageUnit& unit : node.units) {

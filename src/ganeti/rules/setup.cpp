@@ -197,6 +197,7 @@ struct Known {
 template <class Named>
 std::vector<Known> known_of(const std::vector<Named>& all) {
   std::vector<Known> known;
+  known.reserve(all.size());
   for (const Named& one : all) known.push_back({one.name, &one.tags});
   return known;
 }

@@ -6,6 +6,8 @@
 
 #include "ballast/core/wide_vectors.hpp"
 
+// Plain arrays and counted loops: the lanes of vector registers, and what is handed to them.
+// NOLINTBEGIN(modernize-avoid-c-arrays,modernize-loop-convert)
 namespace ballast::ganeti::panel {
 
 using Sums = std::array<double, kWidth>;
@@ -94,3 +96,4 @@ BALLAST_WIDE_VECTORS void add_masked_squares(const double* rows, const double* m
 }
 
 }  // namespace ballast::ganeti::panel
+// NOLINTEND(modernize-avoid-c-arrays,modernize-loop-convert)

@@ -41,7 +41,8 @@ Running::Running(std::shared_ptr<const ScoreColumns> columns, std::vector<Aggreg
       aggregates_(std::move(aggregates)),
       tag_pairs_(std::move(tag_pairs)) {}
 
-Running::Running(std::shared_ptr<const ScoreColumns> columns, std::span<const NodesAlike> nodes)
+Running::Running(const std::shared_ptr<const ScoreColumns>& columns,
+                 std::span<const NodesAlike> nodes)
     : Running(columns, std::vector<Aggregate>(columns->size()), std::make_shared<TagPairs>()) {
   for (std::size_t c = 0; c < aggregates_.size(); ++c) {
     Aggregate& aggregate = aggregates_[c];

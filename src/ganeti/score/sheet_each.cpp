@@ -74,7 +74,7 @@ std::vector<double> deviations_of(const Gathered& one, std::span<const Alike> ru
     for (const std::size_t row : rows.subspan(run.begin, run.end - run.begin))
       changed.emplace_back(one.places.empty() ? row : one.places[row], (*run.after)[one.column]);
   }
-  const std::vector<double> found = deviations_with(one.values, changed);
+  std::vector<double> found = deviations_with(one.values, changed);
   if (found.size() == rows.size()) return found;
   std::vector<double> deviations(rows.size(), unchanged);
   auto next = found.begin();

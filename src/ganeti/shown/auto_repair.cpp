@@ -30,7 +30,8 @@ constexpr std::int64_t kForever = std::numeric_limits<std::int64_t>::max();
 /// Seconds since 1970; what has more digits than fit lies at the end of time.
 std::optional<std::int64_t> moment_of(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-  const bool is_number = !text.empty() && text.find_first_not_of("0123456789") == text.npos;
+  const bool is_number =
+      !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
   if (!is_number) return std::nullopt;
   std::int64_t seconds = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), seconds);
@@ -53,7 +54,7 @@ std::string shown_moment(std::int64_t seconds) {
   constexpr std::array<std::string_view, 7> kDays{"Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"};
   constexpr std::array<std::string_view, 12> kMonths{"Mar", "Apr", "May", "Jun", "Jul", "Aug",
                                                      "Sep", "Oct", "Nov", "Dec", "Jan", "Feb"};
-  constexpr std::int64_t kDay = 24 * 60 * 60;
+  constexpr std::int64_t kDay = 24L * 60 * 60;
   constexpr std::int64_t kEra = 146097;           // days of 400 years
   const std::int64_t days = seconds / kDay;       // not negative: moments lie after now
   const std::int64_t from_march = days + 719468;  // since 1 March of the year 0

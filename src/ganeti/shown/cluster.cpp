@@ -99,7 +99,7 @@ class ClusterShower {
     return record.str();
   }
 
-  void add_sizes(Record& record, const Node& node, const NodeState& state) const {
+  static void add_sizes(Record& record, const Node& node, const NodeState& state) {
     record.field("name", node.name)
         .field("alias", node.alias)
         .field("tMem", node.total_mem)

@@ -41,6 +41,7 @@ std::string allowed_text(const Cluster& cluster, RuleId id) {
 
 std::string names_of(const Cluster& cluster, const std::vector<InstanceId>& instances) {
   std::vector<std::string_view> names;
+  names.reserve(instances.size());
   for (const InstanceId id : instances) names.push_back(cluster[id].alias);
   return some_of(names);
 }
@@ -49,6 +50,7 @@ std::string names_of(const Cluster& cluster, const std::vector<InstanceId>& inst
 std::string parted_text(const Cluster& cluster, const State& state,
                         const std::vector<InstanceId>& instances) {
   std::vector<std::string> texts;
+  texts.reserve(instances.size());
   for (const InstanceId id : instances)
     texts.push_back(cluster[id].alias + " on " + cluster[state[id].primary].alias);
   const std::vector<std::string_view> views(texts.begin(), texts.end());
@@ -118,7 +120,7 @@ std::string rule_text(const Cluster& cluster, const Refusal& refusal, std::strin
 }
 
 std::string breach_text(const Cluster& cluster, const State& state, const Breach& breach) {
-  const std::string name = name_of_rule(cluster, breach.rule);
+  std::string name = name_of_rule(cluster, breach.rule);
   switch (breach.kind) {
     case RuleKind::Pin:
       return fmt::format("{}: {} on {}, pinned to {}", name, names_of(cluster, breach.instances),

@@ -63,6 +63,7 @@ class Run {
     const std::string& word = arguments.front();
     if (std::ranges::find(known, word, &cli::Subcommand::name) == known.end()) {
       std::vector<std::string_view> names;
+      names.reserve(known.size());
       for (const cli::Subcommand& command : known) names.emplace_back(command.name);
       return wrong_usage(fmt::format("unknown subcommand {}: {} was expected{}", quoted(word),
                                      names_of(known, " or "), did_you_mean(word, names)));
@@ -95,6 +96,7 @@ class Run {
     for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", tool, line));
     if (!settings_.is_json()) return status;
     std::vector<report::ListedError> errors;
+    errors.reserve(diagnostics.size());
     for (const Diagnostic& one : diagnostics)
       errors.push_back({one.code, one.path, one.message, one.place});
     streams_.out(

@@ -60,6 +60,7 @@ std::string to_string(const Diagnostic& diagnostic) {
 
 std::vector<std::string> lines_of(const std::vector<Diagnostic>& diagnostics) {
   std::vector<std::string> lines;
+  lines.reserve(diagnostics.size());
   for (const Diagnostic& diagnostic : diagnostics) lines.push_back(to_string(diagnostic));
   return lines;
 }

@@ -202,7 +202,7 @@ std::string MapReader::path_of(std::string_view key) const {
 }
 
 void MapReader::complain(std::string_view code, const doc::Tree& at, std::string_view key,
-                         std::string message) {
+                         std::string message) const {
   context_.errors->add(std::string(code), path_of(key), std::move(message), at.place());
 }
 

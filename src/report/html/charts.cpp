@@ -24,7 +24,7 @@ constexpr std::size_t kMostBars = 100;
 
 /// One bar: at most the whole track; more than that is shown in the colour of alarm.
 std::string bar(double share, int y, std::string_view look) {
-  return fmt::format("<rect class=\"{}\" y=\"{}\" width=\"{}\" height=\"5\"/>",
+  return fmt::format(R"(<rect class="{}" y="{}" width="{}" height="5"/>)",
                      share > 100 ? "over" : look, y, fixed(std::clamp(share, 0.0, 100.0), 1));
 }
 
@@ -46,7 +46,7 @@ std::string gauge_row(const FigureSection& section, const FigureRow& row, const 
   const std::string value =
       fmt::format("{} → <b>{}</b> <span class=\"faint\">({})</span>", shown(before), shown(after),
                   html_text(change_text(section, row)));
-  std::string bars = "<rect class=\"track\" width=\"100\" height=\"12\"/>";
+  std::string bars = R"(<rect class="track" width="100" height="12"/>)";
   if (before) bars += bar(share_of(*before), 1, "was");
   if (after) bars += bar(share_of(*after), 6, "is");
   return fmt::format(
@@ -101,7 +101,7 @@ void add_metric(const plan::MetricRow& row, bool is_unit, HtmlTable& table) {
   const ganeti::MetricWords* words = is_unit ? nullptr : find_metric_words(row.name);
   const std::string name =
       words == nullptr ? html_text(row.name)
-                       : fmt::format("<abbr title=\"{}\">{}</abbr> <span class=\"faint\">{}</span>",
+                       : fmt::format(R"(<abbr title="{}">{}</abbr> <span class="faint">{}</span>)",
                                      words->meaning, words->title, html_text(row.name));
   table.add({name, is_unit ? "" : fixed(row.weight, 2), score_text(row.before),
              score_text(row.after), change},

@@ -118,7 +118,7 @@ class DocumentPrinter {
   void print_finding(const Finding& finding) {
     const std::string word = severity_word(finding.severity);
     out_ +=
-        fmt::format("<div class=\"box {}\" data-find><b>{}</b> {} <span class=\"where\">{}</span>",
+        fmt::format(R"(<div class="box {}" data-find><b>{}</b> {} <span class="where">{}</span>)",
                     finding.severity == Severity::Error ? "danger" : word, word,
                     html_text(page_.names.shorten(finding.text)), html_text(finding.code));
     if (!finding.action.empty())

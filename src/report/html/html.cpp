@@ -171,7 +171,7 @@ class HtmlPrinter {
   }
 
   void print_navigation(bool has_map) {
-    out_ += "<div class=\"find\"><nav aria-label=\"parts of the page\">";
+    out_ += R"(<div class="find"><nav aria-label="parts of the page">)";
     if (has_map) out_ += "<a href=\"#map\">Nodes</a> ";
     if (plan_.steps.size() > 1) out_ += "<a href=\"#timeline\">When</a> ";
     if (plan_.before.is_map() || plan_.after.is_map())

@@ -74,7 +74,7 @@ std::string cell(const FigureRow& row, const ShortNames& names, bool is_named) {
   if (is_named) {
     return fmt::format("<li class=\"{}\"><b>{}</b> <span>{}</span></li>", classes, name, change);
   }
-  return fmt::format("<li class=\"{}\" title=\"{} {}\"></li>", classes, name, change);
+  return fmt::format(R"(<li class="{}" title="{} {}"></li>)", classes, name, change);
 }
 
 std::string map_of(const PageView& page, const FigureSection& section, std::size_t number) {
@@ -95,9 +95,8 @@ std::string map_of(const PageView& page, const FigureSection& section, std::size
 
 std::string radio(std::string_view group, const std::string& id, std::string_view word,
                   bool is_checked) {
-  return fmt::format(
-      "<input type=\"radio\" name=\"{0}\" id=\"{1}\"{2}><label for=\"{1}\">{3}</label>", group, id,
-      is_checked ? " checked" : "", html_text(word));
+  return fmt::format(R"(<input type="radio" name="{0}" id="{1}"{2}><label for="{1}">{3}</label>)",
+                     group, id, is_checked ? " checked" : "", html_text(word));
 }
 
 std::vector<const FigureSection*> gauges_of(const PageView& page) {
@@ -111,7 +110,7 @@ std::vector<const FigureSection*> gauges_of(const PageView& page) {
 }
 
 std::string colour_key() {
-  std::string text = "<p class=\"scale\" aria-hidden=\"true\">empty<span>";
+  std::string text = R"(<p class="scale" aria-hidden="true">empty<span>)";
   for (int level = 0; level <= 9; ++level)
     text += fmt::format("<i class=\"b{0} a{0}\"></i>", level);
   return text + "</span>full <i class=\"b10 a10\"></i>more than there is</p>\n";
@@ -147,9 +146,8 @@ std::string histogram_svg(const FigureSection& section) {
       if (count == 0) return;
       const double height =
           std::max(1.0, kHeight * static_cast<double>(count) / static_cast<double>(most));
-      bars +=
-          fmt::format("<rect class=\"{}\" x=\"{}\" y=\"{:.1f}\" width=\"8\" height=\"{:.1f}\"/>",
-                      look, x + shift, kHeight - height, height);
+      bars += fmt::format(R"(<rect class="{}" x="{}" y="{:.1f}" width="8" height="{:.1f}"/>)", look,
+                          x + shift, kHeight - height, height);
     };
     bar(histogram.before[i], 2, "was");
     bar(histogram.after[i], 10, "is");

@@ -3,6 +3,7 @@
 
 namespace ballast::report {
 
+// NOLINTNEXTLINE(readability-function-size): one literal
 std::string_view html_style() {
   return R"css(
 :root{color-scheme:light dark;--page:#fff;--card:#f4f6f8;--text:#1a2026;--faint:#5a6672;--line:#d3dae0;--track:#e4e9ed;

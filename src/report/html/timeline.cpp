@@ -66,7 +66,7 @@ class Drawing {
 
  private:
   [[nodiscard]] std::string box(const Span& span) const {
-    return fmt::format("x=\"{:.1f}\" width=\"{:.1f}\"", span.begin * scale_,
+    return fmt::format(R"(x="{:.1f}" width="{:.1f}")", span.begin * scale_,
                        std::max(1.0, (span.end - span.begin) * scale_ - 0.6));
   }
 
@@ -82,7 +82,7 @@ class Drawing {
           step.n, html_text(key_in_words(step.action)), html_text(subject_text(step.subject)),
           cost.empty() ? "" : ": ", html_text(cost), kinds_.colour(step.action), box(span));
       if (span.is_unprotected)
-        text += fmt::format("<rect class=\"bare\" {} y=\"12\" height=\"2\"/>", box(span));
+        text += fmt::format(R"(<rect class="bare" {} y="12" height="2"/>)", box(span));
       text += "</a>";
     }
     return text;
@@ -100,8 +100,8 @@ class Drawing {
     }
     std::string text;
     for (const auto& [colour, path] : paths)
-      text += fmt::format("<path class=\"k{}\" d=\"{}\"/>", colour, path);
-    if (!bare.empty()) text += fmt::format("<path class=\"bare\" d=\"{}\"/>", bare);
+      text += fmt::format(R"(<path class="k{}" d="{}"/>)", colour, path);
+    if (!bare.empty()) text += fmt::format(R"(<path class="bare" d="{}"/>)", bare);
     return text;
   }
 

@@ -8,8 +8,7 @@ namespace ballast::report {
 namespace {
 
 void set_unless_empty(Value& map, std::string_view key, const Value& members) {
-  if (const ValueMap* pairs = members.get<ValueMap>(); pairs && !pairs->empty())
-    map.set(key, members);
+  if (const auto* pairs = members.get<ValueMap>(); pairs && !pairs->empty()) map.set(key, members);
 }
 
 Value finding_value(const Finding& finding) {

@@ -17,7 +17,7 @@ namespace ballast::report {
 namespace {
 
 /// What a gate is given beyond --timeout for data that are copied: 10 MiB/s is slow.
-constexpr std::int64_t kSlowBytesPerSecond = 10 * 1024 * 1024;
+constexpr std::int64_t kSlowBytesPerSecond = 10L * 1024 * 1024;
 
 /// For echo, which acts on backslashes in some shells.
 std::string quoted_line(std::string_view text) {

@@ -37,8 +37,7 @@ class GroupsReader {
   ClusterSpec read() {
     spec_.form = Form::Groups;
     choose_cluster();
-    for (std::size_t i = 0; i < side_.objects.size(); ++i) {
-      const Tree& object = side_.objects[i];
+    for (const Tree& object : side_.objects) {
       const std::string kind = text_of(object.find("kind"));
       if (kind == "Cluster") continue;
       if (!spec_.name.empty() && text_of(object.at({"spec", "cluster", "name"})) != spec_.name)
@@ -273,7 +272,7 @@ class GroupsReader {
       for (const Tree& topology : topologies->items()) {
         const Tree* weight = topology.find("weight");
         const auto number = weight == nullptr ? std::optional<std::int64_t>(1) : weight->as_int();
-        if (!number || *number < 1 || *number > kMostWeight) {
+        if (weight != nullptr && (!number || *number < 1 || *number > kMostWeight)) {
           errors_.add("E007", set.path + ".spec.schedulePolicies",
                       fmt::format("weight must be a whole number from 1 to {}, found {}",
                                   kMostWeight, weight->text()),

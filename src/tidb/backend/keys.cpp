@@ -258,6 +258,7 @@ bool is_other_component(std::string_view key) { return contains(kOthers, key); }
 std::optional<std::string> nearest_component_key(std::string_view key, bool values,
                                                  Component component) {
   std::vector<std::string_view> known;
+  known.reserve(kShared.size());
   for (const Key& k : kShared) known.push_back(k.name);
   if (values) {
     for (const Key& k : kValuesOnly) known.push_back(k.name);

@@ -14,7 +14,7 @@ namespace ballast::tidb {
 
 namespace {
 
-constexpr std::int64_t kMaxStoreDown = 30 * 60;  // PD's own default, in seconds
+constexpr std::int64_t kMaxStoreDown = 30L * 60;  // PD's own default, in seconds
 
 class Builder {
  public:
@@ -178,7 +178,7 @@ class Builder {
     return result;
   }
 
-  void from_kube(LiveSet& set, const KubeStatefulSet& kube) {
+  static void from_kube(LiveSet& set, const KubeStatefulSet& kube) {
     set.seen = true;
     set.replicas = kube.replicas;
     set.partition = kube.partition;

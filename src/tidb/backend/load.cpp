@@ -216,6 +216,7 @@ class Loader {
       const auto component = component_named(name);
       if (!component) {
         std::vector<std::string_view> known;
+        known.reserve(kComponents.size());
         for (const Component c : kComponents) known.push_back(name_of(c));
         errors_.add("E017", "-",
                     fmt::format("--order: unknown component {}{}", quoted(name),

@@ -76,7 +76,7 @@ class PdReader {
   void store(const Tree& item) {
     const Tree* inner = item.find("store");
     const auto id = id_of(inner == nullptr ? nullptr : inner->find("id"));
-    if (!id) {
+    if (inner == nullptr || !id) {
       errors_.add("E015", "stores", "a store without an id", item.place());
       return;
     }

@@ -53,8 +53,8 @@ class Resolver {
   void check_name(std::string_view what, const std::string& name) {
     if (name.empty() || kube::is_object_name(name)) return;
     errors_.add("E010", "-",
-                fmt::format("{} {}: lower case letters, digits, \"-\" and \".\" were expected",
-                            what, quoted(name)));
+                fmt::format(R"({} {}: lower case letters, digits, "-" and "." were expected)", what,
+                            quoted(name)));
   }
 
   void objects() {

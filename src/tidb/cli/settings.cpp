@@ -112,7 +112,7 @@ std::vector<Option> rule_table(Settings& s) {
   table.push_back(cli::value_option(
       "features", "LIST", "none", "features of the operator, e.g. AdvancedStatefulSet",
       [&s](std::string_view given) -> Status {
-        if (const Status added = add_features(given, s.plan.features); !added) return added;
+        if (Status added = add_features(given, s.plan.features); !added) return added;
         s.load.advanced_statefulset = s.plan.advanced_statefulset();
         return {};
       }));

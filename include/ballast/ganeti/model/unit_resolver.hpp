@@ -28,7 +28,7 @@ void set_usual_takings(Instance& instance);
 class UnitResolver {
  public:
   /// `defaults`: --default-storage.
-  UnitResolver(Cluster& cluster, const std::vector<StorageKey>& defaults);
+  UnitResolver(Cluster& cluster, std::vector<StorageKey> defaults);
 
   /// The unit for a disk of that template: the default of its type, else the one key that the
   /// group's nodes agree on, else the only unit of that type on `primary` (which may be none).

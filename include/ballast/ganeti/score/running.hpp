@@ -33,7 +33,7 @@ class Running {
     double count;
   };
   /// But for rounding as the nodes one by one would give it; there are no tags.
-  Running(std::shared_ptr<const ScoreColumns> columns, std::span<const NodesAlike> nodes);
+  Running(const std::shared_ptr<const ScoreColumns>& columns, std::span<const NodesAlike> nodes);
 
   /// `before` must be the values that the node had when it was counted last.
   void update(const ColumnValues& before, const ColumnValues& after, bool is_offline = false);

@@ -81,7 +81,7 @@ class MapReader {
   [[nodiscard]] std::string path_of(std::string_view key) const;
   [[nodiscard]] const doc::Tree* node() const { return node_; }
   void complain(std::string_view code, const doc::Tree& at, std::string_view key,
-                std::string message);
+                std::string message) const;
   [[nodiscard]] const ReadContext& context() const { return context_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 

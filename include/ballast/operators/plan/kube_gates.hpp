@@ -12,7 +12,7 @@ namespace ballast::operators {
 
 /// A jq program that says true of a pod that is Ready.
 constexpr std::string_view kPodIsReady =
-    "any(.status.conditions[]?; .type == \"Ready\" and .status == \"True\")";
+    R"(any(.status.conditions[]?; .type == "Ready" and .status == "True"))";
 
 class KubeGates {
  public:

@@ -88,7 +88,7 @@ class Lack {
 /// Groups by zone, and in how many zones there are any.
 class ZonesOfGroups {
  public:
-  void place(const std::string& id, std::string zone) {
+  void place(const std::string& id, const std::string& zone) {
     const auto [entry, is_new] = zone_of_.try_emplace(id, std::move(zone));
     if (is_new) ++groups_in_[entry->second];
   }
@@ -109,9 +109,9 @@ class ZonesOfGroups {
 /// Zones whose pods with data the plan has taken and not brought back.
 class DownZones {
  public:
-  void take(const std::string& id, std::string zone) {
+  void take(const std::string& id, const std::string& zone) {
     zones_.remove(id);
-    zones_.place(id, zone.empty() ? id : std::move(zone));
+    zones_.place(id, zone.empty() ? id : zone);
   }
   void bring_back(const std::string& id) { zones_.remove(id); }
   [[nodiscard]] int count() const { return zones_.count(); }

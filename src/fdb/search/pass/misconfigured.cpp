@@ -168,13 +168,12 @@ std::vector<std::string> replacement_differences(const World& world, const Membe
   const Pod& pod = *group.pod;
   const ClusterSpec& spec = world.spec;
   const ProcessSettings& wanted = spec.processes[index(group.process_class)];
-  if (is_stateful(group.process_class) && group.volume && !group.volume->is_assumed &&
-      group.volume->spec_hash != wanted.volume.hash) {
-    reasons.emplace_back("pvc-spec");
-  } else if (is_stateful(group.process_class) && group.volume && group.volume->is_assumed &&
-             world.snapshot->spec.processes[index(group.process_class)].volume.hash !=
-                 wanted.volume.hash) {
-    reasons.emplace_back("pvc-spec");
+  if (is_stateful(group.process_class) && group.volume) {
+    const std::string& running =
+        group.volume->is_assumed
+            ? world.snapshot->spec.processes[index(group.process_class)].volume.hash
+            : group.volume->spec_hash;
+    if (running != wanted.volume.hash) reasons.emplace_back("pvc-spec");
   }
   if (group.volume && !group.volume->is_assumed &&
       !is_data_volume_of(group.volume->name, pod.name)) {

@@ -132,7 +132,7 @@ void tell_work_under_way(World& world) {
   }
   if (!moving.empty()) tell_exclusion(world, moving);
   if (vanishing.empty()) return;
-  const std::int64_t count = static_cast<std::int64_t>(vanishing.size());
+  const auto count = static_cast<std::int64_t>(vanishing.size());
   world.wait(Reconciler::RemoveProcessGroups, "terminating", count, std::move(vanishing),
              std::nullopt, "their pods or claims are being deleted already");
   world.release(Reconciler::RemoveProcessGroups, "terminating", count);

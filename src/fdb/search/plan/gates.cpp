@@ -189,7 +189,7 @@ class GateWriter {
   }
 
   /// The command is "include A B ...".
-  std::vector<plan::Gate> included(const TraceStep& step) const {
+  static std::vector<plan::Gate> included(const TraceStep& step) {
     std::vector<std::string> words;
     for (const std::string& command : step.commands) {
       for (std::size_t at = command.find(' '); at != std::string::npos;) {

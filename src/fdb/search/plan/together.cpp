@@ -38,7 +38,7 @@ class Merger {
       names_.push_back(wish.snapshot->name_space + "/" + wish.snapshot->name);
   }
 
-  plan::Plan run(std::vector<Place> places) {
+  plan::Plan run(const std::vector<Place>& places) {
     for (const Place& place : places)
       numbers_[place.object][place.number] = static_cast<int>(numbers_of(places, place)) + 1;
     take_head();
@@ -145,7 +145,7 @@ class Merger {
       sum.seconds_at_least = std::max(sum.seconds_at_least.value_or(0), *own.seconds_at_least);
   }
 
-  void take_summary(Value& into, const Value& from, const std::string& name) {
+  static void take_summary(Value& into, const Value& from, const std::string& name) {
     const auto* map = from.get<ValueMap>();
     if (map == nullptr) return;
     for (const auto& [key, value] : *map) into.set(name + " " + key, value);

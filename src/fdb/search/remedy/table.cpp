@@ -323,7 +323,7 @@ class Table {
   void held_pods() {
     change_pods(
         "take the finalizers off, once what they wait for is done",
-        "kubectl -n {} patch pod {} --type=merge -p '{{\"metadata\":{{\"finalizers\":null}}}}'",
+        R"(kubectl -n {} patch pod {} --type=merge -p '{{"metadata":{{"finalizers":null}}}}')",
         "what the finalizers wait for is no longer waited for",
         [](Pod& pod) { pod.is_held = false; });
   }

@@ -85,7 +85,7 @@ class FreeNumbers {
   std::string next() {
     for (;;) {
       const int number = ++last_;
-      const std::string id = group_id(spec_.group_prefix, class_, number);
+      std::string id = group_id(spec_.group_prefix, class_, number);
       if (!taken_.contains(number) && !is_named(id)) return id;
     }
   }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -103,8 +104,9 @@ void compare_pod(Changes& changes, const World& world, const Member& group) {
           fields_of(wanted.pod.node_selector));
   add_change(changes, "spec.imageType", image_name(pod.image_type), image_name(spec.image_type));
   if (pod.image_type != spec.image_type) return;
-  const std::pair<std::string_view, const std::string*> images[] = {
-      {"foundationdb", &spec.main_image}, {"foundationdb-kubernetes-sidecar", &spec.sidecar_image}};
+  const auto images = std::to_array<std::pair<std::string_view, const std::string*>>(
+      {{"foundationdb", &spec.main_image},
+       {"foundationdb-kubernetes-sidecar", &spec.sidecar_image}});
   for (const auto& [name, image] : images) {
     const Container* own = container_named(pod.containers, name);
     const Container* other = container_named(wanted.pod.containers, name);

@@ -2,6 +2,7 @@
 #include "ballast/fdb/search/world/commands.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "ballast/fdb/model/identity.hpp"
 
@@ -66,8 +67,8 @@ std::string reported_command(const World& world, const Member& group, const Proc
   // While TLS is switched, servers run with commands of neither the first nor the last state.
   ClusterStatus as_seen = world.status;
   as_seen.required = {listens(true), listens(false)};
-  const ClusterStatus* statuses[] = {&world.status, &as_seen, &snapshot.status};
-  const ClusterSpec* specs[] = {&world.spec, &snapshot.spec};
+  const std::array<const ClusterStatus*, 3> statuses{&world.status, &as_seen, &snapshot.status};
+  const std::array<const ClusterSpec*, 2> specs{&world.spec, &snapshot.spec};
   Interner commands = world.commands;
   for (const ClusterSpec* spec : specs) {
     for (const ClusterStatus* status : statuses) {

@@ -48,6 +48,7 @@ namespace {
 std::vector<std::string> assignments(
     const std::vector<std::pair<std::string, std::string>>& pairs) {
   std::vector<std::string> texts;
+  texts.reserve(pairs.size());
   for (const auto& [key, value] : pairs) texts.push_back(key + "=" + value);
   return texts;
 }

@@ -117,7 +117,7 @@ Result<Request> RequestReader::read(Value request) const {
   return fail("Invalid request type '" + *type + "'");
 }
 
-Result<NewInstance> RequestReader::read_new_instance(Value description, Value request) const {
+Result<NewInstance> RequestReader::read_new_instance(Value description, Value request) {
   NewInstance wanted;
   const auto name = owned_request(description).need("name", json::to_string);
   if (!name) return fail(name.error());

@@ -20,7 +20,7 @@ class RequestReader {
   Result<Request> read_change_group(json::Value request) const;
   Result<Request> read_node_evacuate(json::Value request) const;
   Result<Request> read_allocate_secondary(json::Value request) const;
-  Result<NewInstance> read_new_instance(json::Value description, json::Value request) const;
+  static Result<NewInstance> read_new_instance(json::Value description, json::Value request);
   Result<InstanceId> read_exact_name(json::Value request) const;
 
   /// An instance to be created, with its tags.

@@ -33,7 +33,7 @@ Result<NodeId> SnapshotBuilder::node_of(const std::string& name,
   return NodeId(found->second);
 }
 
-Status SnapshotBuilder::set_cluster(std::string hypervisor, const std::string& master) {
+Status SnapshotBuilder::set_cluster(const std::string& hypervisor, const std::string& master) {
   const auto found = nodes_.find(master);
   if (found == nodes_.end()) return fail("Master node " + master + " unknown");
   cluster().nodes[static_cast<std::size_t>(found->second)].is_master = true;

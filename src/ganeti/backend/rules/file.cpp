@@ -124,14 +124,14 @@ class RuleReader {
     if (tag == nullptr || value.entries().size() != 1)
       return fail("expected instances, or {tag: PREFIX}", value.place());
     std::string prefix;
-    if (const Status read = read_text(*tag, prefix); !read) return read;
+    if (Status read = read_text(*tag, prefix); !read) return read;
     spec_.tag_prefix = prefix + ":";
     return {};
   }
 
   Status read_units(const Tree& value) {
     Selection texts;
-    if (const Status read = read_list(value, texts); !read) return read;
+    if (Status read = read_list(value, texts); !read) return read;
     for (const std::string& text : texts) {
       auto unit = parse_unit(text);
       if (!unit) return fail(unit.error().message, value.place());
@@ -142,7 +142,7 @@ class RuleReader {
 
   Status read_memory(const Tree& value) {
     std::string text;
-    if (const Status read = read_text(value, text); !read) return read;
+    if (Status read = read_text(value, text); !read) return read;
     if (const Status read = parse_memory(text, spec_); !read)
       return fail(read.error().message, value.place());
     return {};

@@ -48,18 +48,18 @@ class TextReader {
     cluster.instances.reserve(sections_.at[2].size());
     snapshot_.state.placements.reserve(sections_.at[2].size());
     for (const std::string_view line : sections_.at[0]) {
-      if (const Status status = read_group(line); !status) return status;
+      if (Status status = read_group(line); !status) return status;
     }
     for (const std::string_view& line : sections_.at[1]) {
-      if (const Status status = read_node(line); !status) return status;
+      if (Status status = read_node(line); !status) return status;
     }
     for (const std::string_view& line : sections_.at[2]) {
-      if (const Status status = read_instance(line); !status) return status;
+      if (Status status = read_instance(line); !status) return status;
     }
     cluster.tags.assign(sections_.at[3].begin(), sections_.at[3].end());
     PolicyReader policies(cluster);
     for (const std::string_view line : sections_.at[4]) {
-      if (const Status status = policies.read(line); !status) return status;
+      if (Status status = policies.read(line); !status) return status;
     }
     return {};
   }
@@ -67,7 +67,7 @@ class TextReader {
   Status read_group(std::string_view line);
   Status read_node(const std::string_view& line);
   Status read_instance(const std::string_view& line);
-  void read_node_numbers(RowReader& row, const Fields& fields, Node& node);
+  static void read_node_numbers(RowReader& row, const Fields& fields, Node& node);
   Status read_units(const std::string_view& line, const Fields& fields, Node& node);
   Status read_disks(const std::string_view& line, const Fields& fields, Instance& instance);
   [[nodiscard]] Place place_of(const std::string_view& line, std::string_view column) const {
@@ -143,7 +143,7 @@ Status TextReader::read_node(const std::string_view& line) {
     RowReader row(fields.at[0]);
     read_node_numbers(row, fields, node);
     if (row.failed()) return fail(row.error());
-    if (const Status status = read_units(line, fields, node); !status) return status;
+    if (Status status = read_units(line, fields, node); !status) return status;
   }
   node_index_.put(fields.at[0], static_cast<std::int32_t>(snapshot_.cluster.nodes.size()));
   snapshot_.state.nodes.push_back(initial_state(node));
@@ -233,7 +233,7 @@ Status TextReader::read_instance(const std::string_view& line) {
   disk.size_mib = instance.disk_mib;
   disk.taken_mib = instance.disk_mib;
   instance.disks.push_back(std::move(disk));
-  if (const Status told = read_disks(line, fields, instance); !told) return told;
+  if (Status told = read_disks(line, fields, instance); !told) return told;
   snapshot_.cluster.instances.push_back(std::move(instance));
   snapshot_.state.placements.push_back(placement);
   snapshot_.instance_lines.push_back(sections_.line_number(line));

@@ -51,6 +51,7 @@ Health health_of(const Snapshot& snapshot, const Part& part) {
 
 std::string shown_names(const Cluster& cluster, const std::vector<NodeId>& ids) {
   std::vector<std::string> names;
+  names.reserve(ids.size());
   for (const NodeId id : ids) names.push_back(cluster[id].name);
   return shown_list(names);
 }
@@ -113,6 +114,7 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const Setti
   const Health health = health_of(snapshot, part);
   const auto names = [&](const std::vector<NodeId>& ids) {
     std::vector<std::string> all;
+    all.reserve(ids.size());
     for (const NodeId id : ids) all.push_back(snapshot.cluster[id].name);
     return join(all, ", ");
   };

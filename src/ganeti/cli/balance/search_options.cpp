@@ -44,7 +44,7 @@ ballast::cli::Option option(SearchWish& wish, std::string name, Takes takes, std
 /// A number that is at least 0.
 Status set_amount(double& target, MaybeText value) {
   double number = 0;
-  if (const Status read = set_double(number, "number", value); !read) return read;
+  if (Status read = set_double(number, "number", value); !read) return read;
   if (!(number >= 0)) return fail(fmt::format("{} is not 0 or more", quoted(value.value_or(""))));
   target = number;
   return {};
@@ -52,14 +52,14 @@ Status set_amount(double& target, MaybeText value) {
 
 Status set_price(std::optional<double>& target, MaybeText value) {
   double price = 0;
-  if (const Status read = set_amount(price, value); !read) return read;
+  if (Status read = set_amount(price, value); !read) return read;
   target = price;
   return {};
 }
 
 Status set_count(std::int64_t& target, MaybeText value) {
   std::int64_t number = 0;
-  if (const Status read = set_int(number, "number", value); !read) return read;
+  if (Status read = set_int(number, "number", value); !read) return read;
   if (number < 0) return fail(fmt::format("{} is not 0 or more", quoted(value.value_or(""))));
   target = number;
   return {};
@@ -95,7 +95,7 @@ Status set_time(std::optional<std::int64_t>& target, MaybeText value) {
 
 Status set_share(double& percent, MaybeText value) {
   double number = 0;
-  if (const Status read = set_amount(number, value); !read) return read;
+  if (Status read = set_amount(number, value); !read) return read;
   if (number > 100) return fail(fmt::format("{} is more than 100", quoted(value.value_or(""))));
   percent = number;
   return {};
@@ -125,9 +125,7 @@ Status set_room(std::optional<RoomSpec>& room, MaybeText value) {
   return {};
 }
 
-}  // namespace
-
-std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
+std::vector<ballast::cli::Option> options_of_the_search(SearchWish& wish) {
   const auto seconds = [](SearchWish& w, MaybeText v) {
     return v ? set_amount(w.improve.seconds, v) : Status();
   };
@@ -140,7 +138,7 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
       option(wish, "seed", Takes::Value, "N", "integer", "seed of the search (1)",
              [](SearchWish& w, MaybeText v) {
                std::int64_t seed = 0;
-               const Status read = set_count(seed, v);
+               Status read = set_count(seed, v);
                w.improve.seed = static_cast<std::uint64_t>(seed);
                return read;
              }),
@@ -157,14 +155,14 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
              "most steps of the plan, whatever the step-by-step plan has",
              [](SearchWish& w, MaybeText v) {
                std::int64_t steps = 0;
-               const Status read = set_count(steps, v);
+               Status read = set_count(steps, v);
                w.improve.max_steps = steps;
                return read;
              }),
       option(wish, "max-data", Takes::Value, "SIZE", "string", "most data that the plan may copy",
              [](SearchWish& w, MaybeText v) {
                std::int64_t mib = 0;
-               const Status read = set_size(mib, v);
+               Status read = set_size(mib, v);
                w.improve.max_data_mib = mib;
                return read;
              }),
@@ -173,6 +171,11 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
                w.improve.never_worse = true;
                return Status();
              }),
+  };
+}
+
+std::vector<ballast::cli::Option> options_of_aims(SearchWish& wish) {
+  return {
       plain_option(wish, "stop-at", Takes::Value, "PERCENT", "float",
                    "end the plan at this share of what it would gain (100)",
                    [](SearchWish& w, MaybeText v) { return set_share(w.stop_at_percent, v); }),
@@ -189,7 +192,7 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
              "most data that a node may receive, and most that it may send",
              [](SearchWish& w, MaybeText v) {
                std::int64_t mib = 0;
-               const Status read = set_size(mib, v);
+               Status read = set_size(mib, v);
                w.max_per_node_mib = mib;
                return read;
              }),
@@ -215,6 +218,14 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
                    "level this storage unit only, whatever the score",
                    [](SearchWish& w, MaybeText v) { return set_unit(w.only_storage, v); }),
   };
+}
+
+}  // namespace
+
+std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
+  auto options = options_of_the_search(wish);
+  ballast::cli::append(options, options_of_aims(wish));
+  return options;
 }
 
 Value shaping_options(const SearchWish& wish) {

@@ -141,7 +141,7 @@ std::string CapacityText::statistics(const CapacityAnswer& answer) const {
 
 std::string CapacityText::map(const CapacityAnswer& answer) const {
   using Align = TextTable::Align;
-  const std::string heading =
+  std::string heading =
       answer.kind == RunKind::Tiered ? "Tiered allocation map\n" : "Standard allocation map\n";
   TextTable table;
   for (int column = 0; column < 7; ++column)

@@ -22,6 +22,7 @@ namespace {
 template <class Named>
 std::string known_names(const std::vector<Named>& all) {
   std::vector<std::string> names;
+  names.reserve(all.size());
   for (const Named& one : all) names.push_back(one.name);
   return listed(names, 10);
 }

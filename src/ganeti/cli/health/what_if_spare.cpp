@@ -32,6 +32,7 @@ std::string why_text(const Cluster& cluster, const KeptNode& kept) {
 
 std::vector<std::string> names_of(const Cluster& cluster, const std::vector<NodeId>& nodes) {
   std::vector<std::string> names;
+  names.reserve(nodes.size());
   for (const NodeId node : nodes) names.push_back(cluster[node].name);
   return names;
 }

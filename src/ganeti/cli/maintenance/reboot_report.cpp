@@ -53,6 +53,7 @@ std::string reboot_graph_line(const RebootGraph& graph) {
 
 std::string colouring_line(const std::array<Colouring, 3>& colourings) {
   std::vector<const Colouring*> order;
+  order.reserve(colourings.size());
   for (const Colouring& colouring : colourings) order.push_back(&colouring);
   const auto size = [](const Colouring* colouring) { return colouring->classes.size(); };
   std::ranges::stable_sort(order, std::greater<>{}, size);

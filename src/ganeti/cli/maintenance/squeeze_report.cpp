@@ -14,6 +14,7 @@ namespace {
 
 std::string comma_names(const Cluster& cluster, const std::vector<NodeId>& nodes) {
   std::vector<std::string> names;
+  names.reserve(nodes.size());
   for (const NodeId node : nodes) names.push_back(cluster[node].name);
   return join(names, ",");
 }

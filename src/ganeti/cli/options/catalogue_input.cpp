@@ -37,7 +37,7 @@ Status add_memory_reserve(Settings& settings, std::string_view whose, std::strin
   spec.name = "--reserve";
   spec.must_match = true;
   if (whose.starts_with('@') && whose.size() > 1) spec.nodes.emplace_back(whose.substr(1));
-  if (const Status read = parse_memory(size, spec); !read) return read;
+  if (Status read = parse_memory(size, spec); !read) return read;
   settings.limits.rules.push_back(std::move(spec));
   return {};
 }
@@ -128,7 +128,7 @@ Status add_utilisation_file(Settings& settings, MaybeText value) {
 
 Status set_max_cpu_option(Settings& settings, MaybeText value) {
   double ratio = 0;
-  const Status read = set_double(ratio, "parsing max-cpu", value);
+  Status read = set_double(ratio, "parsing max-cpu", value);
   if (!read) return read;
   if (ratio <= 0) return fail("Invalid value of the max-cpu ratio, expected >0");
   settings.limits.max_cpu = ratio;

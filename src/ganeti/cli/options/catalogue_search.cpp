@@ -12,7 +12,7 @@ namespace {
 Status set_threads(Settings& settings, MaybeText value) {
   constexpr std::int64_t kMost = 256;
   std::int64_t threads = 0;
-  const Status read = set_int(threads, "number", value);
+  Status read = set_int(threads, "number", value);
   if (!read) return read;
   if (threads < 1 || threads > kMost) {
     return fail(fmt::format("{} is not between 1 and {}", quoted(value.value_or("")), kMost));
@@ -37,7 +37,7 @@ Status set_soft_errors(Settings& settings, MaybeText value) {
 
 Status set_spindle_use(Settings& settings, MaybeText value) {
   std::int64_t spindles = 0;
-  const Status read = set_int(spindles, "parsing spindle-use", value);
+  Status read = set_int(spindles, "parsing spindle-use", value);
   if (!read) return read;
   if (spindles < 0) return fail("Invalid value of the spindle-use (expected >= 0)");
   settings.tool.spindle_use = spindles;

@@ -55,12 +55,12 @@ class Adder {
         parts.empty() ? std::vector<std::string_view>() : split(parts.front(), ',');
     if (fields.size() < 5 || fields.size() > 6)
       return refuse(spec_, "expected GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES]");
-    if (const Status found = find_group(fields[0]); !found) return found;
+    if (Status found = find_group(fields[0]); !found) return found;
     const auto count = parse_int("count", fields[1]);
     if (!count || *count < 1 || *count > kMostNodes)
       return refuse(spec_, fmt::format("expected a count from 1 to {}", kMostNodes));
-    if (const Status read = read_sizes(fields); !read) return read;
-    if (const Status read = read_units(std::span(parts).subspan(1)); !read) return read;
+    if (Status read = read_sizes(fields); !read) return read;
+    if (Status read = read_units(std::span(parts).subspan(1)); !read) return read;
     for (std::int64_t i = 0; i < *count; ++i) add_one();
     return {};
   }
@@ -185,7 +185,7 @@ Status add_nodes(Snapshot& snapshot, const std::vector<std::string>& specificati
   if (specifications.empty()) return {};
   NewNames names(snapshot.cluster);
   for (const std::string& spec : specifications) {
-    if (const Status added = Adder(snapshot, spec, names).add(); !added) return added;
+    if (Status added = Adder(snapshot, spec, names).add(); !added) return added;
   }
   return {};
 }

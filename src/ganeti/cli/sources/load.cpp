@@ -54,7 +54,7 @@ class LoadSum {
   }
   [[nodiscard]] Load result(bool worst) const {
     if (worst) return load_;
-    const double count = static_cast<double>(count_);
+    const auto count = static_cast<double>(count_);
     return {load_.cpu / count, load_.mem / count, load_.disk / count, load_.net / count};
   }
 
@@ -82,11 +82,12 @@ OrExit<std::vector<Utilisation>> load_utilisation(const LoadSettings& load, Outp
   };
   add(*first);
   for (const std::string& path : load.more_utilisation_files) {
-    const auto more = load_utilisation_file(path, output);
+    auto more = load_utilisation_file(path, output);
     if (!more) return more;
     add(*more);
   }
   std::vector<Utilisation> merged;
+  merged.reserve(order.size());
   for (const std::string& name : order)
     merged.push_back({name, sums[name].result(load.worst_utilisation)});
   return merged;
@@ -259,6 +260,7 @@ OrExit<Part> choose_group(const Snapshot& snapshot, const std::optional<std::str
   if (parts.size() == 1) return std::move(parts.front());
   if (parts.empty()) return tl::unexpected(output.fail_with("No groups found by splitCluster?!"));
   std::vector<const Group*> all;
+  all.reserve(parts.size());
   for (const Part& part : parts) all.push_back(&snapshot.cluster[part.group]);
   return tl::unexpected(output.fail(
       fmt::format("Found multiple node groups:\n{}Error: Aborting.\n", indented_names(all))));

@@ -54,6 +54,7 @@ std::vector<Id> promising(std::span<const Id> all, std::size_t most, ScoreOf sco
   std::sort(ranked.begin(), ranked.end(),
             [](const auto& a, const auto& b) { return a.second < b.second; });
   std::vector<Id> chosen;
+  chosen.reserve(ranked.size());
   for (const auto& [score, place] : ranked) chosen.push_back(all[place]);
   return chosen;
 }

@@ -83,6 +83,7 @@ void look_at_templates(const Patient& patient, const Part& part, Findings& findi
     if (!contains(allowed, own)) strangers[own].push_back(id);
   }
   std::vector<std::string> allowed_names;
+  allowed_names.reserve(allowed.size());
   for (const DiskTemplate one : allowed) allowed_names.emplace_back(text_of(one));
   for (const auto& [own, instances] : strangers) {
     const auto names = names_of(cluster, instances);

@@ -20,6 +20,7 @@
 #include <array>
 #include <iterator>
 #include <set>
+#include <utility>
 
 namespace ballast::ganeti {
 namespace {
@@ -79,8 +80,12 @@ plan::Reason reason_of(const Cluster& cluster, const Request& request, const Pla
 
 class Builder {
  public:
-  Builder(const Cluster& cluster, const State& state, const Request& request, bool force)
-      : cluster_(cluster), request_(request), now_(state), force_(force), use_(cluster) {}
+  Builder(const Cluster& cluster, State state, const Request& request, bool force)
+      : cluster_(cluster),
+        request_(request),
+        now_(std::move(state)),
+        force_(force),
+        use_(cluster) {}
 
   /// `joined`: how many moves are left of the set that the instance belongs to, its own included;
   /// 0: it moves alone.

@@ -57,6 +57,7 @@ std::vector<InstanceAtPlace> explain_node(const Cluster& cluster, const State& s
   std::set<InstanceId> there(state[node].primaries.begin(), state[node].primaries.end());
   there.insert(state[node].secondaries.begin(), state[node].secondaries.end());
   std::vector<InstanceAtPlace> all;
+  all.reserve(there.size());
   for (const InstanceId id : there) {
     all.push_back(
         choose_for_place(cluster, state, part, options, id, true, [&](const ExplainedMove& move) {

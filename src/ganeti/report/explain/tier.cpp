@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "ballast/core/bytes.hpp"
 #include "ballast/core/error.hpp"
@@ -53,8 +54,8 @@ std::optional<Tier> tier_named(const Cluster& cluster, std::string_view text) {
 
 class TierMover {
  public:
-  TierMover(const Cluster& cluster, const State& state, const TierWish& wish)
-      : cluster_(cluster), state_(state), wish_(wish) {}
+  TierMover(Cluster cluster, State state, const TierWish& wish)
+      : cluster_(std::move(cluster)), state_(std::move(state)), wish_(wish) {}
 
   std::vector<TierMove> run() {
     std::vector<TierMove> moves;

@@ -172,7 +172,7 @@ class Answering {
   }
 
  private:
-  WantedInstance as_wanted(const NewInstance& wanted) const {
+  static WantedInstance as_wanted(const NewInstance& wanted) {
     return {Record{InstanceId(), &wanted.instance, Placement{}, true}, wanted.required_nodes};
   }
 
@@ -239,7 +239,7 @@ class Answering {
       const bool keeps_half = !plan.leaving.is_none();
       for (const NodeId node : scope_.nodes) {
         const bool is_own = node == primary || (keeps_half && node == record.placement.secondary);
-        if (cluster_[node].group == plan.group && !is_own && excluded.count(node) == 0)
+        if (cluster_[node].group == plan.group && !is_own && !excluded.contains(node))
           plan.targets.push_back(node);
       }
       leaving.push_back({id, std::move(plan)});
@@ -254,7 +254,7 @@ class Answering {
       const Placement& at = scope_.instances.at(request.instances[i].value()).placement;
       const std::set<NodeId> own{at.primary, at.secondary};
       if (i == 0) common = own;
-      std::erase_if(common, [&](NodeId node) { return node.is_none() || own.count(node) == 0; });
+      std::erase_if(common, [&](NodeId node) { return node.is_none() || !own.contains(node); });
     }
     return common.size() == 1 ? *common.begin() : NodeId();
   }
@@ -271,8 +271,8 @@ class Answering {
     return common;
   }
 
-  std::string unsupported(std::string_view word, NodeId expected,
-                          const std::vector<NodeId>& from) const {
+  static std::string unsupported(std::string_view word, NodeId expected,
+                                 const std::vector<NodeId>& from) {
     std::string text = "Unsupported request: excluded nodes not equal to instance's " +
                        std::string(word) + "(" + std::to_string(expected.value()) + " versus [";
     for (std::size_t i = 0; i < from.size(); ++i)

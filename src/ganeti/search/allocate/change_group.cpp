@@ -21,6 +21,7 @@ class GroupChanger {
 
   void run(const std::vector<InstanceId>& instances) {
     std::vector<Evacuator::Leaving> all;
+    all.reserve(instances.size());
     for (const InstanceId id : instances) all.push_back({id, {}});
     std::set<InstanceId> done;
     for (const Evacuator::Leaving& one : all) {

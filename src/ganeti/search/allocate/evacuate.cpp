@@ -51,7 +51,7 @@ Outcome<Evacuator::Moved> Evacuator::fail_over_only(const Record& record, const 
 }
 
 Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan& plan,
-                                               std::vector<AllocatorOperation> job,
+                                               const std::vector<AllocatorOperation>& job,
                                                const Overlay& start) {
   const bool is_mirrored = record.instance->disk_template == DiskTemplate::Drbd;
   const auto step = [&](NodeId target, Overlay& overlay, Record& moved) {

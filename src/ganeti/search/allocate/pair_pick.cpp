@@ -38,8 +38,8 @@ bool PairPicker::is_same(std::size_t a, std::size_t b) const {
   return std::ranges::all_of(scan_.columns(), same);
 }
 
-void PairPicker::count(std::int8_t status, std::int64_t change, Pick& pick) const {
-  if (status >= 0) pick.failures[static_cast<std::size_t>(status)] += change;
+void PairPicker::count(std::int8_t status, std::int64_t change, Pick& pick) {
+  if (status >= 0) pick.failures[static_cast<std::uint8_t>(status)] += change;
   if (status == PairScan::kFits) pick.successes += change;
 }
 

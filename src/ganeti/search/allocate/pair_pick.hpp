@@ -30,7 +30,7 @@ class PairPicker {
   [[nodiscard]] Pick pick(NodeId primary, const Running& running);
 
  private:
-  void count(std::int8_t status, std::int64_t change, Pick& pick) const;
+  static void count(std::int8_t status, std::int64_t change, Pick& pick);
   void pick_plain(NodeId primary, const Running& running, double offset, double error,
                   Pick& pick) const;
   void pick_exceptions(NodeId primary, const Running& running, double offset, double error,

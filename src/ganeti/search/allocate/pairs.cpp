@@ -158,7 +158,7 @@ class PairSearch {
     std::size_t best = status_.size();
     solution = {};
     for (std::size_t i = 0; i < status_.size(); ++i) {
-      if (status_[i] >= 0) ++solution.failures[static_cast<std::size_t>(status_[i])];
+      if (status_[i] >= 0) ++solution.failures[static_cast<std::uint8_t>(status_[i])];
       if (status_[i] != PairScan::kFits) continue;
       ++solution.successes;
       if (best == status_.size() || !(score_[best] < score_[i])) best = i;

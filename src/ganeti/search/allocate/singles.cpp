@@ -75,6 +75,7 @@ std::vector<double> screened_scores(const ScopedCluster& scope,
   };
   const auto exact_scores = [&] {
     std::vector<double> all;
+    all.reserve(successes.size());
     for (const Success& success : successes) all.push_back(exact(success));
     return all;
   };

@@ -105,7 +105,7 @@ double Bounds::budget(std::size_t kind, double plain, double current) const {
   return (current - plain - least_plain_[kind]) * (1 + 1e-9) + 1e-9;
 }
 
-double Bounds::high_end(const Deviation& d, const Range& range, double rest) const {
+double Bounds::high_end(const Deviation& d, const Range& range, double rest) {
   const double most = std::max(0.0, rest + value_at(d, range.low)) / d.factor;
   return std::min(range.high, most * most * (1 + 1e-9) - d.spread);
 }

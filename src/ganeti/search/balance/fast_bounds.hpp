@@ -108,7 +108,7 @@ class Bounds {
   /// Of a change, sources and target together.
   [[nodiscard]] Range range(std::size_t kind, std::size_t channel) const;
   /// Up to where the change of a channel matters: above it no candidate can win.
-  [[nodiscard]] double high_end(const Deviation& d, const Range& range, double rest) const;
+  [[nodiscard]] static double high_end(const Deviation& d, const Range& range, double rest);
   [[nodiscard]] double lows(std::size_t kind) const;
   [[nodiscard]] double budget(std::size_t kind, double plain, double current) const;
   void set_slopes(double plain, double current);

@@ -6,6 +6,8 @@
 #include "ballast/core/numbers.hpp"
 #include "fast_bounds.hpp"
 
+// Plain arrays and counted loops: the lanes of vector registers, and what is handed to them.
+// NOLINTBEGIN(modernize-avoid-c-arrays,modernize-loop-convert)
 namespace ballast::ganeti::fast {
 
 namespace {
@@ -178,3 +180,4 @@ void Bounds::set_least(std::size_t row) {
 }
 
 }  // namespace ballast::ganeti::fast
+// NOLINTEND(modernize-avoid-c-arrays,modernize-loop-convert)

@@ -93,6 +93,7 @@ void make_boxes(Layout& layout) {
     return members.size() < 2 ? Widest{} : widest_field(rows, largest, members);
   };
   std::vector<Widest> spreads;
+  spreads.reserve(boxes.size());
   for (const Members& members : boxes) spreads.push_back(spread_of(members));
   while (boxes.size() < kMostBoxes) {
     const auto worst =

@@ -136,7 +136,7 @@ void FastFinder::moved(InstanceId instance, const Placement& before) {
   changed_.erase(std::unique(changed_.begin(), changed_.end()), changed_.end());
 }
 
-std::size_t FastFinder::order_of(MoveKind kind, std::size_t position) const {
+std::size_t FastFinder::order_of(MoveKind kind, std::size_t position) {
   return row_of(kind).has_target() ? row_index(kind) + kMoveKinds.size() * position : 0;
 }
 

@@ -95,7 +95,7 @@ class FastFinder final : public StepFinder {
   void take(InstanceId instance, const Candidate& candidate, double score, Scratch& scratch);
   void search_irregular(double current, Best& best) const;
   [[nodiscard]] bool has_excess() const;
-  [[nodiscard]] std::size_t order_of(MoveKind kind, std::size_t position) const;
+  [[nodiscard]] static std::size_t order_of(MoveKind kind, std::size_t position);
 
   const Cluster& cluster_;
   const State& state_;

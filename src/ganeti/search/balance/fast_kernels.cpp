@@ -7,6 +7,8 @@
 #include "ballast/core/wide_vectors.hpp"
 #include "ballast/ganeti/search/balance/fast_arrays.hpp"
 
+// Plain arrays and counted loops: the lanes of vector registers, and what is handed to them.
+// NOLINTBEGIN(modernize-avoid-c-arrays,modernize-loop-convert)
 namespace ballast::ganeti::fast {
 
 BALLAST_WIDE_VECTORS void source_terms(const SourceJob& job, const SourcePlace* places,
@@ -230,3 +232,4 @@ BALLAST_WIDE_VECTORS double smallest(const double* values, std::size_t count) {
 }
 
 }  // namespace ballast::ganeti::fast
+// NOLINTEND(modernize-avoid-c-arrays,modernize-loop-convert)

@@ -191,8 +191,8 @@ void FastFinder::open_block(const Entry& entry) {
   const Block& block = blocks_[entry.index];
   const double* own = bounds_.own(entry.kind);
   const double constant = bounds_.constant(entry.kind);
-  const double least[2] = {constant + bounds_.least(block.box, entry.kind, false),
-                           constant + bounds_.least(block.box, entry.kind, true)};
+  const std::array least{constant + bounds_.least(block.box, entry.kind, false),
+                         constant + bounds_.least(block.box, entry.kind, true)};
   for (std::size_t i = block.begin; i < block.end; ++i) {
     if (own[i] == kInfinity) continue;
     const double bound = own[i] + least[movable_[i].source.relaxed[index_of(entry.kind)] ? 1 : 0];

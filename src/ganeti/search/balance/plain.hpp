@@ -16,7 +16,7 @@ class PlainFinder final : public StepFinder {
               const BalanceOptions& options, const ScoreSheet* sheet);
 
   StepChoice best(double current) override;
-  void moved(InstanceId, const Placement&) override {}
+  void moved(InstanceId /*instance*/, const Placement& /*before*/) override {}
 
   /// Lowers `best` to the first best move of the instance that is below `best_score`; false: the
   /// reference would die here.

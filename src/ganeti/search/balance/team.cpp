@@ -33,6 +33,7 @@ bool is_soon(Done is_done) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-throw-keyword-missing): a list of exception_ptr is no exception
 Team::Team(std::size_t threads) : thrown_(std::max<std::size_t>(1, threads)) {
   try {
     for (std::size_t member = 1; member < thrown_.size(); ++member)

@@ -125,7 +125,8 @@ std::vector<double> least_reserves_within(const Needs& all, double deviation) {
   const auto count = static_cast<double>(all.capacities.size());
   const double mean = static_cast<double>(all.secondaries) / count;
   std::vector<double> reserves;
-  for (double j = 0; j < count; ++j) {
+  for (std::size_t nodes = 0; nodes < all.capacities.size(); ++nodes) {
+    const auto j = static_cast<double>(nodes);
     const double most = j * mean + deviation * std::sqrt(j * (count - j));
     const auto next = static_cast<std::size_t>(most * (1 + kRounding) + kRounding);
     const bool is_any = next < all.needs.size();

@@ -38,10 +38,13 @@ class CapacityDrill {
   Verdict run(const std::vector<InstanceRef>& leaving);
 
   // The steps of empty_by(): nothing where some kind takes the instance.
-  static std::optional<Verdict> fail_over(const InstanceRef&) { return Verdict::Unknown; }
+  static std::optional<Verdict> fail_over(const InstanceRef& /*unused*/) {
+    return Verdict::Unknown;
+  }
   std::optional<Verdict> restart(const InstanceRef& instance);
   std::optional<Verdict> recreate(const InstanceRef& instance);
-  static bool surely_take(const std::vector<InstanceRef>&, const std::vector<InstanceRef>&) {
+  static bool surely_take(const std::vector<InstanceRef>& /*unused*/,
+                          const std::vector<InstanceRef>& /*unused*/) {
     return false;
   }
 

@@ -78,6 +78,7 @@ std::vector<UnitRefusals> refusing_units(const CapacityRun& run, const CapacityO
     ++(is_missing ? refusals.missing : refusals.full);
   }
   std::vector<UnitRefusals> all;
+  all.reserve(by_unit.size());
   for (const auto& [unit, refusals] : by_unit) all.push_back(refusals);
   return all;
 }

@@ -34,7 +34,7 @@ BALLAST_WIDE_VECTORS static double deviations(std::size_t width, const double* _
                                               const double* __restrict weight,
                                               const double* __restrict inverse_count,
                                               const double* __restrict blur) {
-  double lanes[fast::kGroup] = {};
+  std::array<double, fast::kGroup> lanes{};
   for (std::size_t c = 0; c < width; c += fast::kGroup) {
     for (std::size_t k = 0; k < fast::kGroup; ++k) {
       const double mean = sums[c + k] * inverse_count[c + k];

@@ -13,13 +13,13 @@ namespace {
 
 /// What an instance takes of a node, in this order, and one room per storage unit after these.
 enum Room : std::size_t {
-  kMemory,
-  kForthMemory,
-  kCpus,
-  kSpindles,
-  kDisk,
-  kOwnSpindles,
-  kFirstUnit
+  MemoryRoom,
+  ForthMemoryRoom,
+  CpusRoom,
+  SpindlesRoom,
+  DiskRoom,
+  OwnSpindlesRoom,
+  FirstUnitRoom
 };
 
 constexpr double kPlenty = 1e300;
@@ -178,7 +178,7 @@ void EndState::read_capped(std::size_t channel, double mean) {
 void EndState::read_rooms(const fast::Arrays& arrays, bool force) {
   const fast::Arrays::Room& room = force ? arrays.hard : arrays.strict;
   const std::size_t units = layout_.units.size();
-  rooms_ = kFirstUnit + units;
+  rooms_ = FirstUnitRoom + units;
   left_.assign(rooms_ * nodes_.size(), 0);
   lack_.assign(rooms_ * nodes_.size(), 0);
   room_scale_.assign(rooms_ * nodes_.size(), 0);
@@ -186,25 +186,25 @@ void EndState::read_rooms(const fast::Arrays& arrays, bool force) {
     const Node& node = cluster_[nodes_[t]];
     double* left = left_.data() + t * rooms_;
     double* scale = room_scale_.data() + t * rooms_;
-    left[kMemory] = arrays.unallocated[t] - 1;
-    left[kForthMemory] = room.forth_memory[t];
-    left[kCpus] = room.cpus[t];
-    left[kSpindles] = room.spindles[t];
-    left[kDisk] = room.disk[t];
-    left[kOwnSpindles] = kPlenty;
+    left[MemoryRoom] = arrays.unallocated[t] - 1;
+    left[ForthMemoryRoom] = room.forth_memory[t];
+    left[CpusRoom] = room.cpus[t];
+    left[SpindlesRoom] = room.spindles[t];
+    left[DiskRoom] = room.disk[t];
+    left[OwnSpindlesRoom] = kPlenty;
     if (node.has_exclusive_storage) {
       const NodeState& state = start_[nodes_[t]];
-      left[kOwnSpindles] =
+      left[OwnSpindlesRoom] =
           static_cast<double>(std::min(state.free_spindles, state.forth_free_spindles));
-      scale[kOwnSpindles] = inverse(static_cast<double>(node.total_spindles));
+      scale[OwnSpindlesRoom] = inverse(static_cast<double>(node.total_spindles));
     }
-    scale[kMemory] = scale[kForthMemory] = inverse(node.total_mem);
-    scale[kCpus] = inverse(node.total_cpu);
-    scale[kSpindles] = inverse(node.high_spindles);
-    scale[kDisk] = inverse(node.total_disk);
+    scale[MemoryRoom] = scale[ForthMemoryRoom] = inverse(node.total_mem);
+    scale[CpusRoom] = inverse(node.total_cpu);
+    scale[SpindlesRoom] = inverse(node.high_spindles);
+    scale[DiskRoom] = inverse(node.total_disk);
     for (std::size_t u = 0; u < units; ++u) {
-      left[kFirstUnit + u] = at_least_zero(room.units[u * arrays.stride + t]);
-      scale[kFirstUnit + u] = inverse(node.total_disk);
+      left[FirstUnitRoom + u] = at_least_zero(room.units[u * arrays.stride + t]);
+      scale[FirstUnitRoom + u] = inverse(node.total_disk);
     }
     for (std::size_t r = 0; r < rooms_; ++r) lack_[t * rooms_ + r] = at_least_zero(-left[r]);
   }
@@ -245,15 +245,15 @@ void EndState::read_classes() {
     const fast::Amounts& amounts = layout_.classes[k];
     read_amounts(k);
     double* primary = primary_takes_.data() + k * rooms_;
-    primary[kSpindles] = at_least_zero(amounts.spindles);
-    primary[kDisk] = at_least_zero(amounts.disk);
-    primary[kOwnSpindles] = amounts.forth_own_spindles;
+    primary[SpindlesRoom] = at_least_zero(amounts.spindles);
+    primary[DiskRoom] = at_least_zero(amounts.disk);
+    primary[OwnSpindlesRoom] = amounts.forth_own_spindles;
     for (std::size_t u = 0; u < amounts.units.size(); ++u)
-      primary[kFirstUnit + u] = at_least_zero(amounts.units[u]);
+      primary[FirstUnitRoom + u] = at_least_zero(amounts.units[u]);
     std::copy_n(primary, rooms_, secondary_takes_.data() + k * rooms_);
-    primary[kMemory] = amounts.memory;
-    primary[kForthMemory] = amounts.forth_memory;
-    primary[kCpus] = amounts.cpus;
+    primary[MemoryRoom] = amounts.memory;
+    primary[ForthMemoryRoom] = amounts.forth_memory;
+    primary[CpusRoom] = amounts.cpus;
   }
   if (!layout_.has_exclusive_storage) return;
   exclusive_amounts_ = amounts_;

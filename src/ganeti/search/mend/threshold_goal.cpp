@@ -27,13 +27,14 @@ class ThresholdGoal final : public Goal {
     return sum;
   }
 
-  [[nodiscard]] Deficit of_whole(const State&) const override { return {}; }
-  [[nodiscard]] Deficit of_instance(InstanceId, const State&, const Placement&) const override {
+  [[nodiscard]] Deficit of_whole(const State& /*state*/) const override { return {}; }
+  [[nodiscard]] Deficit of_instance(InstanceId /*instance*/, const State& /*state*/,
+                                    const Placement& /*placement*/) const override {
     return {};
   }
 
   [[nodiscard]] std::string purpose(InstanceId id, const State& before,
-                                    const Placement&) const override {
+                                    const Placement& /*after*/) const override {
     for (const NodeId node : {before[id].primary, before[id].secondary}) {
       if (node.is_none() || of_node(node, before[node]).count == 0) continue;
       return fmt::format("relieves {}: {}", cluster_[node].alias, above_text(node, before[node]));

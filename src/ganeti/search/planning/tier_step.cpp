@@ -84,6 +84,7 @@ std::string volume_group_of(const Cluster& cluster, const Instance& instance) {
 Value units_value(const Cluster& cluster, const std::vector<StorageKeyId>& units) {
   if (units.empty() || std::ranges::all_of(units, &StorageKeyId::is_none)) return {};
   std::vector<std::string> names;
+  names.reserve(units.size());
   for (const StorageKeyId unit : units)
     names.push_back(unit.is_none() ? std::string() : to_string(cluster[unit]));
   const bool is_one =

@@ -28,7 +28,7 @@ plan::Plan skeleton(const Cluster& cluster, const std::vector<BalanceStep>& step
 }
 
 bool keeps_traffic(const plan::Plan& plan, std::int64_t most_mib) {
-  constexpr std::int64_t kMib = 1024 * 1024;
+  constexpr std::int64_t kMib = 1024L * 1024;
   std::map<std::string, std::pair<std::int64_t, std::int64_t>> nodes;
   for (const plan::Step& step : plan.steps) {
     for (const plan::Link& link : step.cost.links) {

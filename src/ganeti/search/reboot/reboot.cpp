@@ -85,7 +85,7 @@ class Planner {
     for (const MovingSet& set : sets_of(mirrored, group.scene)) {
       const NodeId node = group.scene.placement(set.of_its_own.front()).primary;
       if (auto no = group.scene.fail_over_all(set.of_its_own, !set.is_bound)) {
-        stuck.push_back({node, set.all, {std::move(*no)}});
+        stuck.push_back({node, set.all, {*no}});
         return RebootFailure::Migration;
       }
     }
@@ -106,7 +106,7 @@ class Planner {
       const InstanceId i = single.all.front();
       return std::ranges::any_of(targets, [&](NodeId to) {
         auto no = scene.move_secondary(i, to);
-        return is_moved(no ? std::optional(NotThere{to, i, std::move(no)}) : std::nullopt, tried);
+        return is_moved(no ? std::optional(NotThere{to, i, no}) : std::nullopt, tried);
       });
     };
     return partition(group.nodes, group.scene, instances, relocate, parts, stuck);
@@ -123,7 +123,7 @@ class Planner {
   };
 
   static bool is_moved(std::optional<NotThere> refused, std::vector<NotThere>& tried) {
-    if (refused) tried.push_back(std::move(*refused));
+    if (refused) tried.push_back(*refused);
     return !refused;
   }
 

@@ -80,7 +80,7 @@ std::optional<NotThere> RebootScene::move_primaries(const std::vector<InstanceId
   for (const InstanceId one : set) {
     if (auto no = move_primary(one, to, is_joined || set.size() > 1)) {
       take_back(before);
-      return NotThere{to, one, std::move(no)};
+      return NotThere{to, one, no};
     }
   }
   return std::nullopt;
@@ -95,7 +95,7 @@ std::optional<NotThere> RebootScene::fail_over_all(const std::vector<InstanceId>
     auto no = is_elsewhere ? MaybeRefusal() : fail_over(one, is_whole && set.size() > 1);
     if (is_elsewhere || no) {
       take_back(before);
-      return NotThere{to, one, std::move(no)};
+      return NotThere{to, one, no};
     }
   }
   return std::nullopt;

@@ -133,7 +133,7 @@ class RebootWriter {
     }
     const auto known = staying_->find(i);
     auto made = known != staying_->end() ? tl::unexpected(known->second) : trips_.leave(i, to);
-    if (made) return std::move(*made);
+    if (made) return *made;
     plan::Blocked blocked;
     blocked.text = refusal_text(cluster_, trips_.state(), cluster_[i], made.error());
     const auto of_set = set_refusals_.find(i);

@@ -74,7 +74,8 @@ class Emptying {
     overlay_.put(target, std::move(state));
     return std::nullopt;
   }
-  static bool surely_take(const std::vector<InstanceId>&, const std::vector<InstanceId>&) {
+  static bool surely_take(const std::vector<InstanceId>& /*unused*/,
+                          const std::vector<InstanceId>& /*unused*/) {
     return false;  // what can be said cheaply, CapacitySummary said before
   }
 

@@ -137,6 +137,7 @@ Engine::Going Engine::scale_out_set(const SetSpec& spec) {
   std::int64_t total = 0;
   for (const std::string& set : order_[index_of(c)]) total += target(c, set);
   std::vector<std::string> pods;
+  pods.reserve(added.size());
   for (const std::int64_t ordinal : added) pods.push_back(pod_name(spec.statefulset, ordinal));
   std::vector<Capacity::Placed> placed;
   if (const auto refusal = capacity_.add(spec, pods, total, placed)) {

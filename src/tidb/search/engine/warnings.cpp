@@ -250,6 +250,7 @@ void Engine::later() {
       const auto stay = ordinals(spec->replicas, spec->slots);
       std::vector<std::string> extra;
       std::vector<std::string> pods;
+      pods.reserve(stay.size());
       for (const std::int64_t o : stay) pods.push_back(pod_name(set.statefulset, o));
       for (const std::int64_t o : all) {
         if (!std::ranges::binary_search(stay, o)) extra.push_back(pod_name(set.statefulset, o));

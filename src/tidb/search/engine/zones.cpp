@@ -15,12 +15,14 @@ namespace {
 
 std::string counts_text(const std::map<std::string, std::int64_t>& counts) {
   std::vector<std::string> numbers;
+  numbers.reserve(counts.size());
   for (const auto& [zone, count] : counts) numbers.push_back(fmt::format("{}", count));
   return join(numbers, "/");
 }
 
 std::string zones_text(const std::map<std::string, std::int64_t>& counts) {
   std::vector<std::string> names;
+  names.reserve(counts.size());
   for (const auto& [zone, count] : counts) names.push_back(zone);
   return join(names, "/");
 }

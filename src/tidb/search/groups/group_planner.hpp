@@ -5,6 +5,7 @@
 #include "ballast/tidb/search/placement/capacity.hpp"
 #include "group_state.hpp"
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,7 +31,7 @@ class GroupPlanner {
   GroupState state_of(Component c, const SetSpec* wished, const LiveSet* live) const;
   void component(Component c);
   void open_gates(Component c);
-  bool changes(const GroupState& group) const;
+  static bool changes(const GroupState& group);
   void defer(Component c);
   Going take_turn(GroupState& group);
   Going begin(GroupState& group);
@@ -74,8 +75,8 @@ class GroupPlanner {
   Store* store_of(const GroupState& group, const Instance& instance);
   Member* member_of(const GroupState& group, const Instance& instance);
 
-  Line make(Action action, const GroupState& group, std::string object, std::string detail,
-            std::string code, std::string reason);
+  static Line make(Action action, const GroupState& group, std::string object, std::string detail,
+                   std::string code, std::string reason);
   void emit(GroupState& group, Line step);
   void warn(std::string code, std::string subject, std::string text);
   std::string kubectl(std::string_view rest) const { return tidb::kubectl(input_, rest); }
@@ -89,7 +90,7 @@ class GroupPlanner {
   Live live_;
   Outcome out_;
   Capacity capacity_;
-  std::vector<GroupState> groups_[kComponentCount];
+  std::array<std::vector<GroupState>, kComponentCount> groups_;
   std::string stop_code_;
   int phase_ = 0;
   std::int64_t members_away_ = 0;  // healthy ones taken away in this phase

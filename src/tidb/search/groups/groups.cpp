@@ -145,7 +145,7 @@ void GroupPlanner::open_gates(Component c) {
   }
 }
 
-bool GroupPlanner::changes(const GroupState& group) const {
+bool GroupPlanner::changes(const GroupState& group) {
   if (group.wished == nullptr || group.live == nullptr) return true;
   const auto leaves = [](const Instance& i) { return i.marked || i.offline; };
   return !group.fields.empty() || next_move(counts_of(group)) != Move::Finish ||

@@ -277,6 +277,7 @@ Capacity::Refusal Capacity::explain(const SetSpec& set, const std::string& pod,
   }
   std::ranges::sort(sorted);
   std::vector<std::string> parts;
+  parts.reserve(sorted.size());
   for (const auto& [count, text] : sorted) parts.push_back(fmt::format("{} {}", -count, text));
   return {pod, fmt::format("0 of {} nodes: {}", rooms_.size(), join(parts, ", "))};
 }

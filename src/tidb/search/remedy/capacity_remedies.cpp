@@ -210,6 +210,7 @@ void uncordoned(Candidates& into, const Input& input) {
     break;
   }
   std::vector<std::string> commands;
+  commands.reserve(cordoned.size());
   for (const std::string& name : cordoned) commands.push_back("kubectl uncordon " + name);
   into.add(fmt::format("uncordon {}, where the work on {} is over", join(cordoned, ", "),
                        of_count(cordoned.size(), "it", "them")),

@@ -98,6 +98,7 @@ void add_slots_of(Candidates& into, const Input& input, const Line& block,
   const SetSpec* spec = input.desired.find(c, block.set);
   if (spec == nullptr || slots == spec->slots) return;
   std::vector<std::string> texts;
+  texts.reserve(slots.size());
   for (const std::int64_t slot : slots) texts.push_back(fmt::format("{}", slot));
   const std::string annotation =
       fmt::format("{}.tidb.pingcap.com/delete-slots='[{}]'", name_of(c), join(texts, ","));

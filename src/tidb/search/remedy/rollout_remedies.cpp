@@ -102,7 +102,7 @@ void not_well(Candidates& into, const Input& input, const Line& block) {
   if (spec == nullptr || pod == nullptr) return;
   if (!pod->scheduled) without_node(into, input, block);
   const auto fields = now == nullptr ? std::vector<std::string>{} : restart_fields(*now, *spec);
-  if (!fields.empty()) {
+  if (now != nullptr && !fields.empty()) {
     into.add(fmt::format("the old value of what changed last ({})", join(fields, ", ")),
              {Loss::Wish, "the change is taken back"}, old_values(input, *now, *spec), {},
              [c, old = *now](Input& changed) {

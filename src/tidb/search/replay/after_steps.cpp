@@ -209,7 +209,7 @@ class Applier {
     std::erase_if(set.pods, [&](const LivePod& p) { return p.name == name; });
     set.replicas = static_cast<std::int64_t>(set.pods.size());
     hold_back(set);
-    edit_.finish_rolling(set);
+    LiveEdit::finish_rolling(set);
   }
 
   void update(LiveSet& set, const SetSpec& wished, const Line& step) {
@@ -238,7 +238,7 @@ class Applier {
     }
     if (step.forced) live_.synced[index_of(Component::Pd)] = true;
     current_as_running(set);
-    edit_.finish_rolling(set);
+    LiveEdit::finish_rolling(set);
   }
 
   /// The specification of what runs.
@@ -266,7 +266,7 @@ class Applier {
     if (step.partition) set.partition = step.partition;
     if (!step.leader.empty()) live_.leader = step.leader;
     if (is_v2() && live_.leader == pod->name) live_.leader.clear();
-    edit_.finish_rolling(set);
+    LiveEdit::finish_rolling(set);
   }
 
   void wait(const Line& step, LiveSet* set) {
@@ -300,7 +300,7 @@ class Applier {
       pod->evict_end.reset();
       pod->evict_begin.reset();
     }
-    edit_.finish_rolling(*set);
+    LiveEdit::finish_rolling(*set);
   }
 
   void mark(LiveSet& set, const Line& step) {

@@ -97,7 +97,7 @@ void LiveEdit::mark_claim(const std::string& name, const std::string& pod) {
   if (claim.pod.empty()) claim.pod = pod;
 }
 
-LivePod* LiveEdit::instance(LiveSet& set, const std::string& name, bool leaves) const {
+LivePod* LiveEdit::instance(LiveSet& set, const std::string& name, bool leaves) {
   const auto named = std::ranges::find(set.pods, name, &LivePod::name);
   if (named != set.pods.end()) return &*named;
   if (!name.ends_with('?')) return nullptr;

@@ -28,7 +28,7 @@ class LiveEdit {
   void mark_claim(const std::string& name, const std::string& pod);
   Claim& claim_named(const std::string& name);
   /// The pod of the name; where the plan knew none, one that leaves, or one that is still outdated.
-  LivePod* instance(LiveSet& set, const std::string& name, bool leaves) const;
+  static LivePod* instance(LiveSet& set, const std::string& name, bool leaves);
   /// All pods on the newest template and ready: it is the current one.
   static void finish_rolling(LiveSet& set);
 

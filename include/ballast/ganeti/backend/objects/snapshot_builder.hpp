@@ -22,7 +22,7 @@ class SnapshotBuilder {
   /// "Unknown node 'N' for instance NAME"
   [[nodiscard]] Result<NodeId> node_of(const std::string& name, const std::string& instance) const;
   /// The hypervisor counts for every node. "Master node M unknown"
-  Status set_cluster(std::string hypervisor, const std::string& master);
+  Status set_cluster(const std::string& hypervisor, const std::string& master);
 
   [[nodiscard]] Cluster& cluster() { return snapshot_.cluster; }
   [[nodiscard]] Snapshot take() { return std::move(snapshot_); }

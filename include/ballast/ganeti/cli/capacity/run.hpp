@@ -22,8 +22,8 @@ class CapacityPresentation {
   static OrExit<CapacityPresentation> begin(Snapshot& snapshot, const Settings& settings,
                                             Output& output);
   ~CapacityPresentation();
-  CapacityPresentation(CapacityPresentation&&) noexcept;
-  CapacityPresentation& operator=(CapacityPresentation&&) noexcept;
+  CapacityPresentation(CapacityPresentation&& other) noexcept;
+  CapacityPresentation& operator=(CapacityPresentation&& other) noexcept;
   CapacityPresentation(const CapacityPresentation&) = delete;
   CapacityPresentation& operator=(const CapacityPresentation&) = delete;
 

@@ -66,7 +66,7 @@ class Evacuator {
   void take(InstanceId instance, Moved&& moved, std::int32_t set_left);
   [[nodiscard]] Record joined(InstanceId instance) const;
   Outcome<Moved> move_half(const Record& record, const Plan& plan,
-                           std::vector<AllocatorOperation> job, const Overlay& start);
+                           const std::vector<AllocatorOperation>& job, const Overlay& start);
   Outcome<Moved> move_both(const Record& record, const Plan& plan);
   Outcome<Moved> move_in_place(const Record& record, const Plan& plan);
   Outcome<Moved> fail_over_only(const Record& record, const Plan& plan);

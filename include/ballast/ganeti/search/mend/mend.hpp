@@ -42,7 +42,10 @@ class Goal {
   [[nodiscard]] virtual std::string purpose(InstanceId instance, const State& before,
                                             const Placement& after) const = 0;
   /// What is wrong with the instance where it is: the rule's name, and what it says.
-  [[nodiscard]] virtual std::string complaint(InstanceId, const State&) const { return ""; }
+  [[nodiscard]] virtual std::string complaint(InstanceId /*instance*/,
+                                              const State& /*state*/) const {
+    return "";
+  }
   /// What is wrong with the node: "memory at 89 % on n2".
   [[nodiscard]] virtual std::string describe(NodeId node, const NodeState& state) const = 0;
 };

@@ -29,7 +29,7 @@ struct NotMoved {
 /// reference's books, with its quirks; here each move must be legal by the model's hard rules.)
 class RoundTrips {
  public:
-  RoundTrips(const Cluster& cluster, const State& state) : cluster_(cluster), state_(state) {}
+  RoundTrips(const Cluster& cluster, State state) : cluster_(cluster), state_(std::move(state)) {}
 
   [[nodiscard]] const State& state() const { return state_; }
 

@@ -226,8 +226,8 @@ class Engine {
   Going refuse(Component c, const std::string& set, const std::string& object, std::string code,
                std::string required, std::string observed);
   Line& emit(Line step);
-  Line make(Action action, Component c, std::string set, std::string object,
-            std::string detail = "-");
+  static Line make(Action action, Component c, std::string set, std::string object,
+                   std::string detail = "-");
   void warn(std::string code, std::string subject, std::string text);
   void note(std::string code, std::string text);
   void assume(std::string code, std::string text);
