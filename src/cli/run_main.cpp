@@ -103,7 +103,7 @@ int run_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
   if (streams.file()) {
     const std::string text = streams.take();
     // A run that fails without an answer leaves the file as it is.
-    if (status == kFailed && text.empty()) return status;
+    if (status != kDone && text.empty()) return status;
     const auto written = write_file(*streams.file(), text);
     return written ? status : report_failure(streams, invocation.program, written.error(), false);
   }

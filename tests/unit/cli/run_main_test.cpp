@@ -83,6 +83,8 @@ TEST_CASE("a run that fails without an answer leaves its output file as it is") 
   };
   CHECK(run("kept\n", kDone) == "kept\n");
   CHECK(run("", kFailed) == "kept\n");
+  CHECK(run("", kWrongUsage) == "kept\n");
+  CHECK(run("", kBlocked) == "kept\n");
   CHECK(run("an error\n", kFailed) == "an error\n");
   CHECK(run("", kDone).empty());
   ::unlink(file.c_str());
