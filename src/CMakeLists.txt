@@ -72,13 +72,13 @@ ballast_bundle(ganeti_report ballast_ganeti_doctor)
 ballast_bundle(ganeti ballast_ganeti_search ballast_ganeti_report ballast_ganeti_backend)  # all that a program needs to embed them
 # What the Ganeti tools share: words and tables, options, sources of snapshots, delivery of plans.
 ballast_library(ganeti_tables ganeti/cli/tables ballast_ganeti_balance ballast_cli)
-ballast_library(ganeti_options ganeti/cli/options ballast_ganeti_loading ballast_ganeti_tables ballast_ganeti_capacity ballast_ganeti_rules_file ballast_ganeti_transport)
+ballast_library(ganeti_options ganeti/cli/options ballast_ganeti_loading ballast_ganeti_tables ballast_ganeti_rules_file ballast_ganeti_transport)
 ballast_library(ganeti_sources ganeti/cli/sources ballast_ganeti_options ballast_ganeti_allocate ballast_ganeti_backend)
 ballast_library(ganeti_delivery ganeti/cli/delivery ballast_ganeti_sources ballast_ganeti_planning)
 # A room for each kind of answer draws in what it asks and no more: who builds one tool alone waits for no other.
 ballast_library(ganeti_answer_balance ganeti/cli/balance ballast_ganeti_delivery ballast_ganeti_explain ballast_ganeti_improve ballast_ganeti_mend)
 ballast_library(ganeti_answer_allocate ganeti/cli/allocate ballast_ganeti_delivery ballast_ganeti_explain)
-ballast_library(ganeti_answer_capacity ganeti/cli/capacity ballast_ganeti_answer_allocate)
+ballast_library(ganeti_answer_capacity ganeti/cli/capacity ballast_ganeti_answer_allocate ballast_ganeti_capacity)
 ballast_library(ganeti_answer_health ganeti/cli/health ballast_ganeti_delivery ballast_ganeti_doctor)
 ballast_library(ganeti_answer_maintenance ganeti/cli/maintenance ballast_ganeti_delivery ballast_ganeti_reboot ballast_ganeti_squeeze)
 ballast_bundle(ganeti_cli ballast_ganeti_answer_balance ballast_ganeti_answer_capacity ballast_ganeti_answer_health

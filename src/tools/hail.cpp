@@ -12,8 +12,9 @@
 #include "ballast/ganeti/cli/allocate/allocator_saving.hpp"
 #include "ballast/ganeti/cli/allocate/explanation_page.hpp"
 #include "ballast/ganeti/cli/allocate/request_names.hpp"
+#include "ballast/ganeti/cli/allocate/settings.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/options/start_with.hpp"
+#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/allocator_answer.hpp"
 #include "ballast/ganeti/cli/sources/allocator_source.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
@@ -35,18 +36,18 @@ const Frame& frame() {
   static const Frame kFrame{
       {"hail", "", "Answers one allocator request of Ganeti, from FILE or standard input (-).", {}},
       {"print-nodes", "save", "text-data", "simulate", "verbose", "ignore-dynu",
-       "ignore-soft-errors@hail", "no-capacity-checks", "restrict-allocation-to", "mond",
-       "mond-xen", "static-kvm-node-memory",
+       "ignore-soft-errors", "no-capacity-checks", "restrict-allocation-to", "mond", "mond-xen",
+       "static-kvm-node-memory",
        // ours
        "ignore-storage", "corrected-n1", "default-storage", "reserve", "rules", "pin", "apart",
-       "together", "exclude-nodes", "forbid-unit", "explain@hail", "always-answer",
-       "evacuate-in-place", "timeout", "answer-limit", "format@answer", "output", "report", "rate",
-       "parallel", "detailed-exit-code"},
+       "together", "exclude-nodes", "forbid-unit", "explain", "always-answer", "evacuate-in-place",
+       "timeout", "answer-limit", "format@answer", "output", "report", "rate", "parallel",
+       "detailed-exit-code"},
       "file 1 1"};
   return kFrame;
 }
 
-RequestReading reading_of(const Settings& settings) {
+RequestReading reading_of(const HailSettings& settings) {
   const bool is_replaced = settings.source.text_file || !settings.source.simulated.empty();
   return {settings.tool.always_answer, is_replaced,
           settings.tool.explain || settings.tool.always_answer};
@@ -55,7 +56,7 @@ RequestReading reading_of(const Settings& settings) {
 /// The cluster that is worked on: the document's, unless another source replaces it; then the
 /// request is understood on that one.
 OrExit<ganeti::Snapshot> choose_cluster(ganeti::IallocatorDocument& document,
-                                        const Settings& settings, Output& output) {
+                                        const HailSettings& settings, Output& output) {
   const std::vector<ganeti::Instance*> newcomers = ganeti::new_instances(document.request);
   if (const RequestReading how = reading_of(settings); how.is_replaced) {
     auto other = load_snapshot(settings, output, newcomers);
@@ -82,7 +83,7 @@ Exit print_answer(const std::string& line, Output& output) {
       "{}: the answer holds a lone surrogate, which no encoding can carry\n", output.program()));
 }
 
-Exit finish(const ganeti::Snapshot& snapshot, const Settings& settings,
+Exit finish(const ganeti::Snapshot& snapshot, const HailSettings& settings,
             const ganeti::AllocatorAnswer& answer, Output& output) {
   if (settings.output.node_fields) {
     output.note(node_listing(snapshot.cluster, answer.state, answer.nodes,
@@ -111,7 +112,7 @@ void tell_input(const ganeti::Snapshot& snapshot, const ganeti::Request& request
 
 /// On standard error, beside the unchanged answer; as a page where nothing that exists moves.
 OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& request,
-                     const Settings& settings, const PlanWish& wish, Output& output) {
+                     const HailSettings& settings, const PlanWish& wish, Output& output) {
   if (!settings.tool.explain && !wish.explanation_file && settings.output.verbosity <= 1) return {};
   const bool is_whole = settings.tool.explain || wish.explanation_file;
   const ganeti::AllocatorOptions options = allocator_options(settings);
@@ -135,8 +136,8 @@ OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& re
 }
 
 /// The plan is made before the answer is printed: where it does not hold, nothing is.
-Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request, const Settings& settings,
-            const PlanWish& wish, Output& output) {
+Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
+            const HailSettings& settings, const PlanWish& wish, Output& output) {
   tell_input(snapshot, request, settings.output.verbosity, output);
   if (settings.output.node_fields) {
     output.note(node_listing(snapshot.cluster, snapshot.state, whole_part(snapshot.cluster).nodes,
@@ -175,9 +176,9 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request, const Se
 
 int run_hail(const cli::Invocation& invocation, cli::Streams& streams) {
   PlanWish wish;
-  auto started = start_with(frame(), plan_options(wish), invocation, streams);
+  auto started = start<HailSettings>(frame(), invocation, streams, plan_options(wish));
   if (!started) return started.error();
-  const Settings& settings = started->settings;
+  const HailSettings& settings = started->settings;
   Output output(streams, "hail", invocation.program, cli::PlanFormat::Text);
   if (started->arguments.empty()) return output.fail_with("This program needs an input file.");
   if (started->arguments.size() > 1)

@@ -7,11 +7,12 @@
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/options/start_with.hpp"
+#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 
+#include "ballast/ganeti/cli/balance/settings.hpp"
 #include "tools/ganeti_tools.hpp"
 
 #include <fmt/format.h>
@@ -43,7 +44,8 @@ const Frame& frame() {
 
 /// Steps 3 to 9 of the run: what is said about the whole cluster. An exit status where the run ends
 /// here.
-OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const Settings& settings, Output& output) {
+OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& settings,
+                             Output& output) {
   const bool verbose = settings.output.verbosity > 1;
   std::string original;
   if (settings.output.save_file) original = ganeti::write_text(snapshot.cluster, snapshot.state);
@@ -89,7 +91,7 @@ OrExit<void> print_listings(const ganeti::Cluster& cluster, const ganeti::State&
 /// Steps 20 to 27: the plan and what surrounds it.
 OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
                         const BalanceReport& report, const FoundPlan& found,
-                        const Settings& settings, Output& output) {
+                        const HbalSettings& settings, Output& output) {
   const OutputSettings& how = settings.output;
   output.say(found.heading);
   for (const std::string& line : report.step_lines()) {
@@ -120,14 +122,14 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
 }
 
 Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
-             const BalanceReport& report, const Settings& settings, Output& output) {
+             const BalanceReport& report, const HbalSettings& settings, Output& output) {
   return deliver_plan(
       snapshot, part, settings, settings.balance.ignore_soft_errors, [&] { return report.plan(); },
       output);
 }
 
 Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
-                   const Settings& settings, const SearchWish& wish, Output& output) {
+                   const HbalSettings& settings, const SearchWish& wish, Output& output) {
   const ganeti::Cluster& cluster = snapshot.cluster;
   output.say(fmt::format("Group size {} nodes, {} instances\nSelected node group: {}\n",
                          part.nodes.size(), part.instances.size(), cluster[part.group].name));
@@ -159,14 +161,14 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
   report.add_findings(found->notes, found->blocked);
   if (auto printed = print_plan(snapshot, part, report, *found, settings, output); !printed)
     return printed.error();
-  if (settings.tool.execute && !report.result().steps.empty()) {
+  if (settings.execute && !report.result().steps.empty()) {
     return output.fail_with("hbal: Execution of commands possible only on LUXI");
   }
   return deliver(snapshot, part, report, settings, output);
 }
 
 /// Each of these is one question; a second one would be left without an answer.
-std::string too_many_aims(const Settings& settings, const SearchWish& wish) {
+std::string too_many_aims(const HbalSettings& settings, const SearchWish& wish) {
   std::vector<std::string> aims;
   if (settings.tool.explained_instance) aims.emplace_back("--explain");
   if (wish.room) aims.emplace_back("--make-room");
@@ -182,14 +184,13 @@ std::string too_many_aims(const Settings& settings, const SearchWish& wish) {
 
 int run_hbal(const cli::Invocation& invocation, cli::Streams& streams) {
   SearchWish wish;
-  auto started = start_with(frame(), search_options(wish), invocation, streams);
+  auto started = start<HbalSettings>(frame(), invocation, streams, search_options(wish));
   if (!started) return started.error();
   started->settings.load.counts_once = wish.is_wanted || wish.has_other_aim();
-  const Settings& settings = started->settings;
-  Output output(streams, "hbal", invocation.program, settings.output.format,
-                settings.output.detailed_exit_code);
+  const HbalSettings& settings = started->settings;
+  Output& output = started->output;
   const bool is_live = settings.source.luxi_socket || !settings.source.rapi_address.empty();
-  if (settings.tool.execute && is_live) {
+  if (settings.execute && is_live) {
     return output.fail(
         "hbal: -X (--exec): this suite only plans; run the commands that -C prints\n");
   }
@@ -206,7 +207,7 @@ int run_hbal(const cli::Invocation& invocation, cli::Streams& streams) {
   }
   if (auto presented = present_cluster(*snapshot, settings, output); !presented)
     return presented.error();
-  const auto part = choose_group(*snapshot, settings.tool.group, output);
+  const auto part = choose_group(*snapshot, settings.group, output);
   if (!part) return part.error();
   return balance_group(*snapshot, *part, settings, wish, output);
 }

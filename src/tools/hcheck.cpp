@@ -11,6 +11,7 @@
 #include "ballast/ganeti/cli/health/doctor_report.hpp"
 #include "ballast/ganeti/cli/health/page.hpp"
 #include "ballast/ganeti/cli/health/run.hpp"
+#include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/ganeti/cli/health/what_if_report.hpp"
 #include "ballast/ganeti/cli/health/what_if_tier.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
@@ -24,10 +25,10 @@ namespace {
 using namespace ganeti;  // NOLINT(google-build-using-namespace): the tool is made of these
 using ganeti::cli::Exit;
 using ganeti::cli::Frame;
+using ganeti::cli::HcheckSettings;
 using ganeti::cli::HealthRun;
 using ganeti::cli::OrExit;
 using ganeti::cli::Output;
-using ganeti::cli::Settings;
 
 const Frame& frame() {
   static const Frame kFrame{
@@ -51,7 +52,7 @@ const Frame& frame() {
 }
 
 /// KEY=VALUE lines are for scripts that read nothing else.
-OrExit<void> check_forms(const Settings& settings, Output& output) {
+OrExit<void> check_forms(const HcheckSettings& settings, Output& output) {
   const ganeti::cli::OutputSettings& how = settings.output;
   const bool is_plan = std::ranges::any_of(settings.tool.what_if, ganeti::cli::asks_for_tier);
   const auto refuse = [&](std::string_view why) { return tl::unexpected(output.wrong_usage(why)); };
@@ -83,7 +84,7 @@ struct Answer {
 };
 
 /// The checks of the reference and, where wanted, the doctor's; what they found goes to `answer`.
-OrExit<Exit> check_health(const Snapshot& snapshot, const Settings& settings, Answer& answer,
+OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
                           Output& output) {
   HealthRun run(snapshot, settings);
   if (auto reported = run.report(output); !reported) return tl::unexpected(reported.error());
@@ -119,8 +120,8 @@ Exit answer_each(const Snapshot& snapshot, report::Document& document, Output& o
   return each.is_anything_down ? ballast::cli::kFailed : ballast::cli::kDone;
 }
 
-Exit answer_spare(const std::string& question, const Snapshot& snapshot, const Settings& settings,
-                  report::Document& document, Output& output) {
+Exit answer_spare(const std::string& question, const Snapshot& snapshot,
+                  const HcheckSettings& settings, report::Document& document, Output& output) {
   const auto count = ganeti::cli::asked_to_leave(question);
   const auto spare = count ? ganeti::cli::what_if_leave(document, snapshot.cluster, snapshot.state,
                                                         *count, settings.balance)
@@ -143,7 +144,7 @@ bool is_fine(const report::Document& document) {
       document.findings, [](const Finding& finding) { return finding.severity == Severity::Note; });
 }
 
-Exit run_loaded(const Snapshot& snapshot, const Settings& settings, Output& output) {
+Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output& output) {
   const std::vector<std::string>& losses = settings.tool.what_if;
   const std::string* question = whole_question(losses);
   if (question != nullptr && losses.size() > 1) {
@@ -191,11 +192,10 @@ Exit run_loaded(const Snapshot& snapshot, const Settings& settings, Output& outp
 }  // namespace
 
 int run_hcheck(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  const auto started = ganeti::cli::start_without_arguments(frame(), invocation, streams);
+  auto started = ganeti::cli::start<HcheckSettings>(frame(), invocation, streams);
   if (!started) return started.error();
-  const Settings& settings = started->settings;
-  Output output(streams, "hcheck", invocation.program, settings.output.format,
-                settings.output.detailed_exit_code);
+  const HcheckSettings& settings = started->settings;
+  Output& output = started->output;
   if (const auto checked = check_forms(settings, output); !checked) return checked.error();
   auto snapshot = ganeti::cli::load_snapshot(settings, output);
   if (!snapshot) return snapshot.error();

@@ -119,7 +119,7 @@ void say_lists(const Snapshot& snapshot, const Part& whole, const Settings& sett
 }  // namespace
 
 int run_hinfo(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto run = ganeti::cli::open_run(frame(), invocation, streams);
+  auto run = ganeti::cli::open_run<Settings>(frame(), invocation, streams);
   if (!run) return run.error();
   const Settings& settings = run->settings;
   Output& output = run->output;

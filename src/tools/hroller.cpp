@@ -10,6 +10,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/maintenance/reboot_report.hpp"
+#include "ballast/ganeti/cli/maintenance/settings.hpp"
 #include "ballast/ganeti/cli/maintenance/stuck_text.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
@@ -26,9 +27,9 @@ namespace {
 
 using namespace ganeti;
 using ganeti::cli::Frame;
+using ganeti::cli::HrollerSettings;
 using ganeti::cli::OrExit;
 using ganeti::cli::Output;
-using ganeti::cli::Settings;
 
 const Frame& frame() {
   static const Frame kFrame{{"hroller",
@@ -120,7 +121,7 @@ OrExit<GroupId> find_group(const Cluster& cluster, const std::optional<std::stri
   return found;
 }
 
-RebootOptions options_of(const Settings& settings, GroupId group, NodeId master) {
+RebootOptions options_of(const HrollerSettings& settings, GroupId group, NodeId master) {
   RebootOptions options;
   options.offline_maintenance = settings.tool.offline_maintenance;
   options.ignore_non_redundant = settings.tool.ignore_non_redundant;
@@ -152,9 +153,9 @@ std::string_view text_of(RebootFailure failure) {
 }  // namespace
 
 int run_hroller(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto run = ganeti::cli::open_run(frame(), invocation, streams);
+  auto run = ganeti::cli::open_run<HrollerSettings>(frame(), invocation, streams);
   if (!run) return run.error();
-  const Settings& settings = run->settings;
+  const HrollerSettings& settings = run->settings;
   Output& output = run->output;
   Snapshot& snapshot = run->snapshot;
   const auto master = find_master(snapshot.cluster, settings.tool.force, output);
@@ -168,7 +169,7 @@ int run_hroller(const ballast::cli::Invocation& invocation, ballast::cli::Stream
                                                  "before hroller run", output);
     if (!saved) return saved.error();
   }
-  const auto group = find_group(snapshot.cluster, settings.tool.group, output);
+  const auto group = find_group(snapshot.cluster, settings.group, output);
   if (!group) return group.error();
 
   const Cluster& cluster = snapshot.cluster;
@@ -193,8 +194,10 @@ int run_hroller(const ballast::cli::Invocation& invocation, ballast::cli::Stream
   return ganeti::cli::deliver_plan(
       snapshot, part, settings, true,
       [&] {
-        return reboot_plan(cluster, snapshot.state, part, plan, options,
-                           settings.tool.one_step_only);
+        auto made =
+            reboot_plan(cluster, snapshot.state, part, plan, options, settings.tool.one_step_only);
+        made.options = shaping_options(settings);
+        return made;
       },
       output);
 }

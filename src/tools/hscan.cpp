@@ -11,6 +11,7 @@
 #include "ballast/ganeti/backend/storage/query.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/health/scan_report.hpp"
+#include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/live_source.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
@@ -43,7 +44,7 @@ const Frame& frame() {
 
 class Scanner {
  public:
-  Scanner(const Settings& settings, std::size_t width, Output& output)
+  Scanner(const HscanSettings& settings, std::size_t width, Output& output)
       : settings_(settings), width_(width), output_(output) {}
 
   /// The local cluster. A socket that does not work ends the run, as in the reference.
@@ -142,7 +143,7 @@ class Scanner {
     return tl::unexpected(output_.fail(fmt::format("{}: {}\n", output_.program(), error.message)));
   }
 
-  const Settings& settings_;
+  const HscanSettings& settings_;
   std::size_t width_;
   Output& output_;
   ScanDocument document_;
@@ -153,10 +154,10 @@ class Scanner {
 }  // namespace
 
 int run_hscan(const cli::Invocation& invocation, cli::Streams& streams) {
-  const auto started = start(frame(), invocation, streams);
+  auto started = start<HscanSettings>(frame(), invocation, streams);
   if (!started) return started.error();
-  const Settings& settings = started->settings;
-  Output output(streams, "hscan", invocation.program, settings.output.format);
+  const HscanSettings& settings = started->settings;
+  Output& output = started->output;
   std::size_t width = started->arguments.empty() ? kLocal.size() : 0;
   for (const std::string& address : started->arguments)
     width = std::max(width, utf8_length(shown_address(address)));

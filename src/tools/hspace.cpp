@@ -8,6 +8,7 @@
 #include "ballast/core/decimal.hpp"
 #include "ballast/ganeti/cli/capacity/forecast.hpp"
 #include "ballast/ganeti/cli/capacity/run.hpp"
+#include "ballast/ganeti/cli/capacity/settings.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
@@ -32,15 +33,16 @@ const Frame& frame() {
        // ours
        "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "ignore-storage",
        "state-of-record", "corrected-n1", "default-storage", "reserve", "add-node", "rules", "pin",
-       "apart", "together", "exclude-nodes", "forbid-unit", "thorough", "no-worse",
-       "explain@hspace", "forecast", "dates", "json", "format@document", "output", "metrics",
-       "report@document"},
-      ""};
+       "apart", "together", "exclude-nodes", "forbid-unit", "thorough", "no-worse", "explain",
+       "forecast", "dates", "json", "format@document", "output", "metrics", "report@document"},
+      "",
+      true};
   return kFrame;
 }
 
 /// What is said on standard error before anything is computed.
-void note_opening(const ganeti::Snapshot& snapshot, const Settings& settings, Output& output) {
+void note_opening(const ganeti::Snapshot& snapshot, const HspaceSettings& settings,
+                  Output& output) {
   const ganeti::Cluster& cluster = snapshot.cluster;
   const int verbosity = settings.output.verbosity;
   const std::vector<ganeti::NodeId> nodes = whole_part(cluster).nodes;
@@ -62,10 +64,10 @@ void note_opening(const ganeti::Snapshot& snapshot, const Settings& settings, Ou
 }  // namespace
 
 int run_hspace(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  const auto started = start(frame(), invocation, streams);
+  auto started = start<HspaceSettings>(frame(), invocation, streams);
   if (!started) return started.error();
-  const Settings& settings = started->settings;
-  Output output(streams, "hspace", invocation.program, settings.output.format);
+  const HspaceSettings& settings = started->settings;
+  Output& output = started->output;
   if (settings.tool.forecast) return tell_forecast(started->arguments, settings, output);
   if (!started->arguments.empty())
     return output.fail_with("This program doesn't take any arguments.");

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
+#include "ballast/ganeti/cli/maintenance/settings.hpp"
 #include "ballast/ganeti/cli/maintenance/squeeze_report.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
@@ -21,9 +22,9 @@ namespace {
 
 using namespace ganeti;
 using ganeti::cli::Frame;
+using ganeti::cli::HsqueezeSettings;
 using ganeti::cli::OrExit;
 using ganeti::cli::Output;
-using ganeti::cli::Settings;
 
 const Frame& frame() {
   static const Frame kFrame{
@@ -68,7 +69,7 @@ const Frame& frame() {
   return kFrame;
 }
 
-void say_plan(const Cluster& cluster, const SqueezePlan& plan, const Settings& settings,
+void say_plan(const Cluster& cluster, const SqueezePlan& plan, const HsqueezeSettings& settings,
               Output& output) {
   const bool is_verbose = settings.output.verbosity > 1;
   if (is_verbose) output.say(ganeti::cli::squeeze_candidates(cluster, plan));
@@ -79,7 +80,7 @@ void say_plan(const Cluster& cluster, const SqueezePlan& plan, const Settings& s
 
 /// What the reference has printed before it dies: an expansion is known as such before the moves
 /// are.
-void say_before_death(const Cluster& cluster, SqueezePlan plan, const Settings& settings,
+void say_before_death(const Cluster& cluster, SqueezePlan plan, const HsqueezeSettings& settings,
                       Output& output) {
   if (settings.output.verbosity > 1) output.say(ganeti::cli::squeeze_candidates(cluster, plan));
   if (plan.action != SqueezeAction::Expand) return;
@@ -87,12 +88,13 @@ void say_before_death(const Cluster& cluster, SqueezePlan plan, const Settings& 
   output.say(ganeti::cli::squeeze_nodes(cluster, plan, !settings.output.no_headers));
 }
 
-OrExit<void> give_commands(const SqueezePlan& plan, const Settings& settings, Output& output) {
+OrExit<void> give_commands(const SqueezePlan& plan, const HsqueezeSettings& settings,
+                           Output& output) {
   if (!settings.output.commands_file) return {};
   return ganeti::cli::give_squeeze_commands(plan, *settings.output.commands_file, output);
 }
 
-SqueezeOptions squeeze_options(const Settings& settings, bool keeps_reserved) {
+SqueezeOptions squeeze_options(const HsqueezeSettings& settings, bool keeps_reserved) {
   return {settings.tool.minimal_resources, settings.tool.target_resources, keeps_reserved};
 }
 
@@ -111,9 +113,9 @@ std::string_view saved_when(SqueezeAction action) {
 }  // namespace
 
 int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto run = ganeti::cli::open_run(frame(), invocation, streams);
+  auto run = ganeti::cli::open_run<HsqueezeSettings>(frame(), invocation, streams);
   if (!run) return run.error();
-  const Settings& settings = run->settings;
+  const HsqueezeSettings& settings = run->settings;
   Output& output = run->output;
   Snapshot& snapshot = run->snapshot;
   if (settings.output.save_file) {
@@ -136,7 +138,7 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
   }
   say_plan(snapshot.cluster, plan, settings, output);
   if (const auto given = give_commands(plan, settings, output); !given) return given.error();
-  if (settings.tool.execute && plan.action != SqueezeAction::Nothing) {
+  if (settings.execute && plan.action != SqueezeAction::Nothing) {
     return output.fail_with("hsqueeze: Execution of commands possible only on LUXI");
   }
   if (settings.output.save_file) {
@@ -152,7 +154,12 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
           : plan;
   return ganeti::cli::deliver_plan(
       snapshot, whole_part(snapshot.cluster), settings, false,
-      [&] { return squeeze_plan(snapshot.cluster, snapshot.state, own); }, output);
+      [&] {
+        auto made = squeeze_plan(snapshot.cluster, snapshot.state, own);
+        made.options = shaping_options(settings);
+        return made;
+      },
+      output);
 }
 
 }  // namespace ballast::tools

@@ -9,7 +9,7 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-bool is_wanted(const PlanWish& wish, const Settings& settings) {
+bool is_wanted(const PlanWish& wish, const HailSettings& settings) {
   return wish.file || settings.output.report_file;
 }
 
@@ -25,7 +25,7 @@ Exit status_of(plan::Outcome outcome) {
   return outcome == plan::Outcome::Changes ? ballast::cli::kHasChanges : ballast::cli::kDone;
 }
 
-OrExit<void> write_files(const plan::Plan& plan, const PlanWish& wish, const Settings& settings,
+OrExit<void> write_files(const plan::Plan& plan, const PlanWish& wish, const HailSettings& settings,
                          Output& output) {
   if (wish.file) {
     if (const auto written = write_file_raw(*wish.file, report::plan_to_json(plan)); !written)
@@ -63,18 +63,18 @@ std::vector<ballast::cli::Option> plan_options(PlanWish& wish) {
                       wish.explanation_file)};
 }
 
-AllocatorOptions allocator_options(const Settings& settings) {
+AllocatorOptions allocator_options(const HailSettings& settings) {
   AllocatorOptions options;
   options.ignore_soft_errors = settings.balance.ignore_soft_errors;
   options.ignore_all_soft_errors = settings.tool.ignore_all_soft_errors;
   options.evacuate_in_place = settings.tool.evacuate_in_place;
-  options.capacity_checks = settings.tool.capacity_checks;
+  options.capacity_checks = settings.capacity_checks;
   options.restrict_to_nodes = settings.tool.allocation_nodes;
   return options;
 }
 
-OrExit<void> check_plan_wish(const PlanWish& wish, const Settings& settings, const Request& request,
-                             Output& output) {
+OrExit<void> check_plan_wish(const PlanWish& wish, const HailSettings& settings,
+                             const Request& request, Output& output) {
   if (!is_wanted(wish, settings) || has_plan(request)) return {};
   if (!wish.file && settings.tool.explain) return {};  // the page shows the explanation
   return tl::unexpected(
@@ -82,7 +82,7 @@ OrExit<void> check_plan_wish(const PlanWish& wish, const Settings& settings, con
                   "instances that exist (--report with --explain shows where new ones fit)\n"));
 }
 
-OrExit<Exit> write_answer_plan(const PlanWish& wish, const Settings& settings,
+OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& settings,
                                const Snapshot& snapshot, const Request& request,
                                const AllocatorAnswer& answer, Output& output) {
   const bool is_detailed = settings.output.detailed_exit_code;

@@ -83,7 +83,7 @@ Clock started_clock() {
   };
 }
 
-Window window_of(const Settings& settings, const SearchWish& wish) {
+Window window_of(const HbalSettings& settings, const SearchWish& wish) {
   return {wish.max_seconds, settings.output.rate_mib, settings.output.parallel,
           wish.max_per_node_mib};
 }
@@ -96,7 +96,7 @@ std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& 
 }
 
 FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
-                    const Settings& settings, const SearchWish& wish, Output& output) {
+                    const HbalSettings& settings, const SearchWish& wish, Output& output) {
   Progress progress(output);
   const Window window = window_of(settings, wish);
   if (wish.is_wanted) {
@@ -158,10 +158,10 @@ OrExit<FoundPlan> without_held(const Snapshot& snapshot, const Part& part, const
 
 /// Rules that are broken are mended first, whatever is held; the time for it is no longer there.
 FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
-                 const Settings& settings, const SearchWish& wish_as_given, Output& output) {
+                 const HbalSettings& settings, const SearchWish& wish_as_given, Output& output) {
   SearchWish wish = wish_as_given;
   const BalanceResult mended = mended_rules(snapshot, part, settings);
-  Settings rest = settings;
+  HbalSettings rest = settings;
   const auto count = static_cast<std::int64_t>(mended.steps.size());
   if (rest.balance.max_length >= 0)
     rest.balance.max_length = std::max<std::int64_t>(0, rest.balance.max_length - count);
@@ -191,7 +191,7 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
   return found;
 }
 
-OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const Settings& settings,
+OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                         const StorageKey& unit, Output& output) {
   const Cluster& cluster = snapshot.cluster;
   const auto& keys = cluster.storage_keys;
@@ -219,8 +219,9 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const Settin
   return found;
 }
 
-OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                               const SearchWish& wish, Output& output) {
+OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part,
+                               const HbalSettings& settings, const SearchWish& wish,
+                               Output& output) {
   if (wish.room) return room_for(snapshot, part, settings, *wish.room, output);
   if (wish.repair) return repair_plan(snapshot, part, settings);
   if (!wish.only_above.empty()) {
@@ -241,8 +242,8 @@ OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part, const
 
 }  // namespace
 
-OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                            const SearchWish& wish, Output& output) {
+OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
+                            const HbalSettings& settings, const SearchWish& wish, Output& output) {
   OrExit<FoundPlan> found = plan_for_aim(snapshot, part, settings, wish, output);
   if (!found) return found;
   const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,

@@ -53,7 +53,7 @@ bool is_group(const Cluster& cluster, const Part& part, std::string_view text) {
   return is_called(cluster[part.group], text);
 }
 
-report::Document started_document(const Snapshot& snapshot, const Settings& settings) {
+report::Document started_document(const Snapshot& snapshot, const HbalSettings& settings) {
   report::Document document;
   document.tool = "hbal";
   document.options = shaping_options(settings);
@@ -61,8 +61,8 @@ report::Document started_document(const Snapshot& snapshot, const Settings& sett
   return document;
 }
 
-OrExit<void> say_place(const Snapshot& snapshot, const Settings& settings, const std::string& kind,
-                       const std::string& name, const std::string& text,
+OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
+                       const std::string& kind, const std::string& name, const std::string& text,
                        const std::vector<InstanceAtPlace>& all, Output& output) {
   output.say(text);
   report::Document document = started_document(snapshot, settings);
@@ -81,7 +81,7 @@ OrExit<void> say_place(const Snapshot& snapshot, const Settings& settings, const
 
 /// None: the text names no node and no group.
 std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& part,
-                                          const Settings& settings, const std::string& text,
+                                          const HbalSettings& settings, const std::string& text,
                                           Output& output) {
   constexpr std::size_t kMost = 10;
   const Cluster& cluster = snapshot.cluster;
@@ -99,8 +99,8 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
 
 }  // namespace
 
-OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                              Output& output) {
+OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
+                              const HbalSettings& settings, Output& output) {
   const std::string& text = *settings.tool.explained_instance;
   const auto index = resolve_name(snapshot.cluster.instances, text);
   const bool is_there = index && contains(part.instances, InstanceId(*index));

@@ -126,7 +126,7 @@ std::string to_string(const Thresholds& thresholds) {
   return text;
 }
 
-FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const Settings& settings) {
+FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
   const Cluster& cluster = snapshot.cluster;
   const auto goal = repair_goal(cluster, part);
   MendResult mended = mend(cluster, snapshot.state, part, settings.balance, *goal);
@@ -148,7 +148,7 @@ FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const Settings
   return found;
 }
 
-FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
+FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                       const Thresholds& thresholds) {
   const Cluster& cluster = snapshot.cluster;
   const auto goal = threshold_goal(cluster, thresholds);
@@ -178,7 +178,8 @@ FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const Settings
   return found;
 }
 
-BalanceResult mended_rules(const Snapshot& snapshot, const Part& part, const Settings& settings) {
+BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
+                           const HbalSettings& settings) {
   if (breaches_of(snapshot.cluster, snapshot.state, part).empty()) {
     BalanceResult nothing;
     nothing.state = snapshot.state;

@@ -82,7 +82,7 @@ std::string split_instances_text(const Snapshot& snapshot) {
          "These instances will not be moved.\n";
 }
 
-std::string health_text(const Snapshot& snapshot, const Part& part, const Settings& settings) {
+std::string health_text(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
   const Health health = health_of(snapshot, part);
   const int verbosity = settings.output.verbosity;
   std::string text;
@@ -108,7 +108,7 @@ std::string health_text(const Snapshot& snapshot, const Part& part, const Settin
   return text;
 }
 
-void add_health_warnings(const Snapshot& snapshot, const Part& part, const Settings& settings,
+void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                          plan::Plan& plan) {
   const Health health = health_of(snapshot, part);
   const auto names = [&](const std::vector<NodeId>& ids) {
@@ -132,7 +132,7 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const Setti
   }
 }
 
-void add_load_assumption(const Settings& settings, plan::Plan& plan) {
+void add_load_assumption(const HbalSettings& settings, plan::Plan& plan) {
   const LoadSettings& load = settings.load;
   if (load.utilisation_file || load.monitoring || load.monitoring_file) return;
   plan.assumptions.push_back(

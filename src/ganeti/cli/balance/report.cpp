@@ -29,7 +29,7 @@ std::string totals_line(std::string_view label, const Cluster& cluster, const St
 }  // namespace
 
 BalanceReport::BalanceReport(const Snapshot& snapshot, const Part& part, BalanceResult result,
-                             const Settings& settings)
+                             const HbalSettings& settings)
     : snapshot_(snapshot),
       part_(part),
       settings_(settings),
@@ -130,7 +130,7 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
       staying_headline(cluster, snapshot_.state, result_.state, part_) + "; " + plan.headline;
 }
 
-plan::Plan empty_plan(const Settings& settings) {
+plan::Plan empty_plan(const HbalSettings& settings) {
   plan::Plan plan;
   plan.headline = "the cluster has no instances";
   plan.notes.push_back({"EMPTY", "the cluster has no instances"});

@@ -61,7 +61,7 @@ std::string remark_of(const Cluster& cluster, const RoomSpec& room, const MakeRo
 
 }  // namespace
 
-OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const Settings& settings,
+OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                            const RoomSpec& room, Output& output) {
   const auto refuse = [&](const std::string& why) {
     return tl::unexpected(output.fail(fmt::format("hbal: --make-room: {}\n", why)));

@@ -69,10 +69,10 @@ Result<std::vector<Dated>> dated_files(const std::vector<std::string>& files,
 
 class Forecast {
  public:
-  Forecast(const Settings& settings, Output& output) : settings_(settings), output_(output) {}
+  Forecast(const HspaceSettings& settings, Output& output) : settings_(settings), output_(output) {}
 
   OrExit<void> add(const Dated& dated, bool is_newest) {
-    Settings settings = settings_;
+    HspaceSettings settings = settings_;
     settings.source.text_file = dated.file;
     auto snapshot = load_snapshot(settings, output_);
     if (!snapshot) return tl::unexpected(snapshot.error());
@@ -170,7 +170,7 @@ class Forecast {
   [[nodiscard]] std::vector<Row> rows() const;
   [[nodiscard]] std::string date_in(std::optional<double> days) const;
 
-  const Settings& settings_;
+  const HspaceSettings& settings_;
   Output& output_;
   double day_ = 0;
   double first_day_ = -1;
@@ -291,7 +291,7 @@ report::Document Forecast::document(std::size_t snapshots) const {
 
 }  // namespace
 
-Exit tell_forecast(const std::vector<std::string>& files, const Settings& settings,
+Exit tell_forecast(const std::vector<std::string>& files, const HspaceSettings& settings,
                    Output& output) {
   const SourceSettings& source = settings.source;
   if (source.text_file || source.luxi_socket || source.allocator_file ||

@@ -11,13 +11,13 @@
 
 namespace ballast::ganeti::cli {
 
-CapacityOptions capacity_options(const Cluster& cluster, const Settings& settings,
+CapacityOptions capacity_options(const Cluster& cluster, const HspaceSettings& settings,
                                  std::vector<StorageKeyId> units) {
   CapacityOptions options;
   options.disk_template =
       settings.tool.disk_template.value_or(cluster.policy.disk_templates.front());
   options.spindle_use = settings.tool.spindle_use.value_or(cluster.policy.standard.spindle_use);
-  options.capacity_checks = settings.tool.capacity_checks;
+  options.capacity_checks = settings.capacity_checks;
   options.independent_groups = settings.tool.independent_groups;
   options.accept_existing_errors = settings.tool.accept_existing_errors;
   options.no_worse = settings.tool.no_worse;
@@ -28,7 +28,8 @@ CapacityOptions capacity_options(const Cluster& cluster, const Settings& setting
 
 namespace {
 
-std::vector<InstanceSize> tiered_sizes(const InstancePolicy& policy, const Settings& settings) {
+std::vector<InstanceSize> tiered_sizes(const InstancePolicy& policy,
+                                       const HspaceSettings& settings) {
   if (settings.tool.tiered_size) return {*settings.tool.tiered_size};
   std::vector<InstanceSize> sizes;
   for (const SpecRange& range : policy.ranges) sizes.push_back(size_of(range.max));
@@ -71,7 +72,7 @@ std::string line_of(CapacityFailure failure, const Output& output) {
   return "";
 }
 
-Value capacity_shaping(const Settings& settings, const CapacityOptions& options) {
+Value capacity_shaping(const HspaceSettings& settings, const CapacityOptions& options) {
   Value shaping = shaping_options(settings);
   shaping.set("disk-template", text_of(options.disk_template));
   shaping.set("spindle-use", options.spindle_use);
@@ -87,7 +88,7 @@ Value capacity_shaping(const Settings& settings, const CapacityOptions& options)
 
 class CapacityPresentation::Impl {
  public:
-  Impl(const Snapshot& snapshot, const Settings& settings, Output& output,
+  Impl(const Snapshot& snapshot, const HspaceSettings& settings, Output& output,
        std::vector<StorageKeyId> units)
       : settings_(settings),
         output_(output),
@@ -264,7 +265,7 @@ class CapacityPresentation::Impl {
     return {};
   }
 
-  const Settings& settings_;
+  const HspaceSettings& settings_;
   Output& output_;
   CapacityFindings found_;
   CapacityText text_;
@@ -278,7 +279,8 @@ CapacityPresentation::CapacityPresentation(CapacityPresentation&&) noexcept = de
 CapacityPresentation& CapacityPresentation::operator=(CapacityPresentation&&) noexcept = default;
 
 OrExit<CapacityPresentation> CapacityPresentation::begin(Snapshot& snapshot,
-                                                         const Settings& settings, Output& output) {
+                                                         const HspaceSettings& settings,
+                                                         Output& output) {
   const DiskTemplate disk_template =
       settings.tool.disk_template.value_or(snapshot.cluster.policy.disk_templates.front());
   auto units = units_of_new_disks(snapshot.cluster, settings.load.default_storage, disk_template);

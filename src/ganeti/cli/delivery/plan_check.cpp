@@ -169,7 +169,7 @@ OrExit<PlanScene> load_scene(const plan::Plan& plan, const Settings& settings, O
     return tl::unexpected(unique.error());
   if (const auto limited = apply_limits(*snapshot, settings.limits, output); !limited)
     return tl::unexpected(limited.error());
-  std::optional<std::string> group = settings.tool.group;
+  std::optional<std::string> group = settings.group;
   const Value* planned_group = plan.cluster.find("group");
   if (!group && planned_group != nullptr && planned_group->is_string())
     group = *planned_group->get<std::string>();

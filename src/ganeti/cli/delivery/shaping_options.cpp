@@ -62,26 +62,13 @@ void set_storage(Value& options, const Settings& settings) {
   set_list(options, "own-rules", rules);
 }
 
-void set_rebooting(Value& options, const ToolSettings& tool) {
-  set_flag(options, "offline-maintenance", tool.offline_maintenance);
-  if (tool.node_tags) {
-    options.set("node-tags", Value::list());
-    set_list(options, "node-tags", *tool.node_tags);
-  }
-  set_flag(options, "full-evacuation", tool.full_evacuation);
-  set_flag(options, "skip-non-redundant", tool.skip_non_redundant);
-  set_flag(options, "ignore-non-redundant", tool.ignore_non_redundant);
-  set_flag(options, "one-step-only", tool.one_step_only);
-  set_flag(options, "shared-movable", tool.shared_is_movable);
-}
-
 }  // namespace
 
 Value shaping_options(const Settings& settings) {
   const BalanceOptions usual;
   const BalanceOptions& balance = settings.balance;
   Value options = Value::map();
-  if (settings.tool.group) options.set("group", *settings.tool.group);
+  if (settings.group) options.set("group", *settings.group);
   set_list(options, "offline", settings.limits.offline_nodes);
   if (settings.limits.max_cpu) options.set("max-cpu", *settings.limits.max_cpu);
   set_unless(options, "min-disk", settings.limits.min_disk, 0.0);
@@ -104,9 +91,6 @@ Value shaping_options(const Settings& settings) {
   set_unless(options, "min-score", balance.min_score, usual.min_score);
   set_unless(options, "min-gain", balance.min_gain, usual.min_gain);
   set_unless(options, "min-gain-limit", balance.min_gain_limit, usual.min_gain_limit);
-  set_rebooting(options, settings.tool);
-  set_unless(options, "minimal-resources", settings.tool.minimal_resources, 2.0);
-  set_unless(options, "target-resources", settings.tool.target_resources, 2.0);
   return options;
 }
 

@@ -80,9 +80,9 @@ report::Document document_of(std::string tool, const Snapshot& snapshot, const S
   return document;
 }
 
-void set_check_options(const Settings& settings, Value& options) {
+void set_check_options(const HcheckSettings& settings, Value& options) {
   if (settings.tool.no_simulation) options.set("no-simulation", true);
-  if (!settings.tool.capacity_checks) options.set("no-capacity-checks", true);
+  if (!settings.capacity_checks) options.set("no-capacity-checks", true);
   if (settings.tool.doctor) options.set("doctor", true);
   Value losses = Value::list();
   for (const std::string& loss : settings.tool.what_if) losses.push(loss);
@@ -114,7 +114,7 @@ report::Document info_document(const Snapshot& snapshot, const std::vector<Part>
 }
 
 report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
-                                 const Settings& settings) {
+                                 const HcheckSettings& settings) {
   const Cluster& cluster = snapshot.cluster;
   report::Document document = document_of("hcheck", snapshot, settings);
   set_check_options(settings, document.options);
@@ -128,7 +128,7 @@ report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
   return document;
 }
 
-report::Document what_if_document(const Snapshot& snapshot, const Settings& settings) {
+report::Document what_if_document(const Snapshot& snapshot, const HcheckSettings& settings) {
   report::Document document = document_of("hcheck", snapshot, settings);
   set_check_options(settings, document.options);
   return document;

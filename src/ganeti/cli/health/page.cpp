@@ -45,7 +45,7 @@ report::DocumentPage health_page(const Snapshot& snapshot, const HealthRun& run)
   return page;
 }
 
-report::DocumentPage what_if_page(const Snapshot& snapshot, const Settings& settings) {
+report::DocumentPage what_if_page(const Snapshot& snapshot, const HcheckSettings& settings) {
   report::DocumentPage page;
   page.no_findings = "Not asked for in detail.";
   page.headline = fmt::format("What if this were gone: {}", fmt::join(settings.tool.what_if, ", "));

@@ -23,7 +23,7 @@ std::string_view headline(bool no_simulation, bool needs_rebalancing) {
 
 }  // namespace
 
-HealthRun::HealthRun(const Snapshot& snapshot, const Settings& settings)
+HealthRun::HealthRun(const Snapshot& snapshot, const HcheckSettings& settings)
     : snapshot_(snapshot),
       settings_(settings),
       parts_(parts_of(snapshot.cluster, snapshot.state)) {}
@@ -55,8 +55,7 @@ OrExit<void> HealthRun::report(Output& output) {
 }
 
 OrExit<void> HealthRun::say_initial(Output& output) {
-  initial_ =
-      check_groups(snapshot_.cluster, snapshot_.state, parts_, settings_.tool.capacity_checks);
+  initial_ = check_groups(snapshot_.cluster, snapshot_.state, parts_, settings_.capacity_checks);
   needs_rebalancing_ = ganeti::needs_rebalancing(initial_);
   const bool is_partial = is_incomplete(initial_);
   if (settings_.output.machine_readable) {
@@ -75,7 +74,7 @@ OrExit<void> HealthRun::say_final(Output& output) {
   const State& state = rebalancing_ ? rebalancing_->state : snapshot_.state;
   const std::size_t done = rebalancing_ ? rebalancing_->parts_done : parts_.size();
   final_ = check_groups(snapshot_.cluster, state, std::span(parts_).first(done),
-                        settings_.tool.capacity_checks);
+                        settings_.capacity_checks);
   const bool is_partial = is_incomplete(final_) || done < parts_.size();
   if (!is_partial) {
     say_groups(final_, Stage::Final, output);

@@ -52,7 +52,7 @@ std::string tier_text(const Cluster& cluster, const TierWish& wish,
          lines;
 }
 
-plan::Plan described(const Snapshot& snapshot, const Settings& settings, const TierWish& wish,
+plan::Plan described(const Snapshot& snapshot, const HcheckSettings& settings, const TierWish& wish,
                      const std::vector<TierMove>& moves) {
   plan::Plan plan = tier_plan(snapshot.cluster, snapshot.state, wish, moves);
   plan.options = shaping_options(settings);
@@ -64,8 +64,8 @@ plan::Plan described(const Snapshot& snapshot, const Settings& settings, const T
 
 bool asks_for_tier(const std::string& loss) { return std::string_view(loss).starts_with(kTier); }
 
-Exit answer_tier(const Snapshot& snapshot, const Settings& settings, const std::string& question,
-                 Output& output) {
+Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
+                 const std::string& question, Output& output) {
   const auto wish =
       read_tier_wish(snapshot.cluster, std::string_view(question).substr(kTier.size()));
   if (!wish)

@@ -12,11 +12,10 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-Status set_priority(Settings& settings, MaybeText value) {
+Status check_priority(Settings& /*settings*/, MaybeText value) {
   const std::string text = text_of_value(value);
   if (text != "low" && text != "normal" && text != "high")
     return fail(fmt::format("Unknown priority '{}'", text));
-  settings.tool.priority = text;
   return {};
 }
 
@@ -65,18 +64,14 @@ const auto kOutput = std::to_array<CatalogueRow>({
      kReference, [](Settings& s, MaybeText v) { return set_choice(s.output.machine_readable, v); }},
     {0, "no-headers", Takes::Nothing, "", "none", "print no header line", kReference,
      [](Settings& s, MaybeText) -> Status { s.output.no_headers = true; return {}; }},
-    {'d', "output-dir", Takes::Value, "PATH", "dir", "write the files into the folder PATH", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.tool.output_folder = text_of_value(v); return {}; }},
     {'X', "exec", Takes::Nothing, "", "none", "refused with -L and -m: this suite plans only", kReference,
-     [](Settings& s, MaybeText) -> Status { s.tool.execute = true; return {}; }},
-    {0, "first-job-group", Takes::Nothing, "", "none", "print the commands of the first set of jobs only", kReference,
-     [](Settings& s, MaybeText) -> Status { s.tool.first_job_group = true; return {}; }},
+     [](Settings& s, MaybeText) -> Status { s.execute = true; return {}; }},
     {0, "reason", Takes::Value, "REASON", "none", "reason text of submitted jobs; without effect here", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.tool.reason = text_of_value(v); return {}; }},
+     [](Settings&, MaybeText) -> Status { return {}; }},
     {0, "priority", Takes::Value, "PRIO", "choices=low,normal,high", "priority of submitted jobs; without effect here",
-     kReference, set_priority},
+     kReference, check_priority},
     {'G', "group", Takes::Value, "ID", "onegroup", "work on this node group (name or UUID)", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.tool.group = text_of_value(v); return {}; }},
+     [](Settings& s, MaybeText v) -> Status { s.group = text_of_value(v); return {}; }},
     {0, "json", Takes::Nothing, "", "none", "print one JSON document in place of the text", kOurs,
      [](Settings& s, MaybeText) -> Status { s.output.format = PlanFormat::Json; return {}; }},
     {0, "format", Takes::Value, "WORD", "choices=text,brief,json,shell,markdown,html", "print the plan as text, brief, json, shell, markdown or html", kOurs, set_format},
@@ -112,8 +107,6 @@ const auto kOutput = std::to_array<CatalogueRow>({
        return {};
      },
      kTransfers},
-    {0, "explain", Takes::Value, "NAME", "oneinstance", "say why this instance goes, stays, or cannot go elsewhere, why this node (or node=NAME) cannot be emptied, or what bars a better balance (group)", kOurs,
-     [](Settings& s, MaybeText v) -> Status { s.tool.explained_instance = text_of_value(v); return {}; }},
 });
 
 }  // namespace

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/options/options.hpp"
 
+#include "ballast/cli/option_makers.hpp"
 #include "ballast/ganeti/cli/options/catalogue.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 
 namespace ballast::ganeti::cli {
@@ -15,7 +17,7 @@ std::string_view heading_of(const CatalogueRow& row) {
     return &row >= rows.data() && &row < rows.data() + rows.size();
   };
   if (is_in(input_rows())) return "Input, beyond htools";
-  return is_in(output_rows()) ? "Output, beyond htools" : "The search, beyond htools";
+  return is_in(output_rows()) ? "Output, beyond htools" : kSearchHeading;
 }
 
 }  // namespace
@@ -30,27 +32,22 @@ const CatalogueRow* find_row(std::string_view name) {
 }
 
 std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> names,
-                                             Settings& settings) {
+                                             Settings& settings,
+                                             std::vector<ballast::cli::Option> own) {
   std::vector<ballast::cli::Option> options;
   for (const std::string_view name : names) {
+    if (const auto one = std::ranges::find(own, name, &ballast::cli::Option::name);
+        one != own.end()) {
+      options.push_back(std::move(*one));
+      own.erase(one);
+      continue;
+    }
     const CatalogueRow* row = find_row(name);
     if (row == nullptr) std::abort();  // a misspelt name in a tool's own table
-    ballast::cli::Option option;
-    option.letter = row->letter;
-    option.name = row->name.substr(0, row->name.find('@'));
-    option.takes = row->takes;
-    option.value_name = row->value_name;
-    option.completion = row->completion;
-    option.help = row->help;
-    option.is_reference = row->is_reference;
-    option.range = row->range;
-    if (!row->is_reference) option.group = heading_of(*row);
-    if (option.name == "json") option.excludes.emplace_back("format");
-    option.apply = [effect = row->effect, &settings](std::optional<std::string_view> value) {
-      return effect(settings, value);
-    };
-    options.push_back(std::move(option));
+    options.push_back(row->option(settings, heading_of(*row)));
+    if (name == "json") options.back().excludes.emplace_back("format");
   }
+  ballast::cli::append(options, std::move(own));
   return options;
 }
 

@@ -2,26 +2,20 @@
 #include "ballast/ganeti/cli/options/start.hpp"
 
 #include "ballast/ganeti/cli/options/options.hpp"
-#include "ballast/ganeti/cli/options/start_with.hpp"
 
 namespace ballast::ganeti::cli {
 
-OrExit<Started> start(const Frame& frame, const ballast::cli::Invocation& invocation,
-                      ballast::cli::Streams& streams) {
-  Started started;
-  const auto options = options_of(frame.options, started.settings);
+OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings& settings,
+                                                   std::vector<ballast::cli::Option> own,
+                                                   const ballast::cli::Invocation& invocation,
+                                                   ballast::cli::Streams& streams) {
+  const auto options = options_of(frame.options, settings, std::move(own));
   auto opening = ballast::cli::open_command_line(frame.usage, options, invocation.words, streams,
                                                  frame.completion_of_arguments);
   if (opening.status) return tl::unexpected(*opening.status);
-  started.arguments = std::move(opening.arguments);
-  if (const auto& file = started.settings.output.output_file) streams.write_to(*file);
-  return started;
-}
-
-OrExit<Started> start_without_arguments(const Frame& frame,
-                                        const ballast::cli::Invocation& invocation,
-                                        ballast::cli::Streams& streams) {
-  return start_with(frame, {}, invocation, streams);
+  if (const auto& file = settings.output.output_file) streams.write_to(*file);
+  if (settings.output.quiet_if_nothing) streams.hold();
+  return std::move(opening.arguments);
 }
 
 }  // namespace ballast::ganeti::cli

@@ -107,9 +107,8 @@ PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisati
 }
 
 bool speaks_by_name(const Settings& settings) {
-  const ToolSettings& tool = settings.tool;
   return settings.output.format != ballast::cli::PlanFormat::Text || settings.output.report_file ||
-         tool.explained_instance || tool.explain || tool.doctor || !tool.what_if.empty();
+         settings.load.speaks_by_name;
 }
 
 void print_warnings(const Snapshot& snapshot, const std::vector<std::string>& inconsistent,
@@ -145,8 +144,7 @@ bool is_own_answer_to_document(const Settings& settings) {
   const SourceSettings& source = settings.source;
   const bool is_document = source.allocator_file && !source.text_file && !source.luxi_socket &&
                            source.rapi_address.empty() && source.simulated.empty();
-  const bool is_ours = settings.load.counts_once || settings.load.corrected_n1 ||
-                       settings.tool.thorough || settings.tool.no_worse;
+  const bool is_ours = settings.load.counts_once || settings.load.corrected_n1;
   return is_document && (speaks_by_name(settings) || is_ours || settings.output.plan_file ||
                          settings.output.metrics_file);
 }

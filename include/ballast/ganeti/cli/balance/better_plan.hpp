@@ -5,8 +5,8 @@
 #include "ballast/cli/options.hpp"
 #include "ballast/core/value.hpp"
 #include "ballast/ganeti/cli/balance/room_spec.hpp"
+#include "ballast/ganeti/cli/balance/settings.hpp"
 #include "ballast/ganeti/cli/options/output.hpp"
-#include "ballast/ganeti/cli/options/settings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/search/improve/improve.hpp"
 #include "ballast/ganeti/search/mend/mend.hpp"
@@ -54,7 +54,7 @@ struct FoundPlan {
 };
 
 /// Searches and replays; a plan that breaks a rule is an error that shows nothing of it.
-OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                            const SearchWish& wish, Output& output);
+OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
+                            const HbalSettings& settings, const SearchWish& wish, Output& output);
 
 }  // namespace ballast::ganeti::cli

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "ballast/ganeti/cli/balance/better_plan.hpp"
+#include "ballast/ganeti/cli/balance/settings.hpp"
 
 #include <string>
 #include <string_view>
@@ -14,13 +15,14 @@ namespace ballast::ganeti::cli {
 Result<Thresholds> parse_thresholds(std::string_view text);
 std::string to_string(const Thresholds& thresholds);  ///< "memory=80%,cpu=75%"
 
-FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const Settings& settings);
-FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
+FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings);
+FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                       const Thresholds& thresholds);
 
 /// What the step-by-step search and its better kind begin with where rules are broken: the steps
 /// that mend them. None where nothing is broken.
-BalanceResult mended_rules(const Snapshot& snapshot, const Part& part, const Settings& settings);
+BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
+                           const HbalSettings& settings);
 
 /// One line for each rule that is broken; empty where none is.
 std::string breach_lines(std::string_view heading, const Cluster& cluster, const State& state,

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "ballast/core/value.hpp"
+#include "ballast/ganeti/cli/balance/settings.hpp"
 #include "ballast/ganeti/cli/options/output.hpp"
-#include "ballast/ganeti/cli/options/settings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
@@ -21,14 +21,14 @@ std::string split_instances_text(const Snapshot& snapshot);
 
 /// The initial check: bad nodes and instances, in very verbose runs the lists and policy states,
 /// the complaints.
-std::string health_text(const Snapshot& snapshot, const Part& part, const Settings& settings);
+std::string health_text(const Snapshot& snapshot, const Part& part, const HbalSettings& settings);
 
 /// The complaints of the initial check as warnings of the plan (NOT_N_PLUS_ONE, POLICY_VIOLATIONS
 /// with the nodes; MOVES_RESTRICTED or SOFT_ERRORS_IGNORED).
-void add_health_warnings(const Snapshot& snapshot, const Part& part, const Settings& settings,
+void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                          plan::Plan& plan);
 /// The assumption LOAD, where nothing tells how busy the instances are.
-void add_load_assumption(const Settings& settings, plan::Plan& plan);
+void add_load_assumption(const HbalSettings& settings, plan::Plan& plan);
 
 /// Our line where the reference dies on a drbd instance without secondary.
 std::string missing_secondary_line(const Cluster& cluster, const State& state, const Part& part);
@@ -53,7 +53,7 @@ class InitialScore {
 class BalanceReport {
  public:
   BalanceReport(const Snapshot& snapshot, const Part& part, BalanceResult result,
-                const Settings& settings);
+                const HbalSettings& settings);
 
   /// Further options that shaped the plan (a map), for the JSON form.
   void add_options(Value more) { more_options_ = std::move(more); }
@@ -82,7 +82,7 @@ class BalanceReport {
 
   const Snapshot& snapshot_;
   const Part& part_;
-  const Settings& settings_;
+  const HbalSettings& settings_;
   BalanceResult result_;
   Value more_options_ = Value::map();
   std::vector<plan::CodedText> notes_;
@@ -92,10 +92,10 @@ class BalanceReport {
 
 /// What --explain says about one instance of the group; an error names the instance that is not
 /// there.
-OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                              Output& output);
+OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
+                              const HbalSettings& settings, Output& output);
 
 /// The plan of a cluster without instances.
-plan::Plan empty_plan(const Settings& settings);
+plan::Plan empty_plan(const HbalSettings& settings);
 
 }  // namespace ballast::ganeti::cli

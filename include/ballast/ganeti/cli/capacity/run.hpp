@@ -4,14 +4,14 @@
 #include <memory>
 
 #include "ballast/ganeti/cli/capacity/report.hpp"
+#include "ballast/ganeti/cli/capacity/settings.hpp"
 #include "ballast/ganeti/cli/options/output.hpp"
-#include "ballast/ganeti/cli/options/settings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 
 namespace ballast::ganeti::cli {
 
 /// `units`: of new disks, by group.
-CapacityOptions capacity_options(const Cluster& cluster, const Settings& settings,
+CapacityOptions capacity_options(const Cluster& cluster, const HspaceSettings& settings,
                                  std::vector<StorageKeyId> units);
 
 /// hspace from the loaded cluster on: each step computes and tells, in the reference's order, so
@@ -19,7 +19,7 @@ CapacityOptions capacity_options(const Cluster& cluster, const Settings& setting
 class CapacityPresentation {
  public:
   /// Tells what the cluster consists of. All three must outlive this.
-  static OrExit<CapacityPresentation> begin(Snapshot& snapshot, const Settings& settings,
+  static OrExit<CapacityPresentation> begin(Snapshot& snapshot, const HspaceSettings& settings,
                                             Output& output);
   ~CapacityPresentation();
   CapacityPresentation(CapacityPresentation&&) noexcept;

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "ballast/ganeti/cli/health/run.hpp"
-#include "ballast/ganeti/cli/options/settings.hpp"
+#include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 #include "ballast/report/document.hpp"
 
@@ -16,9 +16,9 @@ report::Document info_document(const Snapshot& snapshot, const std::vector<Part>
 /// The checks before and after the rebalancing, per group and in all. Precondition: `run` has
 /// reported.
 report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
-                                 const Settings& settings);
+                                 const HcheckSettings& settings);
 
 /// What an answer to a what-if question is added to: options, fingerprint, headline figures.
-report::Document what_if_document(const Snapshot& snapshot, const Settings& settings);
+report::Document what_if_document(const Snapshot& snapshot, const HcheckSettings& settings);
 
 }  // namespace ballast::ganeti::cli

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ballast/ganeti/cli/health/run.hpp"
+#include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/report/document_page.hpp"
 
 namespace ballast::ganeti::cli {
@@ -12,7 +13,7 @@ namespace ballast::ganeti::cli {
 report::DocumentPage health_page(const Snapshot& snapshot, const HealthRun& run);
 
 /// The nodes as they are; the headline asks the question.
-report::DocumentPage what_if_page(const Snapshot& snapshot, const Settings& settings);
+report::DocumentPage what_if_page(const Snapshot& snapshot, const HcheckSettings& settings);
 
 /// The nodes as they are; the headline counts what there is.
 report::DocumentPage info_page(const Snapshot& snapshot);

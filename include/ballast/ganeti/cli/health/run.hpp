@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "ballast/ganeti/cli/health/report.hpp"
+#include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/ganeti/cli/options/output.hpp"
-#include "ballast/ganeti/cli/options/settings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 #include "ballast/ganeti/search/redundancy/group_health.hpp"
@@ -20,7 +20,7 @@ namespace ballast::ganeti::cli {
 class HealthRun {
  public:
   /// Both must outlive the run.
-  HealthRun(const Snapshot& snapshot, const Settings& settings);
+  HealthRun(const Snapshot& snapshot, const HcheckSettings& settings);
 
   /// Says what the reference says and, where storage counts, the tables of units. An exit status
   /// where the reference would have died.
@@ -46,7 +46,7 @@ class HealthRun {
   [[nodiscard]] std::string unit_tables() const;
 
   const Snapshot& snapshot_;
-  const Settings& settings_;
+  const HcheckSettings& settings_;
   std::vector<Part> parts_;
   std::vector<GroupHealth> initial_;
   std::vector<GroupHealth> final_;

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/ganeti/cli/options/output.hpp"
-#include "ballast/ganeti/cli/options/settings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 
@@ -16,7 +16,7 @@ bool asks_for_tier(const std::string& loss);
 /// Which instances can go there, by which commands, what is copied and how much of it while they
 /// are down; in all forms of a plan. kFailed where one cannot go, unless --detailed-exit-code says
 /// it.
-Exit answer_tier(const Snapshot& snapshot, const Settings& settings, const std::string& question,
-                 Output& output);
+Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
+                 const std::string& question, Output& output);
 
 }  // namespace ballast::ganeti::cli

@@ -12,10 +12,11 @@
 
 namespace ballast::ganeti::cli {
 
-/// The named options of the catalogue, in the given order (a tool lists the reference's order, its
-/// own additions last). `settings` must outlive the parsing. Precondition: every name is in the
-/// catalogue.
+/// The named options in the given order (a tool lists the reference's order, its additions last),
+/// then the rest of `own`. `settings` must outlive the parsing. Precondition: every name is in
+/// `own`, which comes first, or in the catalogue.
 std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> names,
-                                             Settings& settings);
+                                             Settings& settings,
+                                             std::vector<ballast::cli::Option> own = {});
 
 }  // namespace ballast::ganeti::cli

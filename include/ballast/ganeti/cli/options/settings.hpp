@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the command lines of the Ganeti tools can say: one record for all of them, each tool fills
-// and reads its share.
+// What the command lines of several Ganeti tools can say. Options of one tool alone stand in the
+// settings.hpp of its room.
 #pragma once
 
 #include "ballast/cli/plan_output.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
-#include "ballast/ganeti/search/capacity/capacity.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -38,6 +37,7 @@ struct LoadSettings {
   bool worst_utilisation = false;  ///< the largest of several figures counts, not their mean
   bool counts_once =
       false;  ///< allocator documents: an answer of our own, though not by an option here
+  bool speaks_by_name = false;  ///< the tool explains: names have to be unique
   bool ignore_dynamic = false;
   bool monitoring = false;
   std::optional<std::string> monitoring_file;
@@ -90,59 +90,15 @@ struct OutputSettings {
   }
 };
 
-/// Options of single tools that only set a flag, a number or a text.
-struct ToolSettings {
-  std::optional<std::string> group;
-  bool execute = false;
-  bool first_job_group = false;
-  std::string reason;
-  std::string priority;  ///< "low", "normal", "high"; empty: not given
-  std::optional<std::string> explained_instance;
-
-  bool ignore_all_soft_errors = false;  ///< --ignore-soft-errors=all
-  bool always_answer = false;
-  bool evacuate_in_place = false;
-  bool explain = false;
-
-  bool capacity_checks = true;
-  bool independent_groups = false;
-  bool accept_existing_errors = false;
-  bool thorough = false;
-  bool no_worse = false;
-  bool no_simulation = false;
-  bool doctor = false;
-  std::vector<std::string>
-      what_if;  ///< what is gone: "node=NAME", "group=NAME", "unit=TYPE/KEY@NODE"
-  std::optional<DiskTemplate> disk_template;
-  std::optional<std::int64_t> spindle_use;
-  std::optional<InstanceSize> standard_size;
-  std::optional<InstanceSize> tiered_size;
-  std::optional<std::vector<std::string>> allocation_nodes;
-
-  bool offline_maintenance = false;
-  std::optional<std::vector<std::string>> node_tags;
-  bool print_moves = false;
-  bool full_evacuation = false;
-  bool skip_non_redundant = false;
-  bool ignore_non_redundant = false;
-  bool one_step_only = false;
-  bool shared_is_movable = false;  ///< hroller: what runs on shared storage leaves no node unready
-  bool forecast = false;           ///< hspace: the arguments are snapshots, the oldest first
-  std::vector<std::string> dates{};  ///< of these snapshots; empty: from their names
-  bool force = false;
-
-  double minimal_resources = 2.0;
-  double target_resources = 2.0;
-  std::string output_folder = ".";
-};
-
 struct Settings {
   SourceSettings source;
   LoadSettings load;
   LimitSettings limits;
   OutputSettings output;
   BalanceOptions balance;
-  ToolSettings tool;
+  std::optional<std::string> group;  ///< name or UUID
+  bool execute = false;              ///< -X, which is refused
+  bool capacity_checks = true;
 };
 
 }  // namespace ballast::ganeti::cli

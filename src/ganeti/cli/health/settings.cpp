@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/ganeti/cli/health/settings.hpp"
+
+#include <array>
+
+#include "ballast/ganeti/cli/options/values.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+// clang-format off
+const auto kHcheckRows = std::to_array<OptionRow<HcheckSettings>>({
+    {0, "no-simulation", Takes::Nothing, "", "none", "do not simulate a rebalancing", kReference,
+     [](HcheckSettings& s, MaybeText) -> Status { s.tool.no_simulation = true; return {}; }},
+    {0, "doctor", Takes::Nothing, "", "none", "say what ails the cluster, with names, figures and what to do", kOurs,
+     [](HcheckSettings& s, MaybeText) -> Status { s.tool.doctor = true; s.load.speaks_by_name = true; return {}; }},
+    {0, "what-if", Takes::Value, "LOSS", "string",
+     "what happens when node=NAME, group=NAME, location=TAG or unit=TYPE/KEY[@NODE] is gone, or each node by itself (each); most: how many may be down together; leave=N: the next N nodes that may leave; tier=NAMES:TYPE/KEY: instances on another storage; repeatable", kOurs,
+     [](HcheckSettings& s, MaybeText v) -> Status { s.tool.what_if.push_back(text_of_value(v)); s.load.speaks_by_name = true; return {}; }},
+});
+// clang-format on
+
+// clang-format off
+const auto kHscanRows = std::to_array<OptionRow<HscanSettings>>({
+    {'d', "output-dir", Takes::Value, "PATH", "dir", "write the files into the folder PATH", kReference,
+     [](HscanSettings& s, MaybeText v) -> Status { s.tool.output_folder = text_of_value(v); return {}; }},
+});
+// clang-format on
+
+}  // namespace
+
+std::span<const OptionRow<HcheckSettings>> HcheckSettings::own_rows() { return kHcheckRows; }
+
+std::span<const OptionRow<HscanSettings>> HscanSettings::own_rows() { return kHscanRows; }
+
+}  // namespace ballast::ganeti::cli
