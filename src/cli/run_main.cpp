@@ -64,6 +64,8 @@ void Streams::err(std::string_view text) {
   }
 }
 
+bool Streams::is_err_a_terminal() const { return ::isatty(err_descriptor_) == 1; }
+
 void Streams::release() {
   is_held_ = false;
   err(held_errors_);

@@ -37,6 +37,8 @@ class Streams {
   void out(std::string_view text);
   void err(std::string_view text);  ///< unbuffered; does not flush standard output first
   void flush();
+  /// Does a person read standard error?
+  [[nodiscard]] bool is_err_a_terminal() const;
   /// From now on both wait, until release() or the end of the run; forget() drops what waits.
   void hold() { is_held_ = true; }
   void release();

@@ -40,9 +40,7 @@ std::string operator_text(const Simulation& simulation) {
 }  // namespace
 
 Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
-  if (settings.format != Format::Text && settings.format != Format::Json) {
-    return operators::wrong_usage({"F018", "--format", "expected text or json for hfdb groups"});
-  }
+  if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, "groups");
   const Given& given = loaded.snapshot.given;
   if (loaded.snapshot.groups.empty() && !given.pods && !given.volumes && !given.services &&
       !given.database)
@@ -59,11 +57,8 @@ Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Strea
     }
     if (settings.write_status == "-") return cli::kDone;  // the status is the whole output
   }
-  if (settings.is_json()) {
-    streams.out(report::document_to_json(groups_document(table, loaded.snapshot)));
-  } else {
-    streams.out(groups_to_text(table, loaded.snapshot));
-  }
+  streams.out(render_answer(settings, groups_document(table, loaded.snapshot),
+                            groups_to_text(table, loaded.snapshot)));
   return cli::kDone;
 }
 
@@ -148,23 +143,16 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
 }
 
 Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
-  if (settings.format != Format::Text && settings.format != Format::Json)
-    return operators::wrong_usage({"F018", "--format", "expected text or json for hfdb analyze"});
+  if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, "analyze");
   if (loaded.snapshot.groups.empty()) return refuse("F017", "--current", std::string(kNoGroups));
   const Analysis analysis = analyse(loaded.snapshot, loaded.desired, settings.plan);
-  streams.out(settings.is_json()
-                  ? report::document_to_json(analysis_document(analysis, loaded.snapshot))
-                  : analysis_to_text(analysis, loaded.snapshot));
+  streams.out(render_answer(settings, analysis_document(analysis, loaded.snapshot),
+                            analysis_to_text(analysis, loaded.snapshot)));
   return settings.detailed_exit_code && !analysis.is_well() ? cli::kHasChanges : cli::kDone;
 }
 
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                                cli::Streams& streams) {
-  if (settings.format != Format::Text && settings.format != Format::Json &&
-      settings.format != Format::Shell) {
-    return operators::wrong_usage(
-        {"F018", "--format", "expected text, json or shell for hfdb fix-addresses"});
-  }
   if (!loaded.snapshot.given.pods)
     return refuse("F017", "--kube", "missing: expected the pods, which tell their addresses");
   if (!parse_connection_string(loaded.snapshot.status.connection_string)) {
@@ -172,12 +160,10 @@ Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                   "missing: expected the connection string that the operator knows");
   }
   const FixedAddresses fixed = fix_addresses(loaded.snapshot);
-  if (settings.is_json()) {
-    streams.out(report::document_to_json(fixed_addresses_document(fixed)));
-  } else {
-    streams.out(settings.format == Format::Shell ? fixed_addresses_to_shell(fixed)
-                                                 : fixed_addresses_to_text(fixed));
-  }
+  streams.out(settings.format == Format::Shell
+                  ? fixed_addresses_to_shell(fixed)
+                  : render_answer(settings, fixed_addresses_document(fixed),
+                                  fixed_addresses_to_text(fixed)));
   return settings.detailed_exit_code && fixed.changes() ? cli::kHasChanges : cli::kDone;
 }
 

@@ -106,4 +106,17 @@ Status write_folder(const std::string& folder, const Files& files) {
   return {};
 }
 
+std::string render_answer(const CommonSettings& settings, const report::Document& document,
+                          std::string text) {
+  if (settings.format == PlanFormat::Text) return text;
+  return cli::render_document(document, {text.substr(0, text.find('\n')), "", {}}, settings.format);
+}
+
+tl::unexpected<std::vector<Diagnostic>> no_shell_form(const Program& program,
+                                                      std::string_view command) {
+  return wrong_usage(
+      {std::string(program.usage_code), "--format",
+       fmt::format("{} makes no plan: expected one of text|brief|json|markdown|html", command)});
+}
+
 }  // namespace ballast::operators

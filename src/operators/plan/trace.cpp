@@ -5,10 +5,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 #include <string_view>
 
 namespace ballast::operators {
+
+std::string gate_of(std::string_view code) {
+  if (code.starts_with("B-") || is_refusal(code)) code.remove_prefix(2);
+  std::string gate(code);
+  for (char& c : gate) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return gate;
+}
 
 bool is_refusal(std::string_view code) { return code.starts_with("U-"); }
 
@@ -49,9 +57,10 @@ void Trace::wait(std::string text) {
 plan::Blocked& Trace::block(Block block) {
   plan::Blocked blocked;
   blocked.text = block_text(block.code);
+  if (!block.demand.empty()) blocked.text += ": " + block.demand;
+  blocked.gate = gate_of(block.code);
   blocked.code = std::move(block.code);
   blocked.subject = std::move(block.subject);
-  blocked.gate = std::move(block.gate);
   blocked.required = std::move(block.required);
   blocked.observed = std::move(block.observed);
   return plan_.blocked.emplace_back(std::move(blocked));
@@ -61,7 +70,7 @@ void Trace::refuse(Block block, bool is_waved_through) {
   if (is_waved_through) {
     plan_.warnings.push_back({std::move(block.code),
                               plan::Severity::Danger,
-                              "waved through: " + block.gate,
+                              "waved through: " + block.demand,
                               {},
                               std::move(block.subject)});
   } else {

@@ -100,7 +100,9 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (settings.current.empty() && settings.desired.empty())
     return wrong_usage("--current or --desired is needed");
   const bool is_document = settings.format == cli::PlanFormat::Text || settings.is_json();
-  if (command != "plan" && !is_document) {
+  if (command == "show" && settings.format == cli::PlanFormat::Shell)
+    return operators::no_shell_form(kProgram, command);
+  if (command == "convert" && !is_document) {
     return wrong_usage(
         fmt::format("contradicting options: {} has no other --format than text and json", command));
   }
@@ -112,7 +114,7 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (command == "convert") return convert(settings, *loaded, streams);
   if (command == "plan") return answer_plan(settings, *loaded, streams);
   const Input input = input_of(*loaded, settings);
-  streams.out(settings.is_json() ? report::document_to_json(show(input)) : show_text(input));
+  streams.out(render_answer(settings, show(input), show_text(input)));
   return cli::kDone;
 }
 

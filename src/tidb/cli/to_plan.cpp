@@ -101,7 +101,7 @@ plan::Step plan_step(const Line& step) {
 }
 
 operators::Block block_of(const Line& step) {
-  operators::Block block{step.code, {"pod", step.object, group_of(step)}, step.gate};
+  operators::Block block{step.code, {"pod", step.object, group_of(step)}};
   if (step.object == "-")
     block.subject = {"component", std::string(name_of(*step.component)), group_of(step)};
   if (!step.required.empty()) block.required = step.required;

@@ -77,6 +77,14 @@ struct OwnForms {
 Answer present(const Program& program, const CommonSettings& settings, const plan::Plan& plan,
                const OwnForms& own, cli::Streams& streams);
 
+/// An answer that is no plan, in the form that was asked for; the first line of its text form is
+/// the headline of the others. Precondition: the form is not shell.
+std::string render_answer(const CommonSettings& settings, const report::Document& document,
+                          std::string text);
+/// What a subcommand that makes no plan says to --format shell.
+tl::unexpected<std::vector<Diagnostic>> no_shell_form(const Program& program,
+                                                      std::string_view command);
+
 /// Applies the plan's steps to `state`, from where the plan begins. A plan that holds gets its
 /// weakest moments and is presented; one that does not is refused.
 Answer replay_and_present(const Program& program, const CommonSettings& settings, plan::Plan plan,

@@ -15,13 +15,16 @@ namespace ballast::operators {
 struct Block {
   std::string code;  ///< of the operator's rule ("B-...") or the planner's own ("U-...")
   plan::Subject subject;
-  std::string gate;  ///< what would have to hold, in words
+  std::string demand{};  ///< what would have to hold, in words
   Value required{};
   Value observed{};
 };
 
 /// Codes begin with "B-" where the operator's own rules block, with "U-" where the planner refuses.
 bool is_refusal(std::string_view code);
+/// Gates of all operators are named in one style, small words with hyphens: "B-PD-IN-USE" stops at
+/// "pd-in-use". A code in that style is its gate.
+std::string gate_of(std::string_view code);
 
 class Trace {
  public:

@@ -151,7 +151,7 @@ void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan
 
 void add_dead_end(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
                   const Simulation& simulation, const TraceStep& step, operators::Trace& trace) {
-  operators::Block block{step.gate, {"cluster", snapshot.name, ""}, step.gate};
+  operators::Block block{step.gate, {"cluster", snapshot.name, ""}};
   if (!step.targets.empty()) {
     block.subject = {"process_group", step.targets.front(),
                      GroupClasses(snapshot).of(step.targets.front())};

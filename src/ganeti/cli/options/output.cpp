@@ -23,6 +23,10 @@ void Output::say(std::string_view text) {
 
 void Output::note(std::string_view text) { streams_.err(text); }
 
+void Output::hint(std::string_view text) {
+  if (!is_text() || streams_.is_err_a_terminal()) note(fmt::format("{}: {}\n", role_, text));
+}
+
 void Output::document(std::string_view text) {
   if (!is_text()) streams_.out(text);
 }

@@ -11,6 +11,7 @@
 #include "ballast/ganeti/model/duplicates.hpp"
 #include "ballast/ganeti/model/group_name.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
+#include "ballast/ganeti/model/near_name.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "source.hpp"
 
@@ -111,6 +112,15 @@ bool speaks_by_name(const Settings& settings) {
          settings.load.speaks_by_name;
 }
 
+template <class Named>
+void hint_at_slips(const std::vector<std::string>& given, const std::vector<Named>& all,
+                   Output& output) {
+  for (const std::string& name : given) {
+    if (const std::string near = near_name(name, all); !near.empty())
+      output.hint(quoted(name) + near);
+  }
+}
+
 void print_warnings(const Snapshot& snapshot, const std::vector<std::string>& inconsistent,
                     int verbosity, Output& output) {
   for (const std::string& warning : snapshot.warnings)
@@ -171,7 +181,12 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
   };
   const auto inconsistent = run_pipeline(*snapshot, options);
   if (given_up) return tl::unexpected(*given_up);
-  if (!inconsistent) return tl::unexpected(fail_on_loading(inconsistent.error(), output));
+  if (!inconsistent) {
+    const Exit status = fail_on_loading(inconsistent.error(), output);
+    hint_at_slips(options.selected_instances, snapshot->cluster.instances, output);
+    hint_at_slips(options.excluded_instances, snapshot->cluster.instances, output);
+    return tl::unexpected(status);
+  }
   print_warnings(*snapshot, *inconsistent, settings.output.verbosity, output);
   if (speaks_by_name(settings)) {
     if (const auto unique = need_unique_names(*snapshot, output); !unique)
@@ -203,7 +218,9 @@ OrExit<void> apply_rules(Snapshot& snapshot, const LimitSettings& limits, Output
 OrExit<void> apply_limits(Snapshot& snapshot, const LimitSettings& limits, Output& output) {
   if (const Status set = set_offline(snapshot, limits.offline_nodes); !set) {
     // The reference's line carries its own line end, and gets another.
-    return tl::unexpected(output.fail(fmt::format("Error: {}\n\n", set.error().message)));
+    const Exit status = output.fail(fmt::format("Error: {}\n\n", set.error().message));
+    hint_at_slips(limits.offline_nodes, snapshot.cluster.nodes, output);
+    return tl::unexpected(status);
   }
   set_min_disk(snapshot, limits.min_disk);
   if (limits.max_cpu) set_max_cpu(snapshot, *limits.max_cpu);

@@ -29,6 +29,9 @@ class Output {
   void say(std::string_view text);       ///< standard output, in the text form
   void note(std::string_view text);      ///< standard error
   void document(std::string_view text);  ///< standard output, in all other forms
+  /// "ROLE: TEXT" on standard error, where no script can expect the reference's bytes: on a
+  /// terminal, or beside a form of ours.
+  void hint(std::string_view text);
   void flush() { streams_.flush(); }
   /// With --quiet-if-nothing: there is nothing to do, so nothing is said.
   void forget() { streams_.forget(); }

@@ -84,7 +84,6 @@ struct Line {
   std::vector<std::string> placements;  // create-statefulset: "pod node volume"
   // blocked, deferred
   std::string code;
-  std::string gate;
   std::string required;
   std::string observed;
   std::vector<std::string> cycle;

@@ -1,0 +1,1 @@
+../inputs/now-manual-create.yaml
