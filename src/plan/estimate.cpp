@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/estimate.hpp"
+#include "ballast/core/bytes.hpp"
 
 #include <fmt/format.h>
 
@@ -10,14 +11,14 @@
 namespace ballast::plan {
 namespace {
 
-constexpr double kMib = 1024.0 * 1024.0;
 constexpr const char* kCode = "TIME";
 /// Beyond this (32 million years) seconds mean nothing, and sums must not overflow.
 constexpr double kLongest = 1e15;
 
 double copy_seconds(std::optional<std::int64_t> bytes, const Transfer& transfer) {
   if (!transfer.rate_mib || !bytes) return 0;
-  return std::min(kLongest, std::max(0.0, static_cast<double>(*bytes)) / kMib / *transfer.rate_mib);
+  return std::min(kLongest,
+                  std::max(0.0, static_cast<double>(*bytes)) / kBytesPerMib / *transfer.rate_mib);
 }
 
 /// The databases move shards and regions, of which many make up a step; a disk is one transfer.

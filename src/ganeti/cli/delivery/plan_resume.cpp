@@ -64,6 +64,14 @@ struct Rest {
   std::vector<int> done;
 };
 
+/// Instances that left for a reboot and came back are where they were, so that nobody can tell.
+std::string nothing_made_text(const plan::Plan& plan) {
+  const auto is_reboot = [](const plan::Step& step) { return step.action == kReboot; };
+  if (std::ranges::none_of(plan.steps, is_reboot)) return "no step is made yet";
+  return "no step shows as made, but reboots leave no trace in a snapshot: --made=N tells how many "
+         "steps are";
+}
+
 Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
   Rest rest{plan, {}, {}};
   std::vector<bool> keep;
@@ -76,7 +84,7 @@ Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
   rest.plan.headline.clear();
   rest.plan.notes.push_back(
       {"RESUMED", rest.done.empty()
-                      ? "no step is made yet"
+                      ? nothing_made_text(plan)
                       : fmt::format("steps made already: {}", fmt::join(rest.done, ", "))});
   return rest;
 }

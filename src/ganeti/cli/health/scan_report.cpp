@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/health/scan_report.hpp"
 
+#include "ballast/core/bytes.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
@@ -15,10 +16,8 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-constexpr double kMib = 1024.0 * 1024.0;
-
 /// Sizes of a document are whole bytes.
-std::int64_t whole_bytes(double mib) { return truncated(mib * kMib); }
+std::int64_t whole_bytes(double mib) { return truncated(mib * kBytesPerMib); }
 
 /// JSON knows no infinity.
 Value finite_or_null(double number) {

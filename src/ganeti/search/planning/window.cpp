@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/planning/window.hpp"
 
+#include "ballast/core/bytes.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/plan/estimate.hpp"
@@ -28,7 +29,6 @@ plan::Plan skeleton(const Cluster& cluster, const std::vector<BalanceStep>& step
 }
 
 bool keeps_traffic(const plan::Plan& plan, std::int64_t most_mib) {
-  constexpr std::int64_t kMib = 1024L * 1024;
   std::map<std::string, std::pair<std::int64_t, std::int64_t>> nodes;
   for (const plan::Step& step : plan.steps) {
     for (const plan::Link& link : step.cost.links) {
@@ -37,7 +37,8 @@ bool keeps_traffic(const plan::Plan& plan, std::int64_t most_mib) {
     }
   }
   return std::ranges::all_of(nodes, [&](const auto& node) {
-    return node.second.first <= most_mib * kMib && node.second.second <= most_mib * kMib;
+    return node.second.first <= most_mib * kBytesPerMib &&
+           node.second.second <= most_mib * kBytesPerMib;
   });
 }
 
