@@ -184,7 +184,9 @@ void add_lines(const Input& input, const Outcome& outcome, plan::Plan& plan) {
     if (line.action == Action::Deferred) {
       plan.deferred.push_back({line.code, fmt::format("{}: {}", group_of(line), line.reason)});
     } else if (line.action == Action::Blocked) {
-      trace.block(block_of(line)).cycle = line.cycle;
+      plan::Blocked& blocked = trace.block(block_of(line));
+      blocked.cycle = line.cycle;
+      if (line.code == "B-GATE") blocked.gate = "component-order";  // its code names none
     } else {
       plan::Step& step = trace.emit(plan_step(line), before != nullptr && is_beside(*before, line));
       before = &line;

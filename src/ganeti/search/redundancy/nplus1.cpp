@@ -34,7 +34,6 @@ class EvacuationCheck::Impl {
 
   Evacuation evacuate(NodeId node) {
     node_ = node;
-    escapes_ = escapes_of(node);
     group_sheet_.reset();
     sheet_.reset();
     const auto all = residents_of(state()[node].primaries,
@@ -65,7 +64,8 @@ class EvacuationCheck::Impl {
   }
 
   [[nodiscard]] bool surely_take(const std::vector<InstanceId>& shared,
-                                 const std::vector<InstanceId>& fixed) const {
+                                 const std::vector<InstanceId>& fixed) {
+    escapes_ = escapes_of(node_);  // not before: mirrored instances need none
     return !may_return(shared) && one_takes_all(shared, fixed);
   }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../../src/ganeti/cli/options/instance_size.hpp"
+#include "../../../../src/ganeti/cli/capacity/instance_size.hpp"
 
 #include <doctest/doctest.h>
 
