@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "ballast/ganeti/rules/placement_rules.hpp"
+#include "meeting.hpp"
 #include "scene.hpp"
 
 namespace ballast::ganeti {
@@ -52,15 +53,19 @@ class Planner {
     };
     const auto relocate = [&](RebootScene& scene, const MovingSet& set, std::vector<NodeId> targets,
                               std::vector<NotThere>& tried) {
-      if (set.is_bound) std::erase_if(targets, [&](NodeId to) { return to != set.follows; });
-      if (targets.empty() && set.is_bound)
-        tried.push_back({set.follows, set.of_its_own.front(), {}});
+      if (set.is_bound) {
+        targets = mirror_nodes(cluster_, scene, set.all);
+        if (!set.are_others_leaving) targets.clear();
+        if (targets.empty()) tried.push_back({NodeId(), set.of_its_own.front(), {}});
+      }
       if (cluster_.rules.has_prices()) {
         std::ranges::stable_sort(targets, {},
                                  [&](NodeId to) { return scene.price_on(set.of_its_own, to); });
       }
       return std::ranges::any_of(targets, [&](NodeId to) {
-        return is_moved(scene.move_primaries(set.of_its_own, to, set.is_bound), tried);
+        return is_moved(set.is_bound ? meet_on(cluster_, scene, set.all, to)
+                                     : scene.move_primaries(set.of_its_own, to, false),
+                        tried);
       });
     };
     for (const auto& colour_class : classes) {
@@ -116,9 +121,8 @@ class Planner {
   struct MovingSet {
     std::vector<InstanceId> all;         ///< index order
     std::vector<InstanceId> of_its_own;  ///< those of them that are moved now
-    bool is_bound = false;  ///< the others fail over to `follows` when the node is emptied, none:
-                            ///< to several nodes, or not at all
-    NodeId follows;
+    bool is_bound = false;               ///< there are others
+    bool are_others_leaving = true;      ///< all of them fail over when the node is emptied
   };
 
   static bool is_moved(std::optional<NotThere> refused, std::vector<NotThere>& tried) {
@@ -141,10 +145,8 @@ class Planner {
           set.of_its_own.push_back(one);
           continue;
         }
-        const NodeId secondary = leaves_mirrored_ && has_secondary(cluster_[one].disk_template)
-                                     ? scene.placement(one).secondary
-                                     : NodeId();
-        set.follows = !set.is_bound || set.follows == secondary ? secondary : NodeId();
+        if (!leaves_mirrored_ || !has_secondary(cluster_[one].disk_template))
+          set.are_others_leaving = false;
         set.is_bound = true;
       }
       seen.insert(set.of_its_own.begin(), set.of_its_own.end());
@@ -314,6 +316,9 @@ RebootPlan plan_reboots(const Cluster& cluster, const State& state, const Reboot
   if (!groups) {
     plan.failure = RebootFailure::NonRedundant;
     return plan;
+  }
+  if (options.full_evacuation || !options.offline_maintenance) {
+    for (SceneGroup& group : *groups) meet_mirrored_sets(cluster, group.scene, group.nodes);
   }
   if (options.full_evacuation) {
     plan.failure = evacuate_fully(planner, *groups, plan.stuck);
