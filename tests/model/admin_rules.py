@@ -3,6 +3,7 @@
 the plan's order, and in any other order that what the steps wait for allows. It shares no code with the planners: names, places and
 memory alone count.
 """
+import operator
 import random
 
 from ganeti_rules import USES_MEMORY, sections
@@ -32,12 +33,15 @@ def random_rules(rng, nodes, instances):
 class World:
     """Where instances are, and what each rule has to say against it."""
 
-    def __init__(self, text, rules):
+    def __init__(self, text, rules, offline=()):
         blocks = sections(text)
+        self.offline = set(offline)
         self.rules = rules
         self.total = {}
         for line in blocks[1]:
             columns = line.split("|")
+            if columns[7] == "Y" or "?" in columns[1:7]:
+                self.offline.add(columns[0])
             if "?" not in columns[1:7]:
                 self.total[columns[0]] = float(columns[1]) - float(columns[2])
         rows = [line.split("|") for line in blocks[2]]
@@ -67,6 +71,18 @@ class World:
 
     def unallocated(self, node):
         return self.total[node] - sum(self.needs[name] for name, (primary, _) in self.place.items() if primary == node)
+
+    def broken_meanwhile(self, step):
+        """While its primary is replaced an instance runs on its secondary; from an offline node it has no choice."""
+        name = step["subject"]["name"]
+        if step["action"] != "replace_primary" or self.place[name][0] in self.offline:
+            return None
+        rules = [rule for rule in self.rules if "pin" in rule or "apart" in rule]
+        before = [self.harm(rule) for rule in rules]
+        self.place[name] = self.place[name][::-1]
+        worse = [rule for rule, old in zip(rules, before) if any(map(operator.gt, self.harm(rule), old))]
+        self.place[name] = self.place[name][::-1]
+        return f"lets {name} run against {worse[0]} while its disks are copied" if worse else None
 
     def make(self, step):
         """Moves, and tells what the step must not do whatever else is true."""
@@ -110,9 +126,9 @@ def order_by_waits(rng, steps):
     return order
 
 
-def made_worse(text, rules, steps, whole_plan=None):
+def made_worse(text, rules, steps, whole_plan=None, offline=()):
     """None, or the first step after which a rule is broken worse than before."""
-    world = World(text, rules)
+    world = World(text, rules, offline)
     last = sets_of(whole_plan or steps)
     counts = {}
     for n in last.values():
@@ -120,7 +136,7 @@ def made_worse(text, rules, steps, whole_plan=None):
     left = dict(counts)
     before = [world.harm(rule) for rule in rules]
     for step in steps:
-        if (fault := world.make(step)) is not None:
+        if (fault := world.broken_meanwhile(step) or world.make(step)) is not None:
             return f"step {step['n']} {fault}"
         left[last[step["n"]]] -= 1
         half_done = {s["subject"]["name"] for s in steps if 0 < left[last[s["n"]]] < counts[last[s["n"]]]}
@@ -136,12 +152,12 @@ def made_worse(text, rules, steps, whole_plan=None):
 
 def first_fault(text, rules, plan, seed):
     """Of the plan's order, and of a few others that its waits allow."""
-    steps = plan["steps"]
-    if (fault := made_worse(text, rules, steps)) is not None:
+    steps, offline = plan["steps"], plan.get("options", {}).get("offline", ())
+    if (fault := made_worse(text, rules, steps, offline=offline)) is not None:
         return fault
     rng = random.Random(seed)
     for _ in range(3):
         order = order_by_waits(rng, steps)
-        if (fault := made_worse(text, rules, order, steps)) is not None:
+        if (fault := made_worse(text, rules, order, steps, offline)) is not None:
             return f"in the order {[step['n'] for step in order]}: {fault}"
     return None

@@ -246,10 +246,18 @@ MaybeRefusal check_reserves(const Cluster& cluster, const State& state, const Mo
 
 /// What administrators forbid.
 MaybeRefusal check_change(const Cluster& cluster, const State& state, InstanceId id,
-                          const MoveEffect& effect, bool is_joined) {
+                          const MoveEffect& effect, Move move) {
   if (cluster.rules.empty()) return std::nullopt;
-  return check_rules(cluster, {id, &cluster[id], state[id], effect.placement, is_joined},
-                     view_of(state));
+  const Placement& before = state[id];
+  const auto check = [&](const Placement& after, bool is_joined) {
+    return check_rules(cluster, {id, &cluster[id], before, after, is_joined}, view_of(state));
+  };
+  if (auto no = check(effect.placement, move.joined > 0)) return no;
+  // It runs on its secondary for as long as the disks are copied. From an offline node there is no
+  // other way.
+  if (move.kind != MoveKind::ReplacePrimary || cluster[before.primary].is_offline)
+    return std::nullopt;
+  return check({before.secondary, before.primary, 0}, true);
 }
 
 MaybeRefusal unknown_unit(const Cluster& cluster, const State& state, InstanceId id) {
@@ -280,7 +288,7 @@ Evaluation evaluate(const Cluster& cluster, const State& state, InstanceId id, M
                                   force ? Checks::Hard : Checks::All);
   if (effect) {
     if (auto no = check_reserves(cluster, state, *effect)) return refuse(*no);
-    if (auto no = check_change(cluster, state, id, *effect, move.joined > 0)) return refuse(*no);
+    if (auto no = check_change(cluster, state, id, *effect, move)) return refuse(*no);
   }
   return effect;
 }
