@@ -7,6 +7,7 @@
 #include "ballast/ganeti/search/planning/rule_text.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -188,6 +189,16 @@ std::string place_text(const Cluster& cluster, const CandidateVerdict& one) {
   return one.secondary.is_none() ? primary : primary + "/" + cluster[one.secondary].name;
 }
 
+/// What the figure of a candidate that fits is made of.
+std::string fitting_text(const CandidateVerdict& one) {
+  if (!one.dedicated)
+    return one.price == 0 ? "" : shown(one.price) + " of the score is the price of rules";
+  return fmt::format(
+      "{}takes the room of {} of the policy's smallest instances, leaves {} MiB of disk",
+      one.price == 0 ? "" : "rules cost " + shown(one.price) + "; ",
+      fmt::join(one.dedicated->lost, "/"), one.dedicated->free_disk);
+}
+
 }  // namespace
 
 std::string cause_text(const Cluster& cluster, const Instance& wanted, const Refusal& refusal) {
@@ -252,6 +263,7 @@ std::string explanation_summary(const Cluster& cluster, const Instance& wanted,
 
 std::string verdict_text(const Cluster& cluster, const Instance& wanted,
                          const CandidateVerdict& one) {
+  if (!one.refusal) return fitting_text(one);
   if (one.refusal->rule != Rule::GlobalNPlusOne) return cause_text(cluster, wanted, *one.refusal);
   return fmt::format("node {} could no longer be emptied: instance {} ({} MiB) would find no place",
                      cluster[one.refusal->node].name, one.stuck_instance,
@@ -267,10 +279,9 @@ std::string explanation_table(const Cluster& cluster, const Instance& wanted,
   for (const CandidateVerdict& one : explanation.candidates) {
     const std::string secondary = one.secondary.is_none() ? "-" : cluster[one.secondary].name;
     if (!one.refusal) {
-      table.rows.push_back({cluster[one.primary].name, secondary, fixed(one.score, 8), "fits", "",
-                            one.price == 0 ? ""
-                                           : fmt::format("{} of the score is the price of rules",
-                                                         shown(one.price))});
+      const std::string score = one.dedicated ? to_string(*one.dedicated) : fixed(one.score, 8);
+      table.rows.push_back({cluster[one.primary].name, secondary, score, "fits", "",
+                            verdict_text(cluster, wanted, one)});
       continue;
     }
     table.rows.push_back({cluster[one.primary].name, secondary, "",

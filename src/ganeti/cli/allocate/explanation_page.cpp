@@ -69,10 +69,10 @@ void add_rows(const Cluster& cluster, const InstanceExplanation& one, report::Da
     ValueList row{one.instance.name,
                   node_name(cluster, candidate.primary),
                   node_name(cluster, candidate.secondary),
-                  fits ? Value(candidate.score) : Value(),
+                  fits && !candidate.dedicated ? Value(candidate.score) : Value(),
                   fits && candidate.price != 0 ? Value(candidate.price) : Value(),
                   fits ? std::string("fits") : std::string(text_of(candidate.refusal->reason)),
-                  fits ? std::string() : verdict_text(cluster, one.instance, candidate)};
+                  verdict_text(cluster, one.instance, candidate)};
     if (fits)
       row.resize(row.size() + 4);
     else

@@ -26,8 +26,13 @@ struct Placed {
 class Explaining {
  public:
   /// `wanted` is not in the scope's lists.
-  Explaining(const ScopedCluster& scope, const Record& wanted, const AllocatorOptions& options)
-      : cluster_(*scope.cluster), options_(options), scope_(scope), wanted_(wanted) {
+  Explaining(const ScopedCluster& scope, const Record& wanted, const AllocatorOptions& options,
+             bool is_dedicated)
+      : cluster_(*scope.cluster),
+        options_(options),
+        scope_(scope),
+        wanted_(wanted),
+        is_dedicated_(is_dedicated) {
     force_ = options.ignore_soft_errors || options.ignore_all_soft_errors;
   }
 
@@ -71,6 +76,17 @@ class Explaining {
                            options_.ignore_all_soft_errors, placed.second);
   }
 
+  [[nodiscard]] std::optional<alloc::Metric> dedicated_metric(NodeId primary,
+                                                              NodeId secondary) const {
+    EngineOptions engine;
+    engine.force = force_;
+    engine.force_secondary = options_.ignore_all_soft_errors;
+    engine.is_dedicated = true;
+    const Solution alone =
+        search_candidates(scope_, wanted_, {!secondary.is_none(), {primary}, {secondary}}, engine);
+    return alone.chosen ? std::optional(alone.chosen->metric) : std::nullopt;
+  }
+
   [[nodiscard]] CandidateVerdict verdict(NodeId primary, NodeId secondary, const NewOnShared& pool,
                                          const Running& base, const ScoreSheet& table,
                                          const CapacityTest& capacity) const {
@@ -80,6 +96,10 @@ class Explaining {
     if (result.refusal) return result;
     std::vector<ChangedNode> changes{{primary, &placed.first}};
     result.price = price_of_change(scope_, wanted_, {}, placed.record.placement);
+    if (is_dedicated_) {  // nor is it asked there whether nodes could be emptied
+      result.dedicated = dedicated_metric(primary, secondary);
+      return result;
+    }
     if (secondary.is_none()) {
       result.score = table.total_with(changes);
     } else {
@@ -106,6 +126,7 @@ class Explaining {
   const AllocatorOptions& options_;
   ScopedCluster scope_;
   Record wanted_;
+  bool is_dedicated_;
   bool force_ = false;
 };
 
@@ -115,7 +136,7 @@ namespace alloc {
 
 AllocationExplanation explain_new(const ScopedCluster& whole, const NewInstance& wanted,
                                   const std::optional<std::vector<std::string>>& restricted,
-                                  const AllocatorOptions& options) {
+                                  const AllocatorOptions& options, bool is_dedicated) {
   try {
     const Cluster& cluster = *whole.cluster;
     ScopedCluster scope = whole;
@@ -133,7 +154,7 @@ AllocationExplanation explain_new(const ScopedCluster& whole, const NewInstance&
       if (candidates) all.push_back(std::move(*candidates));
     }
     const Record record{InstanceId(), &wanted.instance, Placement{}, true};
-    return Explaining(scope, record, options).run(all);
+    return Explaining(scope, record, options, is_dedicated).run(all);
   } catch (const ReferenceDies&) {
     return {};
   }
@@ -143,7 +164,7 @@ AllocationExplanation explain_mirror(const ScopedCluster& scope, const Record& r
                                      const Candidates& candidates,
                                      const AllocatorOptions& options) {
   try {
-    return Explaining(scope, record, options).run(std::span(&candidates, 1));
+    return Explaining(scope, record, options, false).run(std::span(&candidates, 1));
   } catch (const ReferenceDies&) {
     return {};
   }

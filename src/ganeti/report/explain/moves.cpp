@@ -151,7 +151,8 @@ std::vector<InstanceExplanation> explain_request(const Cluster& cluster, const S
       allocate == nullptr ? std::nullopt : allocate->restrict_to_nodes;
   alloc::Watch watch;
   watch.allocation = [&](const alloc::ScopedCluster& scope, const NewInstance& wanted) {
-    auto explanation = alloc::explain_new(scope, wanted, restricted, options);
+    auto explanation =
+        alloc::explain_new(scope, wanted, restricted, options, is_dedicated(cluster, request));
     alloc::look_for_room(scope, {wanted, restricted}, options, all ? kMostMoves : 1, explanation);
     if (all) alloc::look_for_ways(scope, {wanted, restricted}, options, kMostMoves, explanation);
     result.push_back({wanted.instance, Role::New, std::move(explanation)});

@@ -10,7 +10,7 @@ namespace ballast::ganeti::alloc {
 /// `restricted`: the request's own list of nodes. Without the search for room.
 AllocationExplanation explain_new(const ScopedCluster& scope, const NewInstance& wanted,
                                   const std::optional<std::vector<std::string>>& restricted,
-                                  const AllocatorOptions& options);
+                                  const AllocatorOptions& options, bool is_dedicated);
 
 /// A secondary for `record`, which has left its primary's lists: what search_pairs() is asked.
 AllocationExplanation explain_mirror(const ScopedCluster& scope, const Record& record,

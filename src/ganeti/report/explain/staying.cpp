@@ -101,9 +101,9 @@ class Teller {
     } else if (choice.nearest != nullptr) {
       set_rule(blocked, cluster_, *choice.nearest->refusal);
       blocked.text += choice.nearest->why;
-      if (choice.refused > 1)
-        blocked.text +=
-            fmt::format("; the other {} are refused, too", counted(choice.refused - 1, "move"));
+      if (choice.refused == 2) blocked.text += "; the other move is refused, too";
+      if (choice.refused > 2)
+        blocked.text += fmt::format("; the other {} moves are refused, too", choice.refused - 1);
     } else {
       blocked.gate = "no_target";
       blocked.text += "there is no other node that it could go to with these options";

@@ -177,8 +177,8 @@ class Ways {
   }
 
   [[nodiscard]] std::optional<MadeRoom> room_for(const AllocateRequest& request) const {
-    AllocationExplanation explained =
-        explain_new(scope_, request.wanted, request.restrict_to_nodes, options_);
+    AllocationExplanation explained = explain_new(scope_, request.wanted, request.restrict_to_nodes,
+                                                  options_, is_dedicated(scene_.cluster, request));
     look_for_room(scope_, request, options_, most_moves_, explained);
     return std::move(explained.room);
   }

@@ -10,7 +10,8 @@ namespace ballast::ganeti::cli {
 /// One cause in words, with the wanted and the available figure and whose policy it is.
 std::string cause_text(const Cluster& cluster, const Instance& wanted, const Refusal& refusal);
 
-/// Why this candidate, which has a refusal, does not do.
+/// Why this candidate does not do; of one that fits, what its figure is made of, if not the score
+/// alone.
 std::string verdict_text(const Cluster& cluster, const Instance& wanted,
                          const CandidateVerdict& one);
 

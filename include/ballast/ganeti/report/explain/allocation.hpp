@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "ballast/ganeti/model/refusal.hpp"
-#include "ballast/ganeti/search/allocate/allocator.hpp"
+#include "ballast/ganeti/search/allocate/engine.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
 
 namespace ballast::ganeti {
@@ -21,6 +21,8 @@ struct CandidateVerdict {
   double score = 0;                 ///< where it fits, the price included
   double price = 0;                 ///< by how much breaches of priced rules raise it
   std::string stuck_instance = {};  ///< rule GlobalNPlusOne: whose escape fails, on refusal->node
+  /// Where it fits on a dedicated cluster: what is compared there, which has no score.
+  std::optional<alloc::Metric> dedicated = {};
 };
 
 /// What would have to change for one candidate, in the order in which the rules refuse.
