@@ -26,3 +26,4 @@ ballast_property(rule_prices rule_prices.cpp ballast_ganeti_search ballast_ganet
 ballast_property(stream stream.cpp ballast_ganeti_search ballast_ganeti_backend)
 ballast_property(stream_tools stream_tools.cpp ballast_ganeti)
 ballast_property(capacity_thorough capacity_thorough.cpp ballast_ganeti_search ballast_ganeti_backend)
+ballast_property(few_moves_oracle few_moves_oracle.cpp ballast_ganeti_search ballast_ganeti_backend)

@@ -6,8 +6,9 @@
 #include <algorithm>
 #include <map>
 
-#include "ballast/ganeti/search/balance/work_state.hpp"
+#include "ballast/ganeti/search/balance/sampled_moves.hpp"
 #include "ballast/ganeti/search/planning/refusal_text.hpp"
+#include "task.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -21,7 +22,11 @@ class LeftFinder {
         part_(part),
         options_(options),
         goal_(goal),
-        work_(cluster, state, part, options) {}
+        targets_(roomiest_first(cluster, state, part)) {
+    constexpr std::size_t kMostAsked = 48;  // fuller nodes have no better reasons
+    targets_.resize(std::min(targets_.size(), kMostAsked));
+    std::ranges::sort(targets_);
+  }
 
   std::vector<LeftOver> run() {
     for (const NodeId node : part_.nodes) {
@@ -64,15 +69,31 @@ class LeftFinder {
       return;
     }
     // Those that cannot move at all say least; of the others the smallest comes nearest.
-    const auto nearest = std::ranges::min_element(here, {}, [&](InstanceId id) {
-      const bool is_still = !is_considered(cluster_, state_, options_, id);
-      return std::pair(is_still, cluster_[id].memory_mib);
-    });
+    auto nearest = std::ranges::find_if(here, [&](InstanceId id) { return is_cut_off(id); });
+    if (nearest == here.end())
+      nearest = std::ranges::min_element(here, {}, [&](InstanceId id) {
+        const bool is_still = !is_considered(cluster_, state_, options_, id);
+        return std::pair(is_still, cluster_[id].memory_mib);
+      });
     const Why reason = why(*nearest);
     left_.push_back({node,
                      {},
                      fmt::format("{}: {} {}", what, cluster_[*nearest].alias, reason.text),
                      reason.refusal});
+  }
+
+  /// Whether a move of it would help, had the plan not ended.
+  [[nodiscard]] bool is_cut_off(InstanceId id) const {
+    if (options_.max_length < 0) return false;
+    const MendTask task{cluster_, part_, options_, goal_};
+    bool helps = false;
+    const auto look_at = [&](Move, const MoveEffect& effect) {
+      const auto change = task.change(state_, id, effect);
+      helps = helps || (change && is_less(*change, {}));
+      return helps;
+    };
+    sample_moves(cluster_, state_, options_, id, {targets_, 1, look_at});
+    return helps;
   }
 
   /// Which rule refuses most of the instance's moves; of equals the first.
@@ -81,6 +102,7 @@ class LeftFinder {
       const bool has_copies = mirroring_of(cluster_[id].disk_template) != Mirroring::None;
       return {has_copies ? "is not to be moved" : "has no copy elsewhere and cannot be moved", {}};
     }
+    if (is_cut_off(id)) return {"could move, but the limits of the plan are reached", {}};
     std::map<Rule, int> counts;
     std::map<Rule, Refusal> first;
     bool is_possible = false;
@@ -93,7 +115,7 @@ class LeftFinder {
       ++counts[effect.error().rule];
       first.try_emplace(effect.error().rule, effect.error());
     };
-    for_each_move(work_.kinds(id), state_[id], work_.targets(), look_at);
+    for_each_move(move_kinds(cluster_, state_, options_, id), state_[id], targets_, look_at);
     if (counts.empty())
       return {is_possible ? "could move, but that makes no less of it" : "has nowhere to go", {}};
     const auto most =
@@ -109,7 +131,7 @@ class LeftFinder {
   const Part& part_;
   const BalanceOptions& options_;
   const Goal& goal_;
-  WorkState work_;
+  std::vector<NodeId> targets_;
   std::vector<LeftOver> left_;
 };
 

@@ -46,9 +46,13 @@ class RepairGoal final : public Goal {
 
   [[nodiscard]] Deficit of_whole(const State& state) const override {
     std::int64_t count = 0;
-    for (const InstanceId id : part_.instances) count += misplaced(id, state[id]);
-    for (std::size_t r = 0; r < members_.size(); ++r)
-      count += broken_pairs(static_cast<RuleId>(r), state);
+    std::int64_t pairs_twice = 0;
+    for (const InstanceId id : part_.instances) {
+      count += misplaced(id, state[id]);
+      for (const RuleId rule : cluster_[id].rules)
+        pairs_twice += broken_pairs_of(id, rule, state, state[id]);
+    }
+    count += pairs_twice / 2;
     return {count, static_cast<double>(count)};
   }
 
@@ -225,16 +229,6 @@ class RepairGoal final : public Goal {
         others_of_rule(cluster_, rule, at.primary, is_there, view_of(state));
     if (one.kind == RuleKind::Apart) return others;
     return members_[static_cast<std::size_t>(rule)] - 1 - others;
-  }
-
-  [[nodiscard]] std::int64_t broken_pairs(RuleId rule, const State& state) const {
-    if (cluster_.rules[rule].kind == RuleKind::Pin) return 0;
-    std::int64_t twice = 0;
-    for (const InstanceId id : part_.instances) {
-      if (std::ranges::binary_search(cluster_[id].rules, rule))
-        twice += broken_pairs_of(id, rule, state, state[id]);
-    }
-    return twice / 2;
   }
 
   const Cluster& cluster_;

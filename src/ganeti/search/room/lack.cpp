@@ -2,43 +2,43 @@
 #include "lack.hpp"
 
 #include "ballast/ganeti/model/unit_rules.hpp"
+#include "ballast/ganeti/moves/new_instance.hpp"
 
 #include <algorithm>
-#include <limits>
+#include <cmath>
 #include <utility>
 
 namespace ballast::ganeti {
 
 namespace {
 
-constexpr double kNoFigure = 10;
+constexpr double kNoFigure = 100;
+/// In the order in which a node checks them.
+constexpr std::array kLackingRules{
+    Rule::MemoryUnallocated, Rule::DiskFree,          Rule::DiskLowWater,  Rule::Spindles,
+    Rule::SpindleRatio,      Rule::SecondaryMemory,   Rule::NPlusOne,      Rule::CpuRatio,
+    Rule::ExclusionTag,      Rule::ForthcomingMemory, Rule::MemoryReserve, Rule::NodeReserve,
+    Rule::UnitReserve,       Rule::KeptApart};
 
-// Rules are checked one after the other, in either role memory or disk, then what is left: each
-// that is passed counts as a whole.
+// Only the first rule that refuses is known: each that is still to be passed counts as a whole.
 double lack_in(const MaybeRefusal& refusal) {
   if (!refusal) return 0;
   const double missing = refusal->wanted - refusal->available;
-  const bool has_figure = refusal->wanted > 0 && missing >= 0;
-  // Every rule of a unit's figures now weighs as the node's free disk does.
-  const UnitRule* unit = unit_rule(refusal->rule);
-  const Rule rule = unit != nullptr && unit->rule == refusal->rule ? Rule::DiskFree : refusal->rule;
-  switch (rule) {
-    case Rule::MemoryUnallocated:
-    case Rule::MemoryReserve:
-      return has_figure ? 3 + missing / refusal->wanted : kNoFigure;
-    case Rule::DiskFree:
-    case Rule::DiskLowWater:
-    case Rule::NodeReserve:
-      return has_figure ? 2 + missing / refusal->wanted : kNoFigure;
-    case Rule::SecondaryMemory:
-    case Rule::NPlusOne:
-    case Rule::CpuRatio:
-    case Rule::SpindleRatio:
-      return has_figure ? 1 + missing / refusal->wanted : kNoFigure;
-    default:
-      return kNoFigure;
-  }
+  auto rule = std::ranges::find(kLackingRules, refusal->rule);
+  // Other rules of a unit's figures weigh as the node's free disk does.
+  if (rule == kLackingRules.end() && unit_rule(refusal->rule) != nullptr)
+    rule = std::ranges::find(kLackingRules, Rule::DiskFree);
+  const bool has_figure = refusal->wanted > 0 && missing >= 0 && std::isfinite(missing);
+  if (rule == kLackingRules.end() || !has_figure) return kNoFigure;
+  return static_cast<double>(kLackingRules.end() - rule) + missing / refusal->wanted;
 }
+
+/// A node in one role.
+struct RoomHost {
+  double lack = 0;
+  NodeId node;
+  bool is_relieved = false;
+};
 
 }  // namespace
 
@@ -47,88 +47,116 @@ RoomLack::RoomLack(const Cluster& cluster, const State& state, std::vector<NodeI
     : cluster_(cluster),
       state_(state),
       nodes_(std::move(nodes)),
-      position_(cluster.nodes.size(), -1),
       wanted_(wanted),
-      force_(force) {
-  for (std::size_t n = 0; n < nodes_.size(); ++n) {
-    position_[nodes_[n].index()] = static_cast<std::int32_t>(n);
-    lacks_.push_back(lack_of(nodes_[n], state[nodes_[n]]));
-  }
+      checks_(force ? Checks::Hard : Checks::All),
+      roles_(has_secondary(wanted.disk_template) ? 2 : 1),
+      lacks_(cluster.nodes.size()) {
+  for (const NodeId node : nodes_) read(node);
 }
 
-RoomLack::Lack RoomLack::lack_of(NodeId node, const NodeState& state) const {
+RoomLack::Lacks RoomLack::lacks_of(NodeId node, const NodeState& state) const {
   const InstanceRef ref{InstanceId(), &wanted_, {node, NodeId(), 0}, true};
-  Lack lack;
-  NodeState as_primary = state;
-  lack.primary = check_policy(cluster_, node, wanted_)
-                     ? kNoFigure
-                     : lack_in(add_primary(cluster_, node, as_primary, ref, force_));
-  if (!has_secondary(wanted_.disk_template)) return lack;
-  // The primary is not known here: what is reserved for it already is the allocator's concern.
-  NodeState as_secondary = state;
-  lack.secondary = lack_in(add_secondary(cluster_, node, as_secondary, ref, NodeId(), force_));
-  return lack;
-}
-
-double RoomLack::least(std::span<const Lack> lacks) const {
-  constexpr double kNone = std::numeric_limits<double>::infinity();
-  double primary = kNone;
-  double next_primary = kNone;
-  double secondary = kNone;
-  double next_secondary = kNone;
-  std::size_t at_primary = lacks.size();
-  std::size_t at_secondary = lacks.size();
-  for (std::size_t n = 0; n < lacks.size(); ++n) {
-    if (lacks[n].primary < primary) {
-      next_primary = std::exchange(primary, lacks[n].primary);
-      at_primary = n;
-    } else {
-      next_primary = std::min(next_primary, lacks[n].primary);
-    }
-    if (lacks[n].secondary < secondary) {
-      next_secondary = std::exchange(secondary, lacks[n].secondary);
-      at_secondary = n;
-    } else {
-      next_secondary = std::min(next_secondary, lacks[n].secondary);
-    }
-  }
-  if (!has_secondary(wanted_.disk_template)) return primary;
-  if (at_primary != at_secondary) return primary + secondary;
-  return std::min(primary + next_secondary, next_primary + secondary);
-}
-
-double RoomLack::with(std::span<const MoveEffect::Changed> changed) const {
-  std::vector<Lack> lacks = lacks_;
-  for (const MoveEffect::Changed& one : changed) {
-    const std::int32_t place = position_[one.node.index()];
-    if (place >= 0) lacks[static_cast<std::size_t>(place)] = lack_of(one.node, one.state);
-  }
-  return least(lacks);
-}
-
-void RoomLack::update(std::span<const NodeId> changed) {
-  for (const NodeId node : changed) {
-    const std::int32_t place = position_[node.index()];
-    if (place >= 0) lacks_[static_cast<std::size_t>(place)] = lack_of(node, state_[node]);
-  }
-}
-
-std::vector<NodeId> RoomLack::most_promising(std::size_t count) const {
-  std::vector<std::size_t> order(nodes_.size());
-  for (std::size_t n = 0; n < order.size(); ++n) order[n] = n;
-  const auto key = [&](std::size_t n) {
-    if (!has_secondary(wanted_.disk_template)) return lacks_[n].primary;
-    // A node that fits already has nothing to give; the other role may.
-    const double least = std::min(lacks_[n].primary, lacks_[n].secondary);
-    return least > 0 ? least : std::max(lacks_[n].primary, lacks_[n].secondary);
+  const bool is_barred = cluster_[node].takes_nothing || check_units(cluster_, wanted_, node) ||
+                         check_pins(cluster_, {ref.id, &wanted_, {}, ref.placement});
+  if (is_barred) return {kNoFigure, kNoFigure};
+  const auto view = [&](NodeId one) -> const NodeState& {
+    return one == node ? state : state_[one];
   };
-  std::stable_sort(order.begin(), order.end(),
-                   [&](std::size_t a, std::size_t b) { return key(a) < key(b); });
-  std::vector<NodeId> result;
-  for (const std::size_t n : order) {
-    if (result.size() < count && key(n) > 0) result.push_back(nodes_[n]);
+  MaybeRefusal as_primary =
+      put_primary(cluster_, state, ref, checks_, false, std::cref(view), scratch_);
+  // What is reserved for failovers is asked for next, and has to be made free as well.
+  if (as_primary && as_primary->rule == Rule::MemoryUnallocated && checks_ == Checks::All)
+    as_primary->available -= static_cast<double>(state.reserved_mem);
+  const double primary = lack_in(as_primary);
+  if (roles_ == 1) return {primary, 0};
+  // The primary is not known here: what is reserved for it already is the allocator's concern.
+  scratch_ = state;
+  const MaybeRefusal no = add_secondary(cluster_, node, scratch_, ref, NodeId(), checks_);
+  return {primary, lack_in(no ? no : check_reserve(cluster_, node, state, scratch_))};
+}
+
+void RoomLack::read(NodeId node) {
+  const Lacks now = lacks_of(node, state_[node]);
+  const std::optional<Lacks> old = std::exchange(lacks_[node.index()], now);
+  for (std::size_t role = 0; role < roles_; ++role) {
+    if (old) ranks_[role].erase({(*old)[role], node});
+    ranks_[role].emplace(now[role], node);
   }
-  return result;
+}
+
+RoomLack::Outlook RoomLack::with(std::span<const MoveEffect::Changed> changed) const {
+  // By role: the nodes that change, and the best two of the others, of which one is free to be a
+  // partner.
+  std::array<std::vector<RoomHost>, 2> hosts;
+  for (std::size_t role = 0; role < roles_; ++role) {
+    hosts[role].reserve(changed.size() + 2);
+    for (const auto& [lack, node] : ranks_[role]) {
+      if (std::ranges::count(changed, node, &MoveEffect::Changed::node) == 0)
+        hosts[role].push_back({lack, node});
+      if (hosts[role].size() == 2) break;
+    }
+  }
+  for (const MoveEffect::Changed& one : changed) {
+    const std::optional<Lacks>& old = lacks_[one.node.index()];
+    if (!old) continue;
+    const Lacks now = lacks_of(one.node, one.state);
+    for (std::size_t role = 0; role < roles_; ++role)
+      hosts[role].push_back({now[role], one.node, now[role] < (*old)[role]});
+  }
+  if (roles_ == 1) hosts[1].emplace_back();
+  Outlook outlook;
+  for (const auto& of_role : hosts) {
+    for (const RoomHost& host : of_role) outlook.opens_a_role |= host.is_relieved && host.lack == 0;
+  }
+  for (const RoomHost& primary : hosts[0]) {
+    for (const RoomHost& secondary : hosts[1]) {
+      if (primary.node == secondary.node) continue;
+      const Nearest place{primary.lack + secondary.lack, primary.node, secondary.node};
+      if (place.lack < outlook.of_all.lack) outlook.of_all = place;
+      if ((primary.is_relieved || secondary.is_relieved) && place.lack < outlook.of_relieved.lack)
+        outlook.of_relieved = place;
+    }
+  }
+  return outlook;
+}
+
+void RoomLack::update(const Placement& before, const Placement& after) {
+  for (const NodeId node :
+       std::set{before.primary, before.secondary, after.primary, after.secondary}) {
+    if (!node.is_none() && lacks_[node.index()]) read(node);
+  }
+}
+
+std::set<NodeId> RoomLack::some_that_fit() const {
+  std::set<NodeId> some;
+  for (const std::set<Ranked>& ranks : ranks_) {
+    std::vector<NodeId> fitting;
+    for (auto one = ranks.begin(); one != ranks.end() && one->first == 0; ++one)
+      fitting.push_back(one->second);
+    std::ranges::stable_sort(fitting, std::greater(), [&](NodeId node) {
+      return available_mem(cluster_[node], state_[node]);
+    });
+    if (fitting.size() > 3) fitting.erase(fitting.begin() + 2, fitting.end() - 1);
+    some.insert(fitting.begin(), fitting.end());
+  }
+  return some;
+}
+
+std::vector<NodeId> RoomLack::most_promising() const {
+  std::vector<NodeId> nodes = nodes_;
+  // A role that two nodes can take wants no third.
+  const auto is_wanted = [&](std::size_t role) {
+    return ranks_[role].size() < 2 || std::next(ranks_[role].begin())->first > 0;
+  };
+  std::ranges::stable_sort(nodes, {}, [&](NodeId node) {
+    double least = kNoFigure;
+    for (std::size_t role = 0; role < roles_; ++role) {
+      const double lack = (*lacks_[node.index()])[role];
+      if (lack > 0 && is_wanted(role)) least = std::min(least, lack);
+    }
+    return least;
+  });
+  return nodes;
 }
 
 }  // namespace ballast::ganeti

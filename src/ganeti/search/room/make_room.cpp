@@ -1,37 +1,29 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/room/make_room.hpp"
-#include "ballast/ganeti/moves/ends.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
-#include <range/v3/range/conversion.hpp>
-#include <range/v3/view/concat.hpp>
-#include <range/v3/view/filter.hpp>
+#include <set>
 #include <tuple>
 
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/search/allocate/allocator.hpp"
-#include "ballast/ganeti/search/balance/candidates.hpp"
-#include "lack.hpp"
+#include "aim.hpp"
+#include "ballast/ganeti/search/balance/sampled_moves.hpp"
 
 namespace ballast::ganeti {
 
 namespace {
 
-constexpr std::size_t kPromising = 32;  // nodes that something is taken off
-constexpr std::size_t kKept = 40;       // sequences that are continued
-constexpr std::size_t kVerified = 40;   // sequences of one length that the allocator is asked about
+constexpr std::size_t kPromising = 256;  // nodes that something is taken off at first
+constexpr std::size_t kKept = 120;       // sequences that are continued
+constexpr std::size_t kKeptOfOne = 12;   // of them, for one primary node
+constexpr std::size_t kFewHosts = 40;
+constexpr std::size_t kSpared = 4;  // promising nodes that are the last to get something
 
-struct RoomMove {
-  InstanceId instance;
-  Move move;
-};
-
-struct Sequence {
-  std::vector<RoomMove> steps;
-  double lack = 0;
-  std::int64_t copied_mib = 0;
-  std::int64_t memory_mib = 0;
+struct RoomSequence {
+  Way way;
+  WayCost cost;
+  RoomLack::Nearest place;  ///< that it works towards
 };
 
 class RoomMaker {
@@ -40,154 +32,145 @@ class RoomMaker {
             const BalanceOptions& options, const AllocateRequest& question,
             const MakeRoomOptions& room)
       : cluster_(cluster),
-        start_(state),
         part_(part),
         options_(options),
-        question_(question),
-        how_(room.how),
-        also_from_(room.also_from),
-        targets_(target_nodes(cluster, part)),
-        state_(state),
-        lack_(cluster, state_, hosts(), question.wanted.instance, options.ignore_soft_errors) {}
+        room_(room),
+        trial_(state),
+        aim_(cluster, trial_.state(), part, options, question, room.how, work_),
+        promising_(aim_.lack().most_promising()),
+        targets_(roomiest_first(cluster, state, part)) {
+    const auto spared = std::span(promising_).first(std::min(kSpared, promising_.size()));
+    std::ranges::stable_partition(
+        targets_, [&](NodeId node) { return std::ranges::count(spared, node) == 0; });
+  }
 
-  MakeRoomResult run(const MakeRoomOptions& room) {
-    MakeRoomResult result;
-    if (accepts({}, result)) return result;
-    std::vector<Sequence> sequences{{}};
-    for (std::size_t length = 1; length <= room.most_moves && !sequences.empty(); ++length) {
-      std::vector<Sequence> longer;
-      std::vector<Sequence> fitting;
-      for (const Sequence& sequence : sequences) extend(sequence, longer, fitting);
-      keep_best(fitting, kVerified);
-      for (const Sequence& sequence : fitting) {
-        if (accepts(sequence.steps, result)) return result;
-      }
-      keep_best(longer, kKept);
-      sequences = std::move(longer);
-    }
-    result.plan = plan_of({});
-    return result;
+  MakeRoomResult run() {
+    const std::optional<Way> way = aim_.is_reached() ? Way() : improved(guided_way());
+    return {way.has_value(),
+            plan_of_way(cluster_, trial_.state(), part_, options_, way.value_or(Way())),
+            aim_.nodes()};
   }
 
  private:
-  /// Nodes that may take the wanted instance.
-  [[nodiscard]] std::vector<NodeId> hosts() const {
-    const auto& names =
-        how_.restrict_to_nodes ? how_.restrict_to_nodes : question_.restrict_to_nodes;
-    std::vector<NodeId> nodes = targets_;
-    if (names) {
-      std::erase_if(nodes, [&](NodeId node) {
-        return std::find(names->begin(), names->end(), cluster_[node].name) == names->end();
+  /// From move to move the sequences go on after which least is lacking.
+  std::optional<Way> guided_way() {
+    std::vector<RoomSequence> sequences{{}};
+    for (std::size_t length = 1; length <= room_.most_moves; ++length) {
+      std::vector<RoomSequence> longer;
+      work_ = usual_work(part_) / 8;
+      for (const RoomSequence& sequence : sequences)
+        behind(sequence.way, [&] { extend(sequence, longer); });
+      sequences = best_different(std::move(longer));
+      work_ = usual_work(part_) / 8;
+      for (const RoomSequence& sequence : sequences) {
+        if (sequence.place.lack > 0 || work_ <= 0) break;
+        bool is_accepted = false;
+        behind(sequence.way, [&] { is_accepted = aim_.is_reached(); });
+        if (is_accepted) return sequence.way;
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// That misses ways in which a move only makes way for another, and cheap ones that begin slowly.
+  std::optional<Way> improved(const std::optional<Way>& known) {
+    std::vector<NodeId> nodes = promising_;
+    nodes.insert(nodes.end(), part_.nodes.begin(), part_.nodes.end());
+    const std::vector<InstanceId> instances = residents(nodes);
+    const WayCost limit = known ? cost_of(cluster_, *known) : WayCost{room_.most_moves + 1, 0, 0};
+    // Where a way of three moves would be news and all of them are within reach, they are worth
+    // more.
+    const bool is_deep = known && known->size() > 3 && part_.nodes.size() <= kFewHosts;
+    work_ = usual_work(part_) * (is_deep ? 8 : 1);
+    const auto better =
+        short_way({cluster_, options_, instances, targets_}, trial_, aim_, limit, work_);
+    return better ? better : known;
+  }
+
+  /// Calls `look` while the moves are made.
+  template <class Look>
+  void behind(std::span<const InstanceMove> way, const Look& look) {
+    if (way.empty()) return look();
+    const auto [id, move] = way.front();
+    const Placement from = trial_.state()[id];
+    const TrialState::Mark mark = trial_.mark();
+    trial_.make(id, *evaluate(cluster_, trial_.state(), id, move, options_.ignore_soft_errors));
+    aim_.moved(id, from);
+    behind(way.subspan(1), look);
+    trial_.back_to(mark);
+    aim_.moved(id, after(from, move));
+  }
+
+  /// Of those that move the same instances for the same place only the best.
+  static std::vector<RoomSequence> best_different(std::vector<RoomSequence> all) {
+    std::ranges::stable_sort(
+        all, {}, [](const RoomSequence& one) { return std::tie(one.place.lack, one.cost); });
+    std::vector<RoomSequence> kept;
+    std::set<std::pair<NodeId, std::set<InstanceId>>> seen;
+    std::map<NodeId, std::size_t> counts;
+    for (RoomSequence& one : all) {
+      std::set<InstanceId> moved;
+      for (const InstanceMove& step : one.way) moved.insert(step.instance);
+      if (seen.emplace(one.place.primary, std::move(moved)).second &&
+          ++counts[one.place.primary] <= kKeptOfOne)
+        kept.push_back(std::move(one));
+      if (kept.size() == kKept) break;
+    }
+    return kept;
+  }
+
+  /// What the balancer may move of these nodes, in their order. Once there is a place, the nodes
+  /// that cannot be emptied come first.
+  [[nodiscard]] std::vector<InstanceId> residents(std::vector<NodeId> nodes) const {
+    const State& state = trial_.state();
+    if (aim_.lack().with({}).of_all.lack == 0)
+      nodes.insert(nodes.begin(), room_.also_from.begin(), room_.also_from.end());
+    std::vector<InstanceId> found;
+    std::set<InstanceId> seen;
+    for (const NodeId node : nodes) {
+      if (node.is_none()) continue;
+      std::set here(state[node].primaries.begin(), state[node].primaries.end());
+      here.insert(state[node].secondaries.begin(), state[node].secondaries.end());
+      std::ranges::copy_if(here, std::back_inserter(found), [&](InstanceId id) {
+        return std::ranges::binary_search(part_.instances, id) &&
+               is_considered(cluster_, state, options_, id) && seen.insert(id).second;
       });
     }
-    return nodes;
+    return found;
   }
 
-  static void keep_best(std::vector<Sequence>& sequences, std::size_t count) {
-    std::stable_sort(sequences.begin(), sequences.end(), [](const Sequence& a, const Sequence& b) {
-      return std::tie(a.lack, a.copied_mib, a.memory_mib) <
-             std::tie(b.lack, b.copied_mib, b.memory_mib);
-    });
-    if (sequences.size() > count) sequences.resize(count);
-  }
-
-  void make(const RoomMove& step) {
-    auto effect = evaluate(cluster_, state_, step.instance, step.move, options_.ignore_soft_errors);
-    std::vector<NodeId> changed;
-    for (const MoveEffect::Changed& one : changed_nodes(*effect)) changed.push_back(one.node);
-    apply(state_, step.instance, std::move(*effect));
-    lack_.update(changed);
-  }
-
-  /// What the node holds and the balancer may move.
-  [[nodiscard]] std::vector<InstanceId> residents(NodeId node) const {
-    const auto may_move = [&](InstanceId id) {
-      return is_considered(cluster_, state_, options_, id) &&
-             std::ranges::binary_search(part_.instances, id);
-    };
-    return ranges::views::concat(state_[node].primaries, state_[node].secondaries) |
-           ranges::views::filter(may_move) | ranges::to<std::vector>();
-  }
-
-  /// All moves that take something off a promising node.
-  void extend(const Sequence& sequence, std::vector<Sequence>& longer,
-              std::vector<Sequence>& fitting) {
-    state_ = start_;
-    lack_.update(targets_);
-    for (const RoomMove& step : sequence.steps) make(step);
-    std::vector<InstanceId> instances;
-    std::vector<NodeId> nodes = lack_.most_promising(kPromising);
-    nodes.insert(nodes.end(), also_from_.begin(), also_from_.end());
-    for (const NodeId node : nodes) {
-      const std::vector<InstanceId> here = residents(node);
-      instances.insert(instances.end(), here.begin(), here.end());
+  /// By each move that takes something off the nodes of its place; at first, off a promising node.
+  void extend(const RoomSequence& sequence, std::vector<RoomSequence>& longer) {
+    std::vector<NodeId> nodes{sequence.place.primary, sequence.place.secondary};
+    if (sequence.way.empty()) {
+      nodes = promising_;
+      nodes.resize(std::min(kPromising, nodes.size()));
     }
-    std::sort(instances.begin(), instances.end());
-    instances.erase(std::unique(instances.begin(), instances.end()), instances.end());
-    for (const InstanceId id : instances) {
-      const bool is_again = std::any_of(sequence.steps.begin(), sequence.steps.end(),
-                                        [&](const RoomMove& step) { return step.instance == id; });
-      if (!is_again) extend_by(sequence, id, longer, fitting);
+    for (const InstanceId id : residents(nodes)) {
+      if (work_ <= 0) return;
+      if (std::ranges::count(sequence.way, id, &InstanceMove::instance) > 0) continue;
+      const auto visit = [&](Move move, const MoveEffect& effect) {
+        const RoomLack::Outlook outlook = aim_.lack().with(changed_nodes(effect));
+        RoomSequence next{
+            sequence.way, {}, outlook.of_all.lack == 0 ? outlook.of_all : outlook.of_relieved};
+        next.way.push_back({id, move});
+        next.cost = cost_of(cluster_, next.way);
+        if (!next.place.primary.is_none()) longer.push_back(std::move(next));
+        return move.target != sequence.place.primary && move.target != sequence.place.secondary;
+      };
+      work_ -= sample_moves(cluster_, trial_.state(), options_, id, {targets_, 1, visit});
     }
-  }
-
-  void extend_by(const Sequence& sequence, InstanceId id, std::vector<Sequence>& longer,
-                 std::vector<Sequence>& fitting) {
-    const double before = lack_.now();
-    const auto try_move = [&](Move move) {
-      const auto effect = evaluate(cluster_, state_, id, move, options_.ignore_soft_errors);
-      if (!effect) return;
-      const double lack = lack_.with(changed_nodes(*effect));
-      if (lack > before) return;
-      Sequence next = sequence;
-      next.steps.push_back({id, move});
-      next.lack = lack;
-      next.copied_mib += copied_mib(cluster_, id, move);
-      next.memory_mib += cluster_[id].memory_mib;
-      (lack == 0 ? fitting : longer).push_back(std::move(next));
-    };
-    for_each_move(move_kinds(cluster_, state_, options_, id), state_[id], targets_, try_move);
-    if (longer.size() > 50 * kKept) keep_best(longer, kKept);
-  }
-
-  [[nodiscard]] BalanceResult plan_of(const std::vector<RoomMove>& steps) const {
-    BalanceResult plan;
-    plan.state = start_;
-    plan.score_before = plan.score_after = full_score(cluster_, start_, part_.nodes);
-    plan.lower_bound = score_lower_bound(cluster_, start_, part_.nodes);
-    for (const RoomMove& step : steps) {
-      const Placement before = plan.state[step.instance];
-      apply(plan.state, step.instance,
-            *evaluate(cluster_, plan.state, step.instance, step.move, options_.ignore_soft_errors));
-      plan.score_after = full_score(cluster_, plan.state, part_.nodes);
-      plan.steps.push_back(
-          {step.instance, step.move, before, plan.state[step.instance], plan.score_after});
-    }
-    return plan;
-  }
-
-  /// The allocator has the last word.
-  bool accepts(const std::vector<RoomMove>& steps, MakeRoomResult& result) const {
-    BalanceResult plan = plan_of(steps);
-    const AllocatorAnswer answer = answer_request(cluster_, plan.state, question_, how_);
-    const auto* nodes = std::get_if<std::vector<NodeId>>(&answer.result);
-    if (!answer.success || nodes == nullptr || nodes->empty()) return false;
-    result.is_found = true;
-    result.plan = std::move(plan);
-    result.nodes = *nodes;
-    return true;
   }
 
   const Cluster& cluster_;
-  const State& start_;
   const Part& part_;
   const BalanceOptions& options_;
-  const AllocateRequest& question_;
-  const AllocatorOptions& how_;
-  std::vector<NodeId> also_from_;
+  const MakeRoomOptions& room_;
+  TrialState trial_;
+  std::int64_t work_ = 0;  ///< left for what is searched now
+  RoomAim aim_;
+  std::vector<NodeId> promising_;
   std::vector<NodeId> targets_;
-  State state_;
-  RoomLack lack_;
 };
 
 }  // namespace
@@ -195,7 +178,7 @@ class RoomMaker {
 MakeRoomResult make_room(const Cluster& cluster, const State& state, const Part& part,
                          const BalanceOptions& options, const AllocateRequest& question,
                          const MakeRoomOptions& room) {
-  return RoomMaker(cluster, state, part, options, question, room).run(room);
+  return RoomMaker(cluster, state, part, options, question, room).run();
 }
 
 }  // namespace ballast::ganeti

@@ -18,6 +18,9 @@ struct Deficit {
   std::int64_t count = 0;  ///< of things that are wrong
   double amount = 0;       ///< by how much, in shares of what a node has
   Deficit& operator+=(const Deficit& other);
+  friend Deficit operator-(const Deficit& a, const Deficit& b) {
+    return {a.count - b.count, a.amount - b.amount};
+  }
   friend bool operator==(const Deficit&, const Deficit&) = default;
 };
 /// Less is better; differences of rounding do not count.

@@ -22,10 +22,10 @@ struct MakeRoomResult {
 };
 
 /// The disks of the instance that `question` is about have resolved units where storage counts.
-/// Moves keep all rules that `options` leave in force. One move: all that take something off the
-/// most promising nodes are tried. More: the most promising sequences are kept from move to move,
-/// so that a shorter or smaller plan can be missed, and none found does not prove that there is
-/// none. Smaller: fewer MiB to copy, then less memory moved. Deterministic.
+/// Moves keep all rules that `options` leave in force. The most promising sequences are kept from
+/// move to move, then short_way() looks for a shorter or smaller one within its usual work: none
+/// found does not prove that there is none. Smaller: fewer MiB to copy, then less memory moved.
+/// Deterministic.
 MakeRoomResult make_room(const Cluster& cluster, const State& state, const Part& part,
                          const BalanceOptions& options, const AllocateRequest& question,
                          const MakeRoomOptions& room = {});

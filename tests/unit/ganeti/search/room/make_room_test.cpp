@@ -93,6 +93,12 @@ TEST_CASE("A mirrored instance needs room on two nodes") {
 }
 
 TEST_CASE("The allocator has the last word: it wants every node to be emptied afterwards") {
-  CHECK_FALSE(room_for(four_nodes(), wanted(14336, DiskTemplate::SharedFile), true).is_found);
+  // One move makes its place, another the place where it would restart.
+  CHECK(room_for(four_nodes(), wanted(14336, DiskTemplate::SharedFile), true).plan.steps.size() ==
+        2);
+  Snapshot three = four_nodes();
+  three.cluster.nodes[3].total_mem = 12800;  // it takes nothing more
+  CHECK(room_for(three, wanted(25000, DiskTemplate::SharedFile)).is_found);
+  CHECK_FALSE(room_for(three, wanted(25000, DiskTemplate::SharedFile), true).is_found);
   CHECK(room_for(four_nodes(), wanted(4096, DiskTemplate::SharedFile), true).is_found);
 }
