@@ -91,10 +91,12 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
                         const BalanceReport& report, const FoundPlan& found,
                         const Settings& settings, Output& output) {
   const OutputSettings& how = settings.output;
-  output.say(found.heading);
-  for (const std::string& line : report.step_lines()) {
-    output.say(line);
-    output.flush();
+  if (!found.is_said) {
+    output.say(found.heading);
+    for (const std::string& line : report.step_lines()) {
+      output.say(line);
+      output.flush();
+    }
   }
   if (report.result().stop == ganeti::BalanceStop::ReferenceWouldDie) {
     return tl::unexpected(
@@ -173,7 +175,7 @@ std::string too_many_aims(const Settings& settings, const SearchWish& wish) {
   if (wish.only_storage) aims.emplace_back("--only-storage");
   if (wish.repair) aims.emplace_back("--repair");
   if (!wish.only_above.empty()) aims.emplace_back("--only-above");
-  if (wish.is_wanted) aims.emplace_back("--search");
+  if (wish.asks_for_search()) aims.emplace_back("--search");
   if (aims.size() < 2) return "";
   return fmt::format("{} and {} cannot be asked together", aims[0], aims[1]);
 }

@@ -11,6 +11,7 @@
 #include "ballast/ganeti/search/planning/balance_replay.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/window.hpp"
+#include "early_steps.hpp"
 #include "held.hpp"
 #include "progress.hpp"
 #include "room_plan.hpp"
@@ -20,6 +21,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -96,15 +98,15 @@ std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& 
 
 FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
                     const Settings& settings, const SearchWish& wish, Output& output) {
-  Progress progress(output);
+  Progress progress(output, most_steps(part, settings.balance));
   const Window window = window_of(settings, wish);
   if (wish.is_wanted) {
     ImproveOptions options = wish.improve;
     if (const auto most = window.most_mib())
       options.max_data_mib = std::min(options.max_data_mib.value_or(*most), *most);
     options.stop_at_percent = wish.stop_at_percent;
-    options.seen = [&progress](double score, std::int64_t trials) {
-      progress.search(score, trials);
+    options.seen = [&](double score, std::int64_t trials) {
+      progress.search(score, trials, wish.improve);
     };
     ImproveResult improved =
         improve(snapshot.cluster, start, part, settings.balance, options, started_clock());
@@ -125,10 +127,9 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     found.notes = std::move(notes);
     return found;
   }
-  BalanceResult result = balance(snapshot.cluster, start, part, settings.balance,
-                                 [&progress](const BalanceStep& step, std::size_t index) {
-                                   progress.step(index + 1, step.score);
-                                 });
+  BalanceResult result =
+      balance(snapshot.cluster, start, part, settings.balance,
+              [&progress](const BalanceStep& step, std::size_t) { progress.step(step.score); });
   stop_at(snapshot.cluster, start, part, settings.balance, wish.stop_at_percent, result);
   fit_into(snapshot.cluster, start, part, settings.balance, window, result);
   FoundPlan found;
@@ -155,15 +156,41 @@ OrExit<FoundPlan> without_held(const Snapshot& snapshot, const Part& part, const
   return found;
 }
 
+/// As much of what `mend` finds as the limits of the plan allow; the rest stays wrong, and is
+/// named.
+template <class Mend>
+FoundPlan within_limits(const Snapshot& snapshot, Settings settings, const SearchWish& wish,
+                        Mend mend) {
+  const ImproveOptions& limits = wish.improve;
+  const auto fits = [&](const std::vector<BalanceStep>& steps) {
+    return (!limits.max_steps || std::cmp_less_equal(steps.size(), *limits.max_steps)) &&
+           (!limits.max_data_mib ||
+            total_copied_mib(snapshot.cluster, steps) <= *limits.max_data_mib) &&
+           is_within(snapshot.cluster, steps, window_of(settings, wish));
+  };
+  for (;;) {
+    FoundPlan mended = mend(settings);
+    std::vector<BalanceStep>& steps = mended.result.steps;
+    if (steps.empty() || fits(steps)) return mended;
+    // It is searched anew: a cut could part a set, or a step from the one that it makes way for.
+    while (!steps.empty() && !fits(steps)) steps.pop_back();
+    settings.balance.max_length = std::ssize(steps);
+  }
+}
+
 /// Rules that are broken are mended first, whatever is held; the time for it is no longer there.
 FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
                  const Settings& settings, const SearchWish& wish_as_given, Output& output) {
   SearchWish wish = wish_as_given;
-  const BalanceResult mended = mended_rules(snapshot, part, settings);
+  const auto mend = [&](const Settings& how) {
+    return FoundPlan{mended_rules(snapshot, part, how), ""};
+  };
+  const BalanceResult mended = within_limits(snapshot, settings, wish, mend).result;
   Settings rest = settings;
   const auto count = static_cast<std::int64_t>(mended.steps.size());
   if (rest.balance.max_length >= 0)
     rest.balance.max_length = std::max<std::int64_t>(0, rest.balance.max_length - count);
+  if (wish.improve.max_steps) *wish.improve.max_steps -= count;
   if (wish.max_seconds && count > 0) {
     const std::int64_t used = seconds_of(snapshot.cluster, mended.steps, window_of(settings, wish));
     wish.max_seconds = std::max<std::int64_t>(0, *wish.max_seconds - used);
@@ -221,11 +248,16 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const Settin
 OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part, const Settings& settings,
                                const SearchWish& wish, Output& output) {
   if (wish.room) return room_for(snapshot, part, settings, *wish.room, output);
-  if (wish.repair) return repair_plan(snapshot, part, settings);
+  if (wish.repair) {
+    return within_limits(snapshot, settings, wish,
+                         [&](const Settings& how) { return repair_plan(snapshot, part, how); });
+  }
   if (!wish.only_above.empty()) {
     return without_held(snapshot, part, wish, output,
                         [&](const Snapshot& rest) -> OrExit<FoundPlan> {
-                          return relief_plan(rest, part, settings, wish.only_above);
+                          return within_limits(rest, settings, wish, [&](const Settings& how) {
+                            return relief_plan(rest, part, how, wish.only_above);
+                          });
                         });
   }
   if (wish.only_storage) {
@@ -242,6 +274,8 @@ OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part, const
 
 OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
                             const SearchWish& wish, Output& output) {
+  if (are_steps_final(snapshot.cluster, settings, wish) && output.is_text())
+    return plan_aloud(snapshot, part, settings.balance, output);
   OrExit<FoundPlan> found = plan_for_aim(snapshot, part, settings, wish, output);
   if (!found) return found;
   const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,

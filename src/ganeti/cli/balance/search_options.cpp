@@ -36,6 +36,17 @@ ballast::cli::Option option(SearchWish& wish, std::string name, Takes takes, std
                             std::string completion, std::string help, const Effect& effect) {
   return plain_option(wish, std::move(name), takes, std::move(value_name), std::move(completion),
                       std::move(help), [effect](SearchWish& w, MaybeText value) {
+                        w.is_wanted = w.is_more_than_limits = true;
+                        return effect(w, value);
+                      });
+}
+
+/// One that asks for the search, unless something is to be mended.
+ballast::cli::Option limit_option(SearchWish& wish, std::string name, std::string value_name,
+                                  std::string completion, std::string help, const Effect& effect) {
+  return plain_option(wish, std::move(name), Takes::Value, std::move(value_name),
+                      std::move(completion), std::move(help),
+                      [effect](SearchWish& w, MaybeText value) {
                         w.is_wanted = true;
                         return effect(w, value);
                       });
@@ -153,21 +164,21 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
       option(wish, "data-price", Takes::Value, "SCORE", "float",
              "what each GiB that is copied must gain at least, in score",
              [](SearchWish& w, MaybeText v) { return set_price(w.improve.data_price, v); }),
-      option(wish, "max-steps", Takes::Value, "N", "integer",
-             "most steps of the plan, whatever the step-by-step plan has",
-             [](SearchWish& w, MaybeText v) {
-               std::int64_t steps = 0;
-               const Status read = set_count(steps, v);
-               w.improve.max_steps = steps;
-               return read;
-             }),
-      option(wish, "max-data", Takes::Value, "SIZE", "string", "most data that the plan may copy",
-             [](SearchWish& w, MaybeText v) {
-               std::int64_t mib = 0;
-               const Status read = set_size(mib, v);
-               w.improve.max_data_mib = mib;
-               return read;
-             }),
+      limit_option(wish, "max-steps", "N", "integer",
+                   "most steps of the plan, whatever the step-by-step plan has",
+                   [](SearchWish& w, MaybeText v) {
+                     std::int64_t steps = 0;
+                     const Status read = set_count(steps, v);
+                     w.improve.max_steps = steps;
+                     return read;
+                   }),
+      limit_option(wish, "max-data", "SIZE", "string", "most data that the plan may copy",
+                   [](SearchWish& w, MaybeText v) {
+                     std::int64_t mib = 0;
+                     const Status read = set_size(mib, v);
+                     w.improve.max_data_mib = mib;
+                     return read;
+                   }),
       option(wish, "never-worse", Takes::Nothing, "", "none", "the score must fall at every step",
              [](SearchWish& w, MaybeText) {
                w.improve.never_worse = true;
@@ -182,17 +193,17 @@ std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
                    [](SearchWish& w, MaybeText v) { return set_room(w.room, v); }),
       ballast::cli::needing(
           "rate",
-          option(wish, "max-time", Takes::Value, "TIME", "string",
-                 "most time that the plan's copies may take (2h, 90m, seconds); needs --rate",
-                 [](SearchWish& w, MaybeText v) { return set_time(w.max_seconds, v); })),
-      option(wish, "max-per-node", Takes::Value, "SIZE", "string",
-             "most data that a node may receive, and most that it may send",
-             [](SearchWish& w, MaybeText v) {
-               std::int64_t mib = 0;
-               const Status read = set_size(mib, v);
-               w.max_per_node_mib = mib;
-               return read;
-             }),
+          limit_option(wish, "max-time", "TIME", "string",
+                       "most time that the plan's copies may take (2h, 90m, seconds); needs --rate",
+                       [](SearchWish& w, MaybeText v) { return set_time(w.max_seconds, v); })),
+      limit_option(wish, "max-per-node", "SIZE", "string",
+                   "most data that a node may receive, and most that it may send",
+                   [](SearchWish& w, MaybeText v) {
+                     std::int64_t mib = 0;
+                     const Status read = set_size(mib, v);
+                     w.max_per_node_mib = mib;
+                     return read;
+                   }),
       plain_option(wish, "since", Takes::Value, "PLAN", "file",
                    "do not move again what this earlier plan (JSON) moves; repeatable",
                    [](SearchWish& w, MaybeText v) {
@@ -235,7 +246,7 @@ Value shaping_options(const SearchWish& wish) {
   if (!wish.only_above.empty()) options.set("only-above", to_string(wish.only_above));
   if (wish.room) options.set("make-room", to_string(*wish.room));
   if (!wish.is_wanted) return options;
-  options.set("search", now.seconds);
+  if (wish.asks_for_search()) options.set("search", now.seconds);
   if (now.trials != usual.trials) options.set("search-steps", now.trials);
   if (now.seed != usual.seed) options.set("seed", static_cast<std::int64_t>(now.seed));
   if (now.move_price) options.set("move-price", *now.move_price);

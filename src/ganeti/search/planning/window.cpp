@@ -41,15 +41,6 @@ bool keeps_traffic(const plan::Plan& plan, std::int64_t most_mib) {
   });
 }
 
-bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
-               const Window& window) {
-  plan::Plan plan = skeleton(cluster, steps);
-  if (window.per_node_mib && !keeps_traffic(plan, *window.per_node_mib)) return false;
-  if (!window.seconds) return true;
-  plan::estimate_time(plan, {window.rate_mib, window.parallel});
-  return plan.totals.seconds_at_least.value_or(0) <= *window.seconds;
-}
-
 /// Makes the step on the state; false: it is not possible from there.
 bool make(const Cluster& cluster, const Part& part, const BalanceOptions& options,
           BalanceStep& step, State& state) {
@@ -78,6 +69,15 @@ std::int64_t seconds_of(const Cluster& cluster, const std::vector<BalanceStep>& 
   plan::Plan plan = skeleton(cluster, steps);
   plan::estimate_time(plan, {window.rate_mib, window.parallel});
   return plan.totals.seconds_at_least.value_or(0);
+}
+
+bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+               const Window& window) {
+  plan::Plan plan = skeleton(cluster, steps);
+  if (window.per_node_mib && !keeps_traffic(plan, *window.per_node_mib)) return false;
+  if (!window.seconds) return true;
+  plan::estimate_time(plan, {window.rate_mib, window.parallel});
+  return plan.totals.seconds_at_least.value_or(0) <= *window.seconds;
 }
 
 void fit_into(const Cluster& cluster, const State& start, const Part& part,

@@ -18,7 +18,8 @@
 namespace ballast::ganeti::cli {
 
 struct SearchWish {
-  bool is_wanted = false;  ///< --search, or an option that only it knows
+  bool is_wanted = false;            ///< --search, or an option that only it knows
+  bool is_more_than_limits = false;  ///< one of them is no limit, which mending keeps, too
   ImproveOptions improve;
   bool explains_bound = false;                   ///< --explain-bound
   double stop_at_percent = 100;                  ///< of the default plan too
@@ -31,6 +32,9 @@ struct SearchWish {
   bool repair = false;                           ///< --repair: nothing else is searched
   Thresholds only_above;                         ///< --only-above: nothing else is searched
 
+  [[nodiscard]] bool asks_for_search() const {
+    return repair || !only_above.empty() ? is_more_than_limits : is_wanted;
+  }
   /// The score does not say whether there is anything to do.
   [[nodiscard]] bool has_other_aim() const {
     return room || only_storage || repair || !only_above.empty();
@@ -51,9 +55,10 @@ struct FoundPlan {
   std::string heading = "Trying to minimize the CV...\n";
   std::vector<plan::CodedText> notes{};  ///< for the plan
   std::vector<plan::Blocked> blocked{};  ///< what could not be done
+  bool is_said = false;  ///< heading and steps were replayed and printed as they were found
 };
 
-/// Searches and replays; a plan that breaks a rule is an error that shows nothing of it.
+/// Searches and replays; a step that breaks a rule is an error, and is never shown.
 OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
                             const SearchWish& wish, Output& output);
 

@@ -5,6 +5,8 @@
 
 #include "ballast/core/result.hpp"
 #include "ballast/ganeti/model/cluster.hpp"
+#include "ballast/ganeti/rules/placement_rules.hpp"
+#include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
 
 #include <span>
@@ -12,6 +14,33 @@
 #include <vector>
 
 namespace ballast::ganeti {
+
+/// One step after the other. An error (Fault::Internal) names the step; after it this is of no use.
+class StepReplay {
+ public:
+  StepReplay(const Cluster& cluster, State start, const Part& part, bool ignore_soft_errors);
+  StepReplay(const StepReplay&) = delete;
+  StepReplay& operator=(const StepReplay&) = delete;
+  ~StepReplay() = default;
+
+  Status make(const BalanceStep& step);
+  /// Behind the last step.
+  [[nodiscard]] Status finish() const;
+  [[nodiscard]] const State& state() const { return state_; }
+
+ private:
+  [[nodiscard]] Status broken(std::string_view what) const;
+  [[nodiscard]] Status check_score(double score) const;
+
+  const Cluster& cluster_;
+  const Part& part_;
+  bool ignore_soft_errors_;
+  State state_;
+  ScoreSheet sheet_;
+  JoinedMoves joined_;
+  std::size_t made_ = 0;
+  BalanceStep last_;
+};
 
 /// States before the first step and after each (index 0 to steps.size()) are shown to `seen`, in
 /// order; it may be empty.

@@ -20,6 +20,8 @@ struct Window {
   [[nodiscard]] std::optional<std::int64_t> most_mib() const;
 };
 
+bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps, const Window& window);
+
 /// Leaves out the steps that do not fit; those after them are made where they still can be. What
 /// raises the score at the end is left out, too. Moves that are joined stay or go together. The
 /// first `settled` steps stay whatever they take, and count.
