@@ -20,6 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "model")
 from admin_rules import World, first_fault  # noqa: E402
 from ganeti_rules import replay  # noqa: E402
 from rules_cluster import DISK, LOAD, NODES, OWN, MEMORY, PRICED, RULES, cluster, request, wanted  # noqa: E402
+from rules_questions import Questions  # noqa: E402
 
 NO_SENSE = {
     ("hspace", "pin"): "what it counts has neither names nor tags: only rules of nodes, units and memory concern it",
@@ -30,6 +31,9 @@ NO_SENSE = {
 HBAL = {
     "plain": [], "search": ["--search", "--search-steps=200"], "evacuation": ["-O", "n1", "-E"], "repair": ["-O", "n1", "--repair"],
     "only above": ["--only-above", "memory=50%"], "most steps": ["--search-steps=200", "--max-steps=2"],
+    "repair within limits": ["-O", "n1", "--repair", "--max-data=30g", "--max-steps=6"],
+    "only above within limits": ["--only-above", "memory=20%", "--max-time=4m", "--rate=100"],
+    "one step": ["--search-steps=200", "--max-steps=1"],
     "most data": ["--search-steps=200", "--max-data=50g"], "most per node": ["--search-steps=200", "--max-per-node=25g"],
     "most time": ["--search-steps=200", "--max-time=10m", "--rate=100", "--parallel=2"], "stop at": ["--stop-at=60"],
     "prices of moves": ["--search-steps=200", "--move-price=0.05", "--data-price=0.001"], "added": ["--add-node=default,2,400000,65536,16"],
@@ -95,6 +99,8 @@ class Matrix:
         run = self.run(tool, *words, "--report", "page.html")
         page = (self.folder / "page.html").read_text()
         shown = {int(n): re.split(r"[ :]", words) for n, words in ON_PAGE.findall(page)}
+        if len(told) == 1 and not shown:  # one step has no time line
+            shown = {1: re.split(r"\W", page.partition('id="steps"')[2])}
         if [n for n, _ in told] != sorted(shown) or any(name not in shown[n] for n, name in told):
             self.fault(cell, f"the page shows {shown}, the document {told}", run)
         if tool == "hbal" and [(int(n), name) for n, name, *_ in STEP.findall(run.stdout)] != told:
@@ -148,6 +154,8 @@ class Matrix:
                     copied += LOAD[name][1]
                     into[node] = into.get(node, 0) + LOAD[name][1]
         out["most steps"] = len(plan["steps"]) <= 2
+        out["one step"] = len(plan["steps"]) <= 1
+        out["only above within limits"] = copied <= 240 * 100
         out["most data"] = copied <= 50 * 1024
         out["most per node"] = max(into.values(), default=0) <= 25 * 1024
         out["most time"] = plan["totals"].get("seconds_at_least", 0) <= 600
@@ -161,6 +169,7 @@ class Matrix:
         blocked = {entry.get("subject", {}).get("name") for entry in plan["blocked"]}
         out["evacuation"] = set(left) <= blocked
         out["repair"] = set(left) <= blocked
+        out["repair within limits"] = out["repair"] and copied <= 30 * 1024 and len(plan["steps"]) <= 6
         above = [node for node in NODES if MEMORY - world.unallocated(node) > MEMORY * 0.5]
         out["only above"] = not above or bool(blocked)
         if not out.get(mode, True):
@@ -328,6 +337,7 @@ class Matrix:
         self.hspace(cell, rule, source)
         self.hcheck(cell, rule, source)
         self.explain(cell, rule, source)
+        Questions(self, cell, rule, source, text).ask_all()
 
 
 def main():

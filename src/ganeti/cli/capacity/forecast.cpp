@@ -16,6 +16,7 @@
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/tables/unit_table.hpp"
+#include "ballast/ganeti/model/unit_rules.hpp"
 #include "ballast/ganeti/search/capacity/trend.hpp"
 #include "dates.hpp"
 
@@ -64,6 +65,27 @@ Result<std::vector<Dated>> dated_files(const std::vector<std::string>& files,
       return fail(fmt::format("{} and {} have the same date", all[i - 1].file, all[i].file));
   }
   return all;
+}
+
+/// Of what is free on the node, what rules and reserves let new instances take.
+double usable_on(const Node& node, std::int64_t free, std::int64_t kept) {
+  return static_cast<double>(
+      std::min(free, node.takes_nothing ? 0 : std::max<std::int64_t>(0, free - kept)));
+}
+
+/// The same of a unit in the whole part; a shared pool is there once.
+double usable_of_unit(const Snapshot& snapshot, const Part& part, StorageKeyId key) {
+  double usable = 0;
+  for (const NodeId id : part.nodes) {
+    const Node& node = snapshot.cluster[id];
+    const auto unit = std::ranges::find(node.units, key, &StorageUnit::key);
+    if (node.is_offline || unit == node.units.end() || unit->is_forbidden) continue;
+    const Capacity& capacity =
+        snapshot.state[id].capacities[static_cast<std::size_t>(unit->capacity)];
+    const double here = usable_on(node, capacity.free_mib, most_kept(capacity));
+    usable = capacity.is_shared ? std::max(usable, here) : usable + here;
+  }
+  return usable;
 }
 
 class Forecast {
@@ -119,19 +141,20 @@ class Forecast {
       const NodeState& state = snapshot.state[id];
       if (node.is_offline) continue;
       memory += static_cast<double>(state.inst_mem);
-      memory_left += static_cast<double>(unallocated_mem(node, state));
+      memory_left += usable_on(node, unallocated_mem(node, state), node.memory_reserve);
       disk += node.total_disk - static_cast<double>(state.free_disk);
-      disk_left += static_cast<double>(state.free_disk);
+      disk_left += usable_on(node, state.free_disk, std::max(node.low_disk, node.disk_reserve));
       cpus += static_cast<double>(state.used_cpu);
-      most_cpus += node.vcpu_ratio * node.total_cpu;
+      most_cpus += node.takes_nothing ? static_cast<double>(state.used_cpu)
+                                      : node.vcpu_ratio * node.total_cpu;
     }
     note(group, "memory MiB", memory, memory + memory_left);
     if (disk + disk_left > 0) note(group, "disk MiB", disk, disk + disk_left);
     note(group, "vcpus", cpus, most_cpus);
     for (const UnitSummary& unit : unit_summaries(cluster, snapshot.state, part.nodes)) {
-      note(group, "unit " + to_string(cluster[unit.unit]) + " MiB",
-           static_cast<double>(unit.total_mib - unit.free_mib),
-           static_cast<double>(unit.total_mib));
+      const auto used = static_cast<double>(unit.total_mib - unit.free_mib);
+      note(group, "unit " + to_string(cluster[unit.unit]) + " MiB", used,
+           used + usable_of_unit(snapshot, part, unit.unit));
     }
     if (const auto fits = count_fitting(snapshot, part.group))
       note(group, "standard instances", -static_cast<double>(*fits), 0);

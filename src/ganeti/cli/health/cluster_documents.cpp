@@ -125,6 +125,13 @@ report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
   document.tables = {check_rows(snapshot, run),
                      unit_rows(cluster, snapshot.state, run.parts(),
                                run.rebalancing() ? &run.rebalancing()->state : nullptr)};
+  report::DataTable broken{"broken_rules", {"stage", "rule"}, {}};
+  for (const std::string& rule : run.broken(Stage::Initial))
+    broken.rows.push_back({"initial", rule});
+  if (run.rebalancing()) {
+    for (const std::string& rule : run.broken(Stage::Final)) broken.rows.push_back({"final", rule});
+  }
+  if (!broken.rows.empty()) document.tables.push_back(std::move(broken));
   return document;
 }
 

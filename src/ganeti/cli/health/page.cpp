@@ -13,8 +13,8 @@ namespace ballast::ganeti::cli {
 namespace {
 
 /// "Nodes not N+1 happy: 2, ..." of the counts that are not 0.
-std::string counts_text(std::span<const GroupHealth> groups) {
-  std::string text;
+std::string counts_text(std::span<const GroupHealth> groups, std::size_t broken_rules) {
+  std::string text = broken_rules == 0 ? "" : fmt::format("Broken rules: {}", broken_rules);
   const std::vector<std::int64_t> totals = total_counts(groups);
   for (std::size_t i = 0; i < totals.size(); ++i) {
     if (totals[i] == 0) continue;
@@ -26,10 +26,10 @@ std::string counts_text(std::span<const GroupHealth> groups) {
 
 std::string headline_of(const HealthRun& run) {
   if (!run.needs_rebalancing()) return "No problems found";
-  const std::string now = counts_text(run.initial());
+  const std::string now = counts_text(run.initial(), run.broken(Stage::Initial).size());
   std::string text = now.empty() ? "The cluster needs rebalancing" : now;
   if (!run.rebalancing()) return text;
-  const std::string left = counts_text(run.final());
+  const std::string left = counts_text(run.final(), run.broken(Stage::Final).size());
   return text + (left.empty() ? "; rebalancing would mend all of it"
                               : "; rebalancing would leave: " + left);
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "ballast/ganeti/cli/tables/unit_table.hpp"
+#include "broken_rules.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -33,6 +34,11 @@ bool HealthRun::is_silent() const {
   return how.verbosity < 1 && !how.machine_readable && how.format == ballast::cli::PlanFormat::Text;
 }
 
+std::vector<std::string> HealthRun::broken(Stage stage) const {
+  const bool is_after = stage == Stage::Final && rebalancing_;
+  return broken_rules(snapshot_.cluster, is_after ? rebalancing_->state : snapshot_.state, parts_);
+}
+
 Exit HealthRun::status() const {
   return needs_rebalancing_ && !settings_.tool.no_simulation ? ballast::cli::kFailed
                                                              : ballast::cli::kDone;
@@ -48,7 +54,8 @@ OrExit<void> HealthRun::report(Output& output) {
   if (auto said = say_initial(output); !said) return said;
   if (is_silent() && !is_asked) return {};
   if (needs_rebalancing_ && !no_simulation)
-    rebalancing_ = rebalance(snapshot_.cluster, snapshot_.state, parts_, settings_.balance);
+    rebalancing_ =
+        mend_and_rebalance(snapshot_.cluster, snapshot_.state, parts_, settings_.balance);
   if (rebalancing_ || settings_.output.machine_readable) return say_final(output);
   if (!is_silent()) output.say(unit_tables());
   return {};
@@ -57,7 +64,7 @@ OrExit<void> HealthRun::report(Output& output) {
 OrExit<void> HealthRun::say_initial(Output& output) {
   initial_ =
       check_groups(snapshot_.cluster, snapshot_.state, parts_, settings_.tool.capacity_checks);
-  needs_rebalancing_ = ganeti::needs_rebalancing(initial_);
+  needs_rebalancing_ = ganeti::needs_rebalancing(initial_) || !broken(Stage::Initial).empty();
   const bool is_partial = is_incomplete(initial_);
   if (settings_.output.machine_readable) {
     output.say(group_uuid_lines(snapshot_.cluster));
@@ -100,6 +107,8 @@ void HealthRun::say_groups(std::span<const GroupHealth> groups, Stage stage, Out
   }
   output.say(group_blocks(snapshot_.cluster, groups, stage));
   if (with_cluster) output.say(cluster_block(groups, needs_rebalancing_, stage));
+  for (const std::string& rule : broken(stage))
+    output.say(fmt::format("    Broken rule: {}\n", rule));
 }
 
 int HealthRun::fail_as_incomplete(Output& output) const {

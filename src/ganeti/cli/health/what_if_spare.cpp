@@ -12,6 +12,8 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/ganeti/moves/trial_state.hpp"
+#include "ballast/ganeti/report/explain/staying.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -30,19 +32,47 @@ std::string why_text(const Cluster& cluster, const KeptNode& kept) {
   return "";
 }
 
+/// One for each node that is kept; of an instance that stays with the rule that keeps it.
+std::vector<std::string> kept_reasons(Cluster cluster, const State& start, const Leaving& leaving,
+                                      const BalanceOptions& options) {
+  TrialState trial(start);
+  const auto empty = [&](NodeId node, const std::vector<BalanceStep>& steps) {
+    cluster.nodes[node.index()].is_offline = true;
+    for (const BalanceStep& step : steps)
+      trial.make(step.instance,
+                 *evaluate_unchecked(cluster, trial.state(), step.instance, step.move));
+  };
+  for (const LeavingNode& one : leaving.nodes) empty(one.node, one.steps);
+  trial.forget();
+  std::vector<std::string> reasons;
+  for (const KeptNode& one : leaving.kept) {
+    reasons.push_back(why_text(cluster, one));
+    if (one.why != KeptNode::Why::InstanceStays) continue;
+    empty(one.node, one.steps);
+    Part part = part_of(cluster, trial.state(), cluster[one.node].group);
+    part.instances = {one.instance};
+    for (const plan::Blocked& staying : staying_instances(cluster, trial.state(), part, options))
+      reasons.back() += ", " + staying.text;
+    trial.back_to(0);
+    cluster.nodes[one.node.index()].is_offline = false;
+  }
+  return reasons;
+}
+
 std::vector<std::string> names_of(const Cluster& cluster, const std::vector<NodeId>& nodes) {
   std::vector<std::string> names;
   for (const NodeId node : nodes) names.push_back(cluster[node].name);
   return names;
 }
 
-report::DataTable kept_table(const Cluster& cluster, const std::vector<KeptNode>& kept) {
+report::DataTable kept_table(const Cluster& cluster, const std::vector<KeptNode>& kept,
+                             const std::vector<std::string>& reasons) {
   report::DataTable table{"nodes_that_stay", {"name", "group", "instance", "node", "why"}, {}};
   for (const KeptNode& one : kept) {
     table.rows.push_back({cluster[one.node].name, cluster[cluster[one.node].group].name,
                           one.instance.is_none() ? Value() : Value(cluster[one.instance].name),
                           one.other.is_none() ? Value() : Value(cluster[one.other].name),
-                          why_text(cluster, one)});
+                          reasons[table.rows.size()]});
   }
   return table;
 }
@@ -104,14 +134,16 @@ SpareNodes what_if_leave(report::Document& document, const Cluster& cluster, con
   if (found > 0) {
     const Node& first = cluster[leaving.nodes.front().node];
     result.text += without_trailing_blanks(table.render("  ")) +
-                   fmt::format("The plan of the first: hbal -G {} -O {} -E\n",
+                   fmt::format("The plan of the first{}: hbal -G {} -O {} -E\n",
+                               cluster.rules.empty() ? "" : ", with the same rules",
                                shell_operand(cluster[first.group].name), shell_operand(first.name));
   }
-  for (const KeptNode& one : leaving.kept)
-    result.text += fmt::format("  {} stays: {}\n", cluster[one.node].name, why_text(cluster, one));
+  const std::vector<std::string> reasons = kept_reasons(cluster, state, leaving, options);
+  for (std::size_t k = 0; k < reasons.size(); ++k)
+    result.text += fmt::format("  {} stays: {}\n", cluster[leaving.kept[k].node].name, reasons[k]);
   document.summary.set("what_if_leave", Value::map().set("asked", count).set("nodes", found));
   document.tables.push_back(std::move(rows));
-  if (!leaving.kept.empty()) document.tables.push_back(kept_table(cluster, leaving.kept));
+  if (!leaving.kept.empty()) document.tables.push_back(kept_table(cluster, leaving.kept, reasons));
   return result;
 }
 

@@ -63,6 +63,7 @@ class LeavingSearch {
     cluster_.nodes[node.index()].is_offline = false;
     if (why) {
       kept.push_back(*why);
+      kept.back().steps = std::move(moved.steps);
       return std::nullopt;
     }
     LeavingNode leaving{node, {}, 0};

@@ -34,6 +34,8 @@ class HealthRun {
   [[nodiscard]] const std::vector<GroupHealth>& initial() const { return initial_; }
   [[nodiscard]] const std::vector<GroupHealth>& final() const { return final_; }
   [[nodiscard]] bool needs_rebalancing() const { return needs_rebalancing_; }
+  /// Of administrators, in words; those with a price are left out.
+  [[nodiscard]] std::vector<std::string> broken(Stage stage) const;
   /// None: nothing was simulated.
   [[nodiscard]] const std::optional<Rebalancing>& rebalancing() const { return rebalancing_; }
 

@@ -44,6 +44,7 @@ struct KeptNode {
   Why why = Why::InstanceStays;
   InstanceId instance;
   NodeId other;
+  std::vector<BalanceStep> steps = {};  ///< that empty it as far as it goes
 };
 
 struct Leaving {
