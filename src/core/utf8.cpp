@@ -2,6 +2,8 @@
 #include "ballast/core/utf8.hpp"
 
 #include <array>
+#include <cstdint>
+#include <cstring>
 
 namespace ballast {
 namespace {
@@ -53,6 +55,10 @@ char32_t utf8_decode(std::string_view text) {
 
 std::size_t first_invalid_utf8(std::string_view text) {
   std::size_t offset = 0;
+  for (std::uint64_t word = 0; text.size() - offset >= sizeof word; offset += sizeof word) {
+    std::memcpy(&word, text.data() + offset, sizeof word);
+    if ((word & 0x8080808080808080U) != 0) break;  // most texts are ASCII to their end
+  }
   while (offset < text.size()) {
     if (byte_at(text, offset) < 0x80) {
       ++offset;

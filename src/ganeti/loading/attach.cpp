@@ -23,6 +23,7 @@ struct Attached {
 };
 std::vector<std::vector<Attached>> attached_by_node(const Snapshot& snapshot) {
   std::vector<std::vector<Attached>> by_node(snapshot.cluster.nodes.size());
+  for (auto& one : by_node) one.reserve(3 * snapshot.cluster.instances.size() / by_node.size());
   for (const InstanceId id : instance_ids(snapshot.cluster)) {
     const Placement& placement = snapshot.state[id];
     if (placement.primary != placement.secondary)
@@ -37,6 +38,12 @@ std::vector<std::vector<Attached>> attached_by_node(const Snapshot& snapshot) {
 void attach(Snapshot& snapshot, NodeId node, const std::vector<Attached>& attached) {
   const Cluster& cluster = snapshot.cluster;
   NodeState& state = snapshot.state[node];
+  const auto primaries =
+      static_cast<std::size_t>(std::ranges::count(attached, true, &Attached::is_primary));
+  for (auto* list : {&state.primaries, &state.forth_primaries}) list->reserve(primaries);
+  for (auto* list : {&state.secondaries, &state.forth_secondaries})
+    list->reserve(attached.size() - primaries);
+  state.peers.reserve(attached.size() - primaries);
   for (const auto& [id, is_primary] : attached) {
     const InstanceRef ref{id, &cluster[id], snapshot.state[id], false};
     is_primary ? load_primary(cluster, node, state, ref)
@@ -45,6 +52,17 @@ void attach(Snapshot& snapshot, NodeId node, const std::vector<Attached>& attach
   for (auto* list :
        {&state.primaries, &state.secondaries, &state.forth_primaries, &state.forth_secondaries})
     std::ranges::reverse(*list);
+}
+
+/// A node's instances lie anywhere among many: waiting for each in turn is most of attaching them.
+void fetch_ahead(const Snapshot& snapshot, const std::vector<Attached>& attached) {
+  for (const Attached& one : attached) {
+    const Instance& instance = snapshot.cluster[one.instance];
+    for (const void* part : std::initializer_list<const void*>{
+             &instance.memory_mib, &instance.load, &instance.is_forthcoming,
+             &instance.exclusion_tags, &instance.rules, &snapshot.state[one.instance]})
+      __builtin_prefetch(part);
+  }
 }
 
 /// From the first attached to the last; an entry is made even for an amount of 0.
@@ -69,6 +87,7 @@ void attach_instances(Snapshot& snapshot) {
   for (Placement& placement : snapshot.state.placements) set_location_score(cluster, placement);
   const auto attached = attached_by_node(snapshot);
   for (std::size_t i = 0; i < cluster.nodes.size(); ++i) {
+    if (i + 1 < attached.size()) fetch_ahead(snapshot, attached[i + 1]);
     attach(snapshot, NodeId(i), attached[i]);
     Node& node = cluster.nodes[i];
     const InstancePolicy& policy = cluster[node.group].policy;

@@ -66,6 +66,7 @@ std::string common_suffix(const Cluster& cluster) {
       common = name;
       is_first = false;
     }
+    if (name.ends_with(common)) return;
     std::size_t length = 0;
     const std::size_t most = std::min(common.size(), name.size());
     while (length < most && common[common.size() - 1 - length] == name[name.size() - 1 - length])

@@ -2,7 +2,9 @@
 // Equal nodes give almost the same score, and the last bits, which depend on the order of
 // summation, decide among them.
 #include <algorithm>
+#include <bit>
 #include <cmath>
+#include <cstdint>
 #include <limits>
 
 #include "ballast/core/wide_vectors.hpp"
@@ -25,7 +27,7 @@ class ReplacedSums {
  public:
   void add(double value) {
     const double sum = plain_ + value;
-    if (is_calm_ && !stays_calm(value, sum)) be_explicit();
+    if (is_calm_ && !stays_calm(plain_, value, sum)) be_explicit();
     if (!is_calm_) {
       for (Lane& lane : lanes_) lane.sum += value;
     }
@@ -39,6 +41,38 @@ class ReplacedSums {
     add(value);
     if (is_calm_ && (begun < bottom_ || begun >= 2 * bottom_)) be_explicit();
     return lanes_[lane_of(is_calm_ ? begun - plain_ : begun)].id;
+  }
+
+  /// Where a walk over a column and its changes stands.
+  struct Cursor {
+    const double* column;
+    std::size_t place;
+    const Change* change;
+    std::size_t* id;  ///< of that change
+  };
+
+  /// Does what add() and add_replaced() would, for as long as all stays calm and new sums equal the
+  /// last: most of a column, with nothing but the ids to be written. Not inlined: its sum must stay
+  /// in a register.
+  [[gnu::noinline]] void hurry(Cursor& cursor, std::size_t size, const Change* end) {
+    if (!is_calm_) return;
+    Cursor at = cursor;
+    double plain = plain_;
+    const Lane last =
+        last_ < lanes_.size() ? lanes_[last_] : Lane{std::numeric_limits<double>::quiet_NaN(), 0};
+    for (; at.place < size; ++at.place) {
+      const double value = at.column[at.place];
+      const double sum = plain + value;
+      if (!stays_calm(plain, value, sum)) break;
+      if (at.change != end && at.change->first == at.place) {
+        if (plain + at.change->second != sum + last.sum) break;
+        ++at.change;
+        *at.id++ = last.id;
+      }
+      plain = sum;
+    }
+    plain_ = plain;
+    cursor = at;
   }
 
   /// By id; the last call.
@@ -59,8 +93,8 @@ class ReplacedSums {
     std::size_t id;
   };
 
-  [[nodiscard]] bool stays_calm(double value, double sum) const {
-    const double rounded_off = value - (sum - plain_);
+  [[nodiscard]] bool stays_calm(double plain, double value, double sum) const {
+    const double rounded_off = value - (sum - plain);
     return value >= 0 && sum < limit_ && std::abs(rounded_off) != half_unit_;
   }
 
@@ -73,7 +107,8 @@ class ReplacedSums {
   /// Where all sums stand in one binade.
   void calm_down() {
     if (!(plain_ >= std::numeric_limits<double>::min() && std::isfinite(plain_))) return;
-    bottom_ = std::ldexp(1.0, std::ilogb(plain_));
+    constexpr std::uint64_t kExponent = 0x7FF0000000000000U;
+    bottom_ = std::bit_cast<double>(std::bit_cast<std::uint64_t>(plain_) & kExponent);
     for (const Lane& lane : lanes_) {
       if (lane.sum < bottom_ || !(lane.sum < 2 * bottom_)) return;
     }
@@ -140,13 +175,18 @@ struct Sums {
 Sums replaced_sums(std::span<const double> column, std::span<const Change> changes) {
   ReplacedSums sums;
   Sums found;
-  found.ids.reserve(changes.size());
-  std::size_t i = 0;
-  for (const auto& [place, value] : changes) {
-    for (; i < place; ++i) sums.add(column[i]);
-    found.ids.push_back(sums.add_replaced(column[i++], value));
+  found.ids.resize(changes.size());
+  const Change* end = changes.data() + changes.size();
+  ReplacedSums::Cursor at{column.data(), 0, changes.data(), found.ids.data()};
+  while (at.place < column.size()) {
+    if (at.change != end && at.change->first == at.place) {
+      *at.id++ = sums.add_replaced(column[at.place], (at.change++)->second);
+    } else {
+      sums.add(column[at.place]);
+    }
+    ++at.place;
+    sums.hurry(at, column.size(), end);
   }
-  for (; i < column.size(); ++i) sums.add(column[i]);
   found.by_id = sums.results();
   return found;
 }

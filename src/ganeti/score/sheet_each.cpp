@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Many changes of one node each: column by column for all of them.
 #include <algorithm>
+#include <cstring>
 
 #include "column_deviations.hpp"
 #include "sheet_layout.hpp"
@@ -46,11 +47,15 @@ struct Gathered {
 /// `values` and `mask` are the column's in the panel; no mask: all count.
 Gathered gathered(std::size_t column, const double* values, const double* mask, std::size_t rows) {
   Gathered result{column, std::vector<double>(rows), {}};
-  if (mask != nullptr) result.places.resize(rows);
+  if (mask == nullptr) {
+    for (double* to = result.values.data(); rows-- > 0;) to[rows] = values[rows * panel::kWidth];
+    return result;
+  }
+  result.places.resize(rows);
   std::size_t count = 0;
   for (std::size_t t = 0; t < rows; ++t) {
-    if (mask != nullptr && mask[t * panel::kWidth] == 0) continue;
-    if (mask != nullptr) result.places[t] = count;
+    if (mask[t * panel::kWidth] == 0) continue;
+    result.places[t] = count;
     result.values[count++] = values[t * panel::kWidth];
   }
   result.values.resize(count);
@@ -58,23 +63,28 @@ Gathered gathered(std::size_t column, const double* values, const double* mask, 
 }
 
 bool is_same(const Gathered& a, const Gathered& b, std::span<const Alike> runs) {
-  return a.values == b.values && a.places == b.places &&
-         std::ranges::all_of(runs, [&](const Alike& run) {
-           return (*run.after)[a.column] == (*run.after)[b.column];
-         });
+  const auto is_alike = [&](const Alike& run) {
+    return (*run.after)[a.column] == (*run.after)[b.column];
+  };
+  // By their bytes, which is quicker and at worst finds two that are equal to differ.
+  return std::ranges::all_of(runs, is_alike) && a.places == b.places &&
+         a.values.size() == b.values.size() &&
+         (a.values.empty() ||
+          std::memcmp(a.values.data(), b.values.data(), std::span(a.values).size_bytes()) == 0);
 }
 
 /// What the column's deviation is with each change; `rows` by change.
 std::vector<double> deviations_of(const Gathered& one, std::span<const Alike> runs,
                                   std::span<const std::size_t> rows, double unchanged) {
-  std::vector<std::pair<std::size_t, double>> changed;
-  changed.reserve(rows.size());
+  std::vector<std::pair<std::size_t, double>> changed(rows.size());
+  auto end = changed.begin();
   for (const Alike& run : runs) {
     if (!run.differs_in(one.column)) continue;
+    const double value = (*run.after)[one.column];
     for (const std::size_t row : rows.subspan(run.begin, run.end - run.begin))
-      changed.emplace_back(one.places.empty() ? row : one.places[row], (*run.after)[one.column]);
+      *end++ = {one.places.empty() ? row : one.places[row], value};
   }
-  const std::vector<double> found = deviations_with(one.values, changed);
+  std::vector<double> found = deviations_with(one.values, {changed.begin(), end});
   if (found.size() == rows.size()) return found;
   std::vector<double> deviations(rows.size(), unchanged);
   auto next = found.begin();
@@ -136,6 +146,12 @@ std::vector<double> ScoreSheet::totals_with_each(const Running& now,
     if (!columns_->is_by_units(k) && each[ScoreColumns::column_of(k)].empty()) {
       const double term = columns_->term(k, [&](std::size_t column) { return unchanged[column]; });
       for (double& total : totals) total += term;
+      continue;
+    }
+    if (!columns_->is_by_units(k)) {
+      std::ranges::transform(
+          totals, each[ScoreColumns::column_of(k)], totals.begin(),
+          [weight = weight_of(k)](double total, double value) { return total + weight * value; });
       continue;
     }
     for (std::size_t i = 0; i < totals.size(); ++i) {

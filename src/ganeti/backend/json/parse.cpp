@@ -98,7 +98,13 @@ class Parser {
   [[nodiscard]] char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
   [[nodiscard]] bool is_at(char c) const { return at_ < text_.size() && text_[at_] == c; }
 
+  /// Mostly there is one or none.
   void skip_blanks() {
+    if (is_at(' ')) ++at_;
+    if (static_cast<signed char>(peek()) <= ' ') skip_any_blanks();
+  }
+
+  [[gnu::noinline]] void skip_any_blanks() {
     while (at_ < text_.size()) {
       const char c = text_[at_];
       if (c == ' ' || (c >= '\t' && c <= '\r')) {
@@ -114,8 +120,12 @@ class Parser {
   }
 
   void push(Kind kind, std::size_t begin, std::size_t length, bool has_escapes = false) {
-    tape_.push_back({static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(length),
-                     static_cast<std::uint32_t>(tape_.size() + 1), kind, has_escapes});
+    Entry& entry = tape_.emplace_back();  // in place: a copy would wait for its single bytes
+    entry.begin = static_cast<std::uint32_t>(begin);
+    entry.length = static_cast<std::uint32_t>(length);
+    entry.next = static_cast<std::uint32_t>(tape_.size());
+    entry.kind = kind;
+    entry.has_escapes = has_escapes;
   }
 
   bool value(bool& needs_value) {
@@ -297,28 +307,17 @@ class Parser {
   std::size_t looked_at_ = 0;
 };
 
-std::size_t first_bad_byte(std::string_view text) {
-  std::size_t at = 0;
-  while (text.size() - at >= sizeof(std::uint64_t)) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, text.data() + at, sizeof word);
-    if ((word & 0x8080808080808080U) != 0) break;
-    at += sizeof word;
-  }
-  const std::size_t bad = first_invalid_utf8(text.substr(at));
-  return bad == std::string_view::npos ? bad : at + bad;
-}
-
 }  // namespace
 
 Result<std::unique_ptr<Document>> Document::parse(std::string text) {
   if (text.size() >= 0xFFFFFFFFU) return fail("document of 4 GiB or more");
   auto document = std::make_unique<Document>();
   document->text_ = std::move(text);
-  document->tape_.reserve(document->text_.size() / 12 + 16);
+  // Enough for requests without indentation; what is not used is never touched.
+  document->tape_.reserve(document->text_.size() / kLeastBytes + 16);
   Parser parser(document->text_, document->tape_);
   const bool is_good = parser.run();
-  const std::size_t bad_byte = first_bad_byte(document->text_);
+  const std::size_t bad_byte = first_invalid_utf8(document->text_);
   if (bad_byte != std::string_view::npos && (is_good || bad_byte < parser.looked_at())) {
     return fail(std::string(kBadBytes));
   }

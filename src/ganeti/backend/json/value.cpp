@@ -124,11 +124,14 @@ Value Value::after() const { return {document_, document_->tape_[at_].next}; }
 
 Value Value::member(std::string_view key) const {
   const std::vector<Entry>& tape = document_->tape_;
+  const char* text = document_->text_.data();
   std::uint32_t at = at_ + 1;
   for (std::uint32_t left = size(); left > 0; --left) {
-    // The length tells most keys apart.
-    const bool may_be = tape[at].length == key.size() || tape[at].has_escapes;
-    if (may_be && Value(document_, at).text_equals(key)) return {document_, at + 1};
+    const Entry& entry = tape[at];
+    const bool is_it = entry.has_escapes
+                           ? Value(document_, at).text_equals(key)
+                           : std::string_view(text + entry.begin, entry.length) == key;
+    if (is_it) return {document_, at + 1};
     at = tape[at + 1].next;
   }
   return {};

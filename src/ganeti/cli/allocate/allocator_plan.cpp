@@ -70,6 +70,7 @@ AllocatorOptions allocator_options(const Settings& settings) {
   options.evacuate_in_place = settings.tool.evacuate_in_place;
   options.capacity_checks = settings.tool.capacity_checks;
   options.restrict_to_nodes = settings.tool.allocation_nodes;
+  options.lists_instances = settings.output.save_file.has_value();
   return options;
 }
 

@@ -163,6 +163,7 @@ class Answering {
     answer_.nodes = scope_.nodes;
     answer_.state.nodes.resize(cluster_.nodes.size());
     for (const NodeId node : scope_.nodes) answer_.state.nodes[node.index()] = scope_[node];
+    if (!options_.lists_instances) return std::move(answer_);
     answer_.instances = std::move(first_);
     for (const Record& record : scope_.instances.slots()) {
       if (record.instance != nullptr)

@@ -26,12 +26,13 @@ PairScan::PairScan(const Question& question, const Running& base)
   for (const NodeId node : secondaries_) is_usable_ = is_usable_ && !cluster[node].is_offline;
   // The tags of a new primary make the tag map count.
   is_usable_ = is_usable_ && !(has_locations_ && !instance_.instance->exclusion_tags.empty());
-  for (std::size_t i = 0; i < secondaries_.size() && is_usable_; ++i) prepare_secondary(i);
+  NodeState scratch;
+  for (std::size_t i = 0; i < secondaries_.size() && is_usable_; ++i) prepare_secondary(i, scratch);
   if (!is_usable_) return;
   for (std::size_t c = 0; c < base.columns().size(); ++c) columns_.push_back(column_of(c));
 }
 
-void PairScan::prepare_secondary(std::size_t position) {
+void PairScan::prepare_secondary(std::size_t position, NodeState& after) {
   const Cluster& cluster = *scope_.cluster;
   const NodeId node = secondaries_[position];
   const NodeState& before = scope_[node];
@@ -40,7 +41,7 @@ void PairScan::prepare_secondary(std::size_t position) {
     if (scope_.has(primary)) exceptions_[primary.index()].push_back(position);
   }
   const NodeId nobody(cluster.nodes.size());
-  NodeState after = before;
+  after = before;
   const auto no = add_secondary(cluster, node, after, instance_, nobody, force_);
   status_.push_back(no ? static_cast<std::int8_t>(no->reason) : kFits);
   before_.push_back(base_.columns().values_of(node, before));

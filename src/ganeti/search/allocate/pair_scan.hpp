@@ -73,7 +73,7 @@ class PairScan {
   void prepare_bound(Running& running) const;
 
  private:
-  void prepare_secondary(std::size_t position);
+  void prepare_secondary(std::size_t position, NodeState& after);
   [[nodiscard]] Column column_of(std::size_t column) const;
   /// Adds weight * what the column comes to.
   void add_column(std::size_t column, double weight, const Running& running,

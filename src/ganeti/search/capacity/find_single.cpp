@@ -38,7 +38,7 @@ std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
                  [&](NodeId node) { return !filter || filter(node); });
   }
   if (nodes.empty() || found_infinite_) return std::nullopt;
-  std::sort(nodes.begin(), nodes.end());
+  if (!std::ranges::is_sorted(nodes)) std::ranges::sort(nodes);
   return best_exactly(nodes);
 }
 
@@ -47,9 +47,11 @@ NodeId CapacityFinder::best_exactly(std::span<const NodeId> nodes) {
   if (nodes.size() == 1) return nodes.front();
   std::vector<ChangedValues> changes;
   changes.reserve(nodes.size());
+  const ClassChange* change = nullptr;
   for (const NodeId node : nodes) {
-    const ClassChange& change = classes_.as_primary(classes_.of(node));
-    changes.push_back({node, &change.before, &change.after});
+    if (change == nullptr || classes_.of(node) != classes_.of(changes.back().node))
+      change = &classes_.as_primary(classes_.of(node));
+    changes.push_back({node, &change->before, &change->after});
   }
   const std::vector<double> scores = sheet_.totals_with_each(running(), changes);
   std::size_t best = 0;

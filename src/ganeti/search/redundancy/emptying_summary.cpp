@@ -41,7 +41,15 @@ CapacitySummary::CapacitySummary(const ScopedCluster& scope) : scope_(&scope) {
   }
   for (const NodeId node : scope.nodes) {
     if (!has_room(node)) crowded_.push_back(node);
-    if (!finds_room(node, nodes_[node.index()].homeless)) unsure_.push_back(node);
+    const Homeless& homeless = nodes_[node.index()].homeless;
+    if (finds_room(node, homeless)) continue;
+    unsure_.push_back(node);
+    // What no other node has the memory for finds none with one more instance either.
+    const auto takes_largest = [&](NodeId other) {
+      return other != node && nodes_[other.index()].unallocated > homeless.largest_memory;
+    };
+    never_holds_ = never_holds_ ||
+                   std::ranges::none_of(by_memory_[cluster[node].group.index()], takes_largest);
   }
   is_usable_ = true;
 }

@@ -76,6 +76,7 @@ void RoomAim::moved(InstanceId instance, const Placement& before) {
 bool RoomAim::is_reached() {
   constexpr std::size_t kMostOffered = 100;
   AllocatorOptions how = how_;
+  how.lists_instances = false;
   std::int64_t effort = std::ssize(cluster_.nodes) + std::ssize(cluster_.instances);
   // A refusal costs the allocator a test of the whole cluster for each pair of nodes that it is
   // offered.

@@ -23,6 +23,7 @@ struct AllocatorOptions {
   std::optional<std::vector<std::string>> restrict_to_nodes;  ///< overrides the request's
   bool evacuate_in_place =
       false;  ///< "all": keep the half of a mirrored instance that is outside already
+  bool lists_instances = true;  ///< in the answer, which costs a copy of each
 };
 
 /// One step of a job.
