@@ -83,16 +83,16 @@ def main():
     parser = measured.parser(__doc__, 600)
     parser.add_argument("rows", nargs="*")
     args = parser.parse_args()
-    print("| request | nodes | document MB | ours CPU s | MiB | reference CPU s | MiB | times faster | equal answers |")
+    print("| request | nodes | document MB | CPU s | MiB | reference CPU s | reference MiB | CPU ratio | reference agrees |")
     print("|---|---|---|---|---|---|---|---|---|")
     with tempfile.TemporaryDirectory() as folder:
         path = pathlib.Path(folder) / "request.json"
         for row in args.rows or ROWS:
             kind, nodes = parse_row(row)
             path.write_text(json.dumps(make(*kind.split("-"), nodes)))
-            ours = measured.run([pathlib.Path(args.bin) / "hail", path], args.limit)
+            ours = measured.least([pathlib.Path(args.bin) / "hail", path], args.limit)
             is_tried = args.reference and nodes <= MOST_NODES_OF_REFERENCE[kind]
-            theirs = measured.run([pathlib.Path(args.reference) / "hail", path], args.limit) if is_tried else None
+            theirs = measured.least([pathlib.Path(args.reference) / "hail", path], args.limit) if is_tried else None
             size = f"{path.stat().st_size / 1e6:.1f}"
             print("|", " | ".join([kind, str(nodes), size, *cells(ours), *cells(theirs), *comparison(ours, theirs)]), "|", flush=True)
 

@@ -12,7 +12,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 
 import measured
 
@@ -37,21 +36,20 @@ def generate(row, path):
 
 
 def measure(command, limit):
-    """The figures of a run, its wall seconds, steps and score; None where the limit was passed."""
-    started = time.monotonic()
-    run = measured.run(command, limit)
+    """The figures of a run, its steps and score; None where the limit was passed."""
+    run = measured.least(command, limit)
     if run is None:
         return None
-    wall, output = time.monotonic() - started, run.output.decode()
+    output = run.output.decode()
     steps = re.search(r"^Solution length=(\d+)", output, re.M)
     score = re.search(r"^Cluster score improved from \S+ to (\S+)", output, re.M)
-    return {"cpu": run.cpu, "wall": wall, "mib": run.mib, "steps": steps[1] if steps else "0", "score": score[1] if score else "-"}
+    return {"cpu": run.cpu, "mib": run.mib, "steps": steps[1] if steps else "0", "score": score[1] if score else "-"}
 
 
 def cells(result):
     if result is None:
-        return ["-"] * 4
-    return [f"{result['cpu']:.3g}", f"{result['wall']:.3g}", f"{result['mib']:.0f}", f"{result['steps']}, {result['score']}"]
+        return ["-"] * 3
+    return [f"{result['cpu']:.3g}", f"{result['mib']:.0f}", f"{result['steps']}, {result['score']}"]
 
 
 def main():
@@ -60,9 +58,9 @@ def main():
     parser.add_argument("rows", nargs="*")
     args = parser.parse_args()
     ours = os.path.join(args.bin, "hbal")
-    print("| nodes x instances | load and score s | CPU s | wall s | peak MiB | steps, final score | reference CPU s | wall s "
-          "| peak MiB | steps, final score | CPU ratio |")
-    print("|" + "---|" * 11)
+    print("| nodes x instances | load and score s | CPU s | peak MiB | steps, final score "
+          "| reference CPU s | reference MiB | reference steps, score | CPU ratio |")
+    print("|" + "---|" * 9)
     folder = tempfile.mkdtemp(prefix="ballast-bench-")
     try:
         for row in args.rows or ROWS:

@@ -14,7 +14,7 @@ ROWS = ["40x400-drained", "160x1600-drained", "160x1600-drained+storage", "1000x
 
 def cpu_seconds(command, limit):
     """None where the limit was passed; hcheck's status 1 only says that something is wrong."""
-    run = measured.run(command, limit, accepted=(0, 1))
+    run = measured.least(command, limit, accepted=(0, 1))
     return run.cpu if run else None
 
 
@@ -26,7 +26,7 @@ def main():
     parser = measured.parser(__doc__, 600)
     parser.add_argument("rows", nargs="*")
     args = parser.parse_args()
-    print("| nodes x instances | hbal CPU s | hcheck | --no-simulation | --doctor | --what-if | reference hcheck |")
+    print("| nodes x instances | hbal | hcheck | `--no-simulation` | `--doctor` | `--what-if` | reference |")
     print("|" + "---|" * 7)
     for row in args.rows or ROWS:
         with tempfile.NamedTemporaryFile(suffix=".data") as file:

@@ -13,7 +13,7 @@ import sys
 import measured
 
 ROWS = ["10-drbd", "20-drbd", "40-drbd", "160-drbd", "640-drbd", "10-plain", "20-plain", "40-plain", "160-plain", "640-plain",
-        "160-plain+unchecked", "640-plain+unchecked"]
+        "2500-plain", "40-ext", "160-ext", "640-ext", "160-plain+unchecked", "640-plain+unchecked"]
 
 
 def words_of(row):
@@ -26,7 +26,7 @@ def words_of(row):
 
 def measure(command, limit):
     """The figures of a run and the instances of the tiered and of the fixed one; None where the limit was passed."""
-    run = measured.run(command, limit)
+    run = measured.least(command, limit)
     if run is None:
         return None
     output = run.output.decode()
@@ -44,8 +44,8 @@ def main():
     parser.add_argument("--largest", type=int, default=20, help="nodes up to which the reference is run")
     parser.add_argument("rows", nargs="*")
     args = parser.parse_args()
-    print("| nodes, template | CPU s | peak MiB | placed, tiered + fixed | reference CPU s | peak MiB | placed | CPU ratio |")
-    print("|" + "---|" * 8)
+    print("| nodes, template | CPU s | peak MiB | placed, tiered + fixed | reference CPU s | reference MiB | CPU ratio |")
+    print("|" + "---|" * 7)
     for row in args.rows or ROWS:
         words = words_of(row)
         ours = measure([os.path.join(args.bin, "hspace"), *words], args.limit)
@@ -55,7 +55,7 @@ def main():
         if ours and reference and ours["placed"] != reference["placed"]:
             sys.exit(f"bench: {row}: placed {ours['placed']}, the reference {reference['placed']}")
         ratio = f"{reference['cpu'] / ours['cpu']:,.0f}" if ours and reference else "-"
-        print("| " + " | ".join([row, *cells(ours), *cells(reference), ratio]) + " |", flush=True)
+        print("| " + " | ".join([row, *cells(ours), *cells(reference)[:2], ratio]) + " |", flush=True)
 
 
 if __name__ == "__main__":

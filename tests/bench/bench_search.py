@@ -29,6 +29,10 @@ FIGURES = re.compile(r"score ([0-9.]+), (\d+) steps, (\d+) MiB")
 PLAN = "{:.3f}, {:,}, {:,}, {:.1f}, {:.0f}, {:.0f} %"
 
 
+def name_of(kind):
+    return "random" if kind == "drbd" else kind
+
+
 def make_cluster(path, nodes, kind):
     command = [sys.executable, HERE / "make_cluster.py", str(nodes), str(nodes * 10)]
     command += ["--storage"] if kind == "storage" else ["--kind", kind]
@@ -114,26 +118,26 @@ def main():
     rows = [(nodes, kind, 10) for nodes in (40, 160) for kind in KINDS] + [(1000, "drbd", 20)]
     print(f"load {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores, {args.threads} threads\n")
     figures = "score, steps, GiB, CPU s, MiB, gap"
-    print(f"| cluster | step by step: {figures} | --search: {figures} | at least |")
+    print(f"| cluster | step by step: {figures} | `--search`: {figures} | at least |")
     print("|---|---|---|---|")
     with tempfile.TemporaryDirectory() as folder:
         for nodes, kind, seconds in rows:
-            name = f"{nodes}x{nodes * 10} {kind}"
+            name = f"{nodes}x{nodes * 10} {name_of(kind)}"
             if args.only not in name:
                 continue
             path = pathlib.Path(folder) / "cluster.data"
             make_cluster(path, nodes, kind)
             limit = ["--search", f"--search-steps={args.work * nodes * 10}"] if args.work else [f"--search={seconds}"]
             print(f"| {' | '.join([name, *measure(args.bin / 'hbal', path, limit, args.threads)])} |", flush=True)
-        print(f"\n| cluster, no limits | --search: {figures} | at least |")
+        print(f"\n| cluster, no limits | `--search`: {figures} | at least |")
         print("|---|---|---|")
         for nodes, kind in UNLIMITED:
-            name = f"{nodes}x{nodes * 10} {kind}, no limits"
-            if args.only in name:
+            name = f"{nodes}x{nodes * 10} {name_of(kind)}"
+            if args.only in name + ", no limits":
                 path = pathlib.Path(folder) / "cluster.data"
                 make_cluster(path, nodes, kind)
                 print(f"| {' | '.join([name, *without_limits(args.bin / 'hbal', path, args.threads)])} |", flush=True)
-        print("\n| nodes, moves away, kind | step by step: way back, steps, CPU s | --search: way back, steps, bytes, CPU s |")
+        print("\n| nodes, moves away, kind | step by step: way back, steps, CPU s | `--search`: way back, steps, bytes, CPU s |")
         print("|---|---|---|")
         for row in SCRAMBLED:
             name = "{} nodes, {} moves, {}".format(*row)

@@ -28,6 +28,14 @@ def run(command, limit=None, accepted=(0,)):
     return Measured(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, output, process.returncode)
 
 
+def least(command, limit=None, accepted=(0,)):
+    """As run(): the quickest of five runs, or of as many as begin within three CPU seconds."""
+    runs = [run(command, limit, accepted)]
+    while runs[-1] and len(runs) < 5 and sum(one.cpu for one in runs) < 3:
+        runs.append(run(command, limit, accepted))
+    return runs[-1] and min(runs, key=lambda one: one.cpu)
+
+
 def parser(doc, limit):
     """The options that scripts/bench gives to each; `limit` in CPU seconds."""
     made = argparse.ArgumentParser(description=doc, formatter_class=argparse.RawDescriptionHelpFormatter)
