@@ -9,6 +9,7 @@ namespace ballast::ganeti::cli {
 std::vector<std::string> broken_rules(const Cluster& cluster, const State& state,
                                       std::span<const Part> parts) {
   std::vector<std::string> texts;
+  if (cluster.rules.empty()) return texts;
   for (const Part& part : parts) {
     for (const Breach& breach : breaches_of(cluster, state, part)) {
       if (breach.rule < 0 || !cluster.rules[breach.rule].price)

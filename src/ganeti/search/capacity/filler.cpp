@@ -106,11 +106,11 @@ Attempt CapacityFiller::attempt_tested(const Wanted& wanted, Limit limit) {
   const auto judge = [&](NodeId node) {
     return room().judge(node, wanted.of(cluster_[node].group));
   };
+  const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
   if (limit != 0 && worse_.is_empty()) {
-    if (auto attempt = finder_.attempt_accepted(judge)) return *std::move(attempt);
+    if (auto attempt = finder_.attempt_accepted(judge, accept)) return *std::move(attempt);
   }
-  return place_one_by_one(cluster_, state(), wanted, scene_.candidates,
-                          [&](const Placed& placed) { return stays_redundant(wanted, placed); });
+  return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
 }
 
 CapacityFiller::Ended CapacityFiller::fill_in_bursts(const InstanceSize& size, Limit limit) {

@@ -94,8 +94,8 @@ std::optional<Attempt> CapacityFinder::attempt_known(NodeId node, bool with_fail
   return attempt;
 }
 
-std::optional<Attempt> CapacityFinder::attempt_accepted(
-    const std::function<Verdict(NodeId)>& judge) {
+std::optional<Attempt> CapacityFinder::attempt_accepted(const std::function<Verdict(NodeId)>& judge,
+                                                        const Acceptance& accept) {
   if (is_pair_ || !is_usable()) return std::nullopt;
   found_infinite_ = false;
   std::vector<bool> is_accepted(cluster_.nodes.size());
@@ -104,12 +104,21 @@ std::optional<Attempt> CapacityFinder::attempt_accepted(
     if (!classes_.as_primary(id).fits()) continue;
     for (const NodeId node : classes_.members(id)) {
       const Verdict verdict = judge(node);
-      if (verdict == Verdict::Unknown) return std::nullopt;
-      is_accepted[node.index()] = verdict == Verdict::Holds;
+      is_accepted[node.index()] = verdict != Verdict::Fails;
       if (verdict == Verdict::Fails) ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
     }
   }
-  const auto node = find_single([&](NodeId one) { return is_accepted[one.index()]; });
+  const auto best = [&] {
+    return find_single([&](NodeId one) { return is_accepted[one.index()]; });
+  };
+  // What is not known of nodes that lose anyway does not matter.
+  auto node = best();
+  for (; node && judge(*node) == Verdict::Unknown; node = best()) {
+    if (!accept) return std::nullopt;
+    if (accept(placed_on(*node))) break;
+    is_accepted[node->index()] = false;
+    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+  }
   if (found_infinite_) return std::nullopt;
   count_single_failures(attempt.failures);
   if (node) attempt.placed = placed_on(*node);

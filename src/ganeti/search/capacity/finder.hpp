@@ -30,8 +30,10 @@ class CapacityFinder {
   /// the same state came back. None: the classes do not help.
   std::optional<Attempt> attempt_known(NodeId node, bool with_failures);
   /// With an acceptance, for instances on one node. The failures are right only where nothing is
-  /// placed. None: `judge` does not know, or the classes do not help.
-  std::optional<Attempt> attempt_accepted(const std::function<Verdict(NodeId)>& judge);
+  /// placed. `accept` decides where `judge` does not know. None: neither does, or the classes do
+  /// not help.
+  std::optional<Attempt> attempt_accepted(const std::function<Verdict(NodeId)>& judge,
+                                          const Acceptance& accept = {});
 
  private:
   /// The nodes to choose from; empty: all.
