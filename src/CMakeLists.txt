@@ -79,7 +79,7 @@ ballast_library(ganeti_delivery ganeti/cli/delivery ballast_ganeti_sources balla
 ballast_library(ganeti_answer_balance ganeti/cli/balance ballast_ganeti_delivery ballast_ganeti_explain ballast_ganeti_improve ballast_ganeti_mend)
 ballast_library(ganeti_answer_allocate ganeti/cli/allocate ballast_ganeti_delivery ballast_ganeti_explain)
 ballast_library(ganeti_answer_capacity ganeti/cli/capacity ballast_ganeti_answer_allocate ballast_ganeti_capacity)
-ballast_library(ganeti_answer_health ganeti/cli/health ballast_ganeti_delivery ballast_ganeti_doctor)
+ballast_library(ganeti_answer_health ganeti/cli/health ballast_ganeti_delivery ballast_ganeti_doctor ballast_ganeti_mend)
 ballast_library(ganeti_answer_maintenance ganeti/cli/maintenance ballast_ganeti_delivery ballast_ganeti_reboot ballast_ganeti_squeeze)
 ballast_bundle(ganeti_cli ballast_ganeti_answer_balance ballast_ganeti_answer_capacity ballast_ganeti_answer_health
   ballast_ganeti_answer_maintenance)
@@ -128,4 +128,4 @@ ballast_no_source_forgotten()
 # The inner loops: vectorised, and without the traps and errno that nothing here reads (a root is then one instruction for several
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
 ballast_hot_loops(ganeti/score/panel.cpp ganeti/score/column_deviations.cpp ganeti/search/balance/fast_kernels.cpp ganeti/search/allocate/pair_loops.cpp
-  ganeti/search/improve/end_state.cpp)
+  ganeti/search/improve/end_state.cpp ganeti/score/sheet_each.cpp)

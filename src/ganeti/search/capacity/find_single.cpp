@@ -38,7 +38,7 @@ std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
                  [&](NodeId node) { return !filter || filter(node); });
   }
   if (nodes.empty() || found_infinite_) return std::nullopt;
-  std::sort(nodes.begin(), nodes.end());
+  if (!std::ranges::is_sorted(nodes)) std::ranges::sort(nodes);
   return best_exactly(nodes);
 }
 
@@ -47,9 +47,11 @@ NodeId CapacityFinder::best_exactly(std::span<const NodeId> nodes) {
   if (nodes.size() == 1) return nodes.front();
   std::vector<ChangedValues> changes;
   changes.reserve(nodes.size());
+  const ClassChange* change = nullptr;
   for (const NodeId node : nodes) {
-    const ClassChange& change = classes_.as_primary(classes_.of(node));
-    changes.push_back({node, &change.before, &change.after});
+    if (change == nullptr || classes_.of(node) != classes_.of(changes.back().node))
+      change = &classes_.as_primary(classes_.of(node));
+    changes.push_back({node, &change->before, &change->after});
   }
   const std::vector<double> scores = sheet_.totals_with_each(running(), changes);
   std::size_t best = 0;
@@ -92,8 +94,8 @@ std::optional<Attempt> CapacityFinder::attempt_known(NodeId node, bool with_fail
   return attempt;
 }
 
-std::optional<Attempt> CapacityFinder::attempt_accepted(
-    const std::function<Verdict(NodeId)>& judge) {
+std::optional<Attempt> CapacityFinder::attempt_accepted(const std::function<Verdict(NodeId)>& judge,
+                                                        const Acceptance& accept) {
   if (is_pair_ || !is_usable()) return std::nullopt;
   found_infinite_ = false;
   std::vector<bool> is_accepted(cluster_.nodes.size());
@@ -102,12 +104,21 @@ std::optional<Attempt> CapacityFinder::attempt_accepted(
     if (!classes_.as_primary(id).fits()) continue;
     for (const NodeId node : classes_.members(id)) {
       const Verdict verdict = judge(node);
-      if (verdict == Verdict::Unknown) return std::nullopt;
-      is_accepted[node.index()] = verdict == Verdict::Holds;
+      is_accepted[node.index()] = verdict != Verdict::Fails;
       if (verdict == Verdict::Fails) ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
     }
   }
-  const auto node = find_single([&](NodeId one) { return is_accepted[one.index()]; });
+  const auto best = [&] {
+    return find_single([&](NodeId one) { return is_accepted[one.index()]; });
+  };
+  // What is not known of nodes that lose anyway does not matter.
+  auto node = best();
+  for (; node && judge(*node) == Verdict::Unknown; node = best()) {
+    if (!accept) return std::nullopt;
+    if (accept(placed_on(*node))) break;
+    is_accepted[node->index()] = false;
+    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+  }
   if (found_infinite_) return std::nullopt;
   count_single_failures(attempt.failures);
   if (node) attempt.placed = placed_on(*node);
