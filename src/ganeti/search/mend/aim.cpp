@@ -111,7 +111,7 @@ std::optional<Way> way_within(const MendTask& task, TrialState& state, const All
   work -= std::ssize(targets) / 4;
   // Where the work ends early, what stands on the nodes in question has been tried.
   std::vector<InstanceId> instances = task.part.instances;
-  std::ranges::stable_partition(instances, [&](InstanceId id) {
+  std::stable_partition(instances.begin(), instances.end(), [&](InstanceId id) {
     return aim.promise_of(id, limit.steps + 1) == Help::Nearer;
   });
   return short_way({task.cluster, task.options, instances, targets}, state, aim, limit, work);

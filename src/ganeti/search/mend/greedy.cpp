@@ -57,7 +57,8 @@ class GreedyMender {
   Way run(std::int64_t work) {
     while (steps_left() > 0) {
       targets_ = roomiest_first(task_.cluster, work_.state(), task_.part);
-      std::ranges::stable_partition(targets_, [&](NodeId node) { return !is_wrong(node); });
+      std::stable_partition(targets_.begin(), targets_.end(),
+                            [&](NodeId node) { return !is_wrong(node); });
       const std::optional<MendChoice> choice = next_choice();
       const auto next = choice ? choice->way : way_out(task_, work_.state(), steps_left(), work);
       if (!next) break;

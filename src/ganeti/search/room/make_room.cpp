@@ -40,8 +40,8 @@ class RoomMaker {
         promising_(aim_.lack().most_promising()),
         targets_(roomiest_first(cluster, state, part)) {
     const auto spared = std::span(promising_).first(std::min(kSpared, promising_.size()));
-    std::ranges::stable_partition(
-        targets_, [&](NodeId node) { return std::ranges::count(spared, node) == 0; });
+    std::stable_partition(targets_.begin(), targets_.end(),
+                          [&](NodeId node) { return std::ranges::count(spared, node) == 0; });
   }
 
   MakeRoomResult run() {
