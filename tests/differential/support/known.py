@@ -65,6 +65,12 @@ def lone_surrogate(case, reference, ours):
         and ours.stdout.startswith(reference.stdout) and ours.stderr == b""
 
 
+def error_with_a_lone_surrogate(case, reference, ours):
+    """The reference dies in the middle of an error message that holds one; both fail, and say the same until there."""
+    said, dies, _ = reference.stderr.partition(case.tool.encode() + b": <stderr>: hPutChar: invalid argument (invalid character)")
+    return bool(dies) and reference.status == ours.status == 1 and ours.stdout == reference.stdout and ours.stderr.startswith(said + b"\xed")
+
+
 def reference_takes_too_long(case, reference, ours):
     """hspace tries thousands of sizes one by one; the reference needs minutes for some, so there is no answer to compare with."""
     return case.tool == "hspace" and reference.status == -1 and ours.status == 0
@@ -91,6 +97,8 @@ DIFFERENCES = [
     Difference("a lone surrogate in a cluster's error does not end hscan",
                "the reference cannot print it and dies; ours prints it as it came, and the other clusters are still done",
                lone_surrogate),
+    Difference("an error message with a lone surrogate is told to its end",
+               "the reference cannot print it and dies with the same status", error_with_a_lone_surrogate),
     Difference("a long value in an error message stays on one line",
                "the reference wraps a value of a LUXI answer at a page width; one line is what scripts and logs can use",
                wrapped_value),

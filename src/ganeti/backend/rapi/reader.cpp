@@ -140,9 +140,11 @@ MaybeError RapiReader::read_instance_into(Instance& instance, Placement& placeme
 MaybeError RapiReader::read_disks(Instance& instance, const Owned& data) {
   std::vector<std::int64_t> sizes;
   if (auto e = read_into(sizes, data, "disk.sizes", to_ints)) return e;
-  std::vector<std::optional<std::int64_t>> spindles;
-  if (auto e = read_into(spindles, data, "disk.spindles", to_optional_ints)) return e;
-  instance.disks = disks_of(sizes, spindles);
+  Value listed;
+  if (auto e = read_into(listed, data, "disk.spindles", to_itself)) return e;
+  const auto spindles = to_optional_ints(listed);  // the reference names no key in these errors
+  if (!spindles) return data.worded(spindles.error());
+  instance.disks = disks_of(sizes, *spindles);
   return std::nullopt;
 }
 
