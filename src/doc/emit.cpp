@@ -92,10 +92,17 @@ class YamlEmitter {
     return (node.is_map() && !node.entries().empty()) || (node.is_list() && !node.items().empty());
   }
 
+  /// YAML allows a key 1024 characters, unless a question mark announces it.
+  void emit_key(const std::string& key, std::size_t indent) {
+    constexpr std::size_t kLongest = 1000;
+    const std::string text = is_plain_safe(key) ? key : in_quotes(key);
+    out_ += text.size() <= kLongest ? text : "? " + text + "\n" + std::string(indent, ' ');
+  }
+
   void emit_children(const Tree& node, std::size_t indent) {
     for (const auto& [key, value] : node.entries()) {
       out_.append(indent, ' ');
-      out_ += is_plain_safe(key) ? key : in_quotes(key);
+      emit_key(key, indent);
       out_ += ':';
       if (is_block(value)) {
         out_ += '\n';

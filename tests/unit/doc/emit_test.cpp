@@ -139,3 +139,15 @@ TEST_CASE("what is emitted reads back equal") {
     CHECK(documents->front() == node);
   }
 }
+
+TEST_CASE("keys that are too long to stand by themselves read back") {
+  for (const char* value : {"1", "{a: 1}", "[1, 2]", R"("two\nlines\n")"}) {
+    Tree inner = Tree::map();
+    inner.set(std::string(2000, 'k'), first_of(value));
+    inner.set("next", first_of("2"));
+    Tree outer = first_of("list: []");
+    outer.find("list")->items().push_back(inner);
+    CHECK(first_of(doc::emit_yaml(inner)) == inner);
+    CHECK(first_of(doc::emit_yaml(outer)) == outer);
+  }
+}

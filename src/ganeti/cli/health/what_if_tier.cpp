@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view kTier = "tier=";
 
 std::int64_t seconds_for(std::int64_t mib, double rate_mib) {
-  return static_cast<std::int64_t>(std::ceil(static_cast<double>(mib) / rate_mib));
+  return truncated(std::ceil(static_cast<double>(mib) / rate_mib));
 }
 
 std::string move_lines(const Cluster& cluster, const TierMove& move,

@@ -18,11 +18,11 @@ namespace {
 constexpr std::size_t kMostRules = 12;
 
 std::int64_t missing_of(const Refusal& refusal) {
-  return static_cast<std::int64_t>(std::ceil(refusal.wanted - refusal.available));
+  return truncated(std::ceil(refusal.wanted - refusal.available));
 }
 
 void lift_units(const Refusal& refusal, const Node& node, NodeState& state) {
-  const auto left = static_cast<std::int64_t>(std::floor(refusal.available));
+  const auto left = floored(refusal.available);
   for (const StorageUnit& unit : node.units) {
     if (unit.key != refusal.unit) continue;
     Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
@@ -40,7 +40,7 @@ void add_unit(const Refusal& refusal, Node& node, NodeState& state) {
   StorageUnit unit;
   unit.key = refusal.unit;
   unit.capacity = static_cast<std::int32_t>(state.capacities.size());
-  unit.total_mib = unit.free_mib = static_cast<std::int64_t>(refusal.wanted);
+  unit.total_mib = unit.free_mib = truncated(refusal.wanted);
   Capacity capacity;
   capacity.total_mib = capacity.free_mib = capacity.forth_free_mib = unit.total_mib;
   state.capacities.push_back(capacity);
@@ -59,7 +59,7 @@ std::vector<TagId> tags_in_the_way(const NodeState& state, const Instance& insta
 }
 
 bool lift_disk(const Refusal& refusal, Node& node, NodeState& state) {
-  const auto left = static_cast<std::int64_t>(std::floor(refusal.available));
+  const auto left = floored(refusal.available);
   const std::int64_t whole = missing_of(refusal) + 1;
   if (unit_rule(refusal.rule) != nullptr) {
     lift_units(refusal, node, state);
@@ -97,15 +97,15 @@ bool lift_instance_rule(const Refusal& refusal, Cluster& cluster, NodeState& sta
                         Instance& instance) {
   switch (refusal.rule) {
     case Rule::PolicyMemory:
-      instance.memory_mib = static_cast<std::int64_t>(refusal.available);
+      instance.memory_mib = truncated(refusal.available);
       return true;
     case Rule::PolicyCpu:
-      instance.vcpus = static_cast<std::int64_t>(refusal.available);
+      instance.vcpus = truncated(refusal.available);
       return true;
     case Rule::PolicyDiskSize:
       if (refusal.disk >= 0)
         instance.disks[static_cast<std::size_t>(refusal.disk)].size_mib =
-            static_cast<std::int64_t>(refusal.available);
+            truncated(refusal.available);
       return refusal.disk >= 0;
     case Rule::ExclusionTag:
       for (const TagId tag : tags_in_the_way(state, instance))
@@ -153,7 +153,7 @@ bool lift(const Refusal& refusal, Cluster& cluster, NodeState& state, Instance& 
       state.forth_free_mem += missing_of(refusal) + 1;
       return true;
     case Rule::MemoryReserve:
-      node.memory_reserve = static_cast<std::int64_t>(std::floor(refusal.available));
+      node.memory_reserve = floored(refusal.available);
       return true;
     case Rule::Spindles:
       node.total_spindles += missing_of(refusal) + 1;

@@ -6,6 +6,7 @@
 #include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/ganeti/words/rule_text.hpp"
 
+#include <cmath>
 #include <fmt/format.h>
 
 namespace ballast::ganeti {
@@ -32,8 +33,7 @@ bool is_in_mib(Rule rule) {
 /// "40960 MiB"; ratios with two decimals.
 std::string amount(Rule rule, double value) {
   if (is_in_mib(rule)) return fixed(value, 0) + " MiB";
-  return value == static_cast<double>(static_cast<std::int64_t>(value)) ? fixed(value, 0)
-                                                                        : fixed(value, 2);
+  return fixed(value, value == std::trunc(value) ? 0 : 2);
 }
 
 }  // namespace

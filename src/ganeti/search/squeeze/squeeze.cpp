@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view kStandbyPrefix = "htools:standby:";
 
 std::int64_t scaled(std::int64_t value, double factor) {
-  return static_cast<std::int64_t>(std::floor(factor * static_cast<double>(value)));
+  return floored(factor * static_cast<double>(value));
 }
 
 /// `factor` times the cluster's standard instance, without disks.
@@ -52,7 +52,7 @@ std::optional<double> largest_factor(const Cluster& cluster, const State& state,
     return !find_full_node(cluster, state, reference_instance(cluster.policy.standard, factor));
   };
   std::int64_t low = 1;
-  auto high = static_cast<std::int64_t>(std::ceil(too_much * 100));
+  auto high = truncated(std::ceil(too_much * 100));
   if (!fits(low)) return std::nullopt;
   while (high - low > 1) {
     const std::int64_t middle = low + (high - low) / 2;
