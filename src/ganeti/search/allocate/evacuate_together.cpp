@@ -96,7 +96,7 @@ Outcome<Evacuator::Moved> Evacuator::move_to(const Record& record, Plan plan) {
   auto half = move_primary(scope_, record, primary, plan.force);
   if (!half) return tl::unexpected(half.error());
   std::erase(plan.targets, primary);
-  return move_half(half->record, plan, std::move(half->job), half->overlay);
+  return move_half(half->record, plan, half->job, half->overlay);
 }
 
 std::vector<Evacuator::Leaving> Evacuator::set_of(const Leaving& one,

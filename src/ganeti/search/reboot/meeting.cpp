@@ -33,6 +33,7 @@ std::vector<NodeId> mirror_nodes(const Cluster& cluster, const RebootScene& scen
     if (!node.is_none() && !cluster[node].is_offline) held_mib[node] += cluster[one].disk_mib;
   }
   std::vector<NodeId> nodes;
+  nodes.reserve(held_mib.size());
   for (const auto& held : held_mib) nodes.push_back(held.first);
   std::ranges::stable_sort(nodes, std::greater(), [&](NodeId node) { return held_mib[node]; });
   return nodes;

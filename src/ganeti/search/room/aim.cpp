@@ -51,7 +51,7 @@ Help RoomAim::promise_of(InstanceId instance, std::size_t moves_left) {
   return moves_left > 1 || has_place_ || opens_a_place(instance) ? Help::There : Help::None;
 }
 
-Help RoomAim::help_of(InstanceId, const MoveEffect& effect) {
+Help RoomAim::help_of(InstanceId /*instance*/, const MoveEffect& effect) {
   const RoomLack::Outlook outlook = lack_.with(changed_nodes(effect));
   if (outlook.of_all.lack == 0) return Help::There;
   return outlook.of_relieved.primary.is_none() ? Help::Aside : Help::Nearer;

@@ -60,7 +60,7 @@ class Applier {
         in(set, step);
         return;
       case Action::MarkInstance:
-        if (LivePod* pod = edit_.instance(set, step.object, false)) pod->marked = true;
+        if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->marked = true;
         return;
       case Action::UpdateTemplate:
         if (wished != nullptr) update(set, *wished, step);
@@ -161,7 +161,7 @@ class Applier {
     if (is_v2()) {
       if (step.replicas_before == step.replicas_after) {  // an offline one taken back
         if (Store* store = live_.store_of(step.object)) store->state = StoreState::Up;
-        if (LivePod* pod = edit_.instance(set, step.object, false)) pod->updated = true;
+        if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->updated = true;
         return;
       }
       set.pods.push_back(edit_.fresh(set, step.object, set.replicas));
@@ -192,7 +192,7 @@ class Applier {
   }
 
   void in(LiveSet& set, const Line& step) {
-    LivePod* pod = edit_.instance(set, step.object, true);
+    LivePod* pod = LiveEdit::instance(set, step.object, true);
     if (pod == nullptr) return;
     const std::string name = pod->name;
     if (!is_v2()) {
@@ -253,7 +253,7 @@ class Applier {
   }
 
   void restart(LiveSet& set, const Line& step) {
-    LivePod* pod = edit_.instance(set, step.object, false);
+    LivePod* pod = LiveEdit::instance(set, step.object, false);
     if (pod == nullptr) return;
     pod->updated = true;
     pod->revision = set.update_revision;
