@@ -100,11 +100,11 @@ class Marks {
                          world_.spec.density(group.process_class), field);
     }
     if (reason == "pvc-spec") {
+      const std::int64_t has = group.volume ? group.volume->request_bytes : 0;
+      const std::int64_t wanted = world_.spec.processes[index(group.process_class)].volume.bytes;
       return fmt::format(
-          "the volume claim asks for another size or class ({} bytes -> {} bytes); existing claims "
-          "are never changed",
-          group.volume ? group.volume->request_bytes : 0,
-          world_.spec.processes[index(group.process_class)].volume.bytes);
+          "the volume claim asks for another size or class{}; existing claims are never changed",
+          has == wanted ? "" : fmt::format(" ({} bytes -> {} bytes)", has, wanted));
     }
     if (reason == "node-selector") return "nodeSelector differs between the pod and spec.processes";
     if (reason == "update-strategy") {
