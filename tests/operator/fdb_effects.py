@@ -78,6 +78,8 @@ def without_leaving(passes, leaving):
         for effect in effects:
             if effect.action == "mark-for-removal":
                 leaving.update(effect.targets)
+            if effect.action == "add-process-group":  # under the ID of one that has gone
+                leaving.difference_update(effect.targets)
             if effect.action == "sync-pod-config":
                 effect = effect._replace(targets=tuple(t for t in effect.targets if t not in leaving))
                 if not effect.targets:

@@ -3,9 +3,11 @@
 
 An entry excuses only what it takes out: everything else of the scenario must be equal."""
 import dataclasses
+import datetime
+import re
 import typing
 
-from fdb_effects import excluded_at_the_start, leaving_at_the_start
+from fdb_effects import excluded_at_the_start, leaving_at_the_start, of_operator
 
 
 @dataclasses.dataclass(frozen=True)
@@ -13,7 +15,7 @@ class Difference:
     name: str
     reason: str
     applies: typing.Callable  # (scenario, plan, theirs, ours) -> bool
-    without: typing.Callable  # (scenario, theirs, ours) -> (theirs, ours)
+    without: typing.Callable  # (scenario, plan, theirs, ours) -> (theirs, ours)
 
 
 def noted_as_sick(plan):
@@ -26,52 +28,100 @@ def stays_sick(scenario, plan, theirs, ours):
     return theirs.end == "stuck" and ours.end == "reconciled" and bool(left) and left == noted_as_sick(plan)
 
 
-def same_end(_scenario, theirs, ours):
+def same_end(_scenario, _plan, theirs, ours):
     return theirs._replace(end=ours.end), ours
 
 
-def stops_before_the_exclusion(_scenario, plan, _theirs, ours):
-    return ours.end == "stuck" and any(block["code"] == "zone-shortage" for block in plan["blocked"])
+def blocks_at(plan, gate):
+    return [block for block in plan["blocked"] if block["code"] == gate]
 
 
-def without_what_follows(_scenario, theirs, ours):
-    """Nothing from the exclusion on that ours does not have."""
-    passes, mine = [], sum(effect.action == "exclude" for effects in ours.passes for effect in effects)
-    for effects in theirs.passes:
-        kept = []
-        for effect in effects:
-            mine -= effect.action == "exclude"
-            if mine < 0:
-                return theirs._replace(passes=passes + ([kept] if kept else []), end=ours.end, ended=()), ours._replace(ended=())
-            kept.append(effect)
-        passes.append(kept)
+def stops_at(gate):
+    return lambda _scenario, plan, _theirs, _ours: bool(blocks_at(plan, gate))
+
+
+def first_effects(result, count):
+    """The outcome as if it were stuck after so many effects."""
+    passes = []
+    for effects in result.passes:
+        if count > 0:
+            passes.append(effects[:count])
+        count -= len(effects)
+    return result._replace(passes=passes, end="stuck", ended=())
+
+
+def until_the_exclusion(_scenario, _plan, theirs, ours):
+    """Both up to the first exclusion that ours does not have: from there on they speak of different clusters."""
+    mine = [effect for effects in ours.passes for effect in effects]
+    for count, effect in enumerate(effect for effects in theirs.passes for effect in effects):
+        if effect.action == "exclude" and effect not in mine:
+            return first_effects(theirs, count), first_effects(ours, count)
     return theirs, ours
 
 
-def only_prolongs(effects):
-    return bool(effects) and all(effect.action == "set-maintenance" for effect in effects)
+def until_the_hour_is_over(scenario, plan, theirs, ours):
+    """Both up to the time that the plan names for the removal."""
+    times = [time for block in blocks_at(plan, "no-address") for time in re.findall(r"from (\S+)Z on", block["text"])]
+    if not times:
+        return theirs, ours
+    seconds = (datetime.datetime.fromisoformat(min(times)) - datetime.datetime.fromisoformat(scenario["now"].rstrip("Z"))).total_seconds()
+    early = of_operator({**scenario, "passes": [effects for effects, at in zip(scenario["passes"], scenario["ats"]) if at <= seconds]})
+    return early._replace(end="stuck"), ours
+
+
+def shows_no_pod(scenario, _plan, _theirs, _ours):
+    return all(item["kind"] != "Pod" for item in scenario["kube"]["items"])
+
+
+def without_anything(_scenario, _plan, theirs, ours):
+    return first_effects(theirs, 0), first_effects(ours, 0)
+
+
+def only_repeats(effects):
+    return bool(effects) and all(effect.action in ("set-maintenance", "kill-processes") for effect in effects)
 
 
 def is_held_for_ever(_scenario, plan, theirs, _ours):
-    return only_prolongs(theirs.passes[-1] if theirs.passes else []) and any(block["code"] == "held-pods" for block in plan["blocked"])
+    return only_repeats(theirs.passes[-1] if theirs.passes else []) and bool(blocks_at(plan, "held-pods"))
 
 
-def without_prolonging(_scenario, theirs, ours):
+def without_repeating(_scenario, _plan, theirs, ours):
     passes = list(theirs.passes)
-    while passes and only_prolongs(passes[-1]):
+    while len(passes) > len(ours.passes) and only_repeats(passes[-1]):
         passes.pop()
     return theirs._replace(passes=passes), ours
+
+
+def resets_at_once(result):
+    return any(effect.action == "reset-maintenance" for effects in result.passes[:1] for effect in effects)
+
+
+def ends_maintenance_of_others(scenario, _plan, theirs, ours):
+    """A storage group of the zone is away, and the operator ends the maintenance all the same."""
+    database = scenario["status"]["cluster"]
+    there = {process["locality"].get("instance_id") for process in database.get("processes", {}).values()}
+    return resets_at_once(theirs) and not resets_at_once(ours) and any(
+        group["processClass"] == "storage" and group.get("faultDomain") == database.get("maintenance_zone") and group["processGroupID"] not in there
+        for group in scenario["cluster"]["status"]["processGroups"])
+
+
+def without_the_first_reset(_scenario, _plan, theirs, ours):
+    def without(result):
+        first = next((effect for effects in result.passes for effect in effects if effect.action == "reset-maintenance"), None)
+        passes = [[effect for effect in effects if effect is not first] for effects in result.passes]
+        return result._replace(passes=[effects for effects in passes if effects])
+    return without(theirs), without(ours)
 
 
 def moves_no_data(scenario, _plan, theirs, _ours):
     """Excluded before the start, still with the roles of storage servers, and the operator waits for them without end."""
     marked = leaving_at_the_start(scenario)
-    keep_roles = {process["locality"].get("instance_id") for process in scenario["status"]["cluster"]["processes"].values() if process.get("roles")}
+    keep_roles = {process["locality"].get("instance_id") for process in scenario["status"]["cluster"].get("processes", {}).values() if process.get("roles")}
     return not theirs.passes and theirs.end == "stuck" and bool(scenario["left"]) and set(scenario["left"]) <= (
         marked & excluded_at_the_start(scenario) & keep_roles)
 
 
-def without_the_leaving(scenario, theirs, ours):
+def without_the_leaving(scenario, _plan, theirs, ours):
     """Neither has what becomes of the groups that stay for want of room."""
     left = set(scenario["left"])
     passes = [[effect for effect in effects if not set(effect.targets) <= left] for effects in ours.passes]
@@ -84,8 +134,26 @@ DIFFERENCES = [
         "too few zones for the copies",
         "the operator excludes whatever the wished count asks for, and the database then has nowhere to put its copies; a plan stops before, "
         "and goes on with --allow-unsafe",
-        stops_before_the_exclusion,
-        without_what_follows,
+        stops_at("zone-shortage"),
+        until_the_exclusion,
+    ),
+    Difference(
+        "an address that no server has",
+        "the operator excludes the IP of a pod whose servers still go by that of its service, and deletes them with their data; a plan stops before",
+        stops_at("wrong-address"),
+        until_the_exclusion,
+    ),
+    Difference(
+        "a pod that never had an address",
+        "after an hour the operator removes it without exclusion; a plan does not wait for that: it stops, names the time and the ways out",
+        stops_at("no-address"),
+        until_the_hour_is_over,
+    ),
+    Difference(
+        "all pods are gone at once",
+        "a list without any pod looks like one for which pods were not asked, and those are taken to be there",
+        shows_no_pod,
+        without_anything,
     ),
     Difference(
         "a sick group stays sick",
@@ -95,9 +163,16 @@ DIFFERENCES = [
     ),
     Difference(
         "pods that a finalizer holds",
-        "the operator deletes them again and again, and prolongs the maintenance of their zone each time; a plan stops there and says so",
+        "the operator deletes them again and again, and prolongs the maintenance of their zone or restarts their servers each time; "
+        "a plan stops there and says so",
         is_held_for_ever,
-        without_prolonging,
+        without_repeating,
+    ),
+    Difference(
+        "whose maintenance it is",
+        "the groups that the operator waits for stand in keys of the database that no status shows; a plan waits for all storage of the zone",
+        ends_maintenance_of_others,
+        without_the_first_reset,
     ),
     Difference(
         "data that does not move",

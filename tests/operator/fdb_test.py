@@ -46,7 +46,7 @@ def differences(binary, scenario):
     excused = []
     for known in fdb_known.DIFFERENCES:
         if known.applies(scenario, plan, theirs, ours):
-            theirs, ours = known.without(scenario, theirs, ours)
+            theirs, ours = known.without(scenario, plan, theirs, ours)
             excused.append(known.name)
     return fdb_effects.compare(theirs, ours), excused
 

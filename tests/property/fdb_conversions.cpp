@@ -84,6 +84,25 @@ std::string problem_of(const Cluster& from, const ClusterSpec& wish, const Simul
   return to_brief(way.steps);
 }
 
+/// Takes `cluster` to the wish; what is wrong with the way otherwise.
+std::string convert(Cluster& cluster, const ClusterSpec& wish) {
+  const Simulation way = simulate(cluster, wish, {});
+  // The operator never ends these two in one edit (recorded scenario 065012): the plan has to say
+  // so, and they have to end one after the other.
+  if (wish.enable_tls != cluster.spec.enable_tls && wish.routing.dns_in_cluster_file &&
+      !cluster.spec.routing.dns_localities) {
+    if (way.ending != Ending::Blocked || way.steps.back().gate != "coordinators")
+      return "TLS and names at once are not blocked:\n" + to_brief(way.steps);
+    ClusterSpec first = cluster.spec;
+    first.enable_tls = wish.enable_tls;
+    const std::string text = convert(cluster, first);
+    return text.empty() ? convert(cluster, wish) : text;
+  }
+  std::string text = problem_of(cluster, wish, way);
+  cluster = end_of(cluster, way.world);
+  return text;
+}
+
 Case base_case(std::uint64_t seed) {
   Case it = make_case(seed, 0);
   for (ClusterSpec* spec : {&it.snapshot.spec, &it.desired})
@@ -100,14 +119,11 @@ std::string check(std::uint64_t seed) {
                                    ? 1U << (seed - 1)
                                    : static_cast<unsigned>(random.below(1U << kConversions.size()) &
                                                            random.below(1U << kConversions.size()));
-  Case it = base_case(seed);
-  const ClusterSpec wish = converted(it.snapshot.spec, conversions);
-  const Simulation forth = simulate(it.snapshot, wish, {});
-  if (const std::string text = problem_of(it.snapshot, wish, forth); !text.empty())
+  Cluster cluster = base_case(seed).snapshot;
+  const ClusterSpec start = cluster.spec;
+  if (const std::string text = convert(cluster, converted(start, conversions)); !text.empty())
     return text_of(conversions) + ", forth:\n" + text;
-  Cluster end = end_of(it.snapshot, forth.world);
-  const Simulation back = simulate(end, it.snapshot.spec, {});
-  if (const std::string text = problem_of(end, it.snapshot.spec, back); !text.empty())
+  if (const std::string text = convert(cluster, start); !text.empty())
     return text_of(conversions) + ", back:\n" + text;
   return "";
 }

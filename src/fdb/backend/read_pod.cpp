@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "ballast/fdb/backend/canonical.hpp"
 #include "ballast/fdb/model/address.hpp"
 #include "ballast/kube/objects.hpp"
 
@@ -142,6 +143,31 @@ void read_claim_name(const Tree& object, Pod& pod) {
   }
 }
 
+/// Kubernetes appends these to every pod, whatever its template says.
+bool is_default_toleration(const Tree& toleration) {
+  const std::string key = text_at(toleration, {"key"});
+  return (key == "node.kubernetes.io/not-ready" || key == "node.kubernetes.io/unreachable") &&
+         text_at(toleration, {"tolerationSeconds"}) == "300";
+}
+
+/// Every pod of the operator refers to its public address; one that does not was cut down by hand.
+void read_whole_spec(const Tree& object, Pod& pod) {
+  const Tree* given = object.find("spec");
+  if (given == nullptr || !given->is_map()) return;
+  Tree spec = *given;
+  if (Tree* list = spec.find("tolerations"); list != nullptr && list->is_list())
+    std::erase_if(list->items(), is_default_toleration);
+  auto fields = leaves_of(spec);
+  const auto refers_to = [&fields](std::string_view variable) {
+    const std::string end = fmt::format(".env[{}].valueFrom.fieldRef.fieldPath", variable);
+    return std::ranges::any_of(fields,
+                               [&](const auto& field) { return field.first.ends_with(end); });
+  };
+  if (!refers_to("FDB_PUBLIC_IP")) return;
+  pod.knows_own_ip = refers_to("FDB_POD_IP");
+  pod.fields = std::make_shared<const decltype(fields)>(std::move(fields));
+}
+
 void read_version(Pod& pod) {
   for (const Container& container : pod.containers) {
     const bool is_main = container.name == "foundationdb";
@@ -197,6 +223,7 @@ Pod pod_of(const Tree& object, const ObjectMeta& metadata, ProcessClass c,
   pod.is_isolated = annotation(metadata, "isolate-process-group") == "true";
   read_claim_name(object, pod);
   read_version(pod);
+  read_whole_spec(object, pod);
   return pod;
 }
 

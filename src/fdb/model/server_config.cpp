@@ -84,7 +84,7 @@ std::vector<std::string> listed_arguments(const CommandInputs& inputs, ProcessCl
   arguments.push_back("--locality_instance_id=" + env.group);
   arguments.push_back("--locality_machineid=" + env.machine);
   arguments.push_back("--locality_zoneid=" + env.zone);
-  if (names_listen_address(spec)) {
+  if (names_listen_address(spec) && inputs.status->has_listen_ips) {
     arguments.push_back("--listen_address=" + public_address(inputs.status->required,
                                                              bracketed(env.pod_ip, image),
                                                              env.process));

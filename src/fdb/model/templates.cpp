@@ -2,6 +2,7 @@
 #include "ballast/fdb/model/templates.hpp"
 
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/server_config.hpp"
 
 namespace ballast::fdb {
 
@@ -13,6 +14,7 @@ Pod templated_pod(const ClusterSpec& spec, std::string_view cluster, const Proce
   pod.image_type = spec.image_type;
   pod.ip_family = spec.routing.ip_family;
   pod.public_ip_source = spec.routing.public_ip_source;
+  pod.knows_own_ip = names_listen_address(spec);
   pod.node_selector = wanted.node_selector;
   pod.containers = wanted.containers;
   pod.init_containers = wanted.init_containers;

@@ -278,6 +278,7 @@ TEST_CASE("a pod that is made again brings back the coordinator that the snapsho
   for (const bool is_remade : {true, false}) {
     CAPTURE(is_remade);
     Case it = make_case(3, 0);
+    it.snapshot.spec.routing.headless_service = it.desired.routing.headless_service = true;
     it.snapshot.database.is_given = true;
     World world = make_world(it.snapshot, it.desired, {});
     Member& group = *std::ranges::find(world.groups, "log-1", &Member::id);
@@ -295,6 +296,7 @@ TEST_CASE("a pod that is made again brings back the coordinator that the snapsho
 
 TEST_CASE("a coordinator that has a name comes back with the pod that is just starting") {
   Case it = make_case(3, 0);
+  it.snapshot.spec.routing.headless_service = it.desired.routing.headless_service = true;
   it.snapshot.database.is_given = true;
   it.snapshot.status.is_configured = it.snapshot.status.required.non_tls = true;
   ProcessGroup& group = group_of(it, "log-1");

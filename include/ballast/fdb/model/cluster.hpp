@@ -27,6 +27,7 @@ struct ClusterStatus {
   std::string connection_string;
   std::optional<DatabaseConfiguration> configuration;
   RequiredAddresses required;
+  bool has_listen_ips = true;  ///< hasListenIPsForAllPods: start commands may name the pod's own IP
   std::vector<int> storage_densities;
   std::vector<int> log_densities;
   std::vector<ImageType> image_types;

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -41,6 +43,10 @@ struct Pod {
   std::string claim_name;       ///< of the data volume
   std::string version;          ///< tag of the main image; empty: not known
   std::string sidecar_version;  ///< tag of the sidecar's image; empty: not known
+  /// Leaves of its spec, named as those of a template. Null unless the pod was given whole, so
+  /// that what is not among them is not in the pod. Shared: worlds are copied often.
+  std::shared_ptr<const std::map<std::string, std::string>> fields;
+  bool knows_own_ip = true;  ///< its environment names it, so servers can be told to listen there
   bool is_isolated = false;
   bool is_assumed = false;    ///< no pods were given: made up from the spec
   bool spec_differs = false;  ///< from the wanted pod spec (see the planner's rule)

@@ -24,6 +24,7 @@ std::vector<std::string> ids_where(const Cluster& cluster, const Holds& holds) {
 std::optional<int> step_with(const std::vector<TraceStep>& steps, Action action,
                              const std::string& id) {
   for (std::size_t i = 0; i < steps.size(); ++i) {
+    if (action == Action::Exclude && !excludes_servers(steps[i])) continue;
     const auto& targets = steps[i].targets;
     if (steps[i].action == action && std::ranges::find(targets, id) != targets.end())
       return static_cast<int>(i) + 1;

@@ -22,6 +22,14 @@ bool takes_pods(const TraceStep& step) {
   return step.action == Action::DeletePod && step.reconciler == Reconciler::UpdatePods;
 }
 
+/// How many coordinators have to come back for a database that is down to have its quorum.
+int lacking_coordinators(const Evidence& evidence) {
+  const Database& db = evidence.snapshot.database;
+  if (evidence.options.assume_healthy || db.is_available || db.coordinators.empty()) return 0;
+  const auto reachable = std::ranges::count_if(db.coordinators, &CoordinatorState::is_reachable);
+  return static_cast<int>(std::ssize(db.coordinators) / 2 + 1 - reachable);
+}
+
 /// What the snapshot lacks of its fault tolerance; configuring the database may bring it back.
 std::optional<std::string> first_lack(const Evidence& evidence) {
   const Database& db = evidence.snapshot.database;
@@ -34,7 +42,8 @@ std::optional<std::string> first_lack(const Evidence& evidence) {
         return fmt::format("{} replicas remain", left);
     }
   }
-  return db.is_available ? std::nullopt : std::optional<std::string>("the database is down");
+  if (db.is_available || lacking_coordinators(evidence) > 0) return std::nullopt;
+  return "the database is down";
 }
 
 bool is_missed(const ProcessGroup& group) {
@@ -66,7 +75,7 @@ class Lack {
   }
   void apply(const TraceStep& step) {
     if (step.action == Action::ConfigureDatabase) text_.reset();
-    const bool brings_back = step.action == Action::CreatePod || step.action == Action::Exclude ||
+    const bool brings_back = step.action == Action::CreatePod || excludes_servers(step) ||
                              step.action == Action::DropProcessGroup ||
                              (step.action == Action::Wait && step.gate == "exclusion-complete");
     if (!brings_back) return;
@@ -82,6 +91,30 @@ class Lack {
 
   std::optional<std::string> text_;
   bool is_explained_ = false;
+  std::set<std::string> away_;
+};
+
+/// A quorum that the snapshot lacks, until enough of the groups that it misses have pods again.
+class LostQuorum {
+ public:
+  explicit LostQuorum(const Evidence& evidence) : lacking_(lacking_coordinators(evidence)) {
+    for (const ProcessGroup& group : evidence.snapshot.groups) {
+      if (!is_stateful(group.process_class) || !group.processes.empty()) continue;
+      if (is_starting(evidence.snapshot, evidence.desired, group)) {
+        --lacking_;
+      } else {
+        away_.insert(group.id);
+      }
+    }
+  }
+  void apply(const TraceStep& step) {
+    if (step.action != Action::CreatePod) return;
+    for (const std::string& id : step.targets) lacking_ -= static_cast<int>(away_.erase(id));
+  }
+  [[nodiscard]] bool lasts() const { return lacking_ > 0; }
+
+ private:
+  int lacking_;
   std::set<std::string> away_;
 };
 
@@ -153,14 +186,18 @@ class DataZones {
 class Copies final : public Rule {
  public:
   explicit Copies(const Evidence& evidence)
-      : Rule(evidence), lack_(evidence), data_(evidence, ProcessClass::Storage) {}
+      : Rule(evidence),
+        lack_(evidence),
+        quorum_(evidence),
+        data_(evidence, ProcessClass::Storage) {}
 
  private:
   void take(const TraceStep& step) override {
     lack_.apply(step);
+    quorum_.apply(step);
     const bool removes = step.action == Action::DeleteResources;
-    if (is_guarded(evidence_) && lack_.text() && (takes_pods(step) || removes))
-      complain("takes pods although " + *lack_.text());
+    if (is_guarded(evidence_) && (lack_.text() || quorum_.lasts()) && (takes_pods(step) || removes))
+      complain("takes pods although " + lack_.text().value_or("the database is down"));
     const int before = data_.count();
     for (const std::string& id : step.targets) follow(step, id);
     const bool by_zone = evidence_.desired.automation.deletion_mode != Mode::All;
@@ -181,7 +218,7 @@ class Copies final : public Rule {
     const auto c = class_of(evidence_, id);
     if (step.action == Action::AddProcessGroup) data_.add(evidence_, id);
     if (step.action == Action::CreatePod) down_.bring_back(id);
-    if (step.action == Action::Exclude) data_.empty(id);
+    if (excludes_servers(step)) data_.empty(id);
     // What a finalizer holds is deleted in vain; whether its copies are missed, and when they lie
     // elsewhere, the operator learns from the database before it takes the next.
     const bool is_held = group != nullptr && group->pod && group->pod->is_held;
@@ -190,6 +227,7 @@ class Copies final : public Rule {
   }
 
   Lack lack_;
+  LostQuorum quorum_;
   DownZones down_;
   DataZones data_;
 };

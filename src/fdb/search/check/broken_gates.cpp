@@ -61,7 +61,7 @@ class Counted {
         leaving_.erase(id);
         lose(id);
       }
-      if (step.action != Action::Exclude) continue;
+      if (!excludes_servers(step)) continue;
       lose(id);
       leaving_[id] = step.at;
       // The one that the removal itself makes only returns once nothing is left there.

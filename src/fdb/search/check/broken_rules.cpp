@@ -9,6 +9,7 @@
 
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 
 #include "rule.hpp"
 
@@ -47,6 +48,8 @@ class Lives final : public Rule {
     skipped_.insert(without.begin(), without.end());
     for (const ProcessGroup& group : evidence.snapshot.groups) {
       lives_[group.id] = first_life(evidence.snapshot, group);
+      // The operator does delete these with their data; the plan tells it as a danger.
+      if (has_unchecked_exclusion(evidence.snapshot.database, group)) skipped_.insert(group.id);
       const bool has_nothing = !evidence.by_locality() && group.addresses.empty();
       if (group.exclusion_skipped || group.process_class == ProcessClass::Test || has_nothing)
         skipped_.insert(group.id);
@@ -69,6 +72,7 @@ class Lives final : public Rule {
       case Action::MarkForRemoval:
         return mark(id);
       case Action::AddProcessGroup:
+        if (class_of(evidence_, id) == ProcessClass::Test) skipped_.insert(id);
         if (!lives_.emplace(id, Life::Present).second)
           complain(id, "is added although its ID is in use");
         return;
@@ -118,6 +122,7 @@ class Lives final : public Rule {
     Life* life = find(id, "is excluded");
     if (life == nullptr) return;
     if (*life == Life::Present) return complain(id, "is excluded but not marked");
+    if (!excludes_servers(step)) return;
     // The removal asks the database once more about groups that nobody sees.
     const bool is_empty = *life == Life::Deleted || *life == Life::Excluded;
     if (is_empty && step.reconciler == Reconciler::RemoveProcessGroups) return;

@@ -36,7 +36,7 @@ class CopyFollower {
   }
 
   void apply(const TraceStep& step, int number) {
-    if (step.action == Action::Exclude) excluded_.insert(step.targets.begin(), step.targets.end());
+    if (excludes_servers(step)) excluded_.insert(step.targets.begin(), step.targets.end());
     if (step.action == Action::CreatePod) {
       for (const std::string& id : step.targets) made_again(id, number);
     }

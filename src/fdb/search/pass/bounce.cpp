@@ -17,16 +17,18 @@ bool never_restarts(const Member& group) {
          group.conditions.has(Condition::ResourcesTerminating);
 }
 
-/// Away for so long that restarts go on without it.
-bool is_ignored(const World& world, const Member& group) {
+/// From when on it has been away for so long that restarts go on without it.
+std::optional<Time> ignored_from(const World& world, const Member& group) {
   const Automation& rules = world.spec.automation;
-  const Conditions& conditions = group.conditions;
-  if (conditions.has(Condition::MissingProcesses) &&
-      conditions.since(Condition::MissingProcesses) < world.now - rules.ignore_missing_seconds) {
-    return true;
+  std::optional<Time> from;
+  for (const auto& [condition, seconds] :
+       {std::pair(Condition::MissingProcesses, rules.ignore_missing_seconds),
+        std::pair(Condition::PodPending, rules.ignore_pending_seconds)}) {
+    if (!group.conditions.has(condition)) continue;
+    const Time over = group.conditions.since(condition) + seconds + 1;
+    from = std::min(from.value_or(over), over);
   }
-  return conditions.has(Condition::PodPending) &&
-         conditions.since(Condition::PodPending) < world.now - rules.ignore_pending_seconds;
+  return from;
 }
 
 bool is_spared(const World& world, const Member& group) {
@@ -150,10 +152,23 @@ bool are_all_ready(World& world, const Readiness& readiness, const std::vector<M
 /// The group as one that an upgrade waits for.
 void await(const World& world, const Member& group, Readiness& readiness) {
   readiness.missing.push_back(group.id);
-  if (!group.conditions.has(Condition::MissingProcesses)) return;
-  const Time over = group.conditions.since(Condition::MissingProcesses) +
-                    world.spec.automation.ignore_missing_seconds + 1;
-  readiness.ignored_from = std::max(readiness.ignored_from.value_or(over), over);
+  readiness.ignored_from = std::max(readiness.ignored_from, ignored_from(world, group));
+}
+
+/// The conditions of a pod that has hung for long stay as they are, also once its servers run the
+/// wanted command: the operator restarts them again and again.
+bool restarts_in_vain(World& world, const std::vector<Member*>& matches) {
+  const auto is_in_vain = [&world](const Member* group) {
+    const Pod* pod = group->pod ? &*group->pod : nullptr;
+    return pod != nullptr && pod->is_held && pod->terminating_since &&
+           group->processes.front().command ==
+               world.command_id(group->process_class, pod->image_type, pod->servers);
+  };
+  if (world.is_upgrading || !std::ranges::all_of(matches, is_in_vain)) return false;
+  world.block(Reconciler::BounceProcesses, "held-pods", ids_of(matches),
+              "finalizers hold the pods: the operator restarts their servers again and again");
+  world.end_pass(15);
+  return true;
 }
 
 std::string kill_command(const std::vector<Member*>& groups, int& processes) {
@@ -197,14 +212,14 @@ void bounce_processes(World& world) {
       if (!group.processes.empty()) matches.push_back(&group);
       continue;
     }
-    if (is_ignored(world, group)) {
+    if (const auto from = ignored_from(world, group); from && *from <= world.now) {
       ++readiness.ignored[c];
       continue;
     }
     if (group.pod_created || !is_match(world, group) || group.processes.empty())
       await(world, group, readiness);
-    if (group.pod_created) continue;
     has_old_config = has_old_config || group.conditions.has(Condition::IncorrectConfigMap);
+    if (group.pod_created) continue;
     if (!is_match(world, group) || group.processes.empty() || is_spared(world, group)) continue;
     lacks_address = lacks_address || group.processes.front().addresses.empty();
     matches.push_back(&group);
@@ -216,11 +231,12 @@ void bounce_processes(World& world) {
     return;
   }
   if (has_old_config || lacks_address) {
+    if (readiness.ignored_from) world.look_again("pod-config", readiness.ignored_from);
     world.delay_pass(2);
     return;
   }
   if (world.is_upgrading && !are_all_ready(world, readiness, matches)) return;
-  if (!may_restart(world, ids)) return;
+  if (!may_restart(world, ids) || restarts_in_vain(world, matches)) return;
   if (!takes_lock(world, Reconciler::BounceProcesses, ids) || !all_staged(world, ids)) {
     world.end_pass(15);
     return;

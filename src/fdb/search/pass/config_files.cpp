@@ -122,8 +122,7 @@ void update_config_map(World& world) {
 }
 
 bool can_sync(const Member& group) {
-  return group.pod->phase == Phase::Running && !group.pod->terminating_since &&
-         !group.carried.has(Condition::SidecarUnreachable) &&
+  return group.pod->phase == Phase::Running && !group.carried.has(Condition::SidecarUnreachable) &&
          !group.carried.has(Condition::PodPending);
 }
 
@@ -142,7 +141,7 @@ void update_pod_config(World& world) {
   std::vector<std::string> late;
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
-    if (!group.pod || group.pod_created) continue;
+    if (!group.pod || (group.pod_created && !world.pass.config_map_written)) continue;
     const int wanted =
         world.config_id(group.process_class, group.pod->image_type, group.pod->servers);
     if (group.pod->config == wanted) continue;
@@ -152,7 +151,7 @@ void update_pod_config(World& world) {
       world.rouse(group);
       continue;
     }
-    if (!can_sync(group)) continue;
+    if (group.pod->terminating_since || !can_sync(group)) continue;
     const bool is_expected =
         world.is_upgrading || group.conditions.has(Condition::IncorrectConfigMap);
     if (world.pass.config_map_written || !is_expected || lagged_just_now(world, *group.pod)) {
@@ -174,9 +173,7 @@ void update_pod_config(World& world) {
       is_new = is_new || !group.conditions.has(Condition::IncorrectConfigMap);
       group.conditions.set(Condition::IncorrectConfigMap, world.now);
     }
-    world.pass.waits.emplace_back();
-    world.pass.waits.back().gate = "pod-config";
-    world.pass.waits.back().until = world.now + kLook;
+    world.look_again("pod-config", world.now + kLook);
     is_new ? world.end_pass(kLook) : world.delay_pass(kLook);
   }
   if (ready.empty()) return;

@@ -138,7 +138,6 @@ void configure_database(World& world) {
   const DatabaseConfiguration live =
       comparable_configuration(*world.db.configuration, world.wanted_configuration);
   if (live == world.wanted_configuration) return;
-  if (world.is_upgrading) return;
   const Reconciler self = Reconciler::UpdateDatabaseConfiguration;
   if (has_lag(world) ||
       !passes(world, {self, world.options.flags.uptime_for_configuration, true, {}, true})) {
@@ -158,6 +157,7 @@ void configure_database(World& world) {
     world.delay_pass(10);
     return;
   }
+  world.release_gate(self, "recovery-age");
   TraceStep& step = world.emit(self, Action::ConfigureDatabase, {}, configure_text(next, false));
   step.changes = configuration_changes(live, next);
   step.unserved = unserved(world, live, next);

@@ -81,6 +81,10 @@ Pod pod_for(World& world, const Member& group) {
   if (world.is_upgrading)
     pod.version = pod.sidecar_version = to_string(world.status.running_version);
   pod.config = world.config_id(group.process_class, pod.image_type, pod.servers);
+  // Made before the map has an entry for its kind, it is noted with the hash of a map without it.
+  if (!world.config_map.contains(monitor_key(group.process_class, pod.image_type, pod.servers)) &&
+      world.config_map_epoch == 0 && world.has_config_map && !world.is_seed())
+    pod.config = -1;
   if (world.spec.uses_distribution()) pod.distribution_key = group.fault_domain;
   return pod;
 }

@@ -11,6 +11,7 @@
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 #include "ballast/fdb/search/world/sizes.hpp"
 #include "ballast/fdb/search/world/space.hpp"
 
@@ -29,6 +30,7 @@ Standing standing(const World& world, const Member& group) {
     return Standing::NotConcerned;
   if (world.db.exclusions.contains(locality_target(group.id))) return Standing::Ongoing;
   if (world.by_locality()) return Standing::ToExclude;
+  if (escapes_exclusion(world, group)) return Standing::Ongoing;  // the removal tells the dead end
   if (group.addresses.empty()) return Standing::Ongoing;
   const bool all =
       std::all_of(group.addresses.begin(), group.addresses.end(),
@@ -77,11 +79,6 @@ std::vector<std::string> ids(const std::vector<Group*>& groups) {
   std::vector<std::string> list;
   for (const Member* group : groups) list.push_back(group->id);
   return list;
-}
-
-std::vector<std::string> targets_of(const World& world, const Member& group) {
-  if (world.by_locality()) return {locality_target(group.id)};
-  return group.addresses;
 }
 
 void add_bytes(const World& world, TraceStep& step, const std::vector<const Member*>& leaving) {
@@ -174,7 +171,7 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, Findings fin
   std::string command = "exclude no_wait";
   bool hits_coordinator = false;
   for (Member* group : leaving) {
-    for (const std::string& target : targets_of(world, *group)) {
+    for (const std::string& target : exclusion_targets(world, *group)) {
       if (world.db.exclusions.insert(target).second) command += " " + target;
     }
     hits_coordinator = hits_coordinator || group->is_coordinator();

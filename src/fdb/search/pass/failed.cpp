@@ -165,11 +165,7 @@ void replace_failed(World& world) {
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
     if (group.is_marked() || contains(world.spec.buggify.crash_loop, group.id)) continue;
-    // The maintenance of a zone keeps its storage servers from being replaced, and no others.
-    const bool is_maintained = !world.db.maintenance_zone.empty() &&
-                               group.process_class == ProcessClass::Storage &&
-                               group.fault_domain == world.db.maintenance_zone;
-    if (is_maintained) continue;
+    if (is_maintained(world.db, group)) continue;
     const auto condition = failure(world, group, taints_allowed);
     const bool skips = group.addresses.empty() && !world.by_locality() && !world.is_seed();
     if (skips && !is_tolerant) continue;

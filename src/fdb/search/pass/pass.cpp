@@ -8,6 +8,7 @@
 
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "ballast/fdb/search/world/listen_addresses.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -125,7 +126,8 @@ void tell_work_under_way(World& world) {
   std::vector<std::string> vanishing;
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
-    if (group.exclude_running && !group.exclusion_told) moving.push_back(&group);
+    if (group.exclude_running && !group.exclusion_told && !group.exclusion_skipped)
+      moving.push_back(&group);
     group.exclusion_told = group.exclusion_told || group.exclude_running;
     if (!is_vanishing(world, group) || group.resources_deleted || group.pod_deleted) continue;
     vanishing.push_back(group.id);
@@ -160,31 +162,73 @@ bool is_quiet(const World& world, std::size_t first_step) {
          });
 }
 
+/// By the status that the pass has read, which lacks a maintenance that the pass itself began.
+bool was_maintained(const World& world, const Member& group) {
+  return is_maintained(world.db, group) &&
+         std::ranges::none_of(world.maintenance_groups,
+                              [&](const auto& entry) { return entry.second == world.now; });
+}
+
+/// The last look at the groups of a maintenance that begins: what is noted now stays until it ends.
+void note_synced_files(World& world) {
+  for (const auto& [id, since] : world.maintenance_groups) {
+    Member* group = world.find(id);
+    if (group == nullptr || !group->pod || was_maintained(world, *group)) continue;
+    const Pod& pod = *group->pod;
+    if (pod.config == world.config_id(group->process_class, pod.image_type, pod.servers))
+      group->conditions.clear(Condition::IncorrectConfigMap);
+  }
+}
+
 /// A pass that gets to its end updates the status once more: the moment from which deleted groups
 /// are known to terminate, and from which the wait between removals counts.
 void note_terminating(World& world) {
   for (const std::size_t i : world.departing()) {
     Member& group = world.groups[i];
-    if (group.resources_deleted && group.is_leaving())
+    const bool goes = group.resources_deleted || (group.pod && group.pod->terminating_since);
+    if (goes && group.is_leaving() && !was_maintained(world, group))
       group.conditions.set(Condition::ResourcesTerminating, world.now);
   }
+}
+
+/// With names in the cluster file pods are made before all else, also before the services whose
+/// addresses they need. A group that never had an address is new: its pass is still under way.
+bool stops_for_want_of_service(World& world) {
+  if (world.spec.routing.public_ip_source != IpSource::Service) return false;
+  std::vector<std::string> ids;
+  for (const std::size_t i : world.awake()) {
+    const Member& group = world.groups[i];
+    if (!group.pod && !group.has_service && !group.is_leaving() && !group.addresses.empty())
+      ids.push_back(group.id);
+  }
+  if (ids.empty()) return false;
+  world.block(
+      Reconciler::AddPods, "no-service", std::move(ids),
+      "has neither pod nor service: each pass fails at the pod, before it would make the service");
+  world.end_pass(10);
+  return true;
 }
 
 /// The steps of release 2.33. Once a pass was quiet, only the status and the removals are looked at
 /// until the status changes: thousands of zones may have to be emptied one by one.
 void run_today(World& world) {
   const std::size_t first_step = world.steps.size();
-  const bool was_quiet = world.is_quiet && !world.options.runs_every_step;
+  const bool was_quiet =
+      world.is_quiet && world.config_map_epoch == world.epoch() && !world.options.runs_every_step;
   const bool uses_names = world.status.is_configured && world.spec.routing.dns_in_cluster_file;
-  if (!was_quiet && uses_names) add_pods(world);
+  if (!was_quiet && uses_names) {
+    if (stops_for_want_of_service(world)) return;
+    add_pods(world);
+  }
   world.pass.is_quiet = was_quiet;
   update_status(world);
   world.capture();
-  if (!was_quiet || world.steps.size() != first_step) {
+  const bool is_map_due = world.config_map_epoch != world.epoch();
+  if (!was_quiet || is_map_due || world.steps.size() != first_step) {
     world.pass.is_quiet = false;
     run_all(world, kBeforeRemoval);
-    if (world.pass.has_ended) return;
     world.is_quiet = is_quiet(world, first_step);
+    if (world.pass.has_ended) return;
   }
   remove_groups(world);
   world.capture();
@@ -192,6 +236,8 @@ void run_today(World& world) {
   remove_services(world);
   world.capture();
   note_terminating(world);
+  note_synced_files(world);
+  follow_listen_addresses(world);
 }
 
 /// The database ends a maintenance by itself when its time is over. Until then that is one of the
@@ -200,9 +246,7 @@ void follow_maintenance(World& world) {
   const auto& until = world.db.maintenance_until;
   if (world.db.maintenance_zone.empty() || !until) return;
   if (*until <= world.now) return end_maintenance(world);
-  world.pass.waits.emplace_back();
-  world.pass.waits.back().gate = "maintenance";
-  world.pass.waits.back().until = until;
+  world.look_again("maintenance", until);
 }
 
 }  // namespace

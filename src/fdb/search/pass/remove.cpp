@@ -21,10 +21,7 @@ namespace {
 constexpr Reconciler kSelf = Reconciler::RemoveProcessGroups;
 constexpr const char* kUnknownZone = "foundationdb.org/unknown";
 
-bool is_gone(const Member& group) {
-  return !group.pod && !group.volume && !group.has_service &&
-         group.conditions.has(Condition::ResourcesTerminating);
-}
+bool is_gone(const Member& group) { return !group.pod && !group.volume && !group.has_service; }
 
 /// Some of its resources are there and nobody deletes them: a deletion that was lost is repeated.
 bool has_leftovers(const Member& group) {
@@ -155,6 +152,7 @@ std::vector<std::string> listed(const World& world, const Member& group) {
 
 /// Whether `listed` has anything, mostly without asking it: at each pass that waits there are many.
 bool is_listed(const World& world, const Member& group) {
+  if (group.process_class == ProcessClass::Test) return false;  // testers are never included
   const bool is_certain =
       !group.exclusion_skipped && (world.by_locality() || !group.addresses.empty());
   return is_certain || !listed(world, group).empty();
@@ -263,7 +261,8 @@ void remove_groups(World& world) {
   // Nothing is to be deleted of a group that lost all it had, or whose rest is terminating.
   for (Member* group : chosen) {
     if (has_leftovers(*group)) continue;
-    group->conditions.set(Condition::ResourcesTerminating, world.now);
+    if (!is_maintained(world.db, *group))
+      group->conditions.set(Condition::ResourcesTerminating, world.now);
     terminating.push_back(group);
   }
   std::erase_if(chosen, [](const Member* group) { return !has_leftovers(*group); });

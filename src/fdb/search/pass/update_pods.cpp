@@ -47,6 +47,8 @@ std::vector<Member*> candidates(World& world) {
     Member& group = world.groups[i];
     if (!is_looked_at(world, group) || !group.pod || group.pod_created) continue;
     if (!group.pod->spec_differs) continue;
+    // The operator asks the pod for its zone, and passes over one that cannot answer.
+    if (group.pod->phase != Phase::Running) continue;
     if (!replacement_reason(world, group).empty()) continue;
     list.push_back(&group);
   }
@@ -165,9 +167,7 @@ void update_pods(World& world) {
   if (list.empty() || !apply_zone_limit(world, list)) return;
   if (is_unsettled(world)) {
     world.delay_pass(15);
-    world.pass.waits.emplace_back();
-    world.pass.waits.back().gate = "pods-settled";
-    world.pass.waits.back().until = world.now + 15;
+    world.look_again("pods-settled", world.now + 15);
     return;
   }
   const Automation& rules = world.spec.automation;
@@ -252,40 +252,6 @@ void check_maintenance(World& world) {
   end_maintenance(world);
 }
 
-void update_metadata(World& world) {
-  std::vector<std::string> pods;
-  std::vector<std::string> volumes;
-  for (const std::size_t i : world.awake()) {
-    Member& group = world.groups[i];
-    if (group.conditions.has(Condition::ResourcesTerminating)) continue;
-    if (group.pod && !group.pod_created && group.pod->metadata_differs) {
-      group.pod->metadata_differs = false;
-      // From now on the pod is taken for one that was made so.
-      group.pod->public_ip_source = world.spec.routing.public_ip_source;
-      group.carried.clear(Condition::IncorrectPodMetadata);
-      group.conditions.clear(Condition::IncorrectPodMetadata);
-      pods.push_back(group.id);
-    }
-    if (group.volume && group.volume->metadata_differs) {
-      group.volume->metadata_differs = false;
-      group.conditions.clear(Condition::MissingPvc);
-      volumes.push_back(group.id);
-    }
-  }
-  if (!pods.empty()) {
-    TraceStep& step =
-        world.emit(Reconciler::UpdateMetadata, Action::UpdatePodMetadata, std::move(pods));
-    step.because = "labels or annotations differ; patched in place, nothing restarts";
-    step.changes = metadata_changes(world, step.targets, false);
-  }
-  if (!volumes.empty()) {
-    TraceStep& step =
-        world.emit(Reconciler::UpdateMetadata, Action::UpdatePvcMetadata, std::move(volumes));
-    step.because = "labels or annotations of the claims differ; patched in place";
-    step.changes = metadata_changes(world, step.targets, true);
-  }
-}
-
 void delete_terminal_pods(World& world) {
   std::vector<std::string> old;
   for (const std::size_t i : world.awake()) {
@@ -294,12 +260,11 @@ void delete_terminal_pods(World& world) {
         group.conditions.has(Condition::ResourcesTerminating))
       continue;
     if (group.pod->phase != Phase::Failed && group.pod->phase != Phase::Succeeded) continue;
+    if (is_terminating(&group)) continue;
     const std::int64_t age = world.now - group.pod->created.value_or(0);
     if (age < world.options.flags.terminal_pod_age) {
       world.delay_pass(world.options.flags.terminal_pod_age - age);
-      world.pass.waits.emplace_back();
-      world.pass.waits.back().gate = "terminal-pod";
-      world.pass.waits.back().until = world.now + world.options.flags.terminal_pod_age - age;
+      world.look_again("terminal-pod", world.now + world.options.flags.terminal_pod_age - age);
       continue;
     }
     group.pod_deleted = true;

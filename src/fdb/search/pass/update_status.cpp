@@ -7,6 +7,7 @@
 
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
+#include "ballast/fdb/search/world/listen_addresses.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -69,7 +70,7 @@ void reach_sidecar(Member& group) {
 
 void process_conditions(World& world, Member& group) {
   Conditions& conditions = group.conditions;
-  const bool knows = world.db.is_given || group.was_touched;
+  const bool knows = world.db.is_given || group.was_touched || group.pod_created;
   reach_sidecar(group);
   const bool is_missing = group.reporting() < world.expected_processes(group);
   if (knows) conditions.assign(Condition::MissingProcesses, is_missing, world.now);
@@ -106,7 +107,9 @@ bool has_other_hash(const World& world, const Member& group) {
 bool pod_conditions(World& world, Member& group) {
   Conditions& conditions = group.conditions;
   const Pod& pod = *group.pod;
-  conditions.assign(Condition::IncorrectPodSpec, pod.spec_differs, world.now);
+  // The new image is asked of pods once the servers run it; one that hangs is not asked again.
+  if (!(world.is_upgrading && pod.terminating_since))
+    conditions.assign(Condition::IncorrectPodSpec, pod.spec_differs, world.now);
   conditions.assign(Condition::IncorrectPodMetadata, pod.metadata_differs, world.now);
   if (!pod.sidecar_version.empty()) {
     conditions.assign(Condition::IncorrectSidecarImage,
@@ -114,7 +117,10 @@ bool pod_conditions(World& world, Member& group) {
   }
   const int config = world.config_id(group.process_class, pod.image_type, pod.servers);
   // While versions change, the files are compared and not the hash that is noted of them.
-  const bool is_synced = pod.config == config || (world.is_upgrading && can_sync(group));
+  // A pod of this very pass is held against the map that it was made with.
+  const bool is_ahead = group.pod_created && pod.created == world.now && pod.config == -1;
+  const bool is_synced = pod.config == config || is_ahead ||
+                         (world.is_upgrading && (group.is_marked() || can_sync(group)));
   conditions.assign(Condition::IncorrectConfigMap, !is_synced, world.now);
   conditions.assign(Condition::MissingService,
                     world.spec.routing.public_ip_source == IpSource::Service && !group.has_service,
@@ -165,18 +171,13 @@ void taint_conditions(World& world, Member& group) {
   if (world.now >= *replaced_from) {
     group.conditions.set(Condition::NodeTaintReplacing, world.now);
   } else if (world.spec.automation.replacements.enabled) {
-    world.pass.waits.emplace_back();
-    world.pass.waits.back().gate = "node-taint";
-    world.pass.waits.back().until = replaced_from;
+    world.look_again("node-taint", replaced_from);
   }
 }
 
 void update_conditions(World& world, Member& group) {
   Conditions& conditions = group.conditions;
-  const bool is_frozen = !world.db.maintenance_zone.empty() &&
-                         group.fault_domain == world.db.maintenance_zone &&
-                         group.process_class == ProcessClass::Storage;
-  if (is_frozen) return;
+  if (is_maintained(world.db, group)) return;
   const bool is_leaving = group.is_leaving();
   if (!group.pod) {
     conditions.clear(Condition::IncorrectCommandLine);
@@ -214,9 +215,8 @@ void update_conditions(World& world, Member& group) {
     }
     conditions.clear(Condition::IncorrectCommandLine);
     if (group.pod->is_held) {
-      world.pass.waits.emplace_back();
-      world.pass.waits.back().gate = "terminating-pod";
-      world.pass.waits.back().until = *terminating + world.spec.automation.failed_pod_seconds + 1;
+      world.look_again("terminating-pod",
+                       *terminating + world.spec.automation.failed_pod_seconds + 1);
     }
   }
   process_conditions(world, group);
@@ -306,12 +306,19 @@ RequiredAddresses required_addresses(const World& world) {
   return required;
 }
 
+/// What such a pod runs does not count as in use.
+bool is_passed_over(const World& world, const Member& group) {
+  const auto& since = group.pod->terminating_since;
+  if (!since) return is_maintained(world.db, group);
+  return group.is_leaving() || world.now - *since > world.spec.automation.failed_pod_seconds;
+}
+
 void update_fields(World& world) {
   std::vector<int> storage = {world.spec.density(ProcessClass::Storage)};
   std::vector<int> logs = {world.spec.density(ProcessClass::Log)};
   std::vector<ImageType> images = {world.spec.image_type};
   for (const Member& group : world.groups) {
-    if (!group.pod) continue;
+    if (!group.pod || is_passed_over(world, group)) continue;
     const Pod& pod = *group.pod;  // most are like the one before
     if (group.process_class == ProcessClass::Storage) {
       if (storage.back() != pod.servers) insert_once(storage, pod.servers);
@@ -342,6 +349,7 @@ void mark(World& world, Member& group) {
 void update_status(World& world) {
   // Where only removals are under way, nothing happens to the groups that stay.
   const bool is_narrow = world.pass.is_quiet;
+  const int epoch = world.epoch();
   follow_running_version(world);
   if (is_narrow) {
     for (const std::size_t i : world.departing()) {
@@ -353,7 +361,6 @@ void update_status(World& world) {
     }
     mark_named(world);
   }
-  const int epoch = world.epoch();
   if (!is_narrow || world.pods_changed) update_fields(world);
   world.pods_changed = false;
   const auto update = [&world](Member& group) {
@@ -366,6 +373,8 @@ void update_status(World& world) {
   } else {
     for (const std::size_t i : world.awake()) update(world.groups[i]);
   }
+  // Conditions are judged by the commands of the status that was read, not of the one to write.
+  follow_listen_addresses(world);
   world.forget_awake();
 }
 

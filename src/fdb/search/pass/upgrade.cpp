@@ -86,11 +86,14 @@ std::optional<Version> reported_version(const World& world) {
 
 void follow_running_version(World& world) {
   // Servers change their version with their pods only; those of other objects at any time.
-  if (world.is_upgrading || !(world.pods_changed || world.has_peers)) return;
+  if (!(world.pods_changed || world.has_peers)) return;
+  if (world.is_upgrading && !world.db.is_given) return;
   const Version running = reported_version(world).value_or(
       world.db.is_given ? world.status.running_version : world.spec.version);
   if (world.status.running_version == running) return;
   world.status.running_version = running;
+  // The status of a snapshot that was taken right after the restart still has the old version.
+  world.is_upgrading = !is_protocol_compatible(running, world.spec.version);
   world.clear_signature_cache();
 }
 

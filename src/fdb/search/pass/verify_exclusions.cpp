@@ -8,6 +8,7 @@
 
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 #include "ballast/kube/object.hpp"
 #include "removals.hpp"
 
@@ -32,13 +33,6 @@ bool is_excluded_by(const World& world, const Member& group) {
                      [&](const std::string& ip) { return world.db.exclusions.contains(ip); });
 }
 
-/// Any of its addresses, or its name, is excluded.
-bool is_listed(const World& world, const Member& group) {
-  if (world.db.exclusions.contains(locality_target(group.id))) return true;
-  return std::ranges::any_of(
-      group.addresses, [&](const std::string& ip) { return world.db.exclusions.contains(ip); });
-}
-
 bool has_ended_roles(const Member& group) {
   return std::none_of(group.processes.begin(), group.processes.end(), [](const Process& p) {
     return !p.is_excluded || p.has_role || p.is_coordinator;
@@ -47,7 +41,8 @@ bool has_ended_roles(const Member& group) {
 
 /// A coordinator is never removed as one, whatever was excluded.
 bool holds_up_as_coordinator(World& world, const Member& group) {
-  if (!group.is_coordinator()) return false;
+  if (!group.is_coordinator())
+    return !world.is_seed() && world.pass.former_coordinators.contains(group.id);
   // Before its exclusion nobody asks it to hand that over: what holds the exclusion up is told.
   if (!group.is_excluded() && !is_excluded_by(world, group)) return true;
   world.block(kSelf, "coordinators", {group.id},
@@ -57,6 +52,8 @@ bool holds_up_as_coordinator(World& world, const Member& group) {
 
 /// Whether the exclusion of the group is complete; emits a block where it never will be.
 bool is_done(World& world, Member& group) {
+  if (group.process_class == ProcessClass::Test)
+    group.exclusion_skipped = true;  // it holds nothing
   if (!world.by_locality() && group.addresses.empty() && !group.exclusion_skipped) {
     const bool is_pending = group.conditions.has(Condition::PodPending);
     const Time since = is_pending ? group.conditions.since(Condition::PodPending) : world.now;
@@ -71,31 +68,51 @@ bool is_done(World& world, Member& group) {
     world.block(kSelf, "no-address", {group.id}, text);
     return false;
   }
+  if (escapes_exclusion(world, group)) {
+    world.block(
+        kSelf, "wrong-address", {group.id},
+        "the operator knows the group by another address than the database does: it would exclude "
+        "nobody, take that for done, and delete servers that still hold their data");
+    return false;
+  }
   if (holds_up_as_coordinator(world, group)) return false;
   // Not visible: the operator confirms by running the exclude once more.
   if (group.processes.empty()) return true;
   return group.exclusion_skipped || has_ended_roles(group);
 }
 
-/// The excludes that confirm groups which nobody sees: those of groups that leave without exclusion
-/// too, once their pods are gone. A step where the exclude is the first of its group.
-void exclude_unseen(World& world, const std::vector<Member*>& confirmed) {
+/// Names of the group under which no server reports. Logs are asked for by their addresses, too.
+std::vector<std::string> unseen_targets(const World& world, const Member& group) {
+  if (group.processes.empty()) return exclusion_targets(world, group);
+  if (world.by_locality() && !is_log_class(group.process_class)) return {};
+  if (escapes_exclusion(world, group)) return {};
+  std::vector<std::string> former = group.addresses;
+  std::erase_if(former, [&](const std::string& ip) { return answers_at(group, ip); });
+  return former;
+}
+
+/// The excludes that confirm what nobody sees: whole groups (those that leave without exclusion
+/// too, once their pods are gone), or else former addresses of groups that report. A step where the
+/// exclude is the first of its group.
+void exclude_unseen(World& world, const std::vector<Member*>& groups, bool whole_groups) {
   std::vector<std::string> unseen;
   std::string command = "exclude";
-  for (const Member* group : confirmed) {
-    if (!group->processes.empty()) continue;
-    const std::vector<std::string> targets =
-        world.by_locality() ? std::vector{locality_target(group->id)} : group->addresses;
-    const bool is_first = !is_listed(world, *group);
-    if (is_first && !targets.empty()) unseen.push_back(group->id);
+  for (const Member* group : groups) {
+    if (group->processes.empty() != whole_groups) continue;
+    const std::vector<std::string> targets = unseen_targets(world, *group);
+    const bool is_first = !targets.empty() && !has_exclusion(world.db, *group);
+    if (is_first) unseen.push_back(group->id);
     for (const std::string& target : targets) {
       if (world.db.exclusions.insert(target).second && is_first) command += " " + target;
     }
   }
   if (unseen.empty()) return;
   TraceStep& step = world.emit(kSelf, Action::Exclude, std::move(unseen), "bytes 0");
-  step.reason = "already-marked";
-  step.because = "no server of theirs reports; the exclude only returns once nothing is left there";
+  step.reason = whole_groups ? "already-marked" : "former-address";
+  step.because =
+      whole_groups
+          ? "no server of theirs reports; the exclude only returns once nothing is left there"
+          : "no server reports from these addresses of theirs; the running ones stay at work";
   step.commands = {command};
   world.recovery_pending = true;
 }
@@ -150,7 +167,11 @@ bool verify_exclusions(World& world, Removals& work) {
       held.push_back(group);
   }
   if (!any_started) held.clear();
-  if (!passes(world, {kSelf, age, true, ids(held)})) {
+  // Where there is neither a locality nor an address to ask for, the database is not asked.
+  const bool asks = world.by_locality() || std::ranges::any_of(work.to_verify, [](const Member* g) {
+                      return !g->addresses.empty();
+                    });
+  if (asks && !passes(world, {kSelf, age, true, ids(held)})) {
     world.end_pass(10);  // an error, not a delay
     return false;
   }
@@ -167,7 +188,8 @@ bool verify_exclusions(World& world, Removals& work) {
       confirmed.push_back(group);
     }
   }
-  exclude_unseen(world, confirmed);
+  exclude_unseen(world, confirmed, true);
+  exclude_unseen(world, work.to_verify, false);
   for (Member* group : confirmed) {
     if (!group->excluded) {
       group->excluded = world.now;

@@ -64,7 +64,7 @@ class GateWriter {
       case Action::KillProcesses:
         return free_of({"IncorrectCommandLine"}, "runs its new command line");
       case Action::Exclude:
-        return excluded();
+        return excludes_servers(step) ? excluded() : std::vector<plan::Gate>{};
       case Action::ChangeCoordinators:
         return coordinators_are_well();
       case Action::DeleteResources:

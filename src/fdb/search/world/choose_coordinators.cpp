@@ -46,6 +46,18 @@ bool is_candidate(const World& world, const Server& server) {
   return !uses_names(world) || !server.process->dns_name.empty();
 }
 
+/// It runs another version than the wished one, or a binary that a sidecar brought for an upgrade:
+/// its pod is about to go, so it is chosen last.
+bool awaits_new_image(const World& world, const Server& server) {
+  const Process& process = *server.process;
+  if (process.version.empty()) return false;
+  if (process.version != to_string(world.spec.version) || process.command_line.starts_with("/var/"))
+    return true;
+  if (server.group == nullptr || !server.group->pod) return false;
+  const auto image = parse_version(server.group->pod->version);
+  return image && !is_protocol_compatible(*image, world.spec.version);
+}
+
 std::string shortage_text(const World& world, const std::string& message, int count,
                           std::size_t candidates, const std::set<std::string>& zones) {
   const std::string& mode = world.spec.database.redundancy_mode;
@@ -81,10 +93,7 @@ Result<CoordinatorChoice> choose_coordinators(const World& world) {
                         process.data_hall,
                         world.spec.coordinator_priority(server.process_class),
                         sources.size()};
-    if (!process.version.empty() && process.version != to_string(world.spec.version) &&
-        !world.is_upgrading) {
-      candidate.priority -= 1 << 20;
-    }
+    if (awaits_new_image(world, server)) candidate.priority -= 1 << 20;
     zones.insert(process.zone);
     candidates.push_back(std::move(candidate));
     sources.push_back(server);
@@ -122,6 +131,7 @@ void set_coordinators(World& world, Reconciler reconciler, const CoordinatorChoi
   if (!choice.foreign.empty())
     step.listing.push_back(fmt::format("and of other objects {}", fmt::join(choice.foreign, ", ")));
   for (Member& group : world.groups) {
+    if (group.is_coordinator()) world.pass.former_coordinators.insert(group.id);
     for (Process& process : group.processes) process.is_coordinator = false;
   }
   for (ForeignProcess& other : world.db.foreign) {

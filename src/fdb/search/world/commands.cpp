@@ -66,7 +66,9 @@ std::string reported_command(const World& world, const Member& group, const Proc
   // While TLS is switched, servers run with commands of neither the first nor the last state.
   ClusterStatus as_seen = world.status;
   as_seen.required = {listens(true), listens(false)};
-  const ClusterStatus* statuses[] = {&world.status, &as_seen, &snapshot.status};
+  ClusterStatus earlier = as_seen;
+  earlier.has_listen_ips = !as_seen.has_listen_ips;
+  const ClusterStatus* statuses[] = {&world.status, &as_seen, &earlier, &snapshot.status};
   const ClusterSpec* specs[] = {&world.spec, &snapshot.spec};
   Interner commands = world.commands;
   for (const ClusterSpec* spec : specs) {

@@ -92,6 +92,69 @@ std::optional<bool> sets_variable(const Pod& pod, std::string_view wanted) {
   return sets("FDB_INSTANCE_ID") ? std::optional(false) : std::nullopt;
 }
 
+/// The condition was noted of a pod of that age: what was noted before the pod was made was said of
+/// the one in its place.
+bool is_noted(const ProcessGroup& group, Condition condition, std::int64_t least_age = 0) {
+  const auto& created = group.pod->created;
+  if (!group.carried.has(condition)) return false;
+  return group.pod->is_assumed || !created ||
+         group.carried.since(condition) >= *created + least_age;
+}
+
+using PodFields = std::map<std::string, std::string>;
+
+std::string pod_field(const PodFields& fields, const std::string& path) {
+  const auto found = fields.find(path);
+  return found == fields.end() || found->second == "{}" ? std::string() : found->second;
+}
+
+/// The annotation is patched in place; the variable tells what the pod was made for.
+IpSource original_ip_source(const Pod& pod) {
+  if (!pod.fields) return pod.public_ip_source;
+  const std::string container(pod.image_type == ImageType::Split ? kSidecar : kMain);
+  const std::string from = pod_field(
+      *pod.fields, "containers[" + container + "].env[FDB_PUBLIC_IP].valueFrom.fieldRef.fieldPath");
+  return from.starts_with("status.") ? IpSource::Pod : IpSource::Service;
+}
+
+std::string log_group_of(const Pod& pod) {
+  if (pod.image_type == ImageType::Unified)
+    return pod_field(*pod.fields,
+                     "containers[foundationdb].env[FDB_NETWORK_OPTION_TRACE_LOG_GROUP].value");
+  constexpr std::string_view kOption = "--loggroup ";
+  const std::string command = pod_field(*pod.fields, "containers[foundationdb].args[0]");
+  const auto at = command.find(kOption);
+  if (at == std::string::npos) return {};
+  const std::string rest = command.substr(at + kOption.size());
+  return rest.substr(0, rest.find(' '));
+}
+
+/// What only a pod tells that was given whole.
+void hear_whole_pod(Testimony& testimony, const ProcessGroup& group, const ClusterSpec& old,
+                    const ClusterSpec& wanted) {
+  const Pod& pod = *group.pod;
+  const PodFields& own = *pod.fields;
+  testimony.hear(pod.knows_own_ip, names_listen_address(old), names_listen_address(wanted));
+  testimony.hear(own.contains("subdomain"), old.routing.headless_service,
+                 wanted.routing.headless_service);
+  testimony.hear(log_group_of(pod), old.log_group, wanted.log_group);
+  if (pod.image_type == ImageType::Split) {
+    testimony.hear(pod_field(own, "initContainers[foundationdb-kubernetes-init].image"),
+                   old.sidecar_image, wanted.sidecar_image);
+  }
+  // Kubernetes fills in defaults: a pod of the old template shows a default that the wish spells
+  // out, and has another hash all the same.
+  if (!is_noted(group, Condition::IncorrectPodSpec)) return;
+  const PodFields& before = old.processes[index(group.process_class)].pod.fields;
+  const PodFields& after = wanted.processes[index(group.process_class)].pod.fields;
+  for (const PodFields* side : {&before, &after}) {
+    for (const auto& [path, value] : *side) {
+      if (path.ends_with(".image")) continue;  // templates have it without its tag
+      testimony.hear(pod_field(own, path), pod_field(before, path), pod_field(after, path));
+    }
+  }
+}
+
 /// The specs differ in something that the pod shows, and all that it shows of it is as wished: an
 /// edit that never reached this pod is taken back, or one that has reached it is repeated.
 bool is_as_wished(const ProcessGroup& group, const ClusterSpec& old, const ClusterSpec& wanted) {
@@ -103,7 +166,7 @@ bool is_as_wished(const ProcessGroup& group, const ClusterSpec& old, const Clust
   Testimony testimony;
   testimony.hear(pod.servers, old.density(c), wanted.density(c));
   testimony.hear(pod.image_type, old.image_type, wanted.image_type);
-  testimony.hear(pod.public_ip_source, old.routing.public_ip_source,
+  testimony.hear(original_ip_source(pod), old.routing.public_ip_source,
                  wanted.routing.public_ip_source);
   testimony.hear(pod.ip_family, old.routing.ip_family, wanted.routing.ip_family);
   if (const auto dns = sets_variable(pod, "FDB_DNS_NAME"))
@@ -118,16 +181,8 @@ bool is_as_wished(const ProcessGroup& group, const ClusterSpec& old, const Clust
   testimony.hear(pod.distribution_key.empty(), !old.uses_distribution(),
                  !wanted.uses_distribution());
   for (const Container& now : pod.containers) hear_container(testimony, now, old, wanted, c);
+  if (pod.fields) hear_whole_pod(testimony, group, old, wanted);
   return testimony.is_for();
-}
-
-/// The condition was noted of a pod of that age: what was noted before the pod was made was said of
-/// the one in its place.
-bool is_noted(const ProcessGroup& group, Condition condition, std::int64_t least_age = 0) {
-  const auto& created = group.pod->created;
-  if (!group.carried.has(condition)) return false;
-  return group.pod->is_assumed || !created ||
-         group.carried.since(condition) >= *created + least_age;
 }
 
 bool differs(const World& world, const Member& group, bool shape_differs) {

@@ -43,6 +43,8 @@ std::string dns_of(const World& world, const Member& group) {
 
 std::string dns_of(const World& world, const Server& server) {
   if (!server.process->dns_name.empty() || server.group == nullptr) return server.process->dns_name;
+  // A pod that was made without the headless service answers to no name.
+  if (server.group->was_touched && !world.spec.routing.headless_service) return {};
   return dns_of(world, *server.group);
 }
 

@@ -74,13 +74,15 @@ std::string silent_holder(const World& world, const CoordinatorState& coordinato
   return found == world.groups.end() ? "" : found->id;
 }
 
-/// Steps of the plan may take the majority of the coordinators, and bring it back.
-void follow_quorum(World& world) {
+/// Steps of the plan may take the majority of the coordinators, and bring it back: also one that
+/// the snapshot lacked.
+void follow_quorum(World& world, bool any_came_back) {
   const auto& coordinators = world.db.coordinators;
   const auto reachable = static_cast<std::size_t>(
       std::ranges::count_if(coordinators, &CoordinatorState::is_reachable));
   const bool has_quorum = reachable > coordinators.size() / 2;
-  if (coordinators.empty() || has_quorum == !world.has_lost_quorum) return;
+  const bool was_lost = world.has_lost_quorum || (any_came_back && !world.db.quorum_reachable);
+  if (coordinators.empty() || has_quorum != was_lost) return;
   if (!has_quorum && std::ranges::none_of(coordinators, &CoordinatorState::is_lost)) return;
   world.has_lost_quorum = !has_quorum;
   world.db.quorum_reachable = has_quorum;
@@ -91,6 +93,7 @@ void follow_quorum(World& world) {
 
 void follow_coordinators(World& world) {
   const std::vector<Server> known = holders(world).any;
+  bool any_came_back = false;
   const auto connection = parse_connection_string(world.status.connection_string);
   for (std::size_t i = 0; i < known.size(); ++i) {
     CoordinatorState& coordinator = world.db.coordinators[i];
@@ -99,6 +102,7 @@ void follow_coordinators(World& world) {
       const bool is_remade = known[i].group != nullptr && known[i].group->was_touched;
       const bool came_back = !coordinator.is_reachable && (coordinator.is_lost || is_remade);
       if (came_back) coordinator.is_reachable = true;
+      any_came_back = any_came_back || came_back;
       coordinator.is_lost = false;
       coordinator.held_by = *known[i].id;
       continue;
@@ -120,7 +124,7 @@ void follow_coordinators(World& world) {
     coordinator.is_reachable = coordinator.is_lost;
     coordinator.is_lost = false;
   }
-  follow_quorum(world);
+  follow_quorum(world, any_came_back);
   for (Member& group : world.groups) {
     if (group.processes.empty() || group.is_coordinator()) continue;
     group.processes.front().is_coordinator =

@@ -85,6 +85,12 @@ void World::wait(Reconciler reconciler, std::string gate, std::int64_t required,
   steps.push_back(std::move(step));
 }
 
+void World::look_again(std::string gate, std::optional<Time> until) {
+  TraceStep& moment = pass.waits.emplace_back();
+  moment.gate = std::move(gate);
+  moment.until = until;
+}
+
 void World::block(Reconciler reconciler, std::string gate, std::vector<std::string> targets,
                   std::string observed) {
   TraceStep step;

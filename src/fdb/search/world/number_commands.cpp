@@ -15,7 +15,7 @@ namespace ballast::fdb {
 namespace {
 
 /// What commands and files are wished to be, with the addresses that are required now and with all
-/// others: that changes while TLS is switched.
+/// others: that changes while TLS is switched, or while pods learn their own IPs.
 class Wishes {
  public:
   explicit Wishes(const World& world) : world_(world) {
@@ -23,8 +23,11 @@ class Wishes {
     for (const RequiredAddresses& required :
          {now, RequiredAddresses{false, true}, RequiredAddresses{true, true},
           RequiredAddresses{true, false}}) {
-      statuses_.push_back(world.status);
-      statuses_.back().required = required;
+      for (const bool has_listen_ips : {true, false}) {
+        statuses_.push_back(world.status);
+        statuses_.back().required = required;
+        statuses_.back().has_listen_ips = has_listen_ips;
+      }
     }
   }
   [[nodiscard]] std::vector<CommandInputs> inputs() const {

@@ -6,6 +6,7 @@
 
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 #include "ballast/fdb/search/world/space.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 #include "starting.hpp"
@@ -48,8 +49,8 @@ void delete_pod(World& world, Member& group) {
   world.rouse(group);
   group.pod.reset();
   group.processes.clear();
+  // Its servers are not missed yet: the operator asks for those of pods that exist.
   group.conditions.set(Condition::MissingPod, world.now);
-  group.conditions.set(Condition::MissingProcesses, world.now);
 }
 
 void drain(Member& group) {
@@ -127,8 +128,8 @@ void finish_upgrade(World& world) {
     world.rouse(group);
   }
   world.status.running_version = world.spec.version;
-  // Those of other objects were killed along with them.
-  if (!world.has_peers) {
+  // Those of other objects were killed along with them, where the operators share a lock.
+  if (!world.has_peers && (world.spec.uses_locks || !world.db.is_given)) {
     for (ForeignProcess& other : world.db.foreign)
       other.process.version = to_string(world.spec.version);
   }
@@ -144,11 +145,7 @@ bool lacks_data(const World& world, std::optional<ProcessClass> of_class) {
     if (group.exclude_running) return true;
     if (!is_stateful(group.process_class) || group.is_excluded() || !group.processes.empty())
       return false;
-    const bool is_listed = world.db.exclusions.contains(locality_target(group.id)) ||
-                           std::ranges::any_of(group.addresses, [&](const std::string& ip) {
-                             return world.db.exclusions.contains(ip);
-                           });
-    return !is_listed;
+    return !has_exclusion(world.db, group);
   });
 }
 

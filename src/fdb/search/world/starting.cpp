@@ -6,6 +6,7 @@
 
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -30,8 +31,8 @@ std::string hall_of(const World& world, const Member& group) {
 }
 
 void set_addresses(const World& world, const Member& group, Process& process) {
-  const std::string host =
-      group.addresses.empty() ? "<ip of " + group.id + ">" : group.addresses.back();
+  std::string host = group.addresses.empty() ? "<ip of " + group.id + ">" : group.addresses.back();
+  if (!process.addresses.empty()) host = process.addresses.front().host;  // a restart moves nothing
   process.addresses.clear();
   if (world.status.required.tls)
     process.addresses.push_back({host, tls_port(process.number), true});
@@ -53,6 +54,15 @@ std::string next_address(Member& group) {
 std::string dns_name(const World& world, const Member& group) {
   return group.pod->name + "." + world.snapshot->name + "." + world.snapshot->name_space + ".svc." +
          world.spec.routing.dns_domain;
+}
+
+/// The name comes from the environment of the pod, which a restart does not change.
+bool knows_own_name(const World& world, const Member& group) {
+  const Pod& pod = *group.pod;
+  if (!pod.fields) return !pod.spec_differs || world.snapshot->spec.routing.dns_localities;
+  return std::ranges::any_of(*pod.fields, [](const auto& field) {
+    return field.first.ends_with(".env[FDB_DNS_NAME].value");
+  });
 }
 
 /// A server that restarts tells the places of its new command. A hall that its environment names is
@@ -97,7 +107,9 @@ void start_pod(World& world, NewZones& zones, Member& group) {
   Pod& pod = *group.pod;
   group.pod_created = false;
   group.was_touched = true;
-  world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
+  world.coordinators_moved =
+      world.coordinators_moved || holds_coordinator(world, group) ||
+      !std::ranges::all_of(world.db.coordinators, &CoordinatorState::is_reachable);
   world.rouse(group);
   group.carried.clear_all();
   pod.phase = Phase::Running;
@@ -105,10 +117,12 @@ void start_pod(World& world, NewZones& zones, Member& group) {
   pod.created = world.now;
   if (pod.public_ips.empty()) pod.public_ips = {next_address(group)};
   const std::string ip = pod.public_ips.front();
+  if (pod.public_ip_source == IpSource::Service) group.service_ip = ip;
   if (!group.is_marked()) group.addresses.clear();
   if (std::ranges::find(group.addresses, ip) == group.addresses.end())
     group.addresses.push_back(ip);
   group.fault_domain = zones.zone_for(group);
+  const Conditions before = group.conditions;
   for (const Condition c :
        {Condition::MissingPod, Condition::MissingPvc, Condition::MissingProcesses,
         Condition::PodPending, Condition::PodFailing, Condition::SidecarUnreachable,
@@ -121,6 +135,9 @@ void start_pod(World& world, NewZones& zones, Member& group) {
       start_processes(world, group);
   }
   if (group.processes.empty()) group.conditions.set(Condition::MissingProcesses, world.now);
+  // Under maintenance the operator does not notice that servers which it missed have come.
+  if (is_maintained(world.db, group) && before.has(Condition::MissingProcesses))
+    group.conditions.set(Condition::MissingProcesses, before.since(Condition::MissingProcesses));
 }
 
 void restart(World& world, Member& group) {
@@ -135,7 +152,8 @@ void restart(World& world, Member& group) {
     if (world.is_upgrading) process.version = to_string(world.spec.version);
     process.command_line.clear();
     take_localities(world, group, process);
-    if (world.spec.routing.dns_localities) process.dns_name = dns_name(world, group);
+    if (world.spec.routing.dns_localities && knows_own_name(world, group))
+      process.dns_name = dns_name(world, group);
     set_addresses(world, group, process);
   }
 }
@@ -159,8 +177,6 @@ void start_processes(World& world, Member& group) {
         to_string(world.is_upgrading ? world.status.running_version : world.spec.version);
     process.started = world.now;
     process.command = world.command_id(group.process_class, pod.image_type, pod.servers);
-    process.is_excluded =
-        group.is_marked() && (world.db.exclusions.contains(locality_target(group.id)));
     if (has_sizes) {
       process.stored_bytes = 0;
       process.used_bytes = 0;
@@ -169,6 +185,7 @@ void start_processes(World& world, Member& group) {
       process.disk_free_bytes = total;
     }
     set_addresses(world, group, process);
+    process.is_excluded = is_under_exclusion(world, group, process);
     group.processes.push_back(std::move(process));
   }
   group.conditions.clear(Condition::MissingProcesses);

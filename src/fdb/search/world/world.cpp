@@ -7,6 +7,7 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
 #include "ballast/fdb/search/world/commands.hpp"
+#include "ballast/fdb/search/world/listen_addresses.hpp"
 #include "ballast/fdb/search/world/sizes.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
@@ -65,13 +66,11 @@ void find_work_under_way(World& world) {
     group.pod_created = is_starting(*world.snapshot, world.spec, group);
     const bool moves = std::ranges::any_of(
         group.processes, [](const Process& p) { return p.is_excluded && p.has_role; });
-    group.exclude_running = group.is_marked() && !group.is_excluded() && moves;
+    group.exclude_running = !group.is_leaving() && moves;
     const bool is_away = !group.pod || group.pod->terminating_since || group.processes.empty();
-    const bool is_maintained = !world.db.maintenance_zone.empty() &&
-                               group.fault_domain == world.db.maintenance_zone &&
-                               group.process_class == ProcessClass::Storage;
     // Since when the operator keeps in the database; whatever starts from now on is back.
-    if (is_maintained && is_away) world.maintenance_groups[group.id] = world.now - 1;
+    if (is_maintained(world.db, group) && is_away)
+      world.maintenance_groups[group.id] = world.now - 1;
   }
   world.heals = world.db.is_given && lacks_data(world);
   world.heals_storage = world.heals && lacks_data(world, ProcessClass::Storage);
@@ -149,6 +148,7 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   world.sizes = class_sizes(world.groups);
   compare_specs(world);
   complete_status(world);
+  find_listen_addresses(world);
   // The config map as the snapshot left it: the templates that its pods use.
   ClusterStatus old_status = world.status;
   const auto used_storage = densities(world, false);

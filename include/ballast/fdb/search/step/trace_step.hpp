@@ -165,4 +165,9 @@ struct TraceStep {
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.
 std::string to_brief(const std::vector<TraceStep>& steps);
 
+/// The step takes the servers of its groups out of work; an exclude of former addresses does not.
+inline bool excludes_servers(const TraceStep& step) {
+  return step.action == Action::Exclude && step.reason != "former-address";
+}
+
 }  // namespace ballast::fdb

@@ -79,6 +79,8 @@ struct PassState {
   }
   /// What the fault tolerance lacked when the pass began: the operator reads the status once.
   std::optional<std::string> tolerance_lack;
+  /// Groups that handed the role over in this pass; that status still has them as coordinators.
+  std::set<std::string> former_coordinators;
 };
 
 struct World;
@@ -123,6 +125,7 @@ struct World {
   bool is_upgrading = false;         ///< incompatible, servers still run the old version
   bool has_peers = false;            ///< the other objects of the database are planned as well
   bool buggify_done = false;
+  bool began_without_own_ips = false;  ///< some pods of the snapshot do not know theirs
   std::map<std::string, Time> maintenance_groups;
   bool coordinators_moved = false;  ///< a pod that holds one went or came since the last pass
   bool has_lost_quorum = false;     ///< by steps of the plan
@@ -213,6 +216,9 @@ struct World {
   [[nodiscard]] Footprint footprint() const;
   /// `latest_footprint` brought up to date where the pass did nothing but remove.
   void shrink_footprint();
+
+  /// Time alone changes something at `until`: a pass comes then, but no step tells of it.
+  void look_again(std::string gate, std::optional<Time> until);
   /// Servers that the group should have.
   [[nodiscard]] int expected_processes(const Member& group) const;
 
@@ -226,6 +232,12 @@ struct World {
   std::map<std::tuple<ProcessClass, ImageType, int>, int> command_cache_;
   std::map<std::tuple<ProcessClass, ImageType, int>, int> config_cache_;
 };
+
+/// Storage in the zone under maintenance: the operator neither looks at it nor replaces it.
+inline bool is_maintained(const Database& db, const ProcessGroup& group) {
+  return !db.maintenance_zone.empty() && group.process_class == ProcessClass::Storage &&
+         group.fault_domain == db.maintenance_zone;
+}
 
 /// The start of a simulation: snapshot and wish joined, nothing done yet.
 World make_world(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options);
