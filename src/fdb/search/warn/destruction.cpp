@@ -100,20 +100,14 @@ void warn_of_fewer_copies(WarningList& list) {
 /// Pods whose data was not moved away before they are deleted for good, in more zones than may
 /// fail.
 void warn_of_lost_data(WarningList& list) {
-  std::set<std::string> excluded;
   std::set<std::string> zones;
   std::vector<std::string> ids;
-  for (const TraceStep& step : list.simulation.steps) {
-    if (step.action == Action::Exclude) excluded.insert(step.targets.begin(), step.targets.end());
-    if (step.action != Action::DeleteResources) continue;
-    for (const std::string& id : step.targets) {
-      const ProcessGroup* group = list.snapshot.find(id);
-      if (group == nullptr || !is_stateful(group->process_class) || excluded.contains(id)) continue;
-      if (group->is_excluded() && !group->exclusion_skipped) continue;
-      if (group->processes.empty() && group->addresses.empty()) continue;  // it never ran
-      ids.push_back(id);
-      zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
-    }
+  for (const auto& [id, step] : unemptied_removals(list)) {
+    const ProcessGroup* group = list.snapshot.find(id);
+    if (group == nullptr || !is_stateful(group->process_class)) continue;
+    if (group->processes.empty() && group->addresses.empty()) continue;  // it never ran
+    ids.push_back(id);
+    zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
   }
   const int tolerance = list.desired.redundancy().fault_tolerance;
   if (static_cast<int>(zones.size()) <= tolerance) return;

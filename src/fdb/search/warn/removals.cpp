@@ -7,7 +7,9 @@
 
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -21,7 +23,10 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
   std::string text = id + " is removed without ever being excluded";
   if (group != nullptr && group->addresses.empty())
     text += ": it has never had an address, cannot be excluded by address";
-  if (group != nullptr && group->conditions.has(Condition::PodPending)) {
+  if (group != nullptr && has_unchecked_exclusion(list.snapshot.database, *group))
+    text += ": the status notes an exclusion that the database does not have; exclude it by hand";
+  if (group != nullptr && group->addresses.empty() &&
+      group->conditions.has(Condition::PodPending)) {
     text += fmt::format("; pending for {} s, the operator removes it after 3600 s",
                         list.snapshot.now - group->conditions.since(Condition::PodPending));
   }
@@ -36,7 +41,8 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
     text += fmt::format("; left without it: {} {} groups, fault tolerance {}", left,
                         name(group->process_class), list.desired.redundancy().fault_tolerance);
   }
-  if (supports_locality_exclusion(list.snapshot.status.running_version) &&
+  if (group != nullptr && group->addresses.empty() &&
+      supports_locality_exclusion(list.snapshot.status.running_version) &&
       !list.desired.automation.use_localities) {
     text +=
         "; exclusion by locality (automationOptions.useLocalitiesForExclusion=true) would "
@@ -46,21 +52,24 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
 }
 
 void without_exclusion(WarningList& list) {
-  std::set<std::string> included;
-  for (const TraceStep& step : list.simulation.steps) {
-    if (step.action == Action::Include || step.action == Action::Exclude)
-      included.insert(step.targets.begin(), step.targets.end());
+  for (const auto& [id, step] : unemptied_removals(list)) warn_without_exclusion(list, id, step);
+}
+
+/// It is a tester, which holds nothing, or the snapshot has its exclusion and the operator waits
+/// for the end of that.
+bool needs_no_exclude(const WarningList& list, const std::string& id) {
+  const ProcessGroup* group = list.snapshot.find(id);
+  if (group == nullptr) {
+    const auto parsed = parse_group_id(id);
+    return parsed && parsed->class_name == name(ProcessClass::Test);
   }
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
-    if (step.action != Action::DeleteResources) continue;
-    for (const std::string& id : step.targets) {
-      const ProcessGroup* group = list.snapshot.find(id);
-      // Test servers hold nothing and are never excluded.
-      if (group != nullptr && group->process_class == ProcessClass::Test) continue;
-      if (!included.contains(id)) warn_without_exclusion(list, id, list.numbers()[i]);
-    }
-  }
+  if (group->process_class == ProcessClass::Test) return true;
+  const Database& db = list.snapshot.database;
+  if (group->exclusion_skipped || has_unchecked_exclusion(db, *group)) return false;
+  if (group->excluded) return true;
+  const auto& without = list.desired.groups_to_remove_without_exclusion;
+  if (std::ranges::find(without, id) != without.end()) return false;
+  return has_exclusion(db, *group) || std::ranges::any_of(group->processes, &Process::is_excluded);
 }
 
 /// The database cannot tell whether a server that it does not see has been emptied.
@@ -68,7 +77,7 @@ void unseen_exclusions(WarningList& list) {
   if (!list.snapshot.given.database) return;
   for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
     const TraceStep& step = list.simulation.steps[i];
-    if (step.action != Action::Exclude) continue;
+    if (!excludes_servers(step)) continue;
     for (const std::string& id : step.targets) {
       const ProcessGroup* group = list.snapshot.find(id);
       if (group == nullptr || !group->processes.empty()) continue;
@@ -143,6 +152,21 @@ void shrink_silent(WarningList& list) {
 }
 
 }  // namespace
+
+std::vector<UnemptiedRemoval> unemptied_removals(const WarningList& list) {
+  std::vector<UnemptiedRemoval> found;
+  std::set<std::string> excluded;  // so far: the exclude that follows a deletion saves nothing
+  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
+    const TraceStep& step = list.simulation.steps[i];
+    if (excludes_servers(step)) excluded.insert(step.targets.begin(), step.targets.end());
+    if (step.action != Action::DeleteResources) continue;
+    for (const std::string& id : step.targets) {
+      if (!excluded.contains(id) && !needs_no_exclude(list, id))
+        found.push_back({id, list.numbers()[i]});
+    }
+  }
+  return found;
+}
 
 void warn_of_removals(WarningList& list) {
   without_exclusion(list);

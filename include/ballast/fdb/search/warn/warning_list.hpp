@@ -55,6 +55,13 @@ class WarningList {
 std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
                                          const PlanOptions& options, const Simulation& simulation);
 
+/// A group whose resources are deleted although no exclusion came before.
+struct UnemptiedRemoval {
+  std::string id;
+  int step = 0;  ///< its number in the plan
+};
+std::vector<UnemptiedRemoval> unemptied_removals(const WarningList& list);
+
 // The looks, in the order in which their warnings are told.
 
 void warn_of_destruction(WarningList& list);   ///< whole classes, copies, regions, all servers
