@@ -85,6 +85,14 @@ TEST_CASE("remedies of an exclusion budget: more replacements at once, then more
   CHECK(edits[3].set.front() == "processCounts.log={}");
 }
 
+TEST_CASE(
+    "remedies of a wrong address: localities, or no limit; never a removal without exclusion") {
+  Scene scene;
+  scene.cluster.status.running_version = Version{7, 3, 63};
+  CHECK(scene.sets("wrong-address") == Sets{{"automationOptions.useLocalitiesForExclusion=true"},
+                                            {"automationOptions.maxConcurrentReplacements=null"}});
+}
+
 TEST_CASE("the remedy of held pods: take the finalizers off") {
   Scene scene;
   CHECK(scene.edits("held-pods").empty());

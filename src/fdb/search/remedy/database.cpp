@@ -53,6 +53,50 @@ RemedyEdit unlock(const RemedyContext& context) {
       [](ClusterSpec& spec) { std::erase(spec.lock_deny_list, spec.group_prefix); });
 }
 
+std::vector<RemedyEdit> by_locality(const RemedyContext& context) {
+  if (!supports_locality_exclusion(context.snapshot.status.running_version)) return {};
+  return {edit_of("exclude by locality, which needs no address", Loss::None, "",
+                  {"automationOptions.useLocalitiesForExclusion=true"},
+                  [](ClusterSpec& spec) { spec.automation.use_localities = true; })};
+}
+
+/// A group that is marked before its pod is relabelled keeps the address of its service.
+std::vector<RemedyEdit> right_addresses(const RemedyContext& context) {
+  std::vector<RemedyEdit> edits = by_locality(context);
+  edits.push_back(
+      edit_of("replace all groups at once, while their addresses are known", Loss::Effort,
+              "old and new pods of all groups side by side",
+              {"automationOptions.maxConcurrentReplacements=null"},
+              [](ClusterSpec& spec) { spec.automation.max_concurrent_replacements.reset(); }));
+  return edits;
+}
+
+RemedyEdit pods_before_services(const RemedyContext& context) {
+  if (context.snapshot.spec.routing.public_ip_source == IpSource::Pod) {
+    return edit_of("let the pods come back first, and change the source of addresses then",
+                   Loss::Wish, "a second edit", {"routing.publicIPSource=pod"},
+                   [](ClusterSpec& spec) { spec.routing.public_ip_source = IpSource::Pod; });
+  }
+  RemedyEdit edit;
+  edit.text = "make the services by hand, each under the name of its pod and like those of others";
+  return edit;
+}
+
+/// Names need new pods, none are made while TLS is switched, and that ends with new coordinators,
+/// which need the names.
+std::vector<RemedyEdit> tls_before_names(const RemedyContext& context) {
+  if (!context.simulation.world.is_tls_conversion() ||
+      !context.desired.routing.dns_in_cluster_file || context.snapshot.spec.routing.dns_localities)
+    return {};
+  RemedyEdit edit =
+      edit_of("switch TLS first and to DNS names afterwards: each waits for the other", Loss::Wish,
+              "a second edit", {"routing.useDNSInClusterFile=false"}, [](ClusterSpec& spec) {
+                spec.routing.dns_in_cluster_file = spec.routing.dns_localities = false;
+              });
+  edit.is_alternative = true;
+  return {std::move(edit)};
+}
+
 RemedyEdit configure_by_hand(const RemedyContext& context) {
   const std::string& mode = context.desired.database.redundancy_mode;
   RemedyEdit edit;
@@ -66,6 +110,10 @@ RemedyEdit configure_by_hand(const RemedyContext& context) {
 std::vector<RemedyEdit> database_remedies(const RemedyContext& context) {
   const std::string& gate = context.dead_end.gate;
   if (gate == "storage-migration") return migrations(context);
+  if (gate == "no-address") return by_locality(context);
+  if (gate == "wrong-address") return right_addresses(context);
+  if (gate == "no-service") return {pods_before_services(context)};
+  if (gate == "coordinators") return tls_before_names(context);
   if (gate == "lock") return {unlock(context)};
   if (gate == "redundancy-mode") return {configure_by_hand(context)};
   return {};

@@ -171,11 +171,6 @@ class Table {
   }
 
   void address() {
-    if (supports_locality_exclusion(snapshot_.status.running_version)) {
-      add("exclude by locality, which needs no address",
-          "automationOptions.useLocalitiesForExclusion=true",
-          [](ClusterSpec& s) { s.automation.use_localities = true; });
-    }
     const auto& is_full = snapshot_.database.full_replication;
     if (!is_full.value_or(true) || lacks_fault_tolerance(world_)) return;
     const int tolerance = desired_.redundancy().fault_tolerance;
