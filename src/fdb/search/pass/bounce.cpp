@@ -195,6 +195,31 @@ std::vector<std::string> public_ports(const World& world, const std::vector<Memb
   return lines;
 }
 
+void kill_servers(World& world, const std::vector<Member*>& matches) {
+  const std::vector<std::string> ids = ids_of(matches);
+  int processes = 0;
+  const std::string command = kill_command(matches, processes);
+  Changes changes = command_changes(world, ids);
+  if (world.is_upgrading)
+    add_change(changes, "status.runningVersion", to_string(world.status.running_version),
+               to_string(world.spec.version));
+  TraceStep& step = world.emit(Reconciler::BounceProcesses, Action::KillProcesses, ids,
+                               fmt::format("processes {}", processes));
+  step.reason = world.is_upgrading ? "version" : world.is_tls_conversion() ? "tls" : "command-line";
+  step.because = "their start command differs from the wanted one; all restart at once";
+  step.commands = {command};
+  step.changes = std::move(changes);
+  step.needs_lock = world.spec.uses_locks;
+  if (world.is_tls_conversion() || world.spec.enable_tls != world.snapshot->spec.enable_tls)
+    step.listing = public_ports(world, matches);
+  for (Member* group : matches) group->is_killed = true;
+  world.recovered();
+  if (world.is_upgrading) {
+    step.ends_pass = true;
+    world.end_pass(0);
+  }
+}
+
 }  // namespace
 
 void bounce_processes(World& world) {
@@ -243,27 +268,7 @@ void bounce_processes(World& world) {
   }
   world.release(Reconciler::BounceProcesses, "uptime", world.spec.minimum_uptime_seconds);
   world.release_gate(Reconciler::BounceProcesses, "all-processes-ready");
-  int processes = 0;
-  const std::string command = kill_command(matches, processes);
-  Changes changes = command_changes(world, ids);
-  if (world.is_upgrading)
-    add_change(changes, "status.runningVersion", to_string(world.status.running_version),
-               to_string(world.spec.version));
-  TraceStep& step = world.emit(Reconciler::BounceProcesses, Action::KillProcesses, ids,
-                               fmt::format("processes {}", processes));
-  step.reason = world.is_upgrading ? "version" : world.is_tls_conversion() ? "tls" : "command-line";
-  step.because = "their start command differs from the wanted one; all restart at once";
-  step.commands = {command};
-  step.changes = std::move(changes);
-  step.needs_lock = world.spec.uses_locks;
-  if (world.is_tls_conversion() || world.spec.enable_tls != world.snapshot->spec.enable_tls)
-    step.listing = public_ports(world, matches);
-  for (Member* group : matches) group->is_killed = true;
-  world.recovered();
-  if (world.is_upgrading) {
-    step.ends_pass = true;
-    world.end_pass(0);
-  }
+  kill_servers(world, matches);
 }
 
 }  // namespace ballast::fdb
