@@ -6,10 +6,12 @@
 
 #include "ballast/core/file.hpp"
 #include "ballast/core/version.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/render.hpp"
+#include "ballast/report/words.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -31,6 +33,12 @@ void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan
     if (warning.severity == plan::Severity::Note && !is_verbose) continue;
     streams.err(fmt::format("{}: {}: {}: {}\n", tool, to_string(warning.severity), warning.code,
                             warning.text));
+  }
+  if (!is_verbose) return;
+  for (const plan::Step& step : plan.steps) {
+    for (const plan::Change& change : step.changes)
+      streams.err(
+          fmt::format("{}: step {}: {}\n", tool, step.n, visible(report::change_text(change))));
   }
 }
 

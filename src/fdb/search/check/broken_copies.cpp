@@ -122,7 +122,7 @@ class LostQuorum {
 class ZonesOfGroups {
  public:
   void place(const std::string& id, const std::string& zone) {
-    const auto [entry, is_new] = zone_of_.try_emplace(id, std::move(zone));
+    const auto [entry, is_new] = zone_of_.try_emplace(id, zone);
     if (is_new) ++groups_in_[entry->second];
   }
   void remove(const std::string& id) {

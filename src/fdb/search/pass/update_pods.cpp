@@ -255,7 +255,7 @@ void delete_terminal_pods(World& world) {
         group.conditions.has(Condition::ResourcesTerminating))
       continue;
     if (group.pod->phase != Phase::Failed && group.pod->phase != Phase::Succeeded) continue;
-    if (is_terminating(&group)) continue;
+    if (has_terminating_pod(&group)) continue;
     const std::int64_t age = world.now - group.pod->created.value_or(0);
     if (age < world.options.flags.terminal_pod_age) {
       world.delay_pass(world.options.flags.terminal_pod_age - age);

@@ -234,7 +234,7 @@ JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions
     result.trace.push_back(*step);
   }
   for (const TraceStep* step : dead_ends) result.trace.push_back(*step);
-  result.plan = Merger(wishes, joint, std::move(plans)).run(std::move(places));
+  result.plan = Merger(wishes, joint, std::move(plans)).run(places);
   return result;
 }
 
