@@ -87,7 +87,7 @@ TEST_CASE("remedies of an exclusion budget: more replacements at once, then more
 
 TEST_CASE(
     "remedies of a wrong address: localities, or no limit; never a removal without exclusion") {
-  Scene scene;
+  RemedyScene scene;
   scene.cluster.status.running_version = Version{7, 3, 63};
   CHECK(scene.sets("wrong-address") == Sets{{"automationOptions.useLocalitiesForExclusion=true"},
                                             {"automationOptions.maxConcurrentReplacements=null"}});

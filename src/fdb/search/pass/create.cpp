@@ -10,6 +10,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/reserved_ids.hpp"
 #include "ballast/fdb/model/templates.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
@@ -20,21 +21,12 @@ namespace {
 
 constexpr int kMostNumber = 99999;  ///< that the operator draws
 
-bool is_excluded_in_database(const World& world, const std::string& id) {
-  return world.db.exclusions.contains(locality_target(id));
-}
-
-/// The lowest number from `number` on that no group of the class has and no exclusion names.
+/// The lowest number from `number` on that no group of the class has and that is not reserved.
 int free_number(const World& world, ProcessClass c, const std::set<int>& taken, int number) {
   for (;; ++number) {
     if (taken.contains(number)) continue;
     const std::string id = group_id(world.spec.group_prefix, c, number);
-    const auto& named = world.spec.groups_to_remove;
-    const auto& without = world.spec.groups_to_remove_without_exclusion;
-    if (is_excluded_in_database(world, id) || contains(named, id) || contains(without, id)) {
-      continue;
-    }
-    return number;
+    if (!is_reserved_id(id, c, *world.snapshot, world.spec, world.db)) return number;
   }
 }
 

@@ -9,6 +9,7 @@
 
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/reserved_ids.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
 
 namespace ballast::fdb {
@@ -86,19 +87,13 @@ class FreeNumbers {
     for (;;) {
       const int number = ++last_;
       std::string id = group_id(spec_.group_prefix, class_, number);
-      if (!taken_.contains(number) && !is_named(id)) return id;
+      if (!taken_.contains(number) &&
+          !is_reserved_id(id, class_, cluster_, spec_, cluster_.database))
+        return id;
     }
   }
 
  private:
-  [[nodiscard]] bool is_named(const std::string& id) const {
-    const auto lists = {&spec_.groups_to_remove, &spec_.groups_to_remove_without_exclusion};
-    return cluster_.database.exclusions.contains(locality_target(id)) ||
-           std::ranges::any_of(lists, [&](const auto* list) {
-             return std::ranges::find(*list, id) != list->end();
-           });
-  }
-
   const Cluster& cluster_;
   const ClusterSpec& spec_;
   ProcessClass class_;
