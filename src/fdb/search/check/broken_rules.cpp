@@ -151,8 +151,11 @@ class Lives final : public Rule {
     }
     if (issued->second.by == Reconciler::RemoveProcessGroups) return true;  // that is the check
     if (evidence_.options.profile == Profile::Seed) return true;
+    // Of old servers the operator knows only the uptime, which an exclusion does not begin anew.
+    const Version& running = evidence_.snapshot.status.running_version;
     const bool has_age =
         !evidence_.options.flags.recovery_state ||
+        !reports_recovery_age(running.is_known() ? running : evidence_.snapshot.spec.version) ||
         step.at >= issued->second.at + evidence_.options.flags.recovery_for_exclusion;
     return step.pass > issued->second.pass && has_age;
   }
