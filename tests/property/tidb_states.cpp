@@ -44,7 +44,8 @@ std::string settled_end(Input state) {
 struct First {
   std::set<std::string> known;  // its blocks
   std::string end;
-  bool inside_a_phase = false;  // whether the state is one
+  bool inside_a_phase = false;     // whether the state is one
+  bool before_a_clearing = false;  // inside a sync that is about to drop failure records
 };
 
 /// What is wrong with planning on from `state`.
@@ -75,6 +76,8 @@ std::string problem_of_state(const Input& state, const First& first) {
   const bool marks = std::ranges::any_of(
       outcome.steps, [](const Line& step) { return step.action == Action::FailoverMark; });
   if (marks && !blocks.empty()) return "";
+  // A plan begins with a whole sync; where that is blocked, it does not get to the records.
+  if (first.before_a_clearing && !ends && !blocks.empty()) return "";
   if (blocks != known) return "";
   const std::string other = settled_end(state);
   return other == end ? "" : "it ends otherwise:\n" + other + "and not\n" + end + steps;
@@ -157,6 +160,8 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
     const Input state = after_steps(input, outcome, n);
     first.inside_a_phase = n > 0 && n < outcome.steps.size() && outcome.steps[n].phase > 0 &&
                            outcome.steps[n - 1].phase == outcome.steps[n].phase;
+    first.before_a_clearing =
+        n < outcome.steps.size() && outcome.steps[n].action == Action::FailoverClear;
     std::string problem = problem_of_state(state, first);
     std::string files;
     if (problem.empty() && n == with_files)
