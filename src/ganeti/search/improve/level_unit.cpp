@@ -19,7 +19,7 @@ namespace {
 
 constexpr double kLeastGain = 0.001;
 
-/// One unit's free fractions, kept as sums.
+/// One unit's free fractions, kept as sums: a screen. Near 0 they lose half of their digits.
 class Fractions {
  public:
   Fractions(const Cluster& cluster, const State& state, const std::vector<NodeId>& nodes,
@@ -110,12 +110,13 @@ class Leveller {
     LevelResult result;
     result.plan.score_before = result.plan.score_after = sheet_.total();
     result.plan.lower_bound = score_lower_bound(cluster_, state_, part_.nodes);
-    result.deviation_before = result.deviation_after = fractions_.deviation();
+    result.deviation_before = exact_deviation();
     while (!is_full(result.plan)) {
-      const auto best = best_move(result.deviation_after);
+      const auto best = best_move(fractions_.deviation());
       if (!best) break;
       take(*best, result);
     }
+    result.deviation_after = exact_deviation();
     result.plan.state = state_;
     return result;
   }
@@ -127,6 +128,12 @@ class Leveller {
     double deviation;
     double score;
   };
+
+  [[nodiscard]] double exact_deviation() const {
+    const auto units = sheet_.detail().units;
+    const auto found = std::ranges::find(units, unit_, &UnitDeviation::unit);
+    return found == units.end() ? 0 : found->deviation;
+  }
 
   [[nodiscard]] bool is_full(const BalanceResult& plan) const {
     return options_.max_length >= 0 &&
@@ -175,7 +182,6 @@ class Leveller {
     result.plan.score_after = choice.score;
     result.plan.steps.push_back(
         {choice.instance, choice.move, before, state_[choice.instance], choice.score});
-    result.deviation_after = choice.deviation;
   }
 
   const Cluster& cluster_;
