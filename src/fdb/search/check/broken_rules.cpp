@@ -155,7 +155,7 @@ class Lives final : public Rule {
     const Version& running = evidence_.snapshot.status.running_version;
     const bool has_age =
         !evidence_.options.flags.recovery_state ||
-        !reports_recovery_age(running.is_known() ? running : evidence_.snapshot.spec.version) ||
+        (running.is_known() && !reports_recovery_age(running)) ||
         step.at >= issued->second.at + evidence_.options.flags.recovery_for_exclusion;
     return step.pass > issued->second.pass && has_age;
   }
