@@ -152,7 +152,8 @@ class Lives final : public Rule {
     if (issued->second.by == Reconciler::RemoveProcessGroups) return true;  // that is the check
     if (evidence_.options.profile == Profile::Seed) return true;
     // Of old servers the operator knows only the uptime, which an exclusion does not begin anew.
-    const Version& running = evidence_.snapshot.status.running_version;
+    const Version& noted = evidence_.snapshot.status.running_version;
+    const Version& running = noted.is_known() ? noted : evidence_.snapshot.spec.version;
     const bool has_age =
         !evidence_.options.flags.recovery_state ||
         (running.is_known() && !reports_recovery_age(running)) ||
