@@ -108,8 +108,10 @@ bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, 
     std::set<std::string_view> before;
     for (const Member& group : world.groups) {
       if (group.process_class != c || group.is_excluded()) continue;
-      before.insert(group.fault_domain);
-      if (!std::binary_search(gone.begin(), gone.end(), &group)) zones.insert(group.fault_domain);
+      // A group whose zone nobody tells has one of its own at best.
+      const std::string& zone = group.fault_domain.empty() ? group.id : group.fault_domain;
+      before.insert(zone);
+      if (!std::binary_search(gone.begin(), gone.end(), &group)) zones.insert(zone);
     }
     // Servers of other objects in the same data centre serve replicas as well as its own.
     for (const ForeignProcess& other : world.db.foreign) {
