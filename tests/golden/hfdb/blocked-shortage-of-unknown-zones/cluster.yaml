@@ -56,11 +56,6 @@ status:
       addresses:
       - 10.1.3.7
       removalTimestamp: '2026-03-01T11:00:00Z'
-      processGroupConditions:
-      - condition: podFailing
-        timestamp: '2026-03-01T09:50:00Z'
-      - condition: missingPod
-        timestamp: '2026-03-01T09:50:00Z'
     log-1:
       processClass: log
       addresses:
@@ -77,6 +72,3 @@ status:
       processClass: log
       addresses:
       - 10.1.4.3
-      processGroupConditions:
-      - condition: incorrectCommandLine
-        timestamp: 1772366000
