@@ -62,14 +62,14 @@ std::vector<std::string> touched_texts(const plan::Step& step) {
 
 std::vector<Fact> facts_of(const plan::Step& step) {
   FactList facts;
-  for (std::string& text : target_texts(step.targets)) facts.add(FactKind::Target, std::move(text));
+  for (const std::string& text : target_texts(step.targets)) facts.add(FactKind::Target, text);
   for (const plan::Change& change : step.changes) facts.add(FactKind::Change, change_text(change));
   facts.add(FactKind::Why, reason_text(step.reason));
   facts.add(FactKind::Detail, step.detail);
   for (const plan::Wait& wait : step.waits_for) facts.add(FactKind::Wait, wait_text(wait));
   facts.add(FactKind::Cost, cost_text(step.cost));
   for (std::string& text : unprotected_texts(step.unprotected))
-    facts.add(FactKind::Unprotected, std::move(text));
+    facts.add(FactKind::Unprotected, text);
   for (const plan::CodedText& risk : step.risks)
     facts.add(FactKind::Risk, risk.text.empty() ? risk.code : risk.text);
   for (const Value& substep : step.substeps) facts.add(FactKind::Substep, value_text(substep));
