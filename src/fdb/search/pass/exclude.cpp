@@ -108,10 +108,14 @@ bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, 
     std::set<std::string_view> before;
     for (const Member& group : world.groups) {
       if (group.process_class != c || group.is_excluded()) continue;
+      const bool goes_now = std::binary_search(gone.begin(), gone.end(), &group);
+      const bool is_being_emptied =
+          group.is_marked() && std::ranges::any_of(group.processes, &Process::is_excluded);
+      if (is_being_emptied && !goes_now) continue;
       // A group whose zone nobody tells has one of its own at best.
       const std::string& zone = group.fault_domain.empty() ? group.id : group.fault_domain;
       before.insert(zone);
-      if (!std::binary_search(gone.begin(), gone.end(), &group)) zones.insert(zone);
+      if (!goes_now) zones.insert(zone);
     }
     // Servers of other objects in the same data centre serve replicas as well as its own.
     for (const ForeignProcess& other : world.db.foreign) {
