@@ -161,8 +161,8 @@ class DataZones {
       if (group.process_class != c || group.is_excluded()) continue;
       // Where a pod that is still to come lands is not known; it may be anywhere.
       const bool is_to_come = !group.pod || is_starting(evidence.snapshot, evidence.desired, group);
-      zones_.place(group.id, group.fault_domain.empty() && is_to_come ? "<" + group.id + ">"
-                                                                      : zone_of_group(group));
+      const std::string zone = group.fault_domain.empty() && is_to_come ? "" : zone_of_group(group);
+      zones_.place(group.id, zone.empty() ? "<" + group.id + ">" : zone);
     }
     // Servers of other objects in the same data centre hold copies, too.
     for (const ForeignProcess& other : evidence.snapshot.database.foreign) {
