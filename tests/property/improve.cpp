@@ -77,7 +77,8 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
     if (!rule.empty()) return rule;
     if (full_score(cluster, state, part.nodes) != step.score)
       return "a step's score is not the score from scratch";
-    if (step.score < result.at_least.score) return "a step's score is below the bound";
+    if (step.score < std::max(result.at_least.score, result.at_least_within))
+      return "a step's score is below the bound";
     if (wish.never_worse && step.score > last) return "the score rises although it must not";
     last = step.score;
   }
@@ -104,6 +105,8 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
   if (result.figures.score < std::max(unaware, result.at_least.score) ||
       none < result.at_least.score)
     return "a score is below the bound";
+  if (none < least_score_within(cluster, start, part, {0, 0}, kBoundWork))
+    return "the score is below the bound of the plan without steps";
   return "";
 }
 
@@ -128,7 +131,8 @@ std::string check(std::uint64_t seed, std::size_t& better) {
   wish.never_worse = rnd.chance(20);
   if (rnd.chance(15)) wish.max_data_mib = 60000;
   if (rnd.chance(15)) wish.max_steps = 1 + static_cast<std::int64_t>(seed % 9);
-  if (rnd.chance(5)) wish.trials = 110'000;  // long walks are guided by more than the score
+  if (rnd.chance(30)) wish.trials = 20'000;  // enough for drafts
+  if (rnd.chance(5)) wish.trials = 130'000;  // long walks are guided by more than the score
   const Clock clock = [] { return 0.0; };
   for (const Part& part : parts_of(snapshot->cluster, snapshot->state)) {
     const ImproveResult result =

@@ -87,9 +87,11 @@ class Oracle {
   }
 
   /// `steps` moves at most, `mib` copied at most.
-  Optimum run(std::size_t steps, std::int64_t mib) {
+  double best_within(std::size_t steps, std::int64_t mib) { return run(steps, mib, steps).within; }
+  /// The same, and all that `deepest` moves reach.
+  Optimum run(std::size_t steps, std::int64_t mib, std::size_t deepest = SIZE_MAX) {
     Optimum optimum;
-    for (std::size_t step = 0; !layer_.empty(); ++step) {
+    for (std::size_t step = 0; !layer_.empty() && step <= deepest; ++step) {
       for (const auto& [key, reached] : layer_) {
         const double score = full_score(cluster_, reached.state, part_.nodes);
         optimum.any = std::min(optimum.any, score);
@@ -141,6 +143,7 @@ struct Counts {
   std::size_t searched = 0;
   std::size_t found = 0;
   std::size_t better = 0;
+  std::size_t sharpened = 0;  ///< bounds of one step that are above the best of all plans
 };
 
 std::string check(std::uint64_t seed, Counts& counts) {
@@ -163,6 +166,15 @@ std::string check(std::uint64_t seed, Counts& counts) {
     return "a plan below the true optimum\n" + text;
   if (result.at_least.score > optimum.any + kAlike)
     return "the bound is above an achievable score\n" + text;
+  if (result.at_least_within > optimum.within)
+    return "the bound within the limits is above an achievable score\n" + text;
+  // One step is too few for most, so that this bound is all but the optimum itself.
+  const PlanLimits tight{1, 4096};
+  const double least =
+      least_score_within(snapshot->cluster, snapshot->state, part, tight, kBoundWork);
+  if (least > Oracle(snapshot->cluster, snapshot->state, part).best_within(1, tight.mib))
+    return "the bound of one step is above an achievable score\n" + text;
+  counts.sharpened += least > optimum.any ? 1 : 0;
   if (result.plain.steps == 0) return "";
   ++counts.searched;
   counts.found += result.figures.score <= optimum.within + kAlike ? 1 : 0;
@@ -178,7 +190,9 @@ int main(int argc, char** argv) {
   const auto held = [&](std::uint64_t seed) { return check(seed, counts); };
   if (!test::holds_for_each(seeds, held)) return 1;
   std::cout << counts.searched << " clusters, optimum found in " << counts.found
-            << ", better than step by step in " << counts.better << "\n";
+            << ", better than step by step in " << counts.better << ", a limit proves more in "
+            << counts.sharpened << "\n";
+  if (seeds.count >= 10 && counts.sharpened == 0) return 1;
   // Nine in ten: the rest needs a detour that the limits do not leave room for, or luck.
   return 10 * counts.found >= 9 * counts.searched ? 0 : 1;
 }

@@ -22,6 +22,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <utility>
 
 namespace ballast::ganeti::cli {
@@ -53,6 +54,15 @@ std::string left_out_text(const Cluster& cluster, const LeftOut& one) {
                      fixed(one.gain, 4));
 }
 
+/// Empty where the limits prove no more than holds for all plans.
+std::string within_text(const ImproveResult& improved) {
+  if (!(improved.at_least_within > improved.at_least.score)) return "";
+  const auto [steps, mib] = improved.limits;
+  return fmt::format(
+      ", and {} with up to {}{}", fixed(improved.at_least_within, 8), counted(steps, "step"),
+      mib == std::numeric_limits<std::int64_t>::max() ? "" : fmt::format(" and {} MiB", mib));
+}
+
 std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
                           const SearchWish& wish) {
   std::string text;
@@ -65,7 +75,8 @@ std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
   for (const LeftOut& one : improved.left_out) text += left_out_text(cluster, one) + "\n";
   text += figures_line(cluster, "this plan:", improved.figures) +
           figures_line(cluster, "step by step:", improved.plain) +
-          fmt::format("  at least:      score {}\n", fixed(improved.at_least.score, 8));
+          fmt::format("  at least:      score {}{}\n", fixed(improved.at_least.score, 8),
+                      within_text(improved));
   if (wish.explains_bound) {
     for (const std::string& line : bound_text(cluster, improved.at_least))
       text += fmt::format("    {}\n", line);
@@ -73,9 +84,10 @@ std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
   return text;
 }
 
-plan::CodedText bound_note(const Cluster& cluster, const Bound& bound) {
-  return {"BOUND", fmt::format("no plan scores below {}: {}", fixed(bound.score, 8),
-                               fmt::join(bound_text(cluster, bound), "; "))};
+plan::CodedText bound_note(const Cluster& cluster, const ImproveResult& improved) {
+  return {"BOUND", fmt::format("no plan scores below {}{}: {}", fixed(improved.at_least.score, 8),
+                               within_text(improved),
+                               fmt::join(bound_text(cluster, improved.at_least), "; "))};
 }
 
 Clock started_clock() {
@@ -119,7 +131,7 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     std::vector<plan::CodedText> notes;
     for (const LeftOut& one : improved.left_out)
       notes.push_back({"LEFT_OUT", left_out_text(snapshot.cluster, one)});
-    if (wish.explains_bound) notes.push_back(bound_note(snapshot.cluster, improved.at_least));
+    if (wish.explains_bound) notes.push_back(bound_note(snapshot.cluster, improved));
     std::string comparison = comparison_of(snapshot.cluster, improved, wish);
     FoundPlan found;
     found.result = std::move(improved.plan);

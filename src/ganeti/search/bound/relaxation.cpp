@@ -16,11 +16,6 @@ using enum MetricId;
 
 constexpr std::size_t kMostLevels = 8;
 
-/// Of the reserve: not below this on the node of its secondary.
-double need_of(const Instance& instance) {
-  return instance.uses_secondary_memory() ? static_cast<double>(instance.memory_mib) : 0;
-}
-
 double disk_of(const Instance& instance) {
   return uses_local_disk(instance.disk_template) ? static_cast<double>(instance.disk_mib) : 0;
 }
@@ -208,6 +203,10 @@ bool is_finite(const RawNode& raw) {
 }
 
 }  // namespace
+
+double need_of(const Instance& instance) {
+  return instance.uses_secondary_memory() ? static_cast<double>(instance.memory_mib) : 0;
+}
 
 bool is_one(const Load& load) {
   return load.cpu == 1 && load.mem == 1 && load.disk == 1 && load.net == 1;

@@ -86,4 +86,7 @@ bool may_move(const Instance& instance);
 /// The usual load: the sums of loads are then numbers of instances.
 bool is_one(const Load& load);
 
+/// MiB: the reserve on the node of its secondary is not below this.
+double need_of(const Instance& instance);
+
 }  // namespace ballast::ganeti::bound

@@ -45,8 +45,12 @@ BALLAST_WIDE_VECTORS static double deviations(std::size_t width, const double* _
   return (lanes[0] + lanes[1]) + (lanes[2] + lanes[3]);
 }
 
+double EndState::faults() const {
+  return counted_ + weight_of(MetricId::Location) * locations_ + tags_.score();
+}
+
 double EndState::score_with(const std::vector<double>& blur) const {
-  return counted_ + weight_of(MetricId::Location) * locations_ + tags_.score() +
+  return faults() +
          weight_of(MetricId::ReservedTotal) * (sums_[reserved_channel_] + reserved_base_) +
          deviations(width_, sums_.data(), squares_.data(), weight_.data(), inverse_count_.data(),
                     blur.data());
@@ -64,57 +68,6 @@ void EndState::set_blur(double factor) {
 
 double EndState::walls() const {
   return wall_ + kNewConflict * static_cast<double>(tags_.new_conflicts());
-}
-
-Cost EndState::cost(std::size_t i, const Spot& spot) const {
-  const Movable& movable = movable_[i];
-  const Spot& home = movable.home;
-  if (spot == home) return {};
-  if (movable.ways == nullptr) return {movable.away.steps, 0};
-  const auto ends = ends_of(home.primary, home.secondary, spot.primary, spot.secondary);
-  const Way& way =
-      (*movable.ways)[static_cast<std::size_t>(ends[0])][static_cast<std::size_t>(ends[1])];
-  return {way.steps, way.copies * movable.copy_mib};
-}
-
-// A new primary beside the old secondary: on the way the instance runs on that, which must have
-// room and keep its reserve with all else as it is now.
-bool EndState::can_pass(std::size_t i, const Spot& spot) const {
-  const Movable& movable = movable_[i];
-  const Spot& home = movable.home;
-  if (!watches_passage_ || spot.secondary < 0 || spot.secondary != home.secondary ||
-      spot.primary == home.primary)
-    return true;
-  const Figures& on = figures_[static_cast<std::size_t>(home.secondary)];
-  if (on.failed || !on.is_online || !figures_[static_cast<std::size_t>(home.primary)].is_online)
-    return true;
-  const Spot& now = spots_[i];
-  double others = 0;
-  for (const auto& [primary, memory] : peers_[static_cast<std::size_t>(home.secondary)]) {
-    const bool is_own = now.secondary == home.secondary && primary == now.primary;
-    others = std::max(others, is_own ? memory - movable.reserved : memory);
-  }
-  if (now.primary == home.secondary) return on.unallocated > others;
-  if (on.unallocated - layout_.classes[movable.amounts].memory <= others) return false;
-  const double* left = left_.data() + static_cast<std::size_t>(home.secondary) * rooms_;
-  const double* takes = primary_takes_.data() + movable.amounts * rooms_;
-  const double* gives = secondary_takes_.data() + movable.amounts * rooms_;
-  for (std::size_t r = 0; r < rooms_; ++r) {
-    const double more = takes[r] - (now.secondary == home.secondary ? gives[r] : 0);
-    if (more > 0 && left[r] < more) return false;
-  }
-  return true;
-}
-
-bool EndState::may_be(std::size_t i, const Spot& spot) const {
-  if (spot.primary == spot.secondary || cost(i, spot).steps >= Way::kNone) return false;
-  if (!may_be_anywhere(movable_[i].amounts) && spot != home(i) &&
-      (is_exclusive(spot.primary) || is_exclusive(spot.secondary)))
-    return false;
-  if (!can_pass(i, spot)) return false;
-  if (!layout_.has_migration_tags || spot.primary == home(i).primary) return true;
-  return !check_migration(cluster_, nodes_[static_cast<std::size_t>(home(i).primary)],
-                          nodes_[static_cast<std::size_t>(spot.primary)]);
 }
 
 void EndState::touch(std::size_t node) {

@@ -50,6 +50,9 @@ class EndState {
   /// the instance's own.
   [[nodiscard]] bool may_be(std::size_t i, const Spot& spot) const;
 
+  /// The part of `may_be` that depends on where the others are; see `watch_passage`.
+  [[nodiscard]] bool can_pass(std::size_t i, const Spot& spot) const;
+
   /// How much a usual instance that comes to the node would raise the score, to first order and by
   /// the deviations of the last `read_slopes`: where it is low, there is room.
   [[nodiscard]] double primary_slope(std::int32_t node) const {
@@ -62,8 +65,40 @@ class EndState {
   /// Of each metric the online node with most and that with least.
   void find_extremes(std::vector<std::int32_t>& nodes) const;
 
+  /// The deviations of the score, one a channel. Rows of them are `width()` long.
+  struct Channel {
+    double weight;  ///< in the score; 0: no deviation of its own, or one that does not add up
+    double share;   ///< of one node among those that take part
+    double mean;
+    double usual;  ///< what a usual instance adds to a usual node
+  };
+  [[nodiscard]] std::size_t width() const { return width_; }
+  [[nodiscard]] Channel channel(std::size_t c) const;
+  [[nodiscard]] const double* values(std::size_t node) const { return &rows_[node * width_]; }
+  /// What one unit of an amount adds to the values; 0: the node takes no part.
+  [[nodiscard]] const double* scales(std::size_t node) const { return &scales_[node * width_]; }
+  [[nodiscard]] const double* amounts(std::size_t i, std::size_t node, bool as_primary) const {
+    const Amounts& all = amounts_on(node);
+    return &(as_primary ? all.primary : all.secondary)[movable_[i].amounts * width_];
+  }
+
+  using Peers = std::vector<std::pair<std::int32_t, double>>;  ///< (primary, MiB)
+  [[nodiscard]] const Peers& peers(std::size_t node) const { return peers_[node]; }
+  /// MiB that the instance adds to an entry of these.
+  [[nodiscard]] double need(std::size_t i) const { return movable_[i].reserved; }
+  [[nodiscard]] double share_of_mib(std::size_t node) const { return figures_[node].inverse_mem; }
+  [[nodiscard]] double memory(std::size_t i) const {
+    return layout_.classes[movable_[i].amounts].memory;
+  }
+  /// Whether the node seems to have room for the instance's disks, or has them already; and for
+  /// that end of it altogether.
+  [[nodiscard]] bool has_disk(std::size_t i, std::size_t node) const;
+  [[nodiscard]] bool has_room(std::size_t i, std::size_t node, bool as_primary) const;
+
   [[nodiscard]] const Cost& total() const { return total_; }
   [[nodiscard]] double score() const { return score_with(exact_); }
+  /// The part of it that counts what is wrong: failing and offline nodes, tags, locations.
+  [[nodiscard]] double faults() const;
   /// With deviations that do not fall to 0: near it each change would cost so much that a search
   /// stays where it is. And with a reserve that each secondary counts for: of many large ones on a
   /// node only the last that leaves lowers the true one.
@@ -140,7 +175,6 @@ class EndState {
     Spot before;
     Cost cost_before;
   };
-  using Peers = std::vector<std::pair<std::int32_t, double>>;  ///< (primary, MiB)
 
   void read_part(const Part& part);
   void read_caps();
@@ -171,7 +205,6 @@ class EndState {
   [[nodiscard]] const Amounts& amounts_on(std::size_t node) const {
     return figures_[node].is_exclusive ? exclusive_amounts_ : amounts_;
   }
-  [[nodiscard]] bool can_pass(std::size_t i, const Spot& spot) const;
   void touch(std::size_t node);
   void count_displaced(const Movable& movable, const Spot& spot, std::int32_t sign);
   void shift(std::size_t node, const double* amounts, const double* takes, double sign);

@@ -7,6 +7,12 @@
 
 namespace ballast::ganeti {
 
+EndState::Channel EndState::channel(std::size_t c) const {
+  const double share = inverse_count_[c];
+  if (!(usual_squares_[c] > 0)) return {};
+  return {weight_[c], share, sums_[c] * share, std::sqrt(usual_squares_[c] / share)};
+}
+
 void EndState::read_slopes() {
   for (std::size_t c = 0; c < reserved_channel_; ++c) {
     const double mean = sums_[c] * inverse_count_[c];

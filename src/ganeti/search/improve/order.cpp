@@ -6,6 +6,7 @@
 #include <limits>
 #include <queue>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/search/balance/work_state.hpp"
 
@@ -17,32 +18,42 @@ constexpr double kUnknown = std::numeric_limits<double>::infinity();
 constexpr std::size_t kDetourTargets = 48;         // nodes that are tried as a stop on the way
 constexpr std::size_t kDetours = 200;              // instances that are tried
 constexpr std::size_t kMostTries = 20 * kDetours;  // of all detours together
+constexpr int kAttempts = 4;
+constexpr std::size_t kMostUrgent = 100;  // each is tried after each step
 // Of the time: an order that is broken off loses what the walk has found, detours lose little.
 constexpr double kLate = 1;
 constexpr double kTooLate = 1.5;
 
 class Orderer {
  public:
-  Orderer(const OrderTask& task, const std::vector<Placement>& wanted)
+  /// The `urgent` ones go as soon as they can, whatever it gains.
+  Orderer(const OrderTask& task, const std::vector<Placement>& wanted,
+          const std::vector<InstanceId>& urgent)
       : task_(task),
         wanted_(wanted),
+        urgent_(urgent),
         reach_(task.options),
         work_(task.cluster, task.start, task.part, task.options) {
+    result_.score_before = work_.score();
+    result_.lower_bound = score_lower_bound(task.cluster, task.start, task.part.nodes);
     for (const InstanceId id : task.part.instances) {
       if (left(id) > 0) push(id, kUnknown);
     }
   }
 
-  void run(BalanceResult& result) {
-    do {
-      make_direct_steps(result);
-    } while (!task_.never_worse && make_detours(result));
+  /// As far as direct steps lead; returns who is not there yet.
+  std::vector<InstanceId> go_direct() {
+    make_direct_steps();
+    std::erase_if(waiting_, [&](InstanceId id) { return left(id) == 0; });
+    return waiting_;
   }
 
-  [[nodiscard]] const WorkState& work() const { return work_; }
-  [[nodiscard]] std::size_t stuck() const {
-    return static_cast<std::size_t>(std::count_if(waiting_.begin(), waiting_.end(),
-                                                  [&](InstanceId id) { return left(id) > 0; }));
+  /// The rest by detours; the last call.
+  OrderedPlan finish() {
+    while (!task_.never_worse && make_detours()) go_direct();
+    result_.score_after = work_.score();
+    result_.state = work_.state();
+    return {std::move(result_), waiting_.size()};
   }
 
  private:
@@ -60,18 +71,22 @@ class Orderer {
     return way.exists() ? way.steps : 0;
   }
 
-  [[nodiscard]] bool is_full(const BalanceResult& result, std::size_t more) const {
+  [[nodiscard]] bool is_full(std::size_t more) const {
     return task_.options.max_length >= 0 &&
-           static_cast<std::int64_t>(result.steps.size() + more) > task_.options.max_length;
+           static_cast<std::int64_t>(result_.steps.size() + more) > task_.options.max_length;
   }
 
-  [[nodiscard]] bool is_past(double share) const {
-    return task_.time_used && task_.time_used() >= share;
+  void make_urgent_steps() {
+    for (const InstanceId id : urgent_) {
+      if (left(id) == 0 || is_full(1)) continue;
+      if (const auto step = best_step(id, work_.state()[id])) take(id, step->move);
+    }
   }
 
-  void make_direct_steps(BalanceResult& result) {
+  void make_direct_steps() {
+    make_urgent_steps();
     while (!queue_.empty() || retry()) {
-      if (is_full(result, 1) || is_past(kTooLate)) return;
+      if (is_full(1) || task_.is_past(kTooLate)) return;
       const InstanceId id(-queue_.top().second);
       queue_.pop();
       const auto best = best_step(id, work_.state()[id]);
@@ -87,7 +102,8 @@ class Orderer {
         push(id, value);
         continue;
       }
-      take(id, best->move, result);
+      take(id, best->move);
+      make_urgent_steps();
       if (left(id) > 0) push(id, kUnknown);
     }
   }
@@ -110,11 +126,11 @@ class Orderer {
     return best;
   }
 
-  void take(InstanceId id, Move move, BalanceResult& result) {
+  void take(InstanceId id, Move move) {
     const Placement before = work_.state()[id];
     if (!work_.make(id, move)) return;
     work_.keep();
-    result.steps.push_back({id, move, before, work_.state()[id], work_.score()});
+    result_.steps.push_back({id, move, before, work_.state()[id], work_.score()});
     copied_ += copied_mib(task_.cluster, id, move);
     has_progress_ = true;
   }
@@ -129,18 +145,18 @@ class Orderer {
   }
 
   /// One instance goes its way by a stop; true: it did, and others may have room now.
-  bool make_detours(BalanceResult& result) {
+  bool make_detours() {
     std::size_t tried = 0;
     for (const InstanceId id : waiting_) {
-      if (++tried > kDetours || ++tries_ > kMostTries || is_past(kLate)) return false;
-      if (left(id) == 0 || is_full(result, 2) ||
-          static_cast<std::int64_t>(result.steps.size()) + 2 > task_.most.steps)
+      if (++tried > kDetours || ++tries_ > kMostTries || task_.is_past(kLate)) return false;
+      if (left(id) == 0 || is_full(2) ||
+          static_cast<std::int64_t>(result_.steps.size()) + 2 > task_.most.steps)
         continue;
       const auto first = best_stop(id);
       if (!first) continue;
-      take(id, *first, result);
+      take(id, *first);
       const auto second = best_step(id, work_.state()[id]);
-      if (second) take(id, second->move, result);
+      if (second) take(id, second->move);
       if (left(id) > 0) push(id, kUnknown);
       return true;
     }
@@ -175,8 +191,10 @@ class Orderer {
 
   const OrderTask& task_;
   const std::vector<Placement>& wanted_;
+  std::vector<InstanceId> urgent_;
   Reach reach_;
   WorkState work_;
+  BalanceResult result_;
   std::priority_queue<std::pair<double, std::int32_t>>
       queue_;  ///< value when last looked at, minus the instance's index
   std::vector<InstanceId> waiting_;
@@ -187,16 +205,19 @@ class Orderer {
 
 }  // namespace
 
+// Who finds no room in the end may have had it earlier: the order is made anew with these first.
 OrderedPlan order_steps(const OrderTask& task, const std::vector<Placement>& wanted) {
-  OrderedPlan result;
-  Orderer orderer(task, wanted);
-  result.plan.score_before = orderer.work().score();
-  result.plan.lower_bound = score_lower_bound(task.cluster, task.start, task.part.nodes);
-  orderer.run(result.plan);
-  result.plan.score_after = orderer.work().score();
-  result.plan.state = orderer.work().state();
-  result.stuck = orderer.stuck();
-  return result;
+  std::vector<InstanceId> urgent;
+  for (int attempt = 1;; ++attempt) {
+    Orderer orderer(task, wanted, urgent);
+    const std::size_t known = urgent.size();
+    for (const InstanceId id : orderer.go_direct()) {
+      if (!contains(urgent, id)) urgent.push_back(id);
+    }
+    if (urgent.size() == known || urgent.size() > kMostUrgent || attempt == kAttempts ||
+        task.never_worse || task.is_past(kLate))
+      return orderer.finish();
+  }
 }
 
 }  // namespace ballast::ganeti

@@ -21,6 +21,8 @@ struct OrderTask {
   /// Share of the time that has passed; empty: there is no limit. Late, no detours are made, and
   /// later still no steps.
   std::function<double()> time_used = {};
+
+  [[nodiscard]] bool is_past(double share) const { return time_used && time_used() >= share; }
 };
 
 struct OrderedPlan {

@@ -83,4 +83,13 @@ void stop_at(const Cluster& cluster, const State& start, const Part& part,
   cut(cluster, start, part, options, static_cast<std::size_t>(last - plan.steps.begin()) + 1, plan);
 }
 
+std::size_t left_on_offline_nodes(const Cluster& cluster, const Part& part, const State& state) {
+  std::size_t count = 0;
+  for (const NodeId node : part.nodes) {
+    if (cluster[node].is_offline)
+      count += state[node].primaries.size() + state[node].secondaries.size();
+  }
+  return count;
+}
+
 }  // namespace ballast::ganeti

@@ -24,4 +24,7 @@ void cut(const Cluster& cluster, const State& start, const Part& part,
 void limit_data(const Cluster& cluster, const State& start, const Part& part,
                 const BalanceOptions& options, std::int64_t most_mib, BalanceResult& plan);
 
+/// Primaries and secondaries.
+std::size_t left_on_offline_nodes(const Cluster& cluster, const Part& part, const State& state);
+
 }  // namespace ballast::ganeti

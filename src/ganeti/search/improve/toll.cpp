@@ -20,7 +20,7 @@ void Toll::follow(std::int64_t used, double usual, double progress) {
   if (limit_ == kNoLimit || limit_ == 0) return;
   const auto limit = static_cast<double>(limit_);
   most_ = limit_ + static_cast<std::int64_t>(kSlack * std::max(0.0, 1 - progress) * limit);
-  if (price_ == 0) price_ = usual;
+  if (price_ == 0) price_ = first_price_.value_or(usual);
   const double beyond = (static_cast<double>(used) / limit - 1) / kFarOff;
   price_ *= std::exp(kFollow * std::clamp(beyond, -1.0, 1.0));
   price_ = std::clamp(price_, kCheapest * usual, kDearest * usual);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <optional>
 
 namespace ballast::ganeti {
 
@@ -18,6 +19,8 @@ class Toll {
 
   /// `usual`: what a unit costs to begin with. `progress` from 0 to 1.
   void follow(std::int64_t used, double usual, double progress);
+  /// In place of the usual price.
+  void begin_with(double price) { first_price_ = price; }
   /// The limit itself, and no price.
   void end();
 
@@ -29,6 +32,7 @@ class Toll {
  private:
   std::int64_t limit_;
   std::int64_t most_;
+  std::optional<double> first_price_;
   double price_ = 0;
 };
 

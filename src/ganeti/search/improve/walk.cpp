@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "walk.hpp"
+#include "pace.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -19,10 +20,7 @@ constexpr double kUsualToll = 0.3;
 // Trials. Shorter ones have no time for tolls to settle, nor for a detour by a soft reserve.
 constexpr std::int64_t kLongWalk = 40000;
 constexpr std::int64_t kLooksBetweenExtremes = 16;
-constexpr double kAbove = 4;  // what passing the most score costs
-// The clock shortens the walk only where it is late by this share: otherwise trials alone count,
-// and the plan does not depend on the machine.
-constexpr double kPatience = 0.15;
+constexpr double kAbove = 4;              // what passing the most score costs
 constexpr double kPolishShare = 1.0 / 4;  // of a walk's time, after it
 constexpr double kFree = 1e-9;            // walls below this are rounding
 constexpr double kAsMuch = 1e-12;         // so are differences of scores
@@ -50,8 +48,7 @@ Walk::Walk(EndState& ends, const WalkOptions& options, std::uint64_t seed)
   usual_change_ = usual_change();
 }
 
-void Walk::begin_at(const std::vector<Placement>& placements, const Clock& clock) {
-  ends_.adopt(placements);
+void Walk::begin(const Clock& clock) {
   for (std::size_t i = 0; i < ends_.count(); ++i) {
     if (ends_.spot(i) == known_[i]) continue;
     note(i);
@@ -212,6 +209,11 @@ double Walk::usual_change() {
   return *middle;
 }
 
+void Walk::set_tolls(const Prices& tolls) {
+  steps_.begin_with(tolls.per_step);
+  mib_.begin_with(tolls.per_mib);
+}
+
 void Walk::follow_limits(double progress) {
   const double usual = kUsualToll * usual_change_;
   const auto steps = static_cast<double>(std::max<std::int64_t>(1, steps_.limit()));
@@ -238,27 +240,23 @@ void Walk::set_progress(double progress) {
 
 void Walk::guide(double progress) {
   ends_.watch_passage();
-  ends_.set_softness((1 - progress) * (1 - progress));
+  ends_.set_softness(options_.softness * (1 - progress) * (1 - progress));
   follow_limits(progress);
   if (trials_ % (kTrialsBetweenLooks * kLooksBetweenExtremes) == 0) ends_.find_extremes(extremes_);
 }
 
 void Walk::run(const Clock& clock) {
+  begin(clock);
   if (ends_.count() == 0 || ends_.target_count() < 2) return;
   hot_ = options_.heat * usual_change_;
-  const double begin = clock();
-  for (std::int64_t i = 0; i < options_.trials; ++i) {
-    if (i % kTrialsBetweenLooks == 0) {
-      const double length = options_.until - begin;
-      const double time_share = length > 0 ? (clock() - begin) / length : 1;
-      if (time_share >= 1) break;
-      const double trial_share = static_cast<double>(i) / static_cast<double>(options_.trials);
-      set_progress(std::max(trial_share, (time_share - kPatience) / (1 - kPatience)));
-    }
-    ++trials_;
-    trial();
+  const Pace pace(options_.trials, options_.until, clock);
+  while (const auto progress = pace.progress(trials_)) {
+    set_progress(*progress);
+    for (const std::int64_t look = std::min(options_.trials, trials_ + kTrialsBetweenLooks);
+         trials_ < look; ++trials_)
+      trial();
   }
-  polish(clock, options_.until + kPolishShare * (options_.until - begin));
+  polish(clock, options_.until + kPolishShare * pace.seconds());
 }
 
 bool Walk::improve_by(std::size_t i, const Spot& spot) {

@@ -26,8 +26,9 @@ struct WalkOptions {
   Cost most;              ///< of the whole plan
   double most_score = 0;  ///< that a plan may end with
   std::int64_t trials = 0;
-  double until = 0;  ///< on the clock
-  double heat = 1;   ///< share of the usual temperature at the beginning
+  double until = 0;     ///< on the clock
+  double heat = 1;      ///< share of the usual temperature at the beginning
+  double softness = 1;  ///< of the reserve at the beginning, see EndState
   SearchSeen seen;
 };
 
@@ -36,8 +37,10 @@ class Walk {
   /// `ends` is at the start: the usual changes of the score there are what the heat is measured by.
   Walk(EndState& ends, const WalkOptions& options, std::uint64_t seed);
 
-  /// Once the time is over, what is beyond the limits goes home unasked.
-  void begin_at(const std::vector<Placement>& placements, const Clock& clock);
+  /// Where it is known what the limits are worth.
+  void set_tolls(const Prices& tolls);
+  /// From where the end state is by now. Once the time is over, what is beyond the limits goes home
+  /// unasked.
   void run(const Clock& clock);
 
   /// The best end state within the limits, and beyond no wall, that was met.
@@ -53,6 +56,7 @@ class Walk {
   [[nodiscard]] bool keeps_limits() const;
   bool place_proposed();
   [[nodiscard]] double usual_change();
+  void begin(const Clock& clock);
   void set_progress(double progress);
   void guide(double progress);
   void follow_limits(double progress);
@@ -63,10 +67,7 @@ class Walk {
   void return_to_limits(const Clock& clock);
   bool improve_by(std::size_t i, const Spot& spot);
 
-  /// Uniform up to the last bits of a double, without a division.
-  [[nodiscard]] std::size_t below(std::size_t bound) {
-    return static_cast<std::size_t>(rnd_.unit() * static_cast<double>(bound));
-  }
+  [[nodiscard]] std::size_t below(std::size_t bound) { return rnd_.index(bound); }
   [[nodiscard]] double slope_of(std::size_t i) const;
   [[nodiscard]] bool is_from_extremes();
   [[nodiscard]] std::size_t any();

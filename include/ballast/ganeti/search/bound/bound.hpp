@@ -56,4 +56,16 @@ struct Bound {
 Bound least_possible_score(const Cluster& cluster, const State& state, const Part& part,
                            const BoundOptions& options = {});
 
+/// What a plan may use.
+struct PlanLimits {
+  std::int64_t steps = 0;
+  std::int64_t mib = 0;  ///< copied
+};
+
+/// No plan within the limits scores below this at any step: what is uneven or reserved now stays
+/// so, but for what the steps can pay. Of use where they are too few to move all; 0 where nothing
+/// is known. `work` as in BoundOptions, of which at most some 1,000 an instance are taken.
+double least_score_within(const Cluster& cluster, const State& state, const Part& part,
+                          const PlanLimits& limits, std::int64_t work);
+
 }  // namespace ballast::ganeti

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Better plans than the step-by-step search: the end state is searched by annealing, then reached
-// by feasible steps, best value first. The plan is never worse than the step-by-step one in score,
-// steps and copied data together. What breaches of priced rules cost counts as score: the search
-// itself takes such rules for hard ones. Limits that the user sets count in place of that plan's
-// figures: then the plan keeps the limits and is never worse in score. Where the user sets a price,
-// moves that do not pay are left out, and the score may be above that of the step-by-step plan.
+// Better plans than the step-by-step search: the end state is searched (docs/search.md), then
+// reached by feasible steps, best value first. The plan is never worse than the step-by-step one in
+// score, steps and copied data together. What breaches of priced rules cost counts as score: the
+// search itself takes such rules for hard ones. Limits that the user sets count in place of that
+// plan's figures: then the plan keeps the limits and is never worse in score. Where the user sets a
+// price, moves that do not pay are left out, and the score may be above that of the step-by-step
+// plan.
 #pragma once
 
 #include <cstdint>
@@ -65,8 +66,10 @@ struct LeftOut {
 struct ImproveResult {
   BalanceResult plan;  ///< the better plan, or the step-by-step one where none was found
   PlanFigures figures;
-  PlanFigures plain;  ///< of the step-by-step plan, within the same limits
-  Bound at_least;     ///< no placement scores below this
+  PlanFigures plain;           ///< of the step-by-step plan, within the same limits
+  Bound at_least;              ///< no placement scores below this
+  PlanLimits limits;           ///< the largest number: none
+  double at_least_within = 0;  ///< no plan within them scores below this
   std::int64_t trials = 0;
   bool is_better = false;  ///< plan is not the step-by-step one
   std::vector<LeftOut>

@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The bound of plans with so many steps and so much data: docs/bound.md, section 6.
+#include <algorithm>
+#include <cmath>
+#include <span>
+#include <utility>
+
+#include "ballast/ganeti/metrics/table.hpp"
+#include "relaxation.hpp"
+
+namespace ballast::ganeti {
+namespace bound {
+namespace {
+
+constexpr std::int64_t kLooksWithin = 300;
+constexpr std::int64_t kWorkOfMover = 3;  // at one look
+constexpr double kFirstSoftness = 0.1;    // of what a usual move changes
+constexpr double kLastSoftness = 0.003;
+
+/// Returns the least, and turns the costs into shares that add up to 1: the cheaper, the larger.
+double choose_softly(std::span<double> costs, double softness) {
+  const double least = *std::ranges::min_element(costs);
+  double sum = 0;
+  for (double& cost : costs) {
+    const double above = (cost - least) / softness;
+    cost = above > 12 ? 0 : std::exp(-above);
+    sum += cost;
+  }
+  for (double& share : costs) share /= sum;
+  return least;
+}
+
+/// A multiplier that climbs along the slope of the bound, with momentum.
+struct Multiplier {
+  double value = 0;
+  double before = 0;
+  double slope = 0;
+
+  void climb(double rate) { value += 0.9 * (value - std::exchange(before, value)) + rate * slope; }
+  void climb_above_zero(double rate) {
+    climb(rate);
+    value = std::max(0.0, value);
+  }
+};
+
+/// An instance that may move. Nodes count as in `hosts_`.
+struct Mover {
+  std::array<std::size_t, 2> home{};  ///< primary, secondary
+  bool is_mirrored = false;
+  double need = 0;
+  double copy_mib = 0;
+  std::array<Multiplier, 2> rent{};  ///< for a secondary on each of these nodes
+};
+
+struct Host {
+  Multiplier primary;   ///< for each of them here
+  Multiplier attached;  ///< for each primary and secondary
+  double fixed_primaries = 0;
+  double fixed_attached = 0;
+  double fixed_need = 0;
+  double per_reserved_mib = 0;
+  std::vector<std::pair<double, Multiplier*>> tenants{};  ///< need and rent, by rising need
+
+  [[nodiscard]] double primary_price() const { return primary.value + attached.value; }
+  void take(double primaries, double secondaries) {
+    primary.slope += primaries;
+    attached.slope += primaries + secondaries;
+  }
+};
+
+/// What the cheapest node costs, and how many go there.
+struct Abroad {
+  double price = 0;
+  double count = 0;
+  std::vector<double> shares;  ///< by online node
+};
+
+class LimitedDual {
+ public:
+  LimitedDual(const Cluster& cluster, const State& state, const Part& part, const Amounts& weights,
+              const PlanLimits& limits)
+      : weights_(weights),
+        most_steps_(static_cast<double>(limits.steps)),
+        most_mib_(static_cast<double>(limits.mib)),
+        index_(cluster.nodes.size()) {
+    for (const bool is_offline : {false, true}) {
+      online_ = hosts_.size();
+      for (const NodeId node : part.nodes) {
+        if (cluster[node].is_offline == is_offline) add_host(cluster, state, node);
+      }
+    }
+    for (const InstanceId id : part.instances) add_instance(cluster[id], state[id]);
+    for (Mover& mover : movers_) {
+      for (std::size_t end = 0; end < 2 && mover.need > 0; ++end)
+        hosts_[mover.home[end]].tenants.emplace_back(mover.need, &mover.rent[end]);
+    }
+    for (Host& host : hosts_)
+      std::ranges::stable_sort(host.tenants, {}, [](const auto& one) { return one.first; });
+  }
+
+  double best_of(std::int64_t work) {
+    const double usual = usual_move();
+    if (movers_.empty() || !(usual > 0)) return 0;
+    const std::int64_t looks = std::min(kLooksWithin, work / kWorkOfMover / std::ssize(movers_));
+    double best = 0;
+    for (std::int64_t k = 0; k < looks; ++k) {
+      const double progress = static_cast<double>(k) / static_cast<double>(looks);
+      softness_ = usual * kFirstSoftness * std::pow(kLastSoftness / kFirstSoftness, progress);
+      best = std::max(best, look());
+      climb();
+    }
+    return best;
+  }
+
+ private:
+  void add_host(const Cluster& cluster, const State& state, NodeId node) {
+    index_[node.index()] = hosts_.size();
+    Host& host = hosts_.emplace_back();
+    host.fixed_primaries = static_cast<double>(state[node].primaries.size());
+    host.fixed_attached =
+        host.fixed_primaries + static_cast<double>(state[node].secondaries.size());
+    if (cluster[node].is_offline) {
+      host.primary.value = weight_of(MetricId::OfflinePrimary);
+      host.attached.value = weight_of(MetricId::OfflineAll);
+    } else {
+      host.per_reserved_mib = weight_of(MetricId::ReservedTotal) / cluster[node].total_mem;
+    }
+  }
+
+  void add_instance(const Instance& instance, const Placement& at) {
+    if (instance.is_forthcoming) return;
+    Mover mover{{index_[at.primary.index()]}, has_secondary(instance.disk_template)};
+    if (mover.is_mirrored) {
+      mover.home[1] = index_[at.secondary.index()];
+      mover.need = need_of(instance);
+      mover.copy_mib = static_cast<double>(instance.disk_mib);
+    }
+    Host& mirror = hosts_[mover.home[1]];
+    if (!may_move(instance)) {
+      mirror.fixed_need = std::max(mirror.fixed_need, mover.need);
+      return;
+    }
+    --hosts_[mover.home[0]].fixed_primaries;
+    --hosts_[mover.home[0]].fixed_attached;
+    if (mover.is_mirrored) --mirror.fixed_attached;
+    squared_mib_ += mover.copy_mib * mover.copy_mib;
+    movers_.push_back(mover);
+  }
+
+  [[nodiscard]] std::span<Host> online() { return std::span(hosts_).first(online_); }
+
+  [[nodiscard]] double usual_move() const {
+    double usual = (weights_[index_of(Amount::Primaries)] + weights_[index_of(Amount::Attached)]) /
+                   static_cast<double>(online_);
+    for (const Mover& mover : movers_)
+      usual +=
+          mover.need * hosts_[mover.home[1]].per_reserved_mib / static_cast<double>(movers_.size());
+    return usual;
+  }
+
+  /// The bound by the multipliers as they are; sets their slopes.
+  double look() {
+    step_.slope = -most_steps_;
+    mib_.slope = -most_mib_;
+    double bound = step_.value * step_.slope + mib_.value * mib_.slope;
+    for (Host& host : hosts_) {
+      host.primary.slope = host.fixed_primaries;
+      host.attached.slope = host.fixed_attached;
+      bound +=
+          host.primary.value * host.fixed_primaries + host.attached.value * host.fixed_attached;
+    }
+    primaries_ = abroad([](const Host& host) { return host.primary_price(); });
+    secondaries_ = abroad([](const Host& host) { return host.attached.value; });
+    for (Mover& mover : movers_)
+      bound += mover.is_mirrored ? choose_pair(mover) : choose_node(mover);
+    for (std::size_t n = 0; n < online_; ++n)
+      hosts_[n].take(primaries_.count * primaries_.shares[n],
+                     secondaries_.count * secondaries_.shares[n]);
+    for (Host& host : hosts_) bound += choose_reserve(host);
+    return bound;
+  }
+
+  template <class Price>
+  Abroad abroad(Price price) {
+    Abroad all;
+    for (const Host& host : online()) all.shares.push_back(price(host));
+    all.price = choose_softly(all.shares, softness_ / 3);
+    return all;
+  }
+
+  double choose_node(const Mover& mover) {
+    Host& home = hosts_[mover.home[0]];
+    std::array ways{home.primary_price(), primaries_.price + step_.value};
+    const double least = choose_softly(ways, softness_);
+    home.take(ways[0], 0);
+    primaries_.count += ways[1];
+    step_.slope += ways[1];
+    return least;
+  }
+
+  // A move has one target: each new node takes a step and a copy.
+  double choose_pair(Mover& mover) {
+    Host& a = hosts_[mover.home[0]];
+    Host& b = hosts_[mover.home[1]];
+    const double copy = step_.value + mib_.value * mover.copy_mib;
+    const std::array runs{a.primary_price(), b.primary_price(), primaries_.price + copy};
+    const std::array mirrors{a.attached.value + mover.rent[0].value,
+                             b.attached.value + mover.rent[1].value, secondaries_.price + copy};
+    std::array ways{runs[0] + mirrors[1], runs[1] + mirrors[0] + step_.value,
+                    runs[0] + mirrors[2], runs[1] + mirrors[2],
+                    runs[2] + mirrors[0], runs[2] + mirrors[1],
+                    runs[2] + mirrors[2]};
+    const double least = choose_softly(ways, softness_);
+    const auto [a_b, b_a, a_new, b_new, new_a, new_b, new_new] = ways;
+    a.take(a_b + a_new, b_a + new_a);
+    b.take(b_a + b_new, a_b + new_b);
+    mover.rent[0].slope = b_a + new_a;
+    mover.rent[1].slope = a_b + new_b;
+    primaries_.count += new_a + new_b + new_new;
+    secondaries_.count += a_new + b_new + new_new;
+    const double copies = 1 - a_b - b_a + new_new;
+    step_.slope += copies + b_a;
+    mib_.slope += copies * mover.copy_mib;
+    return least;
+  }
+
+  /// The node earns the rents of all that its reserve would do for.
+  double choose_reserve(Host& host) {
+    levels_.assign(1, host.per_reserved_mib * host.fixed_need);
+    double rents = 0;
+    for (const auto& [need, rent] : host.tenants) {
+      rents += rent->value;
+      levels_.push_back(host.per_reserved_mib * std::max(need, host.fixed_need) - rents);
+    }
+    const double least = choose_softly(levels_, softness_);
+    double covered = 0;
+    for (std::size_t k = host.tenants.size(); k > 0; --k) {
+      covered += levels_[k];
+      host.tenants[k - 1].second->slope -= covered;
+    }
+    return least;
+  }
+
+  // The more choices hang on a multiplier, the slower it goes.
+  void climb() {
+    const auto movers = static_cast<double>(movers_.size());
+    const double on_node = softness_ / std::max(4.0, movers / static_cast<double>(online_));
+    climb_count(&Host::primary, Amount::Primaries, 0.3 * on_node);
+    climb_count(&Host::attached, Amount::Attached, 0.3 * on_node);
+    for (Host& host : online()) {
+      for (const auto& [need, rent] : host.tenants) rent->climb_above_zero(4 * on_node);
+    }
+    step_.climb_above_zero(softness_ / movers);
+    mib_.climb_above_zero(softness_ / squared_mib_);
+  }
+
+  /// What the proof needs: they add up to 0, and their squares to at most weight^2 / n.
+  void climb_count(Multiplier Host::*of, Amount count, double rate) {
+    const auto n = static_cast<double>(online_);
+    double mean = 0;
+    for (Host& host : online()) {
+      (host.*of).climb(rate);
+      mean += (host.*of).value / n;
+    }
+    double squares = 0;
+    for (Host& host : online()) {
+      (host.*of).value -= mean;
+      squares += (host.*of).value * (host.*of).value;
+    }
+    const double length = std::sqrt(n * squares);
+    const double weight = weights_[index_of(count)];
+    if (length <= weight) return;
+    for (Host& host : online()) (host.*of).value *= weight / length;
+  }
+
+  Amounts weights_;
+  double most_steps_;
+  double most_mib_;
+  std::vector<std::size_t> index_;  ///< by NodeId
+  std::vector<Host> hosts_;         ///< the online ones first
+  std::size_t online_ = 0;
+  std::vector<Mover> movers_;
+  double squared_mib_ = 1;
+  Multiplier step_;
+  Multiplier mib_;
+  double softness_ = 0;
+  Abroad primaries_;
+  Abroad secondaries_;
+  std::vector<double> levels_;
+};
+
+}  // namespace
+}  // namespace bound
+
+double least_score_within(const Cluster& cluster, const State& state, const Part& part,
+                          const PlanLimits& limits, std::int64_t work) {
+  constexpr double kRounding = 1e-7;  // of a sum over all instances
+  const auto relaxation = bound::relaxation_of(cluster, state, part);
+  const auto is_odd = [&](InstanceId id) {
+    return !cluster[id].is_forthcoming &&
+           (cluster[id].disk_mib < 0 || cluster[id].memory_mib < 0 ||
+            has_secondary(cluster[id].disk_template) == state[id].secondary.is_none());
+  };
+  if (!relaxation || std::ranges::any_of(part.instances, is_odd)) return 0;
+  const double least =
+      bound::LimitedDual(cluster, state, part, relaxation->weight, limits).best_of(work);
+  return std::max(0.0, least - kRounding * (1 + least));
+}
+
+}  // namespace ballast::ganeti
