@@ -7,13 +7,10 @@
 #include <cstdint>
 #include <limits>
 
-#include "ballast/core/wide_vectors.hpp"
 #include "column_deviations.hpp"
 
 namespace ballast::ganeti {
 namespace {
-
-using Change = std::pair<std::size_t, double>;
 
 /// Sums from left to right of a column in which one value is replaced, for many replacements.
 ///
@@ -21,69 +18,39 @@ using Change = std::pair<std::size_t, double>;
 /// place. Adding the same value rounds both by the same amount, unless that amount is exactly half
 /// a unit: the side then depends on the sum. So while the plain sum and all others stay in one
 /// binade and no value is such a tie, the others keep their distance from the plain sum and need no
-/// work
-/// ("calm"). Elsewhere each of them is added to on its own; those that become equal go on as one.
+/// work ("calm"), and equal values add equal amounts, however many. Elsewhere each of them is added
+/// to on its own; those that become equal go on as one.
 class ReplacedSums {
  public:
-  void add(double value) {
-    const double sum = plain_ + value;
-    if (is_calm_ && !stays_calm(plain_, value, sum)) be_explicit();
-    if (!is_calm_) {
-      for (Lane& lane : lanes_) lane.sum += value;
-    }
-    plain_ = sum;
-    if (!is_calm_) calm_down();
+  ReplacedSums() {
+    lanes_.reserve(kUsualLanes);
+    parents_.reserve(kUsualLanes);
+    begun_.reserve(kUsualLanes);
   }
 
-  /// As add(), and one more sum begins here, with `other` in place of `value`. Its id.
-  std::size_t add_replaced(double value, double other) {
-    const double begun = plain_ + other;
-    add(value);
-    if (is_calm_ && (begun < bottom_ || begun >= 2 * bottom_)) be_explicit();
-    return lanes_[lane_of(is_calm_ ? begun - plain_ : begun)].id;
-  }
-
-  /// Where a walk over a column and its changes stands.
-  struct Cursor {
-    const double* column;
-    std::size_t place;
-    const Change* change;
-    std::size_t* id;  ///< of that change
-  };
-
-  /// Does what add() and add_replaced() would, for as long as all stays calm and new sums equal the
-  /// last: most of a column, with nothing but the ids to be written. Not inlined: its sum must stay
-  /// in a register.
-  [[gnu::noinline]] void hurry(Cursor& cursor, std::size_t size, const Change* end) {
-    if (!is_calm_) return;
-    Cursor at = cursor;
-    double plain = plain_;
-    const Lane last =
-        last_ < lanes_.size() ? lanes_[last_] : Lane{std::numeric_limits<double>::quiet_NaN(), 0};
-    for (; at.place < size; ++at.place) {
-      const double value = at.column[at.place];
-      const double sum = plain + value;
-      if (!stays_calm(plain, value, sum)) break;
-      if (at.change != end && at.change->first == at.place) {
-        if (plain + at.change->second != sum + last.sum) break;
-        ++at.change;
-        *at.id++ = last.id;
+  /// `term` makes of a value what is added.
+  template <class Term>
+  void add(std::span<const Stretch> column, Term term) {
+    for (const Stretch& stretch : column) {
+      const double value = stretch.counts ? term(stretch.value) : 0;
+      const double other = stretch.counts && stretch.is_tried ? term(stretch.other) : value;
+      for (std::size_t rest = stretch.count; rest > 0;) {
+        const std::size_t count = leap(rest, value, other, stretch.is_tried);
+        rest -= count > 0 ? count : step(rest, value, other, stretch.is_tried);
       }
-      plain = sum;
     }
-    plain_ = plain;
-    cursor = at;
   }
 
-  /// By id; the last call.
-  std::vector<double> results() {
+  /// The last call.
+  Results results() {
     be_explicit();
-    std::vector<double> results(parents_.size());
-    for (const Lane& lane : lanes_) results[lane.id] = lane.sum;
+    std::vector<double> by_id(parents_.size());
+    for (const Lane& lane : lanes_) by_id[lane.id] = lane.sum;
     // A parent is older than what has become equal to it.
-    for (std::size_t id = 0; id < parents_.size(); ++id) {
-      if (parents_[id] != id) results[id] = results[parents_[id]];
-    }
+    for (std::size_t id = 0; id < parents_.size(); ++id) by_id[id] = by_id[parents_[id]];
+    Results results;
+    results.reserve(begun_.size());
+    for (const auto& [id, count] : begun_) append_results(results, count, by_id[id]);
     return results;
   }
 
@@ -96,6 +63,49 @@ class ReplacedSums {
   [[nodiscard]] bool stays_calm(double plain, double value, double sum) const {
     const double rounded_off = value - (sum - plain);
     return value >= 0 && sum < limit_ && std::abs(rounded_off) != half_unit_;
+  }
+
+  /// Adds one of `most` equal values, or all where they are 0; returns how many.
+  std::size_t step(std::size_t most, double value, double other, bool is_tried) {
+    const double begun = plain_ + other;
+    const double sum = plain_ + value;
+    if (is_calm_ && !stays_calm(plain_, value, sum)) be_explicit();
+    if (!is_calm_) {
+      for (Lane& lane : lanes_) lane.sum += value;
+    }
+    plain_ = sum;
+    if (!is_calm_) calm_down();
+    const std::size_t count = value == 0 ? most : 1;
+    if (!is_tried) return count;
+    if (is_calm_ && (begun < bottom_ || begun >= 2 * bottom_)) be_explicit();
+    note(is_calm_ ? begun - plain_ : begun, count);
+    return count;
+  }
+
+  /// Adds as many of them at once as leave all calm, and returns their number.
+  [[gnu::always_inline]] std::size_t leap(std::size_t most, double value, double other,
+                                          bool is_tried) {
+    if (!is_calm_) return 0;
+    // What they add is the same all over the binade.
+    const double sum = bottom_ + value;
+    const double begun = bottom_ + other;
+    if (!stays_calm(bottom_, value, sum) || !stays_calm(bottom_, other, begun)) return 0;
+    const double each = sum - bottom_;
+    const double room = std::min(limit_, 2 * bottom_ - (begun - sum)) - plain_;
+    if (each >= room) return 0;
+    auto count = static_cast<std::int64_t>(most);
+    if (static_cast<double>(count) * each >= room) count = static_cast<std::int64_t>(room / each);
+    if (static_cast<double>(count) * each >= room) --count;
+    plain_ += static_cast<double>(count) * each;
+    if (is_tried) note(begun - sum, static_cast<std::size_t>(count));
+    return static_cast<std::size_t>(count);
+  }
+
+  /// So many sums begin with this one.
+  void note(double sum, std::size_t count) {
+    // Neighbours mostly come to the same.
+    if (begun_.empty() || lanes_[last_].sum != sum) begin_in_lane_of(sum);
+    begun_.back().second += count;
   }
 
   void be_explicit() {
@@ -122,9 +132,7 @@ class ReplacedSums {
   }
 
   /// The lane with this sum, a new one where there is none.
-  std::size_t lane_of(double sum) {
-    // Neighbours mostly come to the same.
-    if (last_ < lanes_.size() && lanes_[last_].sum == sum) return last_;
+  void begin_in_lane_of(double sum) {
     const auto is_same = [&](const Lane& lane) { return lane.sum == sum; };
     auto found = std::find_if(lanes_.begin(), lanes_.end(), is_same);
     if (found == lanes_.end()) {
@@ -135,7 +143,7 @@ class ReplacedSums {
       found = lanes_.end() - 1;
     }
     last_ = static_cast<std::size_t>(found - lanes_.begin());
-    return last_;
+    begun_.emplace_back(found->id, 0);
   }
 
   void merge() {
@@ -155,7 +163,9 @@ class ReplacedSums {
   }
 
   static constexpr std::size_t kLeastMerged = 8;
+  static constexpr std::size_t kUsualLanes = 32;
   std::vector<Lane> lanes_;
+  std::vector<std::pair<std::size_t, std::size_t>> begun_;  ///< id and how many, by replacement
   std::vector<std::size_t> parents_;  ///< by id: the id that it has become equal to
   double plain_ = 0;
   bool is_calm_ = false;
@@ -166,75 +176,36 @@ class ReplacedSums {
   std::size_t merge_at_ = kLeastMerged;
 };
 
-struct Sums {
-  std::vector<double> by_id;     ///< some may be equal
-  std::vector<std::size_t> ids;  ///< by change
-};
-
-/// Sums of `column` from left to right with each of the changes alone.
-Sums replaced_sums(std::span<const double> column, std::span<const Change> changes) {
-  ReplacedSums sums;
-  Sums found;
-  found.ids.resize(changes.size());
-  const Change* end = changes.data() + changes.size();
-  ReplacedSums::Cursor at{column.data(), 0, changes.data(), found.ids.data()};
-  while (at.place < column.size()) {
-    if (at.change != end && at.change->first == at.place) {
-      *at.id++ = sums.add_replaced(column[at.place], (at.change++)->second);
-    } else {
-      sums.add(column[at.place]);
-    }
-    ++at.place;
-    sums.hurry(at, column.size(), end);
-  }
-  found.by_id = sums.results();
-  return found;
-}
-
-BALLAST_WIDE_VECTORS void squares_off(std::span<const double> column, double mean,
-                                      double* squares) {
-  for (std::size_t i = 0; i < column.size(); ++i) {
-    const double off = column[i] - mean;
-    squares[i] = off * off;
-  }
-}
-
-double squared_off(double value, double mean) {
-  const double off = value - mean;
-  return off * off;
+Results squares_about(std::span<const Stretch> column, double mean) {
+  ReplacedSums squares;
+  squares.add(column, [mean](double value) { return (value - mean) * (value - mean); });
+  return squares.results();
 }
 
 }  // namespace
 
-std::vector<double> deviations_with(std::span<const double> column,
-                                    std::span<const Change> changes) {
-  const auto count = static_cast<double>(column.size());
-  const Sums sums = replaced_sums(column, changes);
-  std::vector<double> different = sums.by_id;
-  std::sort(different.begin(), different.end());
-  different.erase(std::unique(different.begin(), different.end()), different.end());
-  std::vector<double> deviations(changes.size());
-  std::vector<double> squares(column.size());
-  std::vector<Change> same;
-  std::vector<std::size_t> places;
-  same.reserve(changes.size());
-  places.reserve(changes.size());
-  for (const double sum : different) {
-    const double mean = sum / count;
-    same.clear();
-    places.clear();
-    for (std::size_t c = 0; c < changes.size(); ++c) {
-      if (sums.by_id[sums.ids[c]] != sum) continue;
-      same.emplace_back(changes[c].first, squared_off(changes[c].second, mean));
-      places.push_back(c);
-    }
-    squares_off(column, mean, squares.data());
-    Sums totals = replaced_sums(squares, same);
-    for (double& total : totals.by_id) total = std::sqrt(total / count);
-    for (std::size_t i = 0; i < places.size(); ++i)
-      deviations[places[i]] = totals.by_id[totals.ids[i]];
+Results deviations_with(std::span<const Stretch> column) {
+  ReplacedSums all;
+  all.add(column, [](double value) { return value; });
+  std::size_t values = 0;
+  for (const Stretch& stretch : column) values += stretch.counts ? stretch.count : 0;
+  const auto count = static_cast<double>(values);
+  Results sums = all.results();
+  // The squares about each mean that occurs, and last the sums.
+  std::vector<double> different;
+  std::vector<Results> lists;
+  const auto place_of = [&](double sum) {
+    return static_cast<std::size_t>(std::ranges::find(different, sum) - different.begin());
+  };
+  for (const EqualResults& sum : sums) {
+    if (place_of(sum.value) < different.size()) continue;
+    different.push_back(sum.value);
+    lists.push_back(squares_about(column, sum.value / count));
   }
-  return deviations;
+  lists.push_back(std::move(sums));
+  return joined_results(lists, [&](const auto& value_of) {
+    return std::sqrt(value_of(place_of(value_of(different.size()))) / count);
+  });
 }
 
 }  // namespace ballast::ganeti

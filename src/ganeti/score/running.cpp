@@ -112,7 +112,7 @@ void Running::expect(const ColumnValues& values) {
   }
 }
 
-double Running::error(bool is_one_to_come) const {
+double Running::error(bool is_one_to_come, const Running* beside) const {
   // Pairs that no node has any more are still counted, as the reference does.
   if (are_tag_pairs_updated_) return std::numeric_limits<double>::infinity();
   double error = 0;
@@ -120,6 +120,7 @@ double Running::error(bool is_one_to_come) const {
     const Aggregate& one = aggregates_[c];
     const double weight = columns_->weight_of(c);
     if (!ScoreColumns::is_deviation(c) || weight == 0) continue;
+    if (beside != nullptr && !one.is_updated && !beside->aggregates_[c].is_updated) continue;
     // One further update changes one value by at most 2M, and the deviation by 2M / sqrt(n).
     const double fall = is_one_to_come ? 2 * one.largest / std::sqrt(one.count) : 0;
     error += weight * deviation_error(one, fall);

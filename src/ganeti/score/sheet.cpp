@@ -64,6 +64,7 @@ void ScoreSheet::fill() {
   columns_ = std::make_shared<ScoreColumns>(*cluster_, nodes_);
   panels_ = 1 + (columns_->units().size() + kUnitsPerPanel - 1) / kUnitsPerPanel;
   values_.resize(panels_ * online_ * kPanel);
+  is_unlike_previous_.assign(online_, 1);
   largest_.resize(panels_ * kPanel);
   masks_.resize((panels_ - 1) * online_ * kPanel);
   std::vector<double> mask(panels_ * kPanel);
@@ -78,6 +79,7 @@ void ScoreSheet::fill() {
 }
 
 std::optional<std::size_t> ScoreSheet::slot_of(NodeId node) const {
+  if (node.index() < nodes_.size() && nodes_[node.index()] == node) return node.index();
   const auto found = std::ranges::lower_bound(nodes_, node);
   if (found == nodes_.end() || *found != node) return std::nullopt;
   return static_cast<std::size_t>(found - nodes_.begin());
@@ -138,6 +140,8 @@ void ScoreSheet::read(std::size_t index) {
     largest_[i] = std::max(largest_[i], std::abs(row[i]));
   for (std::size_t p = 0; p < panels_; ++p)
     std::copy_n(&row[p * kPanel], kPanel, &values_[(p * online_ + *slot.position) * kPanel]);
+  compare_with_previous(*slot.position);
+  compare_with_previous(*slot.position + 1);
 }
 
 ScoreSheet::PanelSums ScoreSheet::sums_of(std::size_t panel, std::span<const Row> changed) const {

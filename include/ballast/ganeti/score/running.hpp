@@ -57,6 +57,9 @@ class Running {
     [[nodiscard]] double most() const { return score + error; }
   };
   [[nodiscard]] Estimate estimate() const { return {score(), error(false)}; }
+  /// What of the error counts where the score is compared with that of `other`, which was updated
+  /// from the same sums: a column that neither has changed is off by the same in both.
+  [[nodiscard]] double error_beside(const Running& other) const { return error(false, &other); }
   /// Values that may be counted later: error_of_next() allows for them.
   void expect(const ColumnValues& values);
   /// The error after one further update to expected values.
@@ -78,7 +81,7 @@ class Running {
   [[nodiscard]] Aggregate& of(MetricId metric) {
     return aggregates_[ScoreColumns::column_of(metric)];
   }
-  [[nodiscard]] double error(bool is_one_to_come) const;
+  [[nodiscard]] double error(bool is_one_to_come, const Running* beside = nullptr) const;
   void update_tag_pairs(const NodeState& before, const NodeState& after);
 
   std::shared_ptr<const ScoreColumns> columns_;

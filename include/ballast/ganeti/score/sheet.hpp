@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "ballast/ganeti/model/cluster.hpp"
@@ -24,11 +25,18 @@ struct ChangedNode {
   const NodeState* state;
 };
 
-/// An online node of the set with other values by column than it has now.
+/// Online nodes of the set, from `node` on, each with other values by column than it has now.
 struct ChangedValues {
   NodeId node;
+  std::size_t count;
   const ColumnValues* before;
   const ColumnValues* after;
+};
+
+/// So many in a row that come to the same.
+struct EqualResults {
+  std::size_t count;
+  double value;
 };
 
 class ScoreSheet {
@@ -50,11 +58,11 @@ class ScoreSheet {
   static constexpr std::size_t kTogether = 3;
   using Together = std::array<std::span<const MoveEffect::Changed>, kTogether>;
   [[nodiscard]] std::array<double, kTogether> totals_with(const Together& several) const;
-  /// The score with each change alone, to the last bit. Changes ascend by node; what is summed up
-  /// without deviation changes by whole numbers, and tag pairs do not change. `now` is what
-  /// running() gives, which is not summed up again.
-  [[nodiscard]] std::vector<double> totals_with_each(const Running& now,
-                                                     std::span<const ChangedValues> changes) const;
+  /// The score with each of these nodes changed alone, to the last bit. Changes ascend by node;
+  /// what is summed up without deviation changes by whole numbers, and tag pairs do not change.
+  /// `now` is what running() gives, which is not summed up again.
+  [[nodiscard]] std::vector<EqualResults> totals_with_each(
+      const Running& now, std::span<const ChangedValues> changes) const;
   /// Sums of the state that was last read, for others to go on with.
   [[nodiscard]] Running running() const;
   [[nodiscard]] const ScoreColumns& columns() const { return *columns_; }
@@ -135,6 +143,14 @@ class ScoreSheet {
                                      std::int64_t tag_pair_conflicts,
                                      const PanelSums& first_panel) const;
   [[nodiscard]] std::int64_t tag_pair_conflicts_with(std::span<const ChangedNode> changed) const;
+  /// Equal rows that the same change is tried on, or none.
+  struct EqualRows {
+    std::size_t position;
+    std::size_t count;
+    const ChangedValues* change;
+  };
+  [[nodiscard]] std::vector<EqualRows> equal_rows(std::span<const ChangedValues> changes) const;
+  void compare_with_previous(std::size_t position);
   void read(std::size_t slot);
   void update_tag_pairs(Slot& slot);
   [[nodiscard]] const double* panel_values(std::size_t panel) const {
@@ -155,7 +171,8 @@ class ScoreSheet {
   std::vector<double> values_;  ///< [panel][online node][kPanel]
   std::vector<double>
       masks_;  ///< like values_, for the unit panels: 1 where the node holds the unit
-  std::vector<double> largest_;  ///< [panel][kPanel]: no value so far was larger, signs apart
+  std::vector<double> largest_;     ///< [panel][kPanel]: no value so far was larger, signs apart
+  std::string is_unlike_previous_;  ///< by online node, 0 or 1; a string is searched quickly
   std::shared_ptr<TagPairs> tag_pairs_;
   Counts counts_sum_;
 };

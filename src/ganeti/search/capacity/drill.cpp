@@ -69,23 +69,21 @@ std::optional<Verdict> CapacityDrill::place(const InstanceRef& instance, bool in
     const NodeId node = kind.nodes.example;
     if (kind.nodes.count == 0 || cluster_[node].group != group) continue;
     if (by_policy && check_policy(cluster_, node, *instance.instance)) continue;
-    Taken taken{k, kind.nodes.state, {}, {}};
+    Taken taken{k, kind.nodes.state, base};
     const InstanceRef ref{instance.id, instance.instance, {node, NodeId(), 0}, false};
     if (add_primary(cluster_, node, taken.after, ref, true)) continue;
-    taken.values = columns_->values_of(node, taken.after);
-    Running changed = base;
-    changed.update(kind.values, taken.values);
-    taken.score = changed.estimate();
-    taken.score.error *= 4;
-    if (!std::isfinite(taken.score.most())) return Verdict::Unknown;
+    taken.sums.update(kind.values, columns_->values_of(node, taken.after));
+    taken.score = taken.sums.score();
+    if (!std::isfinite(taken.score)) return Verdict::Unknown;
     fitting.push_back(std::move(taken));
   }
   if (fitting.empty()) return Verdict::Fails;
-  const auto best = std::min_element(
-      fitting.begin(), fitting.end(),
-      [](const Taken& a, const Taken& b) { return a.score.score < b.score.score; });
+  const auto best = std::ranges::min_element(fitting, {}, &Taken::score);
   for (const Taken& other : fitting) {
-    if (&other != &*best && other.score.least() <= best->score.most()) return Verdict::Unknown;
+    if (&other == &*best) continue;
+    const double error =
+        4 * (other.sums.error_beside(best->sums) + best->sums.error_beside(other.sums));
+    if (!(other.score - best->score > error)) return Verdict::Unknown;
   }
   move_one(std::move(*best));
   return std::nullopt;

@@ -57,8 +57,8 @@ class CapacityDrill {
   struct Taken {
     std::size_t kind = 0;
     NodeState after;
-    ColumnValues values;
-    Running::Estimate score;
+    Running sums;
+    double score = 0;
   };
 
   std::optional<Verdict> place(const InstanceRef& instance, bool in_group, bool by_policy);

@@ -3,7 +3,7 @@
 // the order of summation, decide among them.
 #include <algorithm>
 #include <cmath>
-#include <iterator>
+#include <functional>
 #include <limits>
 
 #include "finder.hpp"
@@ -34,11 +34,11 @@ std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
   for (const Screened& one : screened) {
     if (one.least > bound) continue;
     const auto& members = classes_.members(one.id);
-    std::copy_if(members.begin(), members.end(), std::back_inserter(nodes),
-                 [&](NodeId node) { return !filter || filter(node); });
+    const auto added = nodes.insert(nodes.end(), members.begin(), members.end());
+    std::inplace_merge(nodes.begin(), added, nodes.end());
   }
+  if (filter) std::erase_if(nodes, std::not_fn(filter));
   if (nodes.empty() || found_infinite_) return std::nullopt;
-  if (!std::ranges::is_sorted(nodes)) std::ranges::sort(nodes);
   return best_exactly(nodes);
 }
 
@@ -46,19 +46,24 @@ std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
 NodeId CapacityFinder::best_exactly(std::span<const NodeId> nodes) {
   if (nodes.size() == 1) return nodes.front();
   std::vector<ChangedValues> changes;
-  changes.reserve(nodes.size());
-  const ClassChange* change = nullptr;
-  for (const NodeId node : nodes) {
-    if (change == nullptr || classes_.of(node) != classes_.of(changes.back().node))
-      change = &classes_.as_primary(classes_.of(node));
-    changes.push_back({node, &change->before, &change->after});
+  for (std::size_t first = 0, end = 0; first < nodes.size(); first = end) {
+    const ClassId id = classes_.of(nodes[first]);
+    while (end < nodes.size() && nodes[end].index() == nodes[first].index() + (end - first) &&
+           classes_.of(nodes[end]) == id)
+      ++end;
+    const ClassChange& change = classes_.as_primary(id);
+    changes.push_back({nodes[first], end - first, &change.before, &change.after});
   }
-  const std::vector<double> scores = sheet_.totals_with_each(running(), changes);
-  std::size_t best = 0;
-  for (std::size_t i = 1; i < nodes.size(); ++i) {
-    if (scores[i] <= scores[best]) best = i;
+  double least = std::numeric_limits<double>::infinity();
+  std::size_t seen = 0;
+  NodeId best = nodes.front();
+  for (const auto& [count, score] : sheet_.totals_with_each(running(), changes)) {
+    seen += count;
+    if (!(score <= least)) continue;
+    least = score;
+    best = nodes[seen - 1];
   }
-  return nodes[best];
+  return best;
 }
 
 void CapacityFinder::count_single_failures(ReasonCounts& failures) {

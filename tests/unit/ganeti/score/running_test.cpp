@@ -12,32 +12,58 @@
 
 using namespace ballast::ganeti;
 
+namespace {
+
+std::vector<double> one_by_one(const Results& results) {
+  std::vector<double> all;
+  for (const auto& [count, value] : results) all.insert(all.end(), count, value);
+  return all;
+}
+
+double plain_deviation(const std::vector<double>& column) {
+  const auto count = static_cast<double>(column.size());
+  double sum = 0;
+  for (const double x : column) sum += x;
+  double squares = 0;
+  for (const double x : column) squares += (x - sum / count) * (x - sum / count);
+  return std::sqrt(squares / count);
+}
+
+std::vector<double> plain_deviations_with(const std::vector<Stretch>& stretches) {
+  std::vector<double> column;
+  for (const Stretch& one : stretches)
+    column.insert(column.end(), one.counts ? one.count : 0, one.value);
+  std::vector<double> deviations;
+  std::size_t first = 0;
+  for (const Stretch& one : stretches) {
+    for (std::size_t k = 0; one.is_tried && k < one.count; ++k) {
+      std::vector<double> changed = column;
+      if (one.counts) changed[first + k] = one.other;
+      deviations.push_back(plain_deviation(changed));
+    }
+    first += one.counts ? one.count : 0;
+  }
+  return deviations;
+}
+
+}  // namespace
+
 TEST_CASE("deviations with one value replaced are those of a sum from left to right") {
   ballast::Random random(17);
-  for (int round = 0; round < 50; ++round) {
-    std::vector<double> column;
+  for (int round = 0; round < 4000; ++round) {
     // Sevenths, or halves that fall between two sums, over many binades and with either sign.
     const auto value = [&] {
-      const auto whole = static_cast<double>(random.between(round % 3 == 2 ? -4 : 1, 4));
-      if (round % 3 == 0) return whole / 7.0;
+      const auto whole = static_cast<double>(random.between(round % 4 == 2 ? -4 : 0, 4));
+      if (round % 4 == 0) return whole / 7.0;
+      if (round % 4 == 3) return 1 + std::ldexp(whole, static_cast<int>(random.below(10)) - 52);
       return std::ldexp(whole, static_cast<int>(random.below(110)) - 55);
     };
-    for (int i = 0; i < 60; ++i) column.push_back(value());
-    std::vector<std::pair<std::size_t, double>> changes;
-    for (std::size_t i = 0; i < column.size(); i += 1 + random.below(3))
-      changes.emplace_back(i, column[i] - 0.1);
-    const std::vector<double> deviations = deviations_with(column, changes);
-    REQUIRE(deviations.size() == changes.size());
-    for (std::size_t c = 0; c < changes.size(); ++c) {
-      std::vector<double> changed = column;
-      changed[changes[c].first] = changes[c].second;
-      double sum = 0;
-      for (const double x : changed) sum += x;
-      const double mean = sum / 60.0;
-      double squares = 0;
-      for (const double x : changed) squares += (x - mean) * (x - mean);
-      CHECK(deviations[c] == std::sqrt(squares / 60.0));
-    }
+    std::vector<Stretch> column;
+    for (int i = 0; i < 12; ++i)
+      column.push_back({1 + random.below(i % 2 == 0 ? 60 : 3), value(), value(), random.chance(50),
+                        i == 5 || random.chance(90)});
+    CAPTURE(round);
+    REQUIRE(one_by_one(deviations_with(column)) == plain_deviations_with(column));
   }
 }
 
@@ -179,8 +205,8 @@ TEST_CASE("scores of many changes are those of each change alone, to the last bi
     }
     std::vector<ChangedValues> changes;
     for (std::size_t i = 0; i < changed.size(); ++i)
-      changes.push_back({changed[i], &values[2 * i], &values[2 * i + 1]});
-    const std::vector<double> totals = sheet.totals_with_each(sheet.running(), changes);
+      changes.push_back({changed[i], 1, &values[2 * i], &values[2 * i + 1]});
+    const std::vector<double> totals = one_by_one(sheet.totals_with_each(sheet.running(), changes));
     for (std::size_t i = 0; i < changed.size(); ++i) {
       State after = s.state;
       after[changed[i]] = states[i];
