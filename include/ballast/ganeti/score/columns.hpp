@@ -67,6 +67,7 @@ class ScoreColumns {
   template <class ValueOf>
   [[nodiscard]] double score(ValueOf&& value_of) const {
     double score = 0;
+#pragma GCC unroll 32
     for (const MetricId k : kMetricIds) score += term(k, value_of);
     return score;
   }

@@ -101,13 +101,12 @@ class Evacuator::PairSearch {
       : scope_(scope),
         record_(record),
         plan_(plan),
-        scored_(nodes_of_group(scope, plan.group)),
-        table_(*scope.cluster, scope.states, scored_) {}
+        table_(*scope.cluster, scope.states, nodes_of_group(scope, plan.group)) {}
 
   Outcome<Moved> run() {
     const auto pairs = plan_.one_by_one || has_reserves(*scope_.cluster, scope_)
                            ? std::nullopt
-                           : promising_pairs(scope_, record_, plan_.targets, scored_, plan_.force);
+                           : promising_pairs(scope_, record_, plan_.targets, table_, plan_.force);
     if (pairs && !pairs->empty()) {
       for (const auto& [primary, secondary] : *pairs) try_pairs(primary, {secondary});
     } else if (pairs && plan_.targets.size() > 1) {
@@ -153,7 +152,6 @@ class Evacuator::PairSearch {
   const ScopedCluster& scope_;
   const Record& record_;
   const Plan& plan_;
-  std::vector<NodeId> scored_;
   ScoreSheet table_;
   std::optional<Moved> best_;
   double best_score_ = 0;

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <cmath>
 #include <memory>
-#include <numeric>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
 #include "pair_bound.hpp"
 #include "pair_scan.hpp"
 #include "screen.hpp"
@@ -24,21 +24,23 @@ struct Settled {
 class PairEvacuation {
  public:
   PairEvacuation(const ScopedCluster& scope, const Record& record, std::span<const NodeId> targets,
-                 std::span<const NodeId> scored, bool force)
+                 const ScoreSheet& sheet, bool force)
       : scope_(scope),
         record_(record),
         targets_(targets),
         force_(force),
-        is_scored_(scope.states.size()),
-        base_(ScoreSheet(*scope.cluster, scope.states, scored).running()) {
-    for (const NodeId node : scored) is_scored_[node.index()] = true;
-  }
+        sheet_(sheet),
+        base_(sheet.running()) {}
 
   std::optional<std::vector<TargetPair>> run() {
-    for (std::size_t i = 0; i < targets_.size(); ++i) {
-      if (!settle_primary(i)) return std::nullopt;
+    // The first primary that can be shows what becomes of the nodes that are left.
+    for (std::size_t i = 0; i < targets_.size() && !left_; ++i) {
+      if (!try_primary(i)) return std::nullopt;
     }
-    if (!choices_.empty()) search();
+    for (const auto& [least, position] : other_primaries()) {
+      if (least > screen_.limit()) break;
+      if (!try_primary(position)) return std::nullopt;
+    }
     auto finalists = screen_.finalists();
     if (!finalists) return std::nullopt;
     std::sort(finalists->begin(), finalists->end());
@@ -49,65 +51,55 @@ class PairEvacuation {
   }
 
  private:
-  /// A new primary with what can be said about all its pairs.
-  struct Choice {
-    std::size_t position;
-    Running running;
-    double error;
-    PairBound::Lowest lowest;
-  };
-
-  /// False where the flat loops cannot tell.
-  bool settle_primary(std::size_t position) {
-    auto half = move_primary(scope_, record_, targets_[position], force_);
+  /// Offers its pairs; false where the flat loops cannot tell.
+  bool try_primary(std::size_t position) {
+    const NodeId primary = targets_[position];
+    auto half = move_primary(scope_, record_, primary, force_);
     if (!half) return true;
     Settled settled{Overlay(scope_), {}, false};
-    if (!settle(std::move(*half), targets_[position], settled)) return false;
+    if (!settle(std::move(*half), primary, settled)) return false;
     if (!scan_) start_scan(settled);
-    if (!scan_->is_usable()) return false;
     Running running = base_;
-    if (!count(settled, running)) return false;
-    if (!bound_) bound_ = std::make_unique<PairBound>(*scan_, running);
-    const double error = running.error_of_next();
-    PairBound::Lowest lowest = bound_->lowest(running);
-    // Once for the bound, once for the score.
-    lowest.plain -= 2 * error;
-    lowest.exceptions -= 2 * error;
-    choices_.push_back({position, std::move(running), error, lowest});
+    if (!scan_->is_usable() || !count(settled, NodeId(), running)) return false;
+    if (!left_) {
+      first_ = position;
+      count(settled, primary, left_.emplace(base_));
+      bound_ = std::make_unique<PairBound>(*scan_, running);
+    }
+    offer_all(position, running);
     return true;
   }
 
-  void search() {
-    std::vector<std::size_t> order(choices_.size());
-    std::iota(order.begin(), order.end(), std::size_t{0});
-    std::sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-      return choices_[a].lowest.plain < choices_[b].lowest.plain;
-    });
-    std::vector<std::int8_t> status;
-    std::vector<double> scores;
-    for (const std::size_t at : order) {
-      const Choice& choice = choices_[at];
-      const NodeId primary = targets_[choice.position];
-      // A bound that is not a number excludes nothing.
-      if (!(choice.lowest.plain > screen_.limit())) {
-        scan_->scan(primary, choice.running, status, scores);
-        for (std::size_t i = 0; i < status.size(); ++i) {
-          if (status[i] == PairScan::kFits) offer(choice, i, scores[i]);
-        }
-      } else if (!(choice.lowest.exceptions > screen_.limit())) {
-        offer_exceptions(choice);
-      }
+  /// (No pair with it scores less, position) of those behind the first, rising. The steps on the
+  /// way are not made: they may refuse the node, but leave no more than roundings on it.
+  [[nodiscard]] std::vector<std::pair<double, std::size_t>> other_primaries() const {
+    std::vector<std::pair<double, std::size_t>> found;
+    NodeState after;
+    Running running = base_;
+    InstanceRef ref = record_.ref();
+    for (std::size_t i = first_ + 1; left_ && i < targets_.size(); ++i) {
+      const NodeId primary = targets_[i];
+      ref.placement = {primary, NodeId(), 0};
+      after = scope_[primary];
+      if (add_primary(*scope_.cluster, primary, after, ref, Checks::Hard)) continue;
+      running = *left_;
+      if (sheet_.has(primary))
+        running.update(scan_->values_before(i), running.columns().values_of(primary, after));
+      // The error for the bound, for the score, and for these roundings.
+      const double least = bound_->lowest(running) - 3 * running.error_of_next();
+      if (!(least > screen_.limit())) found.emplace_back(std::isnan(least) ? -kInfinity : least, i);
     }
+    std::ranges::sort(found);
+    return found;
   }
 
-  /// Of the secondaries that reserve memory for the primary already.
-  void offer_exceptions(const Choice& choice) {
-    const NodeId primary = targets_[choice.position];
-    NodeState after;
-    for (const std::size_t i : scan_->exceptions(primary)) {
-      if (targets_[i] == primary || scan_->place_exception(primary, i, after) != PairScan::kFits)
-        continue;
-      offer(choice, i, scan_->score_of_exception(primary, i, after, choice.running));
+  void offer_all(std::size_t position, const Running& running) {
+    const double error = running.error_of_next();
+    const double slack = std::isfinite(error) ? error : 0;
+    scan_->scan(targets_[position], running, status_, scores_);
+    for (std::size_t i = 0; i < status_.size(); ++i) {
+      if (status_[i] != PairScan::kFits || scores_[i] - slack > screen_.limit()) continue;
+      screen_.offer(position * targets_.size() + i, {scores_[i], error});
     }
   }
 
@@ -134,31 +126,28 @@ class PairEvacuation {
     if (scan_->is_usable()) scan_->prepare_bound(base_);
   }
 
-  /// False where some value is not finite.
-  bool count(const Settled& settled, Running& running) const {
+  /// All nodes but that one. False where some value is not finite.
+  bool count(const Settled& settled, NodeId but, Running& running) const {
     for (const auto& [node, state] : settled.overlay.changed()) {
-      if (!is_scored_[node.index()]) continue;
+      if (node == but || !sheet_.has(node)) continue;
       if (!state.location_exclusions.empty()) return false;
       running.update(*scope_.cluster, node, scope_[node], state);
     }
     return running.is_finite();
   }
 
-  void offer(const Choice& choice, std::size_t secondary, double score) {
-    const double slack = std::isfinite(choice.error) ? choice.error : 0;
-    if (score - slack > screen_.limit()) return;
-    screen_.offer(choice.position * targets_.size() + secondary, {score, choice.error});
-  }
-
   const ScopedCluster& scope_;
   const Record& record_;
   std::span<const NodeId> targets_;
   bool force_;
-  std::vector<bool> is_scored_;
+  const ScoreSheet& sheet_;
   Running base_;
   std::unique_ptr<PairScan> scan_;
   std::unique_ptr<PairBound> bound_;
-  std::vector<Choice> choices_;
+  std::optional<Running> left_;  ///< with the instance nowhere
+  std::size_t first_ = 0;        ///< of the primaries that can be
+  std::vector<std::int8_t> status_;
+  std::vector<double> scores_;
   Screen screen_;
 };
 
@@ -167,12 +156,12 @@ class PairEvacuation {
 std::optional<std::vector<TargetPair>> promising_pairs(const ScopedCluster& scope,
                                                        const Record& record,
                                                        std::span<const NodeId> targets,
-                                                       std::span<const NodeId> scored, bool force) {
+                                                       const ScoreSheet& sheet, bool force) {
   if (targets.size() < 2) return std::vector<TargetPair>();
   // Where a target is one of the nodes that are left, its share depends on the pair.
   const Placement& at = record.placement;
   if (contains(targets, at.primary) || contains(targets, at.secondary)) return std::nullopt;
-  return PairEvacuation(scope, record, targets, scored, force).run();
+  return PairEvacuation(scope, record, targets, sheet, force).run();
 }
 
 }  // namespace ballast::ganeti::alloc

@@ -12,7 +12,13 @@ namespace {
 
 using Aggregate = Running::Aggregate;
 
-constexpr std::size_t kReserved = ScoreColumns::column_of(MetricId::ReservedMem);
+/// A secondary that reserves memory for the primary already comes to reserve more than the bound
+/// takes it to. With so many nodes that costs more in the sum than it can gain in the deviation,
+/// whose slope is at most 1 / sqrt(nodes).
+bool does_more_reserve_cost_more(const Running& running) {
+  return weight_of(MetricId::ReservedTotal) * std::sqrt(running[MetricId::ReservedMem].count) >=
+         weight_of(MetricId::ReservedMem);
+}
 
 }  // namespace
 
@@ -53,75 +59,39 @@ void PairBound::add_term(std::size_t c, const Running& reference) {
 }
 
 void PairBound::set_least(const Running& reference) {
-  least_ = least_without_reserve_ = kInfinity;
-  const Aggregate& reserved = reference[MetricId::ReservedMem];
-  parts_.plain.resize(scan_.status().size());
-  parts_.exceptions.resize(scan_.status().size());
+  least_ = kInfinity;
+  parts_.resize(scan_.status().size());
   for (std::size_t i = 0; i < scan_.status().size(); ++i) {
     if (scan_.status()[i] != PairScan::kFits) continue;
     double linear = 0;
-    double of_reserve = 0;
-    for (const Term& term : terms_) {
-      const double part =
-          term.weight * term.slope * h_of(term, i, reference.aggregates()[term.column].count);
-      linear += part;
-      if (term.column == kReserved) of_reserve = part;
-    }
+    for (const Term& term : terms_)
+      linear += term.weight * term.slope * h_of(term, i, reference.aggregates()[term.column].count);
     for (const MetricId k : kMetricIds) {
       const PairScan::Column& column = scan_.columns()[ScoreColumns::column_of(k)];
       if (kMetrics[k].statistic == Statistic::Sum && column.is_changed)
         linear += kMetrics[k].weight * column.change[i];
     }
-    parts_.plain[i] = linear;
-    parts_.exceptions[i] = linear - of_reserve;
+    parts_[i] = linear;
     least_ = std::min(least_, linear);
-    least_without_reserve_ = std::min(least_without_reserve_, linear - of_reserve);
-    reserve_reach_ =
-        std::max(reserve_reach_,
-                 reserved.sum - reserved.count * scan_.value_before(i, MetricId::ReservedMem));
   }
 }
 
-/// What the reserved memory's deviation changes at least, whatever a reserved fraction grows to:
-/// h = ((n - 1) * d * d + 2 * d * (n * x - sum)) / (n * n) is least at d = (sum - n * x) / (n - 1).
-double PairBound::reserve_part(const Term& term, const Aggregate& aggregate) const {
-  const double n = aggregate.count;
-  const double reach = reserve_reach_ + std::abs(aggregate.sum - term.sum);
-  const double h = -reach * reach / ((n - 1) * n * n);
-  return std::sqrt(std::max(0.0, aggregate.variance + h)) - std::sqrt(aggregate.variance);
-}
-
-PairBound::Lowest PairBound::lowest(const Running& running) const {
-  Lowest lowest = offsets(running);
-  lowest.plain += least_;
-  lowest.exceptions += least_without_reserve_;
-  return lowest;
-}
-
-PairBound::Lowest PairBound::offsets(const Running& running) const {
-  const double start = running.score();
-  Lowest lowest{start, start};
-  bool has_reserve = false;
+double PairBound::offset(const Running& running) const {
+  if (!does_more_reserve_cost_more(running)) return -kInfinity;
+  double lowest = running.score();
   for (const Term& term : terms_) {
     const Aggregate& aggregate = running.aggregates()[term.column];
     const double drift = std::abs(aggregate.sum - term.sum) * term.steepest;
     const double least = term.least - drift;
     const double most = term.most + drift;
-    if (!(aggregate.variance + least > 0)) return {-kInfinity, -kInfinity};
+    if (!(aggregate.variance + least > 0)) return -kInfinity;
     const double slope = chord_slope(aggregate.variance, least, most);
     const double reach = std::max(std::abs(least), std::abs(most));
     const double root = std::sqrt(aggregate.variance);
     const double part = std::sqrt(aggregate.variance + least) - root - slope * least -
                         std::abs(slope - term.slope) * reach - slope * drift;
-    lowest.plain += term.weight * part;
-    if (term.column != kReserved) {
-      lowest.exceptions += term.weight * part;
-      continue;
-    }
-    has_reserve = true;
-    lowest.exceptions += term.weight * reserve_part(term, aggregate);
+    lowest += term.weight * part;
   }
-  if (!has_reserve) lowest.exceptions = -kInfinity;
   return lowest;
 }
 

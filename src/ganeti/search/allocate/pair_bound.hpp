@@ -18,24 +18,13 @@ class PairBound {
   /// `reference` are the sums with some primary.
   PairBound(const PairScan& scan, const Running& reference);
 
-  struct Lowest {
-    double plain = 0;       ///< secondaries that reserve nothing for the primary yet
-    double exceptions = 0;  ///< the others
-  };
-  /// Minus infinity where nothing can be said. `running` as PairScan::scan takes them; rounding
-  /// is not allowed for: see Running::error_of_next.
-  [[nodiscard]] Lowest lowest(const Running& running) const;
-
-  /// What a primary adds to the parts of its secondaries: offsets(...).plain + parts().plain[i] is
-  /// a lower bound of the score with the secondary at position i. Minus infinity where nothing can
-  /// be said.
-  [[nodiscard]] Lowest offsets(const Running& running) const;
+  /// Of all pairs with a primary; minus infinity where nothing can be said. `running` as
+  /// PairScan::scan takes them; rounding is not allowed for: see Running::error_of_next.
+  [[nodiscard]] double lowest(const Running& running) const { return offset(running) + least_; }
+  /// offset(...) + parts()[i] is the same for the secondary at position i alone.
+  [[nodiscard]] double offset(const Running& running) const;
   /// By position in the scan's secondaries, the same for all primaries; only where those fit.
-  struct Parts {
-    std::vector<double> plain;
-    std::vector<double> exceptions;
-  };
-  [[nodiscard]] const Parts& parts() const { return parts_; }
+  [[nodiscard]] const std::vector<double>& parts() const { return parts_; }
 
  private:
   struct Term {
@@ -50,14 +39,11 @@ class PairBound {
   void add_term(std::size_t column, const Running& reference);
   void set_least(const Running& reference);
   [[nodiscard]] double h_of(const Term& term, std::size_t position, double count) const;
-  [[nodiscard]] double reserve_part(const Term& term, const Running::Aggregate& aggregate) const;
 
   const PairScan& scan_;
   std::vector<Term> terms_;
-  Parts parts_;                       ///< the linear parts
-  double least_ = 0;                  ///< of the linear parts
-  double least_without_reserve_ = 0;  ///< the same without the reserved memory's deviation
-  double reserve_reach_ = 0;  ///< by how much a reserved fraction is below the mean, at most
+  std::vector<double> parts_;  ///< the linear parts
+  double least_ = 0;           ///< of the linear parts
 };
 
 }  // namespace ballast::ganeti::alloc

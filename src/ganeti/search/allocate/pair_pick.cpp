@@ -21,7 +21,7 @@ PairPicker::PairPicker(const PairScan& scan, const Running& reference)
     count(status[i], 1, all_);
     if (status[i] == PairScan::kFits) order_.push_back(i);
   }
-  const std::vector<double>& part = bound_.parts().plain;
+  const std::vector<double>& part = bound_.parts();
   std::sort(order_.begin(), order_.end(), [&](std::size_t a, std::size_t b) {
     return part[a] != part[b] ? part[a] < part[b] : a > b;
   });
@@ -59,7 +59,7 @@ bool PairPicker::is_plain(NodeId primary, std::size_t position) const {
 
 void PairPicker::pick_plain(NodeId primary, const Running& running, double offset, double error,
                             Pick& pick) const {
-  const std::vector<double>& part = bound_.parts().plain;
+  const std::vector<double>& part = bound_.parts();
   for (std::size_t at = 0; at < order_.size();) {
     const std::size_t position = order_[at];
     if (pick.best && offset + part[position] > pick.best->score + error) return;
@@ -81,7 +81,7 @@ void PairPicker::pick_exceptions(NodeId primary, const Running& running, double 
     count(usual, -1, pick);
     count(status, 1, pick);
     if (status != PairScan::kFits) continue;
-    const double bound = offset + bound_.parts().exceptions[position];
+    const double bound = offset + bound_.parts()[position];
     if (usual == PairScan::kFits && pick.best && bound > pick.best->score + error) continue;
     offer(position, scan_.score_of_exception(primary, position, scratch_, running), pick);
   }
@@ -91,11 +91,11 @@ PairPicker::Pick PairPicker::pick(NodeId primary, const Running& running) {
   Pick pick = all_;
   const std::int32_t own = scan_.position_of(primary);
   if (own >= 0) count(scan_.status()[static_cast<std::size_t>(own)], -1, pick);
-  const PairBound::Lowest offsets = bound_.offsets(running);
+  const double offset = bound_.offset(running);
   // Once for the bound and once for the score, both against what exact arithmetic gives.
   const double error = 2 * running.error_of_next();
-  pick_plain(primary, running, offsets.plain, error, pick);
-  pick_exceptions(primary, running, offsets.exceptions, error, pick);
+  pick_plain(primary, running, offset, error, pick);
+  pick_exceptions(primary, running, offset, error, pick);
   return pick;
 }
 

@@ -26,6 +26,8 @@ PairScan::PairScan(const Question& question, const Running& base)
   for (const NodeId node : secondaries_) is_usable_ = is_usable_ && !cluster[node].is_offline;
   // The tags of a new primary make the tag map count.
   is_usable_ = is_usable_ && !(has_locations_ && !instance_.instance->exclusion_tags.empty());
+  for (const NodeId node : scope_.nodes)
+    exceptions_[node.index()].reserve(scope_[node].primaries.size());
   NodeState scratch;
   for (std::size_t i = 0; i < secondaries_.size() && is_usable_; ++i) prepare_secondary(i, scratch);
   if (!is_usable_) return;
@@ -52,6 +54,10 @@ void PairScan::prepare_secondary(std::size_t position, NodeState& after) {
 
 PairScan::Column PairScan::column_of(std::size_t c) const {
   Column column;
+  for (std::size_t i = 0; i < secondaries_.size() && !column.is_changed; ++i)
+    column.is_changed =
+        before_[i][c] != after_[i][c] && ScoreColumns::counts(c, before_[i][c], false);
+  if (!column.is_changed) return column;
   const double count = base_.aggregates()[c].count;
   for (auto* values : {&column.change, &column.scaled, &column.squared})
     values->reserve(secondaries_.size());
@@ -64,7 +70,6 @@ PairScan::Column PairScan::column_of(std::size_t c) const {
     column.change.push_back(change);
     column.scaled.push_back(counts ? count * (y * y - x * x) : 0);
     column.squared.push_back(change * change);
-    column.is_changed = column.is_changed || (counts && x != y);
   }
   return column;
 }

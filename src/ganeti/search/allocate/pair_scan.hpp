@@ -59,14 +59,14 @@ class PairScan {
     std::vector<double> change;
     std::vector<double> scaled;
     std::vector<double> squared;
-    bool is_changed = false;
+    bool is_changed = false;  ///< else the lists are empty
   };
   /// By column of the score.
   [[nodiscard]] std::span<const Column> columns() const { return columns_; }
   [[nodiscard]] const std::vector<std::int8_t>& status() const { return status_; }
   /// Before the instance comes.
-  [[nodiscard]] double value_before(std::size_t position, MetricId metric) const {
-    return before_[position][ScoreColumns::column_of(metric)];
+  [[nodiscard]] const ColumnValues& values_before(std::size_t position) const {
+    return before_[position];
   }
 
   /// Lets the error of the next update allow for every secondary.
