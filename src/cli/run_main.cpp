@@ -2,6 +2,7 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/file.hpp"
 
+#include "ballast/cli/heap.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/report/plan_json.hpp"
@@ -120,6 +121,7 @@ int run_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
 
 int run_main(int argc, char** argv, const Tool& tool) {
   std::signal(SIGPIPE, SIG_IGN);
+  prefer_huge_pages();
   guard_inputs();
   occupy_standard_descriptors();
   Invocation invocation;

@@ -22,17 +22,18 @@ OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part,
   found.is_said = true;
   output.say(found.heading);
   const StepLines lines(snapshot.cluster, part);
-  StepReplay replay(snapshot.cluster, snapshot.state, part, options.ignore_soft_errors);
+  std::optional<StepReplay> replay;  // a state of its own, not before there is a step
   Progress progress(output, most_steps(part, options));
   Status holds;
   const auto say = [&](const BalanceStep& step, std::size_t index) {
-    if (holds) holds = replay.make(step);
+    if (!replay) replay.emplace(snapshot.cluster, snapshot.state, part, options.ignore_soft_errors);
+    if (holds) holds = replay->make(step);
     if (!holds) return;
     progress.say(lines.line(step, index + 1) + "\n");
     progress.step(step.score);
   };
   found.result = balance(snapshot.cluster, snapshot.state, part, options, say);
-  if (holds) holds = replay.finish();
+  if (holds && replay) holds = replay->finish();
   if (holds) return found;
   return tl::unexpected(output.fail(fmt::format(
       "hbal: internal error: the plan is broken off, since {}\n", holds.error().message)));
