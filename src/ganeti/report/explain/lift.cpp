@@ -26,8 +26,8 @@ void lift_units(const Refusal& refusal, const Node& node, NodeState& state) {
   for (const StorageUnit& unit : node.units) {
     if (unit.key != refusal.unit) continue;
     Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
-    if (const auto kept = unit_rule(refusal.rule)->kept; kept != nullptr) {
-      capacity.*kept = std::min(capacity.*kept, left);
+    if (const UnitRule* rule = unit_rule(refusal.rule); rule != nullptr && rule->kept != nullptr) {
+      capacity.*rule->kept = std::min(capacity.*rule->kept, left);
     } else {
       capacity.total_mib += missing_of(refusal);
       capacity.free_mib += missing_of(refusal);

@@ -86,7 +86,7 @@ class Bounds {
   using Ranges = std::vector<Range>;  ///< [kind][channel, then reserved memory]
   /// What a member of the team has seen sources and targets change at least and at most, and what
   /// it works with.
-  struct Extremes {
+  struct alignas(kCacheLine) Extremes {
     Ranges ranges;
     std::array<double, kKinds> least_plain{};  ///< smallest linear change
     std::vector<double> low;                   ///< [kind][channel]

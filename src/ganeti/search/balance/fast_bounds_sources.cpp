@@ -105,11 +105,13 @@ SourceJob Bounds::source_job(Extremes& seen) const {
 }
 
 void Bounds::pass_sources(std::span<const Movable> movable, std::span<const SourcePlace> places) {
-  std::fill(own_.begin(), own_.end(), kInfinity);
-  std::fill(base_.begin(), base_.end(), kInfinity);
   for (Extremes& seen : extremes_) seen.reset_sources();
   const auto work = [&](std::size_t begin, std::size_t end, std::size_t member) {
     Extremes& seen = extremes_[member];
+    for (std::size_t k = 0; k < kKinds; ++k) {
+      for (auto* row : {own_.data(), base_.data()})
+        std::fill_n(row + k * movable_ + begin, end - begin, kInfinity);
+    }
     const SourceJob job = source_job(seen);
     std::array<double, kChunk * kKinds> linear;
     for (std::size_t i0 = begin; i0 < end; i0 += kChunk) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fast_finder.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include <algorithm>
 #include <cmath>
@@ -52,6 +53,8 @@ FastFinder::FastFinder(const Cluster& cluster, const State& state, const Part& p
       reader_(cluster, state, options, layout_),
       movable_of_(cluster.instances.size(), -1),
       bounds_(layout_, builder_.arrays(), count_movable(cluster, part), team_),
+      plain_part_(sheet_.plain_part()),
+      queues_(team_.size()),
       scratch_(team_.size()) {
   for (const InstanceId id : part.instances) {
     if (layout_.class_of[id.index()] >= 0) movable_.push_back({id, {}});
@@ -109,13 +112,31 @@ void FastFinder::count_irregular() {
 
 void FastFinder::moved(InstanceId instance, const Placement& before) {
   const Placement& after = state_[instance];
-  std::vector<NodeId> nodes{before.primary, before.secondary, after.primary, after.secondary};
-  std::erase_if(nodes, [](NodeId node) { return node.is_none(); });
-  std::sort(nodes.begin(), nodes.end());
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
+  for (const NodeId node : {before.primary, before.secondary, after.primary, after.secondary}) {
+    if (!node.is_none() && !contains(moved_nodes_, node)) moved_nodes_.push_back(node);
+  }
+}
+
+void FastFinder::get_ready_during(const std::function<void()>& task) {
+  team_.run([&](std::size_t member) {
+    if (member == 0) task();
+    if (member == 1) get_ready();
+  });
+}
+
+void FastFinder::get_ready() {
+  if (moved_nodes_.empty()) return;
+  const std::vector<NodeId> nodes = std::exchange(moved_nodes_, {});
   for (const NodeId node : nodes) {
     sheet_.update(node);
     builder_.update(node);
+  }
+  plain_part_ = sheet_.plain_part();
+  if (!is_stale_) {
+    for (const std::size_t target : builder_.follow()) {
+      if (!contains(changed_targets_, target / kTargetBlock))
+        changed_targets_.push_back(target / kTargetBlock);
+    }
   }
   if (reader_.counts_pairs()) {
     reader_.count_pairs();
@@ -216,6 +237,7 @@ bool FastFinder::has_excess() const {
 }
 
 StepChoice FastFinder::best(double current) {
+  get_ready();
   if (has_excess()) return plain_.best(current);
   refresh(current);
   current_ = current;

@@ -28,6 +28,7 @@ class FastFinder final : public StepFinder {
 
   StepChoice best(double current) override;
   void moved(InstanceId instance, const Placement& before) override;
+  void get_ready_during(const std::function<void()>& task) override;
 
  private:
   struct Candidate {
@@ -44,17 +45,18 @@ class FastFinder final : public StepFinder {
     friend bool operator<(const Entry& a, const Entry& b) { return a.bound < b.bound; }
   };
   /// Neighbours among the movable, all of one box.
-  struct Block {
+  struct alignas(kCacheLine) Block {
     std::size_t begin;
     std::size_t end;
     std::int32_t box;
     std::array<double, kKinds> least;  ///< of what the bounds say of its instances
   };
   /// What a member of the team needs besides.
-  struct Scratch {
+  struct alignas(kCacheLine) Scratch {
     Best best;
     std::size_t work = 0;        ///< numbers looked at in this step, about
     std::int64_t irregular = 0;  ///< by how much their number has changed
+    std::vector<Entry> open_blocks;
     std::vector<Candidate> candidates;
     /// Candidates that wait for others to be confirmed together, and how many in a row have proved
     /// no better than what there was: where many are equal, all must be looked at.
@@ -66,6 +68,14 @@ class FastFinder final : public StepFinder {
     std::vector<double> source_delta;
   };
 
+  /// Instances of a member's blocks that are still to be looked at, lowest bound first. Who is
+  /// done with its own takes those of others.
+  struct alignas(kCacheLine) Queue {
+    std::vector<Entry> instances;
+    std::atomic<std::size_t> next = 0;
+    std::atomic<bool> is_filled = false;
+  };
+
   void make_blocks();
   void read_source(std::size_t index, Scratch& scratch);
   void count_irregular();
@@ -74,11 +84,13 @@ class FastFinder final : public StepFinder {
   void follow();
   void set_block(Block& block) const;
   void note_work(std::size_t work);
-  void set_changed_blocks();
+  void get_ready();
+  void follow_blocks(std::size_t member);
   void search();
-  void find_blocks();
-  void open_block(const Entry& block);
-  void look_at_instances();
+  void fill_queue(std::size_t member);
+  void find_blocks(std::size_t member);
+  void open_block(const Entry& block, Queue& queue) const;
+  void work_off(Queue& queue, Scratch& scratch);
   void lower_limit(double score);
   void try_first(const Entry& entry, Scratch& scratch);
   void search_entry(const Entry& entry, Scratch& scratch);
@@ -108,14 +120,16 @@ class FastFinder final : public StepFinder {
   SourceReader reader_;
   std::vector<Movable> movable_;
   std::vector<SourcePlace> places_;
-  std::vector<Block> blocks_;
-  std::vector<std::size_t> block_of_;     ///< movable -> block
-  std::vector<std::size_t> changed_;      ///< movable instances to be read again
-  std::int64_t irregular_ = 0;            ///< how many
-  bool is_stale_ = true;                  ///< the bounds are to be rebuilt
-  std::size_t usual_work_ = 0;            ///< of the first steps after a rebuild
-  std::size_t excess_work_ = 0;           ///< more than usual, since then
-  std::vector<std::int32_t> movable_of_;  ///< InstanceId -> index into movable_, -1: none
+  std::vector<Block> blocks_;                 ///< dealt out to the members in turn
+  std::vector<NodeId> moved_nodes_;           ///< that the arrays have not read yet
+  std::vector<std::size_t> changed_targets_;  ///< their blocks, to be bounded again
+  std::vector<std::size_t> block_of_;         ///< movable -> block
+  std::vector<std::size_t> changed_;          ///< movable instances to be read again
+  std::int64_t irregular_ = 0;                ///< how many
+  bool is_stale_ = true;                      ///< the bounds are to be rebuilt
+  std::size_t usual_work_ = 0;                ///< of the first steps after a rebuild
+  std::size_t excess_work_ = 0;               ///< more than usual, since then
+  std::vector<std::int32_t> movable_of_;      ///< InstanceId -> index into movable_, -1: none
   Bounds bounds_;
   std::vector<double> spread_;
   std::vector<double> factor_;
@@ -127,9 +141,8 @@ class FastFinder final : public StepFinder {
   double current_ = 0;  ///< the score before the step that is sought
   /// No candidate above this is the best. Members of the team lower it as they go: what they look
   /// at hangs on who was first, what they find does not.
-  std::atomic<double> limit_ = 0;
-  std::vector<Entry> open_blocks_;
-  std::vector<Entry> instances_;
+  alignas(kCacheLine) std::atomic<double> limit_ = 0;
+  std::vector<Queue> queues_;     ///< by member
   std::vector<Scratch> scratch_;  ///< by member
 };
 

@@ -2,6 +2,7 @@
 // One step: the bounds brought up to date, and what they leave looked at, lowest bound first.
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "ballast/core/numbers.hpp"
 #include "fast_finder.hpp"
@@ -26,6 +27,13 @@ constexpr std::size_t kMostWaiting = 4 * ScoreSheet::kTogether;
 /// Instances that are read; below, another thread costs more than it saves.
 constexpr std::size_t kLeastReadsPerThread = 8;
 
+template <class T>
+T take_least(std::vector<T>& all) {
+  const T least = std::exchange(*std::min_element(all.begin(), all.end()), all.back());
+  all.pop_back();
+  return least;
+}
+
 }  // namespace
 
 void FastFinder::set_block(Block& block) const {
@@ -44,7 +52,11 @@ void FastFinder::rebuild(double current) {
   count_irregular();
   builder_.centre();
   bounds_.rebuild(movable_, places_, plain_part_, current, options_.ignore_soft_errors);
-  for (Block& block : blocks_) set_block(block);
+  team_.divide(blocks_.size(), kLeastReadsPerThread,
+               [&](std::size_t begin, std::size_t end, std::size_t) {
+                 for (std::size_t b = begin; b < end; ++b) set_block(blocks_[b]);
+               });
+  changed_targets_.clear();
   changed_.clear();
   is_stale_ = false;
   usual_work_ = excess_work_ = 0;
@@ -52,39 +64,30 @@ void FastFinder::rebuild(double current) {
 
 // Only what the last moves have changed.
 void FastFinder::follow() {
-  std::vector<std::size_t> targets = builder_.follow();
-  for (std::size_t& target : targets) target /= kTargetBlock;
-  targets.erase(std::unique(targets.begin(), targets.end()), targets.end());
   std::atomic<std::size_t> next_box = 0;
-  const auto work = [&](std::size_t begin, std::size_t end, std::size_t member) {
-    for (std::size_t i = begin; i < end; ++i) {
-      const std::size_t index = changed_[i];
-      read_source(index, scratch_[member]);
-      bounds_.update_source(movable_[index], places_[index], index, member);
-    }
-    while (true) {
-      const std::size_t box = next_box.fetch_add(1, std::memory_order_relaxed);
-      if (box >= layout_.boxes.size()) return;
-      bounds_.update_box(box, targets, member);
-    }
-  };
-  team_.divide(changed_.size(), kLeastReadsPerThread, work);
+  team_.run([&](std::size_t member) {
+    follow_blocks(member);
+    for (std::size_t box = next_box++; box < layout_.boxes.size(); box = next_box++)
+      bounds_.update_box(box, changed_targets_, member);
+  });
   count_irregular();
-  set_changed_blocks();
+  changed_targets_.clear();
   changed_.clear();
   is_stale_ = bounds_.is_incomplete();
 }
 
-void FastFinder::set_changed_blocks() {
-  std::size_t last = blocks_.size();
-  for (const std::size_t index : changed_) {
-    if (block_of_[index] != last) set_block(blocks_[block_of_[index]]);
-    last = block_of_[index];
+void FastFinder::follow_blocks(std::size_t member) {
+  for (std::size_t i = 0; i < changed_.size(); ++i) {
+    const std::size_t index = changed_[i];
+    const std::size_t block = block_of_[index];
+    if (block % team_.size() != member) continue;
+    read_source(index, scratch_[member]);
+    bounds_.update_source(movable_[index], places_[index], index, member);
+    if (i + 1 == changed_.size() || block_of_[changed_[i + 1]] != block) set_block(blocks_[block]);
   }
 }
 
 void FastFinder::refresh(double current) {
-  plain_part_ = sheet_.plain_part();
   if (!is_stale_) follow();
   if (is_stale_) rebuild(current);
   const Arrays& a = builder_.arrays();
@@ -187,7 +190,7 @@ void FastFinder::search_entry(const Entry& entry, Scratch& scratch) {
   }
 }
 
-void FastFinder::open_block(const Entry& entry) {
+void FastFinder::open_block(const Entry& entry, Queue& queue) const {
   const Block& block = blocks_[entry.index];
   const double* own = bounds_.own(entry.kind);
   const double constant = bounds_.constant(entry.kind);
@@ -197,16 +200,17 @@ void FastFinder::open_block(const Entry& entry) {
     if (own[i] == kInfinity) continue;
     const double bound = own[i] + least[movable_[i].source.relaxed[index_of(entry.kind)] ? 1 : 0];
     if (bound <= limit_.load(std::memory_order_relaxed))
-      instances_.push_back({bound, entry.kind, i});
+      queue.instances.push_back({bound, entry.kind, i});
   }
 }
 
-void FastFinder::find_blocks() {
-  open_blocks_.clear();
+void FastFinder::find_blocks(std::size_t member) {
+  std::vector<Entry>& open = scratch_[member].open_blocks;
+  open.clear();
   std::int32_t box = -1;
   std::array<double, kKinds> others;  // what is not the block's own
   const double limit = limit_.load(std::memory_order_relaxed);
-  for (std::size_t b = 0; b < blocks_.size(); ++b) {
+  for (std::size_t b = member; b < blocks_.size(); b += team_.size()) {
     if (blocks_[b].box != box) {
       box = blocks_[b].box;
       for (const MoveKind kind : kAllKinds)
@@ -214,40 +218,47 @@ void FastFinder::find_blocks() {
     }
     for (const MoveKind kind : kAllKinds) {
       const double bound = others[index_of(kind)] + blocks_[b].least[index_of(kind)];
-      if (bound <= limit) open_blocks_.push_back({bound, kind, b});
+      if (bound <= limit) open.push_back({bound, kind, b});
     }
   }
 }
 
-void FastFinder::look_at_instances() {
-  std::sort(instances_.begin(), instances_.end());
-  std::atomic<std::size_t> next = 0;
-  const auto look = [&](std::size_t member) {
-    while (true) {
-      const std::size_t i = next.fetch_add(1, std::memory_order_relaxed);
-      if (i >= instances_.size() || instances_[i].bound > limit_.load(std::memory_order_relaxed))
-        break;
-      search_entry(instances_[i], scratch_[member]);
-    }
-    confirm_waiting(scratch_[member]);
-  };
-  instances_.size() < 2 ? look(0) : team_.run(look);
-  instances_.clear();
+void FastFinder::work_off(Queue& queue, Scratch& scratch) {
+  for (std::size_t i = queue.next++; i < queue.instances.size(); i = queue.next++) {
+    if (queue.instances[i].bound > limit_.load(std::memory_order_relaxed)) break;
+    search_entry(queue.instances[i], scratch);
+  }
+  confirm_waiting(scratch);
 }
 
-// The block with the lowest bound first: what it has to offer rules out most of the others.
+// The instance with the lowest bound at once: what it has to offer rules out most of the others.
+void FastFinder::fill_queue(std::size_t member) {
+  Queue& queue = queues_[member];
+  Scratch& scratch = scratch_[member];
+  queue.instances.clear();
+  queue.next = 0;
+  find_blocks(member);
+  if (scratch.open_blocks.empty()) return;
+  open_block(take_least(scratch.open_blocks), queue);
+  if (!queue.instances.empty()) search_entry(take_least(queue.instances), scratch);
+  for (const Entry& block : scratch.open_blocks) {
+    if (block.bound <= limit_.load(std::memory_order_relaxed)) open_block(block, queue);
+  }
+  std::erase_if(queue.instances,
+                [limit = limit_.load()](const Entry& one) { return one.bound > limit; });
+  std::sort(queue.instances.begin(), queue.instances.end());
+}
+
 void FastFinder::search() {
-  find_blocks();
-  if (open_blocks_.empty()) return;
-  const auto first = std::min_element(open_blocks_.begin(), open_blocks_.end());
-  open_block(*first);
-  look_at_instances();
-  *first = open_blocks_.back();
-  open_blocks_.pop_back();
-  for (const Entry& block : open_blocks_) {
-    if (block.bound <= limit_.load(std::memory_order_relaxed)) open_block(block);
-  }
-  look_at_instances();
+  for (Queue& queue : queues_) queue.is_filled.store(false, std::memory_order_relaxed);
+  team_.run([&](std::size_t member) {
+    fill_queue(member);
+    queues_[member].is_filled.store(true, std::memory_order_release);
+    for (std::size_t k = 0; k < queues_.size(); ++k) {
+      Queue& queue = queues_[(member + k) % queues_.size()];
+      if (Team::is_set_soon(queue.is_filled)) work_off(queue, scratch_[member]);
+    }
+  });
 }
 
 }  // namespace ballast::ganeti::fast

@@ -31,7 +31,8 @@ class StepMaker {
     result_.score_after = score;
     result_.steps.push_back({instance, move, before, result_.state[instance], score});
     finder_.moved(instance, before);
-    if (seen_) seen_(result_.steps.back(), result_.steps.size() - 1);
+    if (seen_)
+      finder_.get_ready_during([this] { seen_(result_.steps.back(), result_.steps.size() - 1); });
   }
 
   void make(const JointMove& joint, const Part& part) {

@@ -50,6 +50,10 @@ Team::~Team() {
   for (std::thread& other : others_) other.join();
 }
 
+bool Team::is_set_soon(const std::atomic<bool>& flag) {
+  return is_soon([&] { return flag.load(std::memory_order_acquire); });
+}
+
 void Team::call(std::size_t member) {
   try {
     task_.call(task_.work, member);

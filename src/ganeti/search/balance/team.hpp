@@ -13,6 +13,9 @@
 
 namespace ballast::ganeti::fast {
 
+/// Bytes: what different members write lies so far apart.
+inline constexpr std::size_t kCacheLine = 64;
+
 class Team {
  public:
   /// `threads` counts the caller; at least 1.
@@ -48,6 +51,9 @@ class Team {
       if (member < pieces) work(count * member / pieces, count * (member + 1) / pieces, member);
     });
   }
+
+  /// Waits for another member, but not for long; false: it has not set the flag yet.
+  static bool is_set_soon(const std::atomic<bool>& flag);
 
  private:
   struct Task {

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <bit>
 
 namespace ballast::ganeti {
@@ -46,8 +47,8 @@ Status StepReplay::make(const BalanceStep& step) {
   for (const NodeId node : touched_nodes(step.before, step.after)) sheet_.update(node);
   // The score from scratch is dear where there are many nodes. There the sheet gives it, but for a
   // few of the steps and the last.
-  constexpr std::size_t kNodesPerPeriod = 100;
-  const bool is_due = made_ % (1 + part_.nodes.size() / kNodesPerPeriod) == 0;
+  const std::size_t hundreds = part_.nodes.size() / 100;
+  const bool is_due = made_ % (1 + std::min<std::size_t>(hundreds * hundreds, 200)) == 0;
   return check_score(is_due ? full_score(cluster_, state_, part_.nodes) : sheet_.total());
 }
 

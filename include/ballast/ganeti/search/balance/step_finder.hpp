@@ -28,6 +28,9 @@ class StepFinder {
   virtual StepChoice best(double current) = 0;
   /// The state has changed by this move, which took the instance away from `before`.
   virtual void moved(InstanceId instance, const Placement& before) = 0;
+  /// Does `task` on the calling thread; a finder with others gets ready for the next step
+  /// meanwhile. The state does not change.
+  virtual void get_ready_during(const std::function<void()>& task) { task(); }
 };
 
 /// The loop around a finder that reads `result.state`. `result` holds the state at the start.
