@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/cli/heap.hpp"
+#include "heap.hpp"
 
 #include <malloc.h>
 #include <sys/mman.h>

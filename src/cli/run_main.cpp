@@ -2,10 +2,10 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/file.hpp"
 
-#include "ballast/cli/heap.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/report/plan_json.hpp"
+#include "heap.hpp"
 
 #include <fmt/format.h>
 

@@ -2,6 +2,9 @@
 #include "ballast/ganeti/search/balance/sampled_moves.hpp"
 
 #include <algorithm>
+#include <iterator>
+
+#include "ballast/core/contains.hpp"
 
 namespace ballast::ganeti {
 
@@ -59,6 +62,13 @@ MoveEffect if_gone(const Cluster& cluster, const State& state, InstanceId instan
   effect.nodes[1] = {at.secondary, state[at.secondary]};
   remove_secondary(cluster, at.secondary, effect.nodes[1].state, ref);
   return effect;
+}
+
+std::vector<NodeId> targets_among(std::span<const NodeId> targets, std::span<const NodeId> few) {
+  std::vector<NodeId> found;
+  std::ranges::copy_if(targets, std::back_inserter(found),
+                       [&](NodeId node) { return contains(few, node); });
+  return found;
 }
 
 }  // namespace ballast::ganeti

@@ -79,7 +79,7 @@ class WayFinder {
     const bool goes_anywhere =
         cleared.empty() || is_cleared(from.primary) || is_cleared(from.secondary);
     const auto is_wanted = [&](Move move) {
-      return (goes_anywhere || is_cleared(move.target)) &&
+      return (goes_anywhere || !move.target.is_none()) &&
              is_worth(cost_with(scope_.cluster, cost, {id, move}));
     };
     const auto visit = [&](Move move, MoveEffect& effect) {
@@ -90,8 +90,11 @@ class WayFinder {
       way_.pop_back();
       return true;
     };
-    const std::int64_t evaluated = sample_moves(scope_.cluster, trial_.state(), scope_.options, id,
-                                                {scope_.targets, pass_.width, visit, is_wanted});
+    const std::vector<NodeId> few =
+        goes_anywhere ? std::vector<NodeId>() : targets_among(scope_.targets, cleared);
+    const std::int64_t evaluated = sample_moves(
+        scope_.cluster, trial_.state(), scope_.options, id,
+        {goes_anywhere ? scope_.targets : std::span(few), pass_.width, visit, is_wanted});
     work_ -= evaluated;
   }
 

@@ -28,7 +28,7 @@ struct Temper {
 };
 // Found by trying on the clusters of the benchmark.
 /// Better where the reserve is most of the score: with many nodes.
-inline constexpr Temper kFirm{{0.25, 0.007}, {5, 1}, {0.5, 1}, {0.6, 0.15}};
+inline constexpr Temper kFirm{{0.24, 0.007}, {5, 1}, {0.5, 1}, {0.6, 0.15}};
 /// Better where the numbers of instances are, and where steps are plenty.
 inline constexpr Temper kSupple{{0.14, 0.001}, {12, 2.2}, {0.8, 1}, {0.62, 0.2}};
 

@@ -107,6 +107,7 @@ class GreedyMender {
   std::int64_t each_helping_move(InstanceId id, std::size_t width, Visit visit) const {
     const State& state = work_.state();
     const Deficit own = task_.goal.of_instance(id, state, state[id]);
+    if (own.count == 0 && !is_on_wrong_node(id)) return 0;  // put right since it was judged
     bool has_helped = false;
     const auto look_at = [&](Move move, const MoveEffect& effect) {
       const auto change = task_.change(state, id, effect);
@@ -120,12 +121,15 @@ class GreedyMender {
     };
     MoveSample sample{targets_, width, look_at};
     if (own.count > 0) {
+      auto only = task_.goal.only_targets(id, state);
+      if (only) sample.targets = *only = targets_among(targets_, *only);
       sample.is_wanted = [&](Move move) {
         return is_less(task_.goal.of_instance(id, state, after(state[id], move)), own);
       };
       const std::int64_t evaluated = sample_moves(task_.cluster, state, task_.options, id, sample);
       if (!is_on_wrong_node(id)) return evaluated;
       sample.is_wanted = {};
+      sample.targets = targets_;
     }
     if (width_ != kAllTargets) {
       // The roomiest mostly do; a kind of move that they refuse is not worth asking all others.

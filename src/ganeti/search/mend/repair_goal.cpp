@@ -18,7 +18,8 @@ class RepairGoal final : public Goal {
   RepairGoal(const Cluster& cluster, const Part& part, RepairScope scope)
       : cluster_(cluster), part_(part), scope_(scope), members_(cluster.rules.list.size()) {
     for (const InstanceId id : part.instances) {
-      for (const RuleId rule : cluster[id].rules) ++members_[static_cast<std::size_t>(rule)];
+      for (const RuleId rule : cluster[id].rules)
+        members_[static_cast<std::size_t>(rule)].push_back(id);
     }
   }
 
@@ -63,6 +64,21 @@ class RepairGoal final : public Goal {
     for (const RuleId rule : cluster_[id].rules)
       count += broken_pairs_of(id, rule, state, placement);
     return {count, static_cast<double>(count)};
+  }
+
+  /// What only lacks its companions has to go where one of them runs.
+  [[nodiscard]] std::optional<std::vector<NodeId>> only_targets(InstanceId id,
+                                                                const State& state) const override {
+    if (misplaced(id, state[id]) > 0) return std::nullopt;
+    std::vector<NodeId> nodes;
+    for (const RuleId rule : cluster_[id].rules) {
+      if (broken_pairs_of(id, rule, state, state[id]) == 0) continue;
+      if (cluster_.rules[rule].kind != RuleKind::Together) return std::nullopt;
+      for (const InstanceId other : members_[static_cast<std::size_t>(rule)])
+        nodes.push_back(state[other].primary);
+    }
+    // There it comes by a failover, with any new secondary.
+    return contains(nodes, state[id].secondary) ? std::nullopt : std::optional(std::move(nodes));
   }
 
   [[nodiscard]] std::string purpose(InstanceId id, const State& before,
@@ -229,13 +245,13 @@ class RepairGoal final : public Goal {
     const std::int64_t others =
         others_of_rule(cluster_, rule, at.primary, is_there, view_of(state));
     if (one.kind == RuleKind::Apart) return others;
-    return members_[static_cast<std::size_t>(rule)] - 1 - others;
+    return std::ssize(members_[static_cast<std::size_t>(rule)]) - 1 - others;
   }
 
   const Cluster& cluster_;
   const Part& part_;
   RepairScope scope_;
-  std::vector<std::int64_t> members_;  ///< by RuleId
+  std::vector<std::vector<InstanceId>> members_;  ///< by RuleId
 };
 
 }  // namespace

@@ -34,4 +34,7 @@ std::int64_t sample_moves(const Cluster& cluster, const State& state, const Bala
 /// The instance's nodes without it: no move of it relieves them more.
 MoveEffect if_gone(const Cluster& cluster, const State& state, InstanceId instance);
 
+/// Those of the targets that are among `few`, in the order of the targets.
+std::vector<NodeId> targets_among(std::span<const NodeId> targets, std::span<const NodeId> few);
+
 }  // namespace ballast::ganeti

@@ -41,6 +41,11 @@ class Goal {
   /// while all others stay.
   [[nodiscard]] virtual Deficit of_instance(InstanceId instance, const State& state,
                                             const Placement& placement) const = 0;
+  /// Where it is known that only moves to these few targets lower that share.
+  [[nodiscard]] virtual std::optional<std::vector<NodeId>> only_targets(
+      InstanceId /*instance*/, const State& /*state*/) const {
+    return std::nullopt;
+  }
   /// What a step that lowers this deficit is for: "mends ..."; empty where it lowers none itself.
   [[nodiscard]] virtual std::string purpose(InstanceId instance, const State& before,
                                             const Placement& after) const = 0;
