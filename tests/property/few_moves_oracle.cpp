@@ -2,7 +2,8 @@
 // few_moves_oracle [SEEDS [FIRST [DEPTH]]]: on tight clusters of 20 nodes no sequence of up to
 // DEPTH moves (2) repairs the cluster, or makes room, with fewer steps than the plan has, or as
 // many and less data. The oracle tries every move of every instance, and shares only the model with
-// the searches.
+// the searches. Longer plans are held against the recorded answers of an exact solver.
+#include <fstream>
 #include <functional>
 
 #include "ballast/ganeti/model/unit_resolver.hpp"
@@ -68,13 +69,28 @@ class Oracle {
   std::vector<NodeId> targets_;
 };
 
+/// By seed, where there is a plan: what few_moves_least.py has found.
+std::map<std::uint64_t, Cost> recorded(std::string_view question) {
+  std::ifstream file(BALLAST_LEAST_MOVES);
+  std::map<std::uint64_t, Cost> least;
+  std::string name;
+  std::string verdict;
+  std::uint64_t seed = 0;
+  for (std::int64_t steps = 0, mib = 0; file >> name >> seed >> steps >> mib >> verdict;) {
+    if (name == question && steps >= 0) least[seed] = {steps, mib};
+  }
+  if (least.empty()) throw std::runtime_error("nothing in " BALLAST_LEAST_MOVES);
+  return least;
+}
+
 struct Judge {
   std::string name;
   std::size_t depth;
+  std::map<std::uint64_t, Cost> least = recorded(name);
   std::map<std::size_t, int> lengths = {};  ///< of plans
   int without_plan = 0;
 
-  std::string operator()(const Snapshot& snapshot, const Question& question,
+  std::string operator()(std::uint64_t seed, const Snapshot& snapshot, const Question& question,
                          const BalanceResult& plan, bool is_found) {
     const Cluster& cluster = snapshot.cluster;
     if (!replay(cluster, snapshot.state, whole_part(cluster), plan.steps, false))
@@ -85,6 +101,10 @@ struct Judge {
     Cost cost{is_found ? plan.steps.size() : depth + 1, 0};
     for (const BalanceStep& step : plan.steps)
       cost.second += copied_mib(cluster, step.instance, step.move);
+    if (const auto known = least.find(seed);
+        known != least.end() && (!is_found || known->second < cost))
+      return fmt::format("{}: {} steps and {} MiB would do", name, known->second.first,
+                         known->second.second);
     Oracle oracle(snapshot, question, cost);
     for (std::size_t length = 1; length <= depth; ++length) {
       const std::string way = oracle.better({length, 0}, length);
@@ -103,9 +123,12 @@ struct Judge {
   }
 };
 
+std::string broken_cluster(std::uint64_t seed) {
+  return TightCluster(seed, 1 + static_cast<std::int64_t>(seed / 3 % 3)).text();
+}
+
 std::string check_repair(std::uint64_t seed, Judge& judge) {
-  const Snapshot snapshot =
-      test::load(TightCluster(seed, 1 + static_cast<std::int64_t>(seed / 3 % 3)).text());
+  const Snapshot snapshot = test::load(broken_cluster(seed));
   const Part part = whole_part(snapshot.cluster);
   const auto goal = repair_goal(snapshot.cluster, part);
   const auto is_wrong = [](const NodeState& node) {
@@ -133,7 +156,7 @@ std::string check_repair(std::uint64_t seed, Judge& judge) {
     });
   };
   const MendResult mended = mend(snapshot.cluster, snapshot.state, part, {}, *goal);
-  return judge(snapshot, question, mended.plan, mended.after.count == 0);
+  return judge(seed, snapshot, question, mended.plan, mended.after.count == 0);
 }
 
 /// Somewhat larger than what any node has to spare.
@@ -195,12 +218,31 @@ std::string check_room(std::uint64_t seed, Judge& judge) {
   };
   question.allows = [](const State&, const MoveEffect&) { return true; };
   const MakeRoomResult made = make_room(cluster, snapshot.state, part, {}, request, options);
-  return judge(snapshot, question, made.plan, made.is_found);
+  return judge(seed, snapshot, question, made.plan, made.is_found);
+}
+
+/// For few_moves_least.py.
+void print_clusters(std::uint64_t count) {
+  for (std::uint64_t seed = 1; seed <= count; ++seed) {
+    const std::string text = TightCluster(seed, 0).text();
+    Snapshot snapshot = test::load(text);
+    const Instance wanted = too_large(snapshot, seed).wanted.instance;
+    fmt::print("# repair {} 0 0\n{}# room {} {} {}\n{}", seed, broken_cluster(seed), seed,
+               wanted.memory_mib,
+               has_secondary(wanted.disk_template)
+                   ? (snapshot.cluster.has_storage ? wanted.disks[0].taken_mib : wanted.disk_mib)
+                   : 0,
+               text);
+  }
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc == 3 && std::string_view(argv[1]) == "--clusters") {
+    print_clusters(std::strtoull(argv[2], nullptr, 10));
+    return 0;
+  }
   const auto seeds =
       ballast::test::seeds_of(argc, argv, std::getenv("BALLAST_LONG") != nullptr ? 200 : 20);
   const std::size_t depth = argc > 3 ? std::strtoull(argv[3], nullptr, 10) : 2;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "ballast/ganeti/search/balance/sampled_moves.hpp"
+#include "ballast/ganeti/search/balance/way_by_end.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -143,6 +144,22 @@ std::optional<Way> way_out(const MendTask& task, const State& state, std::size_t
     }
   }
   return std::nullopt;
+}
+
+std::optional<Way> long_way_within(const MendTask& task, TrialState& state,
+                                   const Allowance& allowance, WayCost limit, std::int64_t work) {
+  // Only what is wrong with nodes guides that search.
+  if (is_less(allowance.whole, task.goal.of_whole(state.state()))) return std::nullopt;
+  MendAim aim(task, state.state(), allowance, work);
+  const auto lack = [&](NodeId node, const NodeState& now) {
+    const Deficit deficit = task.goal.of_node(node, now);
+    return is_less(allowance.nodes[node.index()], deficit)
+               ? static_cast<double>(deficit.count) + deficit.amount / 4
+               : 0;
+  };
+  const std::vector<NodeId> targets = target_nodes(task.cluster, task.part);
+  return way_by_end({task.cluster, task.options, task.part.instances, targets}, state, aim, {lack},
+                    limit, work);
 }
 
 }  // namespace ballast::ganeti

@@ -22,4 +22,8 @@ std::optional<Way> way_within(const MendTask& task, TrialState& state, const All
 std::optional<Way> way_out(const MendTask& task, const State& state, std::size_t most_moves,
                            std::int64_t& work);
 
+/// As way_within(), for ways of more than three moves.
+std::optional<Way> long_way_within(const MendTask& task, TrialState& state,
+                                   const Allowance& allowance, WayCost limit, std::int64_t work);
+
 }  // namespace ballast::ganeti

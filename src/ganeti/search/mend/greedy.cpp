@@ -14,9 +14,8 @@
 namespace ballast::ganeti {
 namespace {
 
-// Up to so many nodes the score chooses among all moves that are as good; beyond, among those of
+// Up to kFewNodes the score chooses among all moves that are as good; beyond, among those of
 // some instances to some of the roomiest nodes.
-constexpr std::size_t kFewNodes = 40;
 constexpr std::size_t kSomeOfEach = 4;
 constexpr std::int64_t kMostInVain = 200'000;  // evaluations
 

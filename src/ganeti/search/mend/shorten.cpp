@@ -6,6 +6,7 @@
 #include "aim.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
+#include "ballast/ganeti/search/balance/way_by_end.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -39,6 +40,7 @@ class WayShortener {
     }
     if (left.count == 0 || way_.empty() || !mend_all(work / 2))
       seek_anew([](InstanceId) { return true; }, work / 2 + for_nodes);
+    seek_by_end(work);
     return std::move(way_);
   }
 
@@ -105,11 +107,36 @@ class WayShortener {
   bool mend_all(std::int64_t work) {
     if (way_.size() > kMostSoughtAnew) return false;
     trial_.back_to(0);
-    const Allowance nothing{std::vector<Deficit>(start_.nodes.size()), {}};
     const WayCost limit{std::min(task_.steps_left(0), kMostSoughtAnew) + 1, 0, 0};
-    const auto whole = way_within(task_, trial_, nothing, limit, work);
+    const auto whole = way_within(task_, trial_, nothing(), limit, work);
     if (whole) way_ = *whole;
     return whole.has_value();
+  }
+
+  /// Where moves make way for each other, the cheapest way may have nothing in common with this
+  /// one.
+  void seek_by_end(std::int64_t work) {
+    if (way_.size() > kMostByEnd || !make(way_)) return;
+    const Allowance reached = allowance_of(task_, trial_.state());
+    const std::int64_t left = task_.total(trial_.state()).count;
+    trial_.back_to(0);
+    std::optional<Way> other;
+    if (left > 0)
+      other = long_way_within(task_, trial_, nothing(),
+                              {std::min(task_.steps_left(0), kMostByEnd) + 1, 0, 0}, work / 4);
+    // Each step more than there were faults is one that might be saved.
+    const std::int64_t surplus = std::ssize(way_) - (task_.total(start_).count - left);
+    const bool is_hard = way_.size() >= kMostSoughtAnew && task_.part.nodes.size() <= kFewNodes;
+    if (!other)
+      other = long_way_within(task_, trial_, reached, cost_of(task_.cluster, way_),
+                              surplus <= 0 ? work / 16
+                              : is_hard    ? 3 * work
+                                           : work / 2);
+    if (other) way_ = std::move(*other);
+  }
+
+  [[nodiscard]] Allowance nothing() const {
+    return {std::vector<Deficit>(start_.nodes.size()), {}};
   }
 
   const MendTask& task_;

@@ -7,6 +7,9 @@
 
 namespace ballast::ganeti {
 
+/// Up to so many a search can afford to be thorough.
+inline constexpr std::size_t kFewNodes = 40;
+
 struct MendTask {
   const Cluster& cluster;
   const Part& part;

@@ -9,6 +9,7 @@
 
 #include "aim.hpp"
 #include "ballast/ganeti/search/balance/sampled_moves.hpp"
+#include "ballast/ganeti/search/balance/way_by_end.hpp"
 
 namespace ballast::ganeti {
 
@@ -35,6 +36,7 @@ class RoomMaker {
         part_(part),
         options_(options),
         room_(room),
+        wanted_(question.wanted.instance),
         trial_(state),
         aim_(cluster, trial_.state(), part, options, question, room.how, work_),
         promising_(aim_.lack().most_promising()),
@@ -73,18 +75,23 @@ class RoomMaker {
   }
 
   /// That misses ways in which a move only makes way for another, and cheap ones that begin slowly.
-  std::optional<Way> improved(const std::optional<Way>& known) {
+  std::optional<Way> improved(std::optional<Way> known) {
     std::vector<NodeId> nodes = promising_;
     nodes.insert(nodes.end(), part_.nodes.begin(), part_.nodes.end());
     const std::vector<InstanceId> instances = residents(nodes);
-    const WayCost limit = known ? cost_of(cluster_, *known) : WayCost{room_.most_moves + 1, 0, 0};
+    WayCost limit = known ? cost_of(cluster_, *known) : WayCost{room_.most_moves + 1, 0, 0};
     // Where a way of three moves would be news and all of them are within reach, they are worth
     // more.
     const bool is_deep = known && known->size() > 3 && part_.nodes.size() <= kFewHosts;
     work_ = usual_work(part_) * (is_deep ? 8 : 1);
-    const auto better =
-        short_way({cluster_, options_, instances, targets_}, trial_, aim_, limit, work_);
-    return better ? better : known;
+    const WayScope scope{cluster_, options_, instances, targets_};
+    if (auto better = short_way(scope, trial_, aim_, limit, work_)) {
+      limit = cost_of(cluster_, *better);
+      known = std::move(better);
+    }
+    work_ = usual_work(part_);
+    const auto longer = way_by_end(scope, trial_, aim_, {{}, &wanted_}, limit, work_);
+    return longer ? longer : known;
   }
 
   /// Calls `look` while the moves are made.
@@ -166,6 +173,7 @@ class RoomMaker {
   const Part& part_;
   const BalanceOptions& options_;
   const MakeRoomOptions& room_;
+  const Instance& wanted_;
   TrialState trial_;
   std::int64_t work_ = 0;  ///< left for what is searched now
   RoomAim aim_;
