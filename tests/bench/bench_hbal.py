@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """bench_hbal.py --bin DIR [--reference DIR] [--limit SECONDS] [--threads N] [ROW...]: hbal on generated clusters, as a Markdown table.
 
-A row is NODESxINSTANCES, with -KIND (mixed, new, half, skewed, drained) and +storage where wanted: 40x400, 160x1600-mixed,
+A row is NODESxINSTANCES, with -KIND (mixed, new, half, skewed, drained, paired, grouped) and +storage where wanted: 40x400, 160x1600-mixed,
 1000x10000+storage. Without rows a fixed list runs. The reference is measured where its folder is given and it ends within
 the limit; rows above 40 nodes are not tried.
 """
@@ -18,7 +18,7 @@ import measured
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROWS = ["20x200", "40x400", "80x800", "160x1600", "320x3200", "1000x10000", "20x200-mixed", "40x400-mixed",
         "160x1600-mixed", "1000x10000-mixed", "160x1600-half", "160x1600-skewed", "160x1600-drained",
-        "160x1600+storage", "1000x10000+storage"]
+        "160x1600+storage", "1000x10000+storage", "10000x100000"]
 
 
 def parse_row(row):
@@ -53,7 +53,7 @@ def cells(result):
 
 
 def main():
-    parser = measured.parser(__doc__, 600)
+    parser = measured.parser(__doc__, 900)
     parser.add_argument("--threads", type=int, default=1)
     parser.add_argument("rows", nargs="*")
     args = parser.parse_args()

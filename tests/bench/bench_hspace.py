@@ -13,7 +13,7 @@ import sys
 import measured
 
 ROWS = ["10-drbd", "20-drbd", "40-drbd", "160-drbd", "640-drbd", "10-plain", "20-plain", "40-plain", "160-plain", "640-plain",
-        "2500-plain", "40-ext", "160-ext", "640-ext", "160-plain+unchecked", "640-plain+unchecked"]
+        "2500-plain", "40-ext", "160-ext", "640-ext", "2500-ext", "160-plain+unchecked", "640-plain+unchecked"]
 
 
 def words_of(row):

@@ -15,6 +15,8 @@ ROWS = {
                    "--make-room memory=32g,disk=1000g"],
     "1000x10000-mixed": ["--repair -O 2", "--repair -O 20", "--repair --reserve memory=20%", "--make-room memory=32g,disk=1000g,template=plain"],
     "1000x10000+storage": ["--repair -O 20", "--make-room memory=32g,disk=300g --default-storage drbd8=ssd"],
+    "1000x10000-paired": ["--repair --together pair"],
+    "10000x100000-grouped": ["-G group7"],
     "10240x102400": ["-l 0"],
 }
 

@@ -6,7 +6,7 @@ bench_search.py --bin DIR [--threads N] [--only TEXT] [--work N]
 
 Rows: each kind of make_cluster.py at 40x400 (at most ten seconds) and 160x1600 (ten), random at 1000x10000 (twenty). Two runs a
 row: hbal, and hbal --search, whose figures include the step-by-step plan that it computes first. The gap is what the score lies above
-the proven bound, as a share of the score.
+the bound that is proven for as many steps and as much data, as a share of the score.
 
 A second table is without limits on steps and data: how near to the bound a plan can end.
 
@@ -95,7 +95,7 @@ def measure(hbal, path, limit, threads):
         sys.exit("bench: hbal failed")
     plain, better = runs
     lines = {line.split(":")[0].strip(): line for line in better.output.decode().splitlines() if line.startswith("  ")}
-    least = float(re.search(r"score ([0-9.]+)", lines["at least"]).group(1))
+    least = max(map(float, re.findall(r"\d+\.\d+", lines["at least"])))
     return shown(lines["step by step"], plain, least), shown(lines["this plan"], better, least), f"{least:.3f}"
 
 

@@ -21,7 +21,7 @@ def timed(command):
 def main():
     parser = measured.parser(__doc__, 600)
     parser.add_argument("--runs", type=int, default=5)
-    parser.add_argument("work", nargs="*", type=int, default=[0, 3000, 20_000_000])
+    parser.add_argument("work", nargs="*", type=int, default=[0, 40_000_000])
     args = parser.parse_args()
     print("| 1000x10000 | one thread, wall s | two threads | share |\n|---|---|---|---|")
     with tempfile.NamedTemporaryFile(suffix=".data") as file:

@@ -6,7 +6,8 @@ make_cluster.py NODES INSTANCES [--seed N] [--kind KIND] [--storage]
 
 Kinds: drbd (all mirrored, placed at random), mixed (a fair mix of templates and node sizes, exclusion tags on some),
 new (a tenth of the nodes is empty), half (half of the nodes is empty), skewed (three node sizes), drained (two nodes
-are offline). Memory is filled to 60 per cent or less and disk to 55, and no node fails N+1.
+are offline), paired (three in ten instances share a tag pair:N with another), grouped (groups of 200 nodes).
+Memory is filled to 60 per cent or less and disk to 55, and no node fails N+1.
 """
 import argparse
 import sys
@@ -44,6 +45,7 @@ class Node:
     def __init__(self, index, factor):
         self.name = f"node{index + 1}.example.com"
         self.factor = factor
+        self.group = "default"
         self.empty = False
         self.offline = False
         self.memory_used = 0
@@ -79,6 +81,8 @@ def make_instances(args, rnd):
         tags = ""
         if args.kind == "mixed" and rnd.below(10) < 2:
             tags = f"svc:{rnd.below(max(1, args.instances // 8))}"
+        if args.kind == "paired" and index < args.instances * 3 // 10:
+            tags = f"pair:{index // 2}"
         unit = "ssd" if rnd.below(10) < 3 else "hdd"
         instances.append({"name": f"inst{index + 1}.example.com", "memory": memory, "disk": disk, "cpus": cpus,
                           "template": template_of(args, rnd), "tags": tags, "unit": unit})
@@ -132,7 +136,7 @@ def main():
     parser.add_argument("nodes", type=int)
     parser.add_argument("instances", type=int)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--kind", default="drbd", choices=["drbd", "mixed", "new", "half", "skewed", "drained"])
+    parser.add_argument("--kind", default="drbd", choices=["drbd", "mixed", "new", "half", "skewed", "drained", "paired", "grouped"])
     parser.add_argument("--storage", action="store_true")
     args = parser.parse_args()
     rnd = Random(args.seed)
@@ -142,16 +146,20 @@ def main():
     total_memory = int(sum(i["memory"] for i in instances) / 0.6 / hosts / 1024 + 1) * 1024
     copies = sum(i["disk"] * {"drbd": 2, "plain": 1}.get(i["template"], 0) for i in instances)
     total_disk = int(copies / 0.55 / hosts / 1024 + 1) * 1024
-    place(args, rnd, nodes, instances, total_memory, total_disk)
+    groups = [f"group{g + 1}" for g in range(max(1, args.nodes // 200))] if args.kind == "grouped" else ["default"]
+    for g, group in enumerate(groups):
+        for node in nodes[g::len(groups)]:
+            node.group = group
+        place(args, rnd, nodes[g::len(groups)], instances[g::len(groups)], total_memory, total_disk)
     if args.kind == "drained":
         for node in nodes[:2]:
             node.offline = True
-    out = ["default|uuid-default|preferred||", ""]
+    out = [f"{group}|uuid-{group}|preferred||" for group in groups] + [""]
     for node in nodes:
         memory = int(total_memory * node.factor)
         disk = int(total_disk * node.factor)
         line = (f"{node.name}|{memory}|0|{memory - node.memory_used}|{disk}|{disk - node.disk_used}|"
-                f"{int(16 * node.factor)}|{'Y' if node.offline else 'N'}|uuid-default|8||N|0|1|1.0")
+                f"{int(16 * node.factor)}|{'Y' if node.offline else 'N'}|uuid-{node.group}|8||N|0|1|1.0")
         out.append(line + (storage_column(node, disk) if args.storage else ""))
     out.append("")
     types = {"drbd": "drbd8", "plain": "lvm-vg", "rbd": "rados", "sharedfile": "sharedfile"}

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What the search carries from step to step forgets nothing: from the state before every so many-th
 // step of a long plan, a search that starts anew takes the same step. On a small cluster the plain
-// search is asked, too.
+// search is asked, too; on a large one, for the moves of two instances.
 //
-// balance_sample [NODES INSTANCES PERIOD]: on a cluster of that size, without the plain search.
+// balance_sample [NODES INSTANCES PERIOD]: on a cluster of that size.
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -11,7 +11,10 @@
 #include "ballast/core/random.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
+#include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/moves/move.hpp"
+#include "ballast/ganeti/score/sheet.hpp"
+#include "ballast/ganeti/search/balance/candidates.hpp"
 #include "ballast/ganeti/search/balance/step_finder.hpp"
 
 using namespace ballast;
@@ -62,6 +65,24 @@ bool takes(Search search, const Cluster& cluster, const State& state, const Part
          one.steps[0].move == step.move && one.steps[0].score == step.score;
 }
 
+/// Every move of the step's instance and of another, by the model and the full sum: where the plain
+/// search over all would take days.
+bool is_best_of_two(const Cluster& cluster, const State& state, const Part& part,
+                    const BalanceStep& step, InstanceId other) {
+  const ScoreSheet sheet(cluster, state, part.nodes);
+  const std::vector<NodeId> targets = target_nodes(cluster, part);
+  BalanceStep best;
+  best.score = sheet.total();
+  for (const InstanceId id : {std::min(other, step.instance), std::max(other, step.instance)}) {
+    for_each_move(move_kinds(cluster, state, {}, id), state[id], targets, [&](Move move) {
+      const auto effect = evaluate(cluster, state, id, move, false);
+      const double score = effect ? sheet.total_with(changed_nodes(*effect)) : best.score;
+      if (score < best.score) best = {id, move, {}, {}, score};
+    });
+  }
+  return best.instance == step.instance && best.move == step.move && best.score == step.score;
+}
+
 bool holds(const Size& size, std::uint64_t seed) {
   Random rnd(seed);
   auto snapshot = read_text(random_cluster(size, rnd), "case", {});
@@ -76,7 +97,9 @@ bool holds(const Size& size, std::uint64_t seed) {
         if (is_same && index % size.period == size.period - 1) {
           ++asked;
           is_same = takes(balance, cluster, now, part, step) &&
-                    (!size.asks_plain || takes(balance_plainly, cluster, now, part, step));
+                    (size.asks_plain ? takes(balance_plainly, cluster, now, part, step)
+                                     : is_best_of_two(cluster, now, part, step,
+                                                      InstanceId(rnd.index(size.instances))));
           if (!is_same) std::cerr << "seed " << seed << ": step " << index + 1 << " differs\n";
         }
         auto effect = evaluate(cluster, now, step.instance, step.move, false);
