@@ -157,7 +157,8 @@ int main(int argc, char** argv) {
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
   int failures = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-    const test::RandomCluster cluster = test::ClusterGenerator(seed).make();
+    // Pairs are only bounded among 16 online nodes and more.
+    const test::RandomCluster cluster = test::ClusterGenerator(seed).make(seed % 3 == 0 ? 20 : 0);
     auto snapshot = read_text(cluster.text(), "generated", {});
     if (!snapshot || !run_pipeline(*snapshot, {})) continue;
     Random random(seed);

@@ -37,8 +37,8 @@ class ClusterGenerator {
  public:
   explicit ClusterGenerator(std::uint64_t seed) : rnd_(seed) {}
 
-  RandomCluster make() {
-    node_count_ = rnd_.between(2, rnd_.chance(20) ? 16 : 7);
+  RandomCluster make(std::int64_t more_nodes = 0) {
+    node_count_ = more_nodes + rnd_.between(2, rnd_.chance(20) ? 16 : 7);
     const std::int64_t instances = rnd_.between(1, node_count_ * (rnd_.chance(20) ? 4 : 2));
     has_storage_ = rnd_.chance(30);
     has_exclusive_ = rnd_.chance(8);

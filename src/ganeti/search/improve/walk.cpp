@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 namespace ballast::ganeti {
 
@@ -175,6 +176,10 @@ void Walk::accept(double after) {
   for (const auto& [i, spot] : proposed_) {
     note(i);
     unsaved_.push_back(i);
+  }
+  if (unsaved_.size() > 2 * ends_.count()) {  // long without a best: each once is enough
+    unsaved_.resize(ends_.count());
+    std::iota(unsaved_.begin(), unsaved_.end(), std::size_t{0});
   }
   record();
 }
