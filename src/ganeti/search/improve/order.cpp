@@ -28,10 +28,10 @@ class Orderer {
  public:
   /// The `urgent` ones go as soon as they can, whatever it gains.
   Orderer(const OrderTask& task, const std::vector<Placement>& wanted,
-          const std::vector<InstanceId>& urgent)
+          std::vector<InstanceId> urgent)
       : task_(task),
         wanted_(wanted),
-        urgent_(urgent),
+        urgent_(std::move(urgent)),
         reach_(task.options),
         work_(task.cluster, task.start, task.part, task.options) {
     result_.score_before = work_.score();
