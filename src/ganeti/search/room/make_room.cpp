@@ -89,7 +89,7 @@ class RoomMaker {
       limit = cost_of(cluster_, *better);
       known = std::move(better);
     }
-    work_ = usual_work(part_);
+    work_ = usual_work(part_) / (part_.nodes.size() <= kFewHosts ? 1 : 4);
     const auto longer = way_by_end(scope, trial_, aim_, {{}, &wanted_}, limit, work_);
     return longer ? longer : known;
   }
