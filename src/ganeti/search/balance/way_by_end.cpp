@@ -93,7 +93,7 @@ class EndSeeker {
         end_(scope, trial.state(), wish),
         has_guest_(wish.guest != nullptr),
         kinds_(scope.cluster.instances.size()),
-        weights_(scope.cluster.nodes.size(), 1),
+        urgencies_(scope.cluster.nodes.size(), 1),
         targets_(scope.targets.begin(), scope.targets.end()) {
     limit_.memory_mib = 0;
     for (const InstanceId id : scope.instances) {
@@ -139,10 +139,10 @@ class EndSeeker {
 
   // A node that stays in trouble counts for more and more, until that is worth passing on.
   void relieve(NodeId node) {
-    weights_[node.index()] += kNuisance;
-    if (rnd_.index(weights_.size()) == 0) {
-      const double kept = std::pow(1 - kForgetting, static_cast<double>(weights_.size()));
-      for (double& weight : weights_) weight = 1 + kept * (weight - 1);
+    urgencies_[node.index()] += kNuisance;
+    if (rnd_.index(urgencies_.size()) == 0) {
+      const double kept = std::pow(1 - kForgetting, static_cast<double>(urgencies_.size()));
+      for (double& urgency : urgencies_) urgency = 1 + kept * (urgency - 1);
     }
     const auto& primaries = end_[node].forth_primaries;
     const auto& secondaries = end_[node].forth_secondaries;
@@ -154,7 +154,7 @@ class EndSeeker {
 
   double price_on(InstanceId id, NodeId node, NodeId primary = {}) {
     ++looks_;
-    return node.is_none() ? 0 : weights_[node.index()] * end_.trouble_with(id, node, primary);
+    return node.is_none() ? 0 : urgencies_[node.index()] * end_.trouble_with(id, node, primary);
   }
 
   void place_guest() {
@@ -255,7 +255,7 @@ class EndSeeker {
   LooseEnd end_;
   bool has_guest_;
   std::vector<std::optional<MoveKinds>> kinds_;  ///< by instance; none: it stays
-  std::vector<double> weights_;                  ///< by node: steps that its trouble is worth
+  std::vector<double> urgencies_;                ///< by node: steps that its trouble is worth
   std::vector<NodeId> targets_;
   std::int64_t largest_mib_ = 1;
   double for_data_ = kFirstForData;
