@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "ballast/ganeti/model/unit_resolver.hpp"
@@ -80,6 +81,8 @@ OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const Hba
 
   const AllocateRequest question = question_for(cluster, part, wanted);
   MakeRoomOptions options;
+  if (const std::int64_t most = settings.balance.max_length; most >= 0)
+    options.most_moves = std::min(options.most_moves, static_cast<std::size_t>(most));
   options.how.ignore_soft_errors = settings.balance.ignore_soft_errors;
   options.also_from = nodes_that_cannot_be_emptied(cluster, snapshot.state, part);
   MakeRoomResult made =

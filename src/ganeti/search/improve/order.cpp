@@ -157,6 +157,7 @@ class Orderer {
       take(id, *first);
       const auto second = best_step(id, work_.state()[id]);
       if (second) take(id, second->move);
+      std::erase(waiting_, id);  // the loop ends here
       if (left(id) > 0) push(id, kUnknown);
       return true;
     }
@@ -165,14 +166,16 @@ class Orderer {
 
   /// The first of two steps to the lowest score, where none leads nearer at once.
   [[nodiscard]] std::optional<Move> best_stop(InstanceId id) {
+    const Placement from = work_.state()[id];
     double best_score = kUnknown;
     std::optional<Move> best;
     const auto try_stop = [&](Move move) {
       if (!work_.allows(id, move) || !work_.make(id, move)) return;
       const auto second = best_step(id, work_.state()[id], best_score);
-      if (second && copied_ + copied_mib(task_.cluster, id, move) +
-                            copied_mib(task_.cluster, id, second->move) <=
-                        task_.most.mib) {
+      const bool leads_on = second && !is_same_place(after(work_.state()[id], second->move), from);
+      if (leads_on && copied_ + copied_mib(task_.cluster, id, move) +
+                              copied_mib(task_.cluster, id, second->move) <=
+                          task_.most.mib) {
         best_score = second->score;
         best = move;
       }
