@@ -33,7 +33,7 @@ endif()
 # which weigh moves, go without the checks of the C++ library.
 option(BALLAST_HARDEN "Hardening of optimised builds" ON)
 set(BALLAST_INNER_LOOPS ganeti_model ganeti_rules ganeti_moves ganeti_score ganeti_kernel ganeti_balance ganeti_redundancy ganeti_allocate ganeti_capacity
-  ganeti_improve)
+  ganeti_ends ganeti_walk ganeti_draft ganeti_order ganeti_improve)
 set(BALLAST_IS_HARDENED OFF)
 if(BALLAST_HARDEN AND NOT BALLAST_SANITIZE AND CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo|MinSizeRel)$")
   set(BALLAST_IS_HARDENED ON)

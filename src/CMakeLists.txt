@@ -58,7 +58,11 @@ ballast_library(ganeti_allocate ganeti/search/allocate ballast_ganeti_redundancy
 ballast_library(ganeti_capacity ganeti/search/capacity ballast_ganeti_redundancy)
 ballast_library(ganeti_room ganeti/search/room ballast_ganeti_allocate)
 ballast_library(ganeti_bound ganeti/search/bound ballast_ganeti_balance)
-ballast_library(ganeti_improve ganeti/search/improve ballast_ganeti_planning ballast_ganeti_bound Threads::Threads)
+ballast_library(ganeti_ends ganeti/search/ends ballast_ganeti_balance)
+ballast_library(ganeti_walk ganeti/search/walk ballast_ganeti_ends)
+ballast_library(ganeti_draft ganeti/search/draft ballast_ganeti_walk)
+ballast_library(ganeti_order ganeti/search/order ballast_ganeti_ends)
+ballast_library(ganeti_improve ganeti/search/improve ballast_ganeti_draft ballast_ganeti_order ballast_ganeti_planning ballast_ganeti_bound Threads::Threads)
 ballast_library(ganeti_mend ganeti/search/mend ballast_ganeti_planning)
 ballast_library(ganeti_reboot ganeti/search/reboot ballast_ganeti_planning)
 ballast_library(ganeti_squeeze ganeti/search/squeeze ballast_ganeti_planning)
@@ -128,4 +132,4 @@ ballast_no_source_forgotten()
 # The inner loops: vectorised, and without the traps and errno that nothing here reads (a root is then one instruction for several
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
 ballast_hot_loops(ganeti/score/panel.cpp ganeti/score/column_deviations.cpp ganeti/search/balance/fast_kernels.cpp ganeti/search/allocate/pair_loops.cpp
-  ganeti/search/improve/end_state.cpp ganeti/score/sheet_each.cpp)
+  ganeti/search/ends/end_state.cpp ganeti/score/sheet_each.cpp)

@@ -2,7 +2,7 @@
 // The end state of the search against the model, on random clusters of all kinds: after random
 // changes, taken back or kept, its score is the model's full score of the same placements, its cost
 // is what the way there takes, and the way back leads to where it began.
-#include "../../src/ganeti/search/improve/end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 #include <cmath>
 #include <iostream>

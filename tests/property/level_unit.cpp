@@ -6,11 +6,11 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "../../src/ganeti/search/improve/order.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 #include "ballast/ganeti/score/node_values.hpp"
 #include "ballast/ganeti/search/improve/level_unit.hpp"
+#include "ballast/ganeti/search/order/order.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

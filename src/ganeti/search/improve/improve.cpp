@@ -90,8 +90,7 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
   result.figures = result.plain;
   const double score = result.plan.score_before;
   const bool is_priced = wish.move_price.value_or(0) > 0 || wish.data_price.value_or(0) > 0;
-  const StepPrices own_prices{wish.move_price.value_or(0),
-                              wish.data_price.value_or(0) / kMibPerGib};
+  const Prices own_prices{wish.move_price.value_or(0), wish.data_price.value_or(0) / kMibPerGib};
   const double seconds = wish.trials > 0 ? std::numeric_limits<double>::max() : wish.seconds;
   const auto is_over = [&] { return clock() >= seconds; };
   if (is_priced) {

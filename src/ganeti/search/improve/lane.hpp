@@ -2,8 +2,8 @@
 // One search for an end state, and the plan that leads there.
 #pragma once
 
-#include "draft.hpp"
-#include "order.hpp"
+#include "ballast/ganeti/search/draft/draft.hpp"
+#include "ballast/ganeti/search/order/order.hpp"
 
 namespace ballast::ganeti {
 

@@ -10,8 +10,8 @@
 #include "ballast/ganeti/score/node_values.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
+#include "ballast/ganeti/search/order/order.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
-#include "order.hpp"
 
 namespace ballast::ganeti {
 

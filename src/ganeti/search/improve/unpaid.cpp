@@ -41,8 +41,7 @@ class Bundles {
 class Pruner {
  public:
   Pruner(const Cluster& cluster, const State& start, const Part& part,
-         const BalanceOptions& options, const StepPrices& prices,
-         const std::function<bool()>& is_over)
+         const BalanceOptions& options, const Prices& prices, const std::function<bool()>& is_over)
       : cluster_(cluster),
         start_(start),
         part_(part),
@@ -136,14 +135,14 @@ class Pruner {
   const State& start_;
   const Part& part_;
   const BalanceOptions& options_;
-  StepPrices prices_;
+  Prices prices_;
   const std::function<bool()>& is_over_;
 };
 
 }  // namespace
 
 std::vector<LeftOut> leave_out_unpaid(const Cluster& cluster, const State& start, const Part& part,
-                                      const BalanceOptions& options, const StepPrices& prices,
+                                      const BalanceOptions& options, const Prices& prices,
                                       const std::function<bool()>& is_over, BalanceResult& plan) {
   constexpr std::size_t kMostSteps = 400;
   if (plan.steps.size() > kMostSteps) return {};

@@ -9,18 +9,14 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <vector>
 
 #include "ballast/ganeti/search/balance/balance.hpp"
 #include "ballast/ganeti/search/bound/bound.hpp"
+#include "ballast/ganeti/search/walk/pace.hpp"
 
 namespace ballast::ganeti {
-
-/// Called now and then while the search goes on: the score of the end state that it looks at, and
-/// how many it has tried. May be empty.
-using SearchSeen = std::function<void(double score, std::int64_t trials)>;
 
 struct ImproveOptions {
   double seconds = 10;  ///< ends by then, earlier by itself where it can; the bound takes up to a
@@ -75,10 +71,6 @@ struct ImproveResult {
   std::vector<LeftOut>
       left_out;  ///< with prices: moves that do not pay, in the order of leaving out
 };
-
-/// Seconds since the search began: the only thing it takes from outside. Called from several
-/// threads.
-using Clock = std::function<double()>;
 
 /// `options` holds what shapes steps (length limit, kinds of moves, soft errors, threads).
 /// Deterministic, whatever the number of threads, as long as `clock` does not reach the limit.

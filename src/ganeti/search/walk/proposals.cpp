@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "walk.hpp"
+#include "ballast/ganeti/search/walk/walk.hpp"
 
 namespace ballast::ganeti {
 

@@ -4,8 +4,9 @@
 
 #include <functional>
 
-#include "reach.hpp"
-#include "walk.hpp"
+#include "ballast/ganeti/search/balance/balance.hpp"
+#include "ballast/ganeti/search/ends/cost.hpp"
+#include "ballast/ganeti/search/ends/reach.hpp"
 
 namespace ballast::ganeti {
 

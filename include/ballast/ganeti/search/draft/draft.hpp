@@ -7,7 +7,7 @@
 
 #include <cmath>
 
-#include "walk.hpp"
+#include "ballast/ganeti/search/walk/walk.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "reach.hpp"
+#include "ballast/ganeti/search/ends/reach.hpp"
 
 #include "ballast/ganeti/moves/ends.hpp"
 #include <tuple>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What it costs the reserve that a secondary lies on a node. The true reserve is the largest entry
 // of its peers, so that of several large ones only the last that leaves gains anything. Here the
-// second and third largest count too, less and less: a node with few large ones lets them go, and
+// next largest count too, less and less: a node with few large ones lets them go, and
 // one with many takes more for next to nothing.
 #pragma once
 
 #include <array>
 #include <vector>
 
-#include "end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 namespace ballast::ganeti {
 

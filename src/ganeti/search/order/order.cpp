@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "order.hpp"
+#include "ballast/ganeti/search/order/order.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "end_tags.hpp"
+#include "ballast/ganeti/search/ends/end_tags.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "walk.hpp"
-#include "pace.hpp"
+#include "ballast/ganeti/search/walk/walk.hpp"
+#include "ballast/ganeti/search/walk/pace.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -5,7 +5,7 @@
 
 #include "ballast/ganeti/model/units_of.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
-#include "end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 namespace ballast::ganeti {
 

@@ -9,8 +9,9 @@
 
 #include "ballast/ganeti/search/balance/balance.hpp"
 #include "ballast/ganeti/search/balance/fast_arrays.hpp"
-#include "end_tags.hpp"
-#include "reach.hpp"
+#include "ballast/ganeti/search/ends/cost.hpp"
+#include "ballast/ganeti/search/ends/end_tags.hpp"
+#include "ballast/ganeti/search/ends/reach.hpp"
 
 namespace ballast::ganeti {
 
@@ -19,12 +20,6 @@ struct Spot {
   std::int32_t primary = -1;
   std::int32_t secondary = -1;  ///< -1: none
   friend bool operator==(const Spot&, const Spot&) = default;
-};
-
-/// What it takes to bring an instance, or all of them, from the start to an end.
-struct Cost {
-  std::int64_t steps = 0;
-  std::int64_t mib = 0;
 };
 
 class EndState {

@@ -3,7 +3,7 @@
 
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
-#include "order.hpp"
+#include "ballast/ganeti/search/order/order.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "draft.hpp"
+#include "ballast/ganeti/search/draft/draft.hpp"
 
 #include <algorithm>
 #include <array>
@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "ballast/core/numbers.hpp"
+#include "ballast/ganeti/search/walk/pace.hpp"
 #include "crowding.hpp"
 #include "node_prices.hpp"
-#include "pace.hpp"
 #include "reserve_prices.hpp"
 
 namespace ballast::ganeti {

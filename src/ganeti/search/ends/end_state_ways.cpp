@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 namespace ballast::ganeti {
 

@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 namespace ballast::ganeti {
 

@@ -9,17 +9,11 @@
 #include <vector>
 
 #include "ballast/core/random.hpp"
-#include "ballast/ganeti/search/improve/improve.hpp"
-#include "end_state.hpp"
-#include "toll.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
+#include "ballast/ganeti/search/walk/pace.hpp"
+#include "ballast/ganeti/search/walk/toll.hpp"
 
 namespace ballast::ganeti {
-
-/// What a step and a copied MiB must be worth, in score.
-struct Prices {
-  double per_step = 0;
-  double per_mib = 0;
-};
 
 struct WalkOptions {
   Prices prices;

@@ -3,11 +3,19 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
+#include <functional>
 #include <optional>
 
-#include "ballast/ganeti/search/improve/improve.hpp"
-
 namespace ballast::ganeti {
+
+/// Seconds since the search began: the only thing it takes from outside. Called from several
+/// threads.
+using Clock = std::function<double()>;
+
+/// Called now and then while the search goes on: the score of the end state that it looks at, and
+/// how many it has tried. May be empty.
+using SearchSeen = std::function<void(double score, std::int64_t trials)>;
 
 class Pace {
  public:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What looks at, or sets, all instances or all nodes at once.
-#include "end_state.hpp"
+#include "ballast/ganeti/search/ends/end_state.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "toll.hpp"
+#include "ballast/ganeti/search/walk/toll.hpp"
 
 #include <algorithm>
 #include <cmath>
