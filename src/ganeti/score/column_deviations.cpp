@@ -2,11 +2,11 @@
 // Equal nodes give almost the same score, and the last bits, which depend on the order of
 // summation, decide among them.
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <cstdint>
 #include <limits>
 
+#include "binade.hpp"
 #include "column_deviations.hpp"
 
 namespace ballast::ganeti {
@@ -117,13 +117,12 @@ class ReplacedSums {
   /// Where all sums stand in one binade.
   void calm_down() {
     if (!(plain_ >= std::numeric_limits<double>::min() && std::isfinite(plain_))) return;
-    constexpr std::uint64_t kExponent = 0x7FF0000000000000U;
-    bottom_ = std::bit_cast<double>(std::bit_cast<std::uint64_t>(plain_) & kExponent);
+    bottom_ = binade_of(plain_);
     for (const Lane& lane : lanes_) {
-      if (lane.sum < bottom_ || !(lane.sum < 2 * bottom_)) return;
+      if (!is_in_binade(lane.sum, bottom_)) return;
     }
     is_calm_ = true;
-    half_unit_ = bottom_ * (std::numeric_limits<double>::epsilon() / 2);
+    half_unit_ = half_unit_of(bottom_);
     limit_ = 2 * bottom_;
     for (Lane& lane : lanes_) {
       lane.sum -= plain_;

@@ -203,12 +203,11 @@ std::int64_t ScoreSheet::tag_pair_conflicts_with(std::span<const ChangedNode> ch
   return tag_pairs_->conflicts() + tag_pairs_->change_by(changes);
 }
 
-ColumnValues ScoreSheet::results(const Counts& counts, std::span<const Row> rows,
-                                 std::int64_t tag_pair_conflicts,
-                                 const PanelSums& first_panel) const {
+ColumnValues ScoreSheet::results(const Counts& counts, std::int64_t tag_pair_conflicts,
+                                 const SumsByPanel& sums) const {
   ColumnValues results(columns_->size());
   for (std::size_t p = 0; p < panels_; ++p) {
-    const PanelSums of = p == 0 ? first_panel : sums_of(p, rows);
+    const PanelSums of = sums(p);
     for_each_column(p, [&](std::size_t column, std::size_t at) {
       results[column] = std::sqrt(of.variances[at]);
     });
@@ -224,7 +223,8 @@ ColumnValues ScoreSheet::results(const Counts& counts, std::span<const Row> rows
 
 ScoreDetail ScoreSheet::detail() const {
   if (online_ == 0) return {};
-  const ColumnValues all = results(counts_sum_, {}, tag_pairs_->conflicts(), sums_of(0, {}));
+  const ColumnValues all = results(counts_sum_, tag_pairs_->conflicts(),
+                                   [&](std::size_t panel) { return sums_of(panel, {}); });
   const auto value_of = [&](std::size_t column) { return all[column]; };
   ScoreDetail detail;
   detail.has_values = true;

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -54,10 +55,6 @@ class ScoreSheet {
   /// the set are ignored; of a node named twice the last counts. Safe to call from several threads.
   [[nodiscard]] double total_with(std::span<const ChangedNode> changed) const;
   [[nodiscard]] double total_with(std::span<const MoveEffect::Changed> changed) const;
-  /// Of so many changes, each alone: to the last bit what total_with() says of each, sooner.
-  static constexpr std::size_t kTogether = 3;
-  using Together = std::array<std::span<const MoveEffect::Changed>, kTogether>;
-  [[nodiscard]] std::array<double, kTogether> totals_with(const Together& several) const;
   /// The score with each of these nodes changed alone, to the last bit. Changes ascend by node;
   /// what is summed up without deviation changes by whole numbers, and tag pairs do not change.
   /// `now` is what running() gives, which is not summed up again.
@@ -75,6 +72,7 @@ class ScoreSheet {
   void update(NodeId node);
 
  private:
+  friend class TiedTotals;
   static constexpr std::size_t kPanel = 16;  ///< columns summed side by side
 
   /// Whole numbers, which any order sums exactly.
@@ -130,18 +128,16 @@ class ScoreSheet {
   };
 
   [[nodiscard]] PanelSums sums_of(std::size_t panel, std::span<const Row> changed) const;
-  using SumsTogether = std::array<PanelSums, kTogether>;
-  /// Of the first panel.
-  [[nodiscard]] SumsTogether sums_together(
-      const std::array<std::span<const Row>, kTogether>& changed) const;
+  [[nodiscard]] Variant variant_of(std::span<const MoveEffect::Changed> changed) const;
   [[nodiscard]] Variant variant_of(std::span<const ChangedNode> changed) const;
   /// Calls visit(column, position in the panel) for each.
   template <class Visit>
   void for_each_column(std::size_t panel, Visit&& visit) const;
+  using SumsByPanel = std::function<PanelSums(std::size_t)>;
   /// What each column comes to.
-  [[nodiscard]] ColumnValues results(const Counts& counts, std::span<const Row> rows,
-                                     std::int64_t tag_pair_conflicts,
-                                     const PanelSums& first_panel) const;
+  [[nodiscard]] ColumnValues results(const Counts& counts, std::int64_t tag_pair_conflicts,
+                                     const SumsByPanel& sums) const;
+  [[nodiscard]] double total_of(const Variant& variant, const SumsByPanel& sums) const;
   [[nodiscard]] std::int64_t tag_pair_conflicts_with(std::span<const ChangedNode> changed) const;
   /// Equal rows that the same change is tried on, or none.
   struct EqualRows {

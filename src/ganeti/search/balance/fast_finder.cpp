@@ -23,6 +23,9 @@ bool is_before(const Best& a, const Best& b) {
 }
 
 constexpr std::size_t kMostInBlock = 32;
+// From both of these on, TiedTotals saves more than it costs.
+constexpr std::size_t kManyEquals = 24;
+constexpr std::size_t kManyTargets = 500;
 
 /// Instances: below, a thread costs more than it saves.
 constexpr std::size_t kLeastInstancesPerThread = 1500;
@@ -171,43 +174,17 @@ void FastFinder::confirm(InstanceId instance, const Candidate& candidate, Scratc
   const Move move{candidate.kind, candidate.target};
   const auto effect = evaluate(cluster_, state_, instance, move, options_.ignore_soft_errors);
   if (!effect) return;
-  take(instance, candidate, sheet_.total_with(changed_nodes(*effect)), scratch);
-}
-
-void FastFinder::take(InstanceId instance, const Candidate& candidate, double score,
-                      Scratch& scratch) {
-  const bool is_better = score < limit_.load(std::memory_order_relaxed);
-  scratch.equals = is_better ? 0 : scratch.equals + 1;
+  const double score = scratch.tied ? scratch.tied->total_with(changed_nodes(*effect))
+                                    : sheet_.total_with(changed_nodes(*effect));
+  if (score >= limit_.load(std::memory_order_relaxed) && ++scratch.equals == kManyEquals &&
+      layout_.targets.size() >= kManyTargets)
+    scratch.tied.emplace(sheet_);
   if (!(score < current_)) return;
-  const Best next{{StepChoice::Kind::Found, instance, {candidate.kind, candidate.target}, score},
+  const Best next{{StepChoice::Kind::Found, instance, move, score},
                   order_of(candidate.kind, candidate.position),
                   score};
   if (is_before(next, scratch.best)) scratch.best = next;
   lower_limit(score);
-}
-
-void FastFinder::confirm_waiting(Scratch& scratch) {
-  auto& waiting = scratch.waiting;
-  std::vector<MoveEffect> effects;
-  std::erase_if(waiting, [&](const auto& one) {
-    const auto& [instance, candidate] = one;
-    auto effect = evaluate(cluster_, state_, instance, {candidate.kind, candidate.target},
-                           options_.ignore_soft_errors);
-    if (effect) effects.push_back(std::move(*effect));
-    return !effect;
-  });
-  std::size_t i = 0;
-  for (; i + ScoreSheet::kTogether <= waiting.size(); i += ScoreSheet::kTogether) {
-    ScoreSheet::Together together;
-    for (std::size_t k = 0; k < together.size(); ++k) together[k] = changed_nodes(effects[i + k]);
-    const auto scores = sheet_.totals_with(together);
-    for (std::size_t k = 0; k < together.size(); ++k)
-      take(waiting[i + k].first, waiting[i + k].second, scores[k], scratch);
-  }
-  for (; i < waiting.size(); ++i)
-    take(waiting[i].first, waiting[i].second, sheet_.total_with(changed_nodes(effects[i])),
-         scratch);
-  waiting.clear();
 }
 
 void FastFinder::search_irregular(double current, Best& best) const {
@@ -248,6 +225,7 @@ StepChoice FastFinder::best(double current) {
     scratch.best = best;
     scratch.work = 0;
     scratch.equals = 0;
+    scratch.tied.reset();
   }
   search();
   std::size_t work = 0;

@@ -6,7 +6,7 @@
 #include <atomic>
 #include <memory>
 
-#include "ballast/ganeti/score/sheet.hpp"
+#include "ballast/ganeti/score/tied_totals.hpp"
 #include "fast_bounds.hpp"
 #include "plain.hpp"
 
@@ -58,11 +58,10 @@ class FastFinder final : public StepFinder {
     std::int64_t irregular = 0;  ///< by how much their number has changed
     std::vector<Entry> open_blocks;
     std::vector<Candidate> candidates;
-    /// Candidates that wait for others to be confirmed together, and how many in a row have proved
-    /// no better than what there was: where many are equal, all must be looked at.
-    std::vector<std::pair<InstanceId, Candidate>> waiting;
-    std::size_t equals = 0;
-    std::vector<char> is_shared;  ///< by target: reserved memory is already there
+    std::size_t equals =
+        0;  ///< candidates of this step that have proved no better than what there was
+    std::optional<TiedTotals> tied;  ///< once they are many
+    std::vector<char> is_shared;     ///< by target: reserved memory is already there
     std::vector<std::size_t> shared;
     std::vector<double> source;
     std::vector<double> source_delta;
@@ -103,8 +102,6 @@ class FastFinder final : public StepFinder {
                                      const Scratch& scratch, double& failing) const;
   [[nodiscard]] bool has_room(const Movable& movable, MoveKind kind, std::size_t position) const;
   void confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch);
-  void confirm_waiting(Scratch& scratch);
-  void take(InstanceId instance, const Candidate& candidate, double score, Scratch& scratch);
   void search_irregular(double current, Best& best) const;
   [[nodiscard]] bool has_excess() const;
   [[nodiscard]] static std::size_t order_of(MoveKind kind, std::size_t position);

@@ -21,9 +21,6 @@ constexpr std::size_t kWorkOfEntry = 64;
 constexpr std::size_t kWorkOfCandidate = 32;
 /// What rebuilding costs for one kind of move of one instance, in entries.
 constexpr std::size_t kWorkOfRebuild = 8;
-/// After so many candidates that are no better, others are confirmed together.
-constexpr std::size_t kFewEquals = 4;
-constexpr std::size_t kMostWaiting = 4 * ScoreSheet::kTogether;
 /// Instances that are read; below, another thread costs more than it saves.
 constexpr std::size_t kLeastReadsPerThread = 8;
 
@@ -181,12 +178,7 @@ void FastFinder::search_entry(const Entry& entry, Scratch& scratch) {
             [](const Candidate& a, const Candidate& b) { return a.bound < b.bound; });
   for (const Candidate& candidate : candidates) {
     if (candidate.bound > limit_.load(std::memory_order_relaxed)) break;
-    if (scratch.equals < kFewEquals) {
-      confirm(movable_[entry.index].id, candidate, scratch);
-      continue;
-    }
-    scratch.waiting.emplace_back(movable_[entry.index].id, candidate);
-    if (scratch.waiting.size() == kMostWaiting) confirm_waiting(scratch);
+    confirm(movable_[entry.index].id, candidate, scratch);
   }
 }
 
@@ -228,7 +220,6 @@ void FastFinder::work_off(Queue& queue, Scratch& scratch) {
     if (queue.instances[i].bound > limit_.load(std::memory_order_relaxed)) break;
     search_entry(queue.instances[i], scratch);
   }
-  confirm_waiting(scratch);
 }
 
 // The instance with the lowest bound at once: what it has to offer rules out most of the others.

@@ -4,10 +4,12 @@
 #include <doctest/doctest.h>
 
 #include <cmath>
+#include <numeric>
 
 #include "../../../../src/ganeti/score/column_deviations.hpp"
 #include "ballast/core/random.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
+#include "ballast/ganeti/score/tied_totals.hpp"
 #include "support/plain_score.hpp"
 
 using namespace ballast::ganeti;
@@ -18,6 +20,14 @@ std::vector<double> one_by_one(const Results& results) {
   std::vector<double> all;
   for (const auto& [count, value] : results) all.insert(all.end(), count, value);
   return all;
+}
+
+/// Sevenths, or halves that fall between two sums, over many binades and with either sign.
+double awkward_value(ballast::Random& random, int round) {
+  const auto whole = static_cast<double>(random.between(round % 4 == 2 ? -4 : 0, 4));
+  if (round % 4 == 0) return whole / 7.0;
+  if (round % 4 == 3) return 1 + std::ldexp(whole, static_cast<int>(random.below(10)) - 52);
+  return std::ldexp(whole, static_cast<int>(random.below(110)) - 55);
 }
 
 double plain_deviation(const std::vector<double>& column) {
@@ -51,13 +61,7 @@ std::vector<double> plain_deviations_with(const std::vector<Stretch>& stretches)
 TEST_CASE("deviations with one value replaced are those of a sum from left to right") {
   ballast::Random random(17);
   for (int round = 0; round < 4000; ++round) {
-    // Sevenths, or halves that fall between two sums, over many binades and with either sign.
-    const auto value = [&] {
-      const auto whole = static_cast<double>(random.between(round % 4 == 2 ? -4 : 0, 4));
-      if (round % 4 == 0) return whole / 7.0;
-      if (round % 4 == 3) return 1 + std::ldexp(whole, static_cast<int>(random.below(10)) - 52);
-      return std::ldexp(whole, static_cast<int>(random.below(110)) - 55);
-    };
+    const auto value = [&] { return awkward_value(random, round); };
     std::vector<Stretch> column;
     for (int i = 0; i < 12; ++i)
       column.push_back({1 + random.below(i % 2 == 0 ? 60 : 3), value(), value(), random.chance(50),
@@ -235,5 +239,45 @@ TEST_CASE("a sheet follows tag pairs from state to state") {
     CHECK(sheet.total() == exact);
     CHECK(sheet.running().score() == exact);
     CHECK(kept.has_tag_pairs());
+  }
+}
+
+TEST_CASE("tied totals are those of the sheet, to the last bit") {
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    RunningSituation s = random_situation(seed);
+    ballast::Random random(seed + 3000);
+    for (NodeState& node : s.state.nodes) {
+      node.forth_mem_fraction = node.mem_fraction;  // twins
+      node.load.net = 0;                            // would drown the last bits of the others
+    }
+    const ScoreSheet sheet(s.cluster, s.state, s.nodes);
+    TiedTotals tied(sheet);
+    for (int round = 0; round < 30; ++round) {  // in the end more means than are kept
+      std::vector<MoveEffect::Changed> changed(random.below(4));
+      for (auto& [node, after] : changed) {
+        node = NodeId(random.below(s.nodes.size()));
+        after = random_state(random, s.cluster[node].units.size());
+        if (random.chance(70)) after.forth_mem_fraction = after.mem_fraction;
+        if (random.chance(50)) after.cpu_ratio = s.state[node].cpu_ratio;
+        after.load.net = s.state[node].load.net;
+      }
+      REQUIRE(tied.total_with(changed) == sheet.total_with(changed));
+    }
+  }
+}
+
+TEST_CASE("prefix sums with some terms replaced are those from left to right") {
+  ballast::Random random(23);
+  for (int round = 0; round < 8000; ++round) {
+    std::vector<double> terms(random.below(300));
+    for (double& term : terms) term = awkward_value(random, round);
+    const PrefixSums sums(terms);
+    std::vector<PrefixSums::Replacement> replacements;
+    for (std::size_t at = random.below(100); at < terms.size(); at += 1 + random.below(100)) {
+      terms[at] = awkward_value(random, round);
+      replacements.push_back({at, terms[at]});
+    }
+    CAPTURE(round);
+    REQUIRE(sums.sum_with(replacements) == std::accumulate(terms.begin(), terms.end(), 0.0));
   }
 }
