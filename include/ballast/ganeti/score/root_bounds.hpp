@@ -20,4 +20,12 @@ constexpr double chord_of_roots(double weight, double low, double high) {
 /// above.
 double chord_slope(double base, double low, double high);
 
+/// Among so many online nodes, more reserved memory on one adds more to the sum of all than it can
+/// take off their deviation. So a bound may leave out what a secondary reserves for the same
+/// primary already.
+constexpr bool is_more_reserve_worse(double nodes) {
+  constexpr double kRatio = weight_of(MetricId::ReservedMem) / weight_of(MetricId::ReservedTotal);
+  return nodes >= kRatio * kRatio;
+}
+
 }  // namespace ballast::ganeti

@@ -12,14 +12,6 @@ namespace {
 
 using Aggregate = Running::Aggregate;
 
-/// A secondary that reserves memory for the primary already comes to reserve more than the bound
-/// takes it to. With so many nodes that costs more in the sum than it can gain in the deviation,
-/// whose slope is at most 1 / sqrt(nodes).
-bool does_more_reserve_cost_more(const Running& running) {
-  return weight_of(MetricId::ReservedTotal) * std::sqrt(running[MetricId::ReservedMem].count) >=
-         weight_of(MetricId::ReservedMem);
-}
-
 }  // namespace
 
 PairBound::PairBound(const PairScan& scan, const Running& reference) : scan_(scan) {
@@ -77,7 +69,7 @@ void PairBound::set_least(const Running& reference) {
 }
 
 double PairBound::offset(const Running& running) const {
-  if (!does_more_reserve_cost_more(running)) return -kInfinity;
+  if (!is_more_reserve_worse(running[MetricId::ReservedMem].count)) return -kInfinity;
   double lowest = running.score();
   for (const Term& term : terms_) {
     const Aggregate& aggregate = running.aggregates()[term.column];

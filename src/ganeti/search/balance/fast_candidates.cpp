@@ -38,43 +38,6 @@ bool FastFinder::has_room(const Movable& movable, MoveKind kind, std::size_t pos
          !reader_.is_refused(movable.id, kind, layout_.targets[position], relaxed);
 }
 
-// Targets where the reserved memory is not what the rows assume: it adds up with what is there for
-// the same primary.
-void FastFinder::mark_shared(const Movable& movable, MoveKind kind, Scratch& scratch) const {
-  for (const std::size_t position : scratch.shared) scratch.is_shared[position] = 0;
-  scratch.shared.clear();
-  const Placement& placement = state_[movable.id];
-  const auto mark = [&](NodeId node) {
-    if (node.is_none() || node == placement.primary || node == placement.secondary) return;
-    const auto position = static_cast<std::size_t>(layout_.position[node.index()]);
-    if (position == layout_.targets.size() || scratch.is_shared[position] != 0) return;
-    scratch.is_shared[position] = 1;
-    scratch.shared.push_back(position);
-  };
-  const auto mark_secondaries_of = [&](NodeId primary) {
-    for (const InstanceId id : state_[primary].primaries) mark(state_[id].secondary);
-  };
-  const auto mark_primaries_for = [&](NodeId secondary) {
-    for (const auto& [primary, memory] : state_[secondary].peers) mark(primary);
-  };
-  switch (kind) {
-    case ReplaceSecondary:
-      mark_secondaries_of(placement.primary);
-      break;
-    case FailoverAndReplace:
-      mark_secondaries_of(placement.secondary);
-      break;
-    case ReplaceAndFailover:
-      mark_primaries_for(placement.primary);
-      break;
-    case ReplacePrimary:
-      mark_primaries_for(placement.secondary);
-      break;
-    default:
-      break;
-  }
-}
-
 void FastFinder::set_source_changes(std::size_t index, MoveKind kind, Scratch& scratch) const {
   const Arrays& a = builder_.arrays();
   const SourcePlace& place = places_[index];
@@ -100,7 +63,7 @@ void FastFinder::set_source_changes(std::size_t index, MoveKind kind, Scratch& s
 }
 
 double FastFinder::reserved_part(std::size_t index, MoveKind kind, std::size_t position,
-                                 const Scratch& scratch, double& failing) const {
+                                 Peers peers, double& failing) const {
   const Arrays& a = builder_.arrays();
   const SourcePlace& place = places_[index];
   const Movable& movable = movable_[index];
@@ -111,11 +74,8 @@ double FastFinder::reserved_part(std::size_t index, MoveKind kind, std::size_t p
   const double need = demand.reserved;
   const double left = movable.source.reserved_left;
   const bool relaxed = movable.source.relaxed[index_of(kind)];
-  // The lists of peers are long, and most pairs of nodes have nothing in common.
   const auto peer = [&](NodeId node, NodeId primary) {
-    return scratch.is_shared[position] == 0
-               ? 0.0
-               : static_cast<double>(peer_memory(state_[node], primary));
+    return peers == Peers::Ignored ? 0.0 : static_cast<double>(peer_memory(state_[node], primary));
   };
   double on_primary = 0;
   double on_secondary = 0;
@@ -182,13 +142,20 @@ double FastFinder::candidate_bound(std::size_t index, MoveKind kind, std::size_t
   job.source = scratch.source.data();
   job.source_delta = scratch.source_delta.data();
   job.amounts = makes_secondary(kind) ? demand.secondary.data() : demand.primary.data();
-  double failing = 0;
-  const double reserved = reserved_part(index, kind, position, scratch, failing);
   const double channels = candidate_sum(job, &a.node_lean[row], &a.node_scale[row]);
   const NodeId target = kind == Failover ? NodeId() : layout_.targets[position];
-  return plain_part_ + movable.source.offset[index_of(kind)] +
-         reader_.target_offset(movable.id, kind, target) + failing + (channels + reserved) -
-         tolerance_;
+  const double plain = plain_part_ + movable.source.offset[index_of(kind)] +
+                       reader_.target_offset(movable.id, kind, target);
+  const auto bound_with = [&](Peers peers) {
+    double failing = 0;
+    const double reserved = reserved_part(index, kind, position, peers, failing);
+    return plain + failing + (channels + reserved) - tolerance_;
+  };
+  if (can_ignore_peers_) {
+    const double bound = bound_with(Peers::Ignored);
+    if (bound > limit_.load(std::memory_order_relaxed)) return bound;
+  }
+  return bound_with(Peers::Counted);
 }
 
 }  // namespace ballast::ganeti::fast

@@ -71,7 +71,6 @@ FastFinder::FastFinder(const Cluster& cluster, const State& state, const Part& p
   candidate_job_ = {layout_.width, spread_.data(), factor_.data(), squeeze_.data(),
                     nullptr,       nullptr,        nullptr};
   for (Scratch& scratch : scratch_) {
-    scratch.is_shared.resize(layout_.targets.size());
     scratch.source.resize(layout_.width);
     scratch.source_delta.resize(layout_.width);
   }

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <memory>
 
+#include "ballast/ganeti/score/root_bounds.hpp"
 #include "ballast/ganeti/score/tied_totals.hpp"
 #include "fast_bounds.hpp"
 #include "plain.hpp"
@@ -31,6 +32,9 @@ class FastFinder final : public StepFinder {
   void get_ready_during(const std::function<void()>& task) override;
 
  private:
+  /// What the new secondary reserves for the new primary already: mostly nothing, and slow to look
+  /// up.
+  enum class Peers : std::uint8_t { Ignored, Counted };
   struct Candidate {
     double bound;
     MoveKind kind;
@@ -61,8 +65,6 @@ class FastFinder final : public StepFinder {
     std::size_t equals =
         0;  ///< candidates of this step that have proved no better than what there was
     std::optional<TiedTotals> tied;  ///< once they are many
-    std::vector<char> is_shared;     ///< by target: reserved memory is already there
-    std::vector<std::size_t> shared;
     std::vector<double> source;
     std::vector<double> source_delta;
   };
@@ -94,12 +96,11 @@ class FastFinder final : public StepFinder {
   void try_first(const Entry& entry, Scratch& scratch);
   void search_entry(const Entry& entry, Scratch& scratch);
   void collect(const Entry& entry, Scratch& scratch) const;
-  void mark_shared(const Movable& movable, MoveKind kind, Scratch& scratch) const;
   void set_source_changes(std::size_t index, MoveKind kind, Scratch& scratch) const;
   [[nodiscard]] double candidate_bound(std::size_t index, MoveKind kind, std::size_t position,
                                        const Scratch& scratch) const;
   [[nodiscard]] double reserved_part(std::size_t index, MoveKind kind, std::size_t position,
-                                     const Scratch& scratch, double& failing) const;
+                                     Peers peers, double& failing) const;
   [[nodiscard]] bool has_room(const Movable& movable, MoveKind kind, std::size_t position) const;
   void confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch);
   void search_irregular(double current, Best& best) const;
@@ -111,6 +112,7 @@ class FastFinder final : public StepFinder {
   const BalanceOptions& options_;
   Team team_;
   Layout layout_;
+  bool can_ignore_peers_ = is_more_reserve_worse(static_cast<double>(layout_.targets.size()));
   ScoreSheet sheet_;
   PlainFinder plain_;
   ArrayBuilder builder_;

@@ -125,20 +125,19 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
     add(0);
     return;
   }
-  mark_shared(movable, kind, scratch);
-  for (const std::size_t position : scratch.shared) add(position);
   const SourcePlace& place = places_[index];
   const Bounds::Row row =
       bounds_.row(blocks_[block_of_[index]].box, kind, movable.source.relaxed[index_of(kind)]);
   const double base = bounds_.base(index, kind);
   const std::size_t count = layout_.targets.size();
   for (std::size_t t0 = 0; t0 < count; t0 += kTargetBlock) {
-    const double most = limit_.load(std::memory_order_relaxed) - base;
+    const double most =
+        can_ignore_peers_ ? limit_.load(std::memory_order_relaxed) - base : kInfinity;
     if (row.blocks[t0 / kTargetBlock] > most) continue;
     scratch.work += kTargetBlock;
     const std::size_t end = std::min(count, t0 + kTargetBlock);
     for (std::size_t t = t0; t < end; ++t) {
-      if (row.entries[t] > most || scratch.is_shared[t] != 0) continue;
+      if (row.entries[t] > most) continue;
       if (static_cast<std::int32_t>(t) == place.primary ||
           static_cast<std::int32_t>(t) == place.secondary)
         continue;
