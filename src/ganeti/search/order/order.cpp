@@ -164,15 +164,16 @@ class Orderer {
     return false;
   }
 
-  /// The first of two steps to the lowest score, where none leads nearer at once.
+  /// The first of two steps to the lowest score, where none leads nearer at once. Together they do,
+  /// so nobody goes in a circle.
   [[nodiscard]] std::optional<Move> best_stop(InstanceId id) {
-    const Placement from = work_.state()[id];
+    const int now = left(id);
     double best_score = kUnknown;
     std::optional<Move> best;
     const auto try_stop = [&](Move move) {
       if (!work_.allows(id, move) || !work_.make(id, move)) return;
       const auto second = best_step(id, work_.state()[id], best_score);
-      const bool leads_on = second && !is_same_place(after(work_.state()[id], second->move), from);
+      const bool leads_on = second && left_from(id, after(work_.state()[id], second->move)) < now;
       if (leads_on && copied_ + copied_mib(task_.cluster, id, move) +
                               copied_mib(task_.cluster, id, second->move) <=
                           task_.most.mib) {
