@@ -27,6 +27,7 @@ struct Size {
   std::uint64_t instances;
   std::size_t period;
   bool asks_plain;
+  std::int64_t sizes = 8;  ///< of memory and of disks; with few, many candidates are tied
 };
 
 /// Nodes of two sizes, a few of them offline, so that sums drift and rules are lifted for some.
@@ -45,9 +46,9 @@ std::string random_cluster(const Size& size, Random& rnd) {
   for (std::uint64_t i = 0; i < size.instances; ++i) {
     const std::uint64_t primary = rnd.below(size.nodes);
     const std::uint64_t secondary = (primary + 1 + rnd.below(size.nodes - 1)) % size.nodes;
-    text += "i" + std::to_string(i) + "|" + std::to_string(512 * rnd.between(1, 8)) + "|" +
-            std::to_string(5120 * rnd.between(1, 8)) + "|1|running|Y|n" + std::to_string(primary) +
-            "|n" + std::to_string(secondary) + "|drbd|" +
+    text += "i" + std::to_string(i) + "|" + std::to_string(512 * rnd.between(1, size.sizes)) + "|" +
+            std::to_string(5120 * rnd.between(1, size.sizes)) + "|1|running|Y|n" +
+            std::to_string(primary) + "|n" + std::to_string(secondary) + "|drbd|" +
             (rnd.chance(20) ? "svc:" + std::to_string(rnd.below(size.nodes)) : "") + "\n";
   }
   return text + "\nhtools:iextags:svc\n";
@@ -116,5 +117,8 @@ int main(int argc, char** argv) {
     const auto number = [&](int i) { return std::strtoull(argv[i], nullptr, 10); };
     return holds({number(1), number(2), number(3), false}, 1) ? 0 : 1;
   }
-  return holds({20, 140, 15, true}, 1) && holds({200, 1600, 20, false}, 2) ? 0 : 1;
+  return holds({20, 140, 15, true}, 1) && holds({200, 1600, 20, false}, 2) &&
+                 holds({540, 1600, 10, false, 1}, 3)
+             ? 0
+             : 1;
 }

@@ -132,6 +132,7 @@ void Bounds::set_constants(double plain, double current) {
   gather_seen();
   for (std::size_t k = 0; k < kKinds; ++k) {
     const double rest = budget(k, plain, current) - lows(k);
+    loosest_[k] = {};
     double constant = plain;
     double scale = std::abs(current) + std::abs(plain) + 1;
     for (std::size_t c = 0; c <= layout_.width; ++c) {
@@ -144,7 +145,11 @@ void Bounds::set_constants(double plain, double current) {
       const double at_low = value_at(d, low);
       const double at_high = value_at(d, high);
       const double shifted = std::abs(d.shift) * d.drift;
-      constant += std::min(at_low - steep * low, at_high - steep * high) - steep * shifted;
+      const double intercept = std::min(at_low - steep * low, at_high - steep * high);
+      constant += intercept - steep * shifted;
+      const double middle = (low + high) / 2;
+      if (c < layout_.width)
+        loosest_[k].see({c, steep, intercept, value_at(d, middle) - (steep * middle + intercept)});
       const Range& source = sources_seen_[range_at(k, c)];
       const double most = std::max(std::abs(source.low), std::abs(source.high));
       const double reach = most < kInfinity ? most : 0;

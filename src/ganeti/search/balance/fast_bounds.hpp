@@ -16,6 +16,7 @@
 #include <span>
 
 #include "ballast/ganeti/search/balance/fast_arrays.hpp"
+#include "fast_chords.hpp"
 #include "fast_sources.hpp"
 #include "team.hpp"
 
@@ -71,6 +72,9 @@ class Bounds {
   /// is_more_reserve_worse.
   [[nodiscard]] double base(std::size_t movable, MoveKind kind) const {
     return constant_[index_of(kind)] + base_[index_of(kind) * movable_ + movable];
+  }
+  [[nodiscard]] const LoosestChords& loosest(MoveKind kind) const {
+    return loosest_[index_of(kind)];
   }
   struct Row {
     const double* entries;  ///< by target
@@ -155,6 +159,7 @@ class Bounds {
   std::vector<double> slopes_;                ///< [kind][channel]
   std::array<double, kKinds> reserved_slope_{};
   std::array<double, kKinds> constant_{};
+  std::array<LoosestChords, kKinds> loosest_{};
   std::vector<double> squeeze_;
   std::vector<double> class_primary_;  ///< [class][channel]
   std::vector<double> class_secondary_;

@@ -38,7 +38,7 @@ bool FastFinder::has_room(const Movable& movable, MoveKind kind, std::size_t pos
          !reader_.is_refused(movable.id, kind, layout_.targets[position], relaxed);
 }
 
-void FastFinder::set_source_changes(std::size_t index, MoveKind kind, Scratch& scratch) const {
+CandidateJob FastFinder::job_of(std::size_t index, MoveKind kind, Scratch& scratch) const {
   const Arrays& a = builder_.arrays();
   const SourcePlace& place = places_[index];
   const Amounts& demand = layout_.classes[static_cast<std::size_t>(place.amounts)];
@@ -60,6 +60,13 @@ void FastFinder::set_source_changes(std::size_t index, MoveKind kind, Scratch& s
     // What the target adds is shifted, too.
     scratch.source_delta[c] = d + e + shift_[c] / 2;
   }
+  return {layout_.width,
+          spread_.data(),
+          factor_.data(),
+          squeeze_.data(),
+          scratch.source.data(),
+          scratch.source_delta.data(),
+          makes_secondary(kind) ? demand.secondary.data() : demand.primary.data()};
 }
 
 double FastFinder::reserved_part(std::size_t index, MoveKind kind, std::size_t position,
@@ -132,16 +139,11 @@ double FastFinder::reserved_part(std::size_t index, MoveKind kind, std::size_t p
 }
 
 double FastFinder::candidate_bound(std::size_t index, MoveKind kind, std::size_t position,
-                                   const Scratch& scratch) const {
+                                   const CandidateJob& job) const {
   const Arrays& a = builder_.arrays();
   const Movable& movable = movable_[index];
-  const Amounts& demand = layout_.classes[static_cast<std::size_t>(places_[index].amounts)];
   // A plain failover has no target: the row after the last target is all zeros.
   const std::size_t row = (kind == Failover ? a.count : position) * layout_.width;
-  CandidateJob job = candidate_job_;
-  job.source = scratch.source.data();
-  job.source_delta = scratch.source_delta.data();
-  job.amounts = makes_secondary(kind) ? demand.secondary.data() : demand.primary.data();
   const double channels = candidate_sum(job, &a.node_lean[row], &a.node_scale[row]);
   const NodeId target = kind == Failover ? NodeId() : layout_.targets[position];
   const double plain = plain_part_ + movable.source.offset[index_of(kind)] +

@@ -68,8 +68,6 @@ FastFinder::FastFinder(const Cluster& cluster, const State& state, const Part& p
   factor_.resize(layout_.width);
   squeeze_.resize(layout_.width);
   shift_.resize(layout_.width);
-  candidate_job_ = {layout_.width, spread_.data(), factor_.data(), squeeze_.data(),
-                    nullptr,       nullptr,        nullptr};
   for (Scratch& scratch : scratch_) {
     scratch.source.resize(layout_.width);
     scratch.source_delta.resize(layout_.width);

@@ -96,9 +96,10 @@ class FastFinder final : public StepFinder {
   void try_first(const Entry& entry, Scratch& scratch);
   void search_entry(const Entry& entry, Scratch& scratch);
   void collect(const Entry& entry, Scratch& scratch) const;
-  void set_source_changes(std::size_t index, MoveKind kind, Scratch& scratch) const;
+  /// It points into `scratch`.
+  CandidateJob job_of(std::size_t index, MoveKind kind, Scratch& scratch) const;
   [[nodiscard]] double candidate_bound(std::size_t index, MoveKind kind, std::size_t position,
-                                       const Scratch& scratch) const;
+                                       const CandidateJob& job) const;
   [[nodiscard]] double reserved_part(std::size_t index, MoveKind kind, std::size_t position,
                                      Peers peers, double& failing) const;
   [[nodiscard]] bool has_room(const Movable& movable, MoveKind kind, std::size_t position) const;
@@ -134,7 +135,6 @@ class FastFinder final : public StepFinder {
   std::vector<double> factor_;
   std::vector<double> squeeze_;
   std::vector<double> shift_;
-  CandidateJob candidate_job_;
   double plain_part_ = 0;
   double tolerance_ = 0;
   double current_ = 0;  ///< the score before the step that is sought

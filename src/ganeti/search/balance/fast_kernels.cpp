@@ -186,10 +186,8 @@ BALLAST_WIDE_VECTORS double candidate_sum(const CandidateJob& job, const double*
   for (std::size_t c0 = 0; c0 < job.width; c0 += kGroup) {
     for (std::size_t j = 0; j < kGroup; ++j) {
       const std::size_t c = c0 + j;
-      const double d = job.amounts[c] * node_scale[c];
-      const double x = job.spread[c] + job.source[c] +
-                       d * (node_lean[c] + job.squeeze[c] * d - 2 * job.source_delta[c]);
-      sums[j] += job.factor[c] * std::sqrt(x > 0 ? x : 0);
+      const auto channel = job.channel(c);
+      sums[j] += channel.deviation(channel.change(node_lean[c], node_scale[c]));
     }
   }
   return (sums[0] + sums[1]) + (sums[2] + sums[3]);

@@ -3,6 +3,7 @@
 // model is known here.
 #pragma once
 
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 
@@ -84,6 +85,22 @@ struct CandidateJob {
   const double* source = nullptr;        ///< change of each spread by the sources
   const double* source_delta = nullptr;  ///< sum of the sources' value changes
   const double* amounts = nullptr;       ///< what the instance adds to its target
+
+  struct OfChannel {
+    double spread, factor, squeeze, source, source_delta, amount;
+    /// Of the spread, with a target that has this lean and scale.
+    [[nodiscard]] double change(double lean, double scale) const {
+      const double d = amount * scale;
+      return source + d * (lean + squeeze * d - 2 * source_delta);
+    }
+    [[nodiscard]] double deviation(double change) const {
+      const double x = spread + change;
+      return factor * std::sqrt(x > 0 ? x : 0);
+    }
+  };
+  [[nodiscard]] OfChannel channel(std::size_t c) const {
+    return {spread[c], factor[c], squeeze[c], source[c], source_delta[c], amounts[c]};
+  }
 };
 double candidate_sum(const CandidateJob& job, const double* node_lean, const double* node_scale);
 

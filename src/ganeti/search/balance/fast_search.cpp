@@ -17,6 +17,8 @@ constexpr std::array kAllKinds{Failover,           FailoverToAny,  ReplaceSecond
                                ReplaceAndFailover, ReplacePrimary, FailoverAndReplace};
 /// What looking at one instance's row costs besides its entries, in entries.
 constexpr std::size_t kWorkOfEntry = 64;
+/// What AboveChords costs for one target.
+constexpr std::size_t kWorkOfRoots = 4;
 /// What the bound of one candidate costs.
 constexpr std::size_t kWorkOfCandidate = 32;
 /// What rebuilding costs for one kind of move of one instance, in entries.
@@ -111,11 +113,11 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
   const std::size_t index = entry.index;
   const MoveKind kind = entry.kind;
   const Movable& movable = movable_[index];
-  set_source_changes(index, kind, scratch);
+  const CandidateJob job = job_of(index, kind, scratch);
   const auto add = [&](std::size_t position) {
     if (!has_room(movable, kind, position)) return;
     scratch.work += kWorkOfCandidate;
-    const double bound = candidate_bound(index, kind, position, scratch);
+    const double bound = candidate_bound(index, kind, position, job);
     if (bound > limit_.load(std::memory_order_relaxed)) return;
     scratch.candidates.push_back(
         {bound, kind, kind == Failover ? NodeId() : layout_.targets[position], position});
@@ -129,6 +131,7 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
   const Bounds::Row row =
       bounds_.row(blocks_[block_of_[index]].box, kind, movable.source.relaxed[index_of(kind)]);
   const double base = bounds_.base(index, kind);
+  const AboveChords above(bounds_.loosest(kind), builder_.arrays(), job);
   const std::size_t count = layout_.targets.size();
   for (std::size_t t0 = 0; t0 < count; t0 += kTargetBlock) {
     const double most =
@@ -141,6 +144,8 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
       if (static_cast<std::int32_t>(t) == place.primary ||
           static_cast<std::int32_t>(t) == place.secondary)
         continue;
+      scratch.work += kWorkOfRoots;
+      if (row.entries[t] + above.at(t) - tolerance_ > most) continue;
       add(t);
     }
   }

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Between the bound of a row and that of a single candidate: the chords that lose most give way to
+// their roots, the others stay. docs/screens.md, 2b.
+#pragma once
+
+#include <array>
+#include <utility>
+
+#include "ballast/ganeti/search/balance/fast_arrays.hpp"
+#include "fast_kernels.hpp"
+
+namespace ballast::ganeti::fast {
+
+/// The line that stands for a channel's deviation in the rows.
+struct Chord {
+  std::size_t channel = 0;
+  double slope = 0;
+  double intercept = 0;
+  double sag = 0;  ///< below the root, in the middle; 0: there is no chord
+};
+
+/// Mostly those of the numbers of primaries and of disks, whose deviations are small beside what
+/// one move does.
+struct LoosestChords {
+  static constexpr std::size_t kCount = 2;
+  std::array<Chord, kCount> chords{};
+
+  void see(Chord chord) {
+    for (Chord& kept : chords) {
+      if (chord.sag > kept.sag) std::swap(chord, kept);
+    }
+  }
+};
+
+/// How far the roots are above these chords, for the moves of one job.
+class AboveChords {
+ public:
+  AboveChords(const LoosestChords& loosest, const Arrays& arrays, const CandidateJob& job) {
+    for (const Chord& chord : loosest.chords) {
+      if (chord.sag == 0) break;
+      const std::size_t c = chord.channel;
+      roots_[count_++] = {chord, &arrays.lean[c * arrays.stride], &arrays.scale[c * arrays.stride],
+                          job.channel(c)};
+    }
+  }
+
+  [[nodiscard]] double at(std::size_t target) const {
+    double above = 0;
+    for (std::size_t i = 0; i < count_; ++i) {
+      const auto& [chord, lean, scale, channel] = roots_[i];
+      const double change = channel.change(lean[target], scale[target]);
+      above += channel.deviation(change) - (chord.slope * change + chord.intercept);
+    }
+    return above;
+  }
+
+ private:
+  struct Root {
+    Chord chord;
+    const double* lean = nullptr;  ///< by target
+    const double* scale = nullptr;
+    CandidateJob::OfChannel channel{};
+  };
+  std::array<Root, LoosestChords::kCount> roots_;
+  std::size_t count_ = 0;
+};
+
+}  // namespace ballast::ganeti::fast
