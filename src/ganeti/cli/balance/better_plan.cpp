@@ -28,6 +28,10 @@
 namespace ballast::ganeti::cli {
 namespace {
 
+constexpr const char* kNotSearched =
+    "No better plan was sought: the step-by-step one took most of the time (--search=SECONDS gives "
+    "more)";
+
 std::string weakest_text(const Cluster& cluster, const WeakestMoment& weakest) {
   if (weakest.node.is_none()) return "";
   const std::string when = weakest.after_step == 0
@@ -66,7 +70,9 @@ std::string within_text(const ImproveResult& improved) {
 std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
                           const SearchWish& wish) {
   std::string text;
-  if (!improved.is_better) {
+  if (improved.had_no_time) {
+    text = fmt::format("{}.\n", kNotSearched);
+  } else if (!improved.is_better) {
     text = wish.improve.max_steps
                ? "No better plan found.\n"
                : "No better plan found with as few steps and as little data as step by "
@@ -131,6 +137,7 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     std::vector<plan::CodedText> notes;
     for (const LeftOut& one : improved.left_out)
       notes.push_back({"LEFT_OUT", left_out_text(snapshot.cluster, one)});
+    if (improved.had_no_time) notes.push_back({"NOT_SEARCHED", kNotSearched});
     if (wish.explains_bound) notes.push_back(bound_note(snapshot.cluster, improved));
     std::string comparison = comparison_of(snapshot.cluster, improved, wish);
     FoundPlan found;

@@ -130,7 +130,8 @@ class Rounds {
 
 void search_in_rounds(const SearchTask& task, const ImproveOptions& wish, ImproveResult& result) {
   // To bring an end into an order may take as long as the step-by-step search.
-  if (1.5 * task.clock() < task.seconds) Rounds(task, wish, result).run();
+  result.had_no_time = 1.5 * task.clock() >= task.seconds;
+  if (!result.had_no_time) Rounds(task, wish, result).run();
 }
 
 }  // namespace ballast::ganeti

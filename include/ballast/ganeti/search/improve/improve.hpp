@@ -67,7 +67,8 @@ struct ImproveResult {
   PlanLimits limits;           ///< the largest number: none
   double at_least_within = 0;  ///< no plan within them scores below this
   std::int64_t trials = 0;
-  bool is_better = false;  ///< plan is not the step-by-step one
+  bool is_better = false;    ///< plan is not the step-by-step one
+  bool had_no_time = false;  ///< the step-by-step plan left too little of it: nothing was searched
   std::vector<LeftOut>
       left_out;  ///< with prices: moves that do not pay, in the order of leaving out
 };
