@@ -68,8 +68,8 @@ class Bounds {
   [[nodiscard]] double least(std::int32_t box, MoveKind kind) const;
   /// Base plus the row's entry for a target is not above the score after that move, unless the
   /// target holds reserved memory for the new primary already (replace secondary, failover and
-  /// replace), or a source does for the target (the other two); even then where
-  /// is_more_reserve_worse.
+  /// replace), or a source does for the target (the other two). Where is_more_reserve_worse, it
+  /// holds then too.
   [[nodiscard]] double base(std::size_t movable, MoveKind kind) const {
     return constant_[index_of(kind)] + base_[index_of(kind) * movable_ + movable];
   }
