@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ballast/ganeti/search/draft/draft.hpp"
+#include "ballast/ganeti/search/improve/improve.hpp"
 #include "ballast/ganeti/search/order/order.hpp"
 
 namespace ballast::ganeti {
