@@ -130,7 +130,7 @@ def guard():
     resource.setrlimit(resource.RLIMIT_CPU, (300, 300))
 
 
-def complaint(binaries, name, is_sanitized):
+def complaint(binaries, name, is_unmeasured):
     command, status, words, limits, files = BOMBS[name]
     with tempfile.TemporaryDirectory() as folder:
         for file, text in files.items():
@@ -141,7 +141,7 @@ def complaint(binaries, name, is_sanitized):
             _, ended, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(ended)
     seconds, mib = usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
-    if not is_sanitized and (seconds > limits[0] or mib > limits[1]):
+    if not is_unmeasured and (seconds > limits[0] or mib > limits[1]):
         return f"{seconds:.1f} s, {mib:.0f} MiB"
     if process.returncode != status or words not in output or "internal error" in output:
         return f"status {process.returncode}, expected {status} and {words!r}: {output[:300]}"
@@ -151,12 +151,12 @@ def complaint(binaries, name, is_sanitized):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--sanitized", action="store_true", help="only how they end: time and memory would be those of the sanitizers")
+    parser.add_argument("--unmeasured", action="store_true", help="only how they end: the limits are for optimised builds without sanitizers")
     parser.add_argument("name", nargs="*", help="all of them otherwise")
     options = parser.parse_args()
     faults = 0
     for name in options.name or BOMBS:
-        fault = complaint(options.bin.resolve(), name, options.sanitized)
+        fault = complaint(options.bin.resolve(), name, options.unmeasured)
         if fault is not None:
             faults += 1
             print(f"{name}: {fault}", file=sys.stderr, flush=True)

@@ -49,12 +49,12 @@ def measured(binaries, maker, n):
         return given, *run([str(binaries / words[0]), *words[1:]], folder)
 
 
-def complaint(rows, is_sanitized):
+def complaint(rows, is_unmeasured):
     small, large = rows[0], rows[-1]
     for given, seconds, mib, status in rows:
         if status < 0 or status > 5:
             return f"ends with status {status} after {seconds:.1f} s on {given} bytes"
-        if not is_sanitized and mib > MIB_OF_ITS_OWN + BYTES_PER_BYTE * given / 2**20:
+        if not is_unmeasured and mib > MIB_OF_ITS_OWN + BYTES_PER_BYTE * given / 2**20:
             return f"{mib:.0f} MiB for {given} bytes"
     if large[1] > TIMES_MORE * max(small[1], LEAST_SECONDS / TIMES_MORE):
         return f"{small[1]:.2f} s for {small[0]} bytes, {large[1]:.2f} s for {large[0]}"
@@ -67,7 +67,7 @@ def main():
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--table", action="store_true")
     parser.add_argument("--divide", type=int, default=1, help="smaller inputs, for builds that are not optimised")
-    parser.add_argument("--sanitized", action="store_true", help="small inputs, and only how they end: time and memory would be those of the sanitizers")
+    parser.add_argument("--unmeasured", action="store_true", help="small inputs, and only how they end: the limits are for optimised builds without sanitizers")
     parser.add_argument("--tries", type=int, default=3)
     parser.add_argument("case", nargs="*", help="beginnings of the names of cases; all of them otherwise")
     options = parser.parse_args()
@@ -78,10 +78,10 @@ def main():
         if options.list:
             print(name)
             continue
-        sizes = [base // 2] if options.sanitized else [base, 2 * base, 4 * base]
+        sizes = [base // 2] if options.unmeasured else [base, 2 * base, 4 * base]
         for _ in range(options.tries):
             rows = [measured(options.bin.resolve(), maker, size // options.divide) for size in sizes]
-            fault = complaint(rows, options.sanitized)
+            fault = complaint(rows, options.unmeasured)
             if fault is None:
                 break
         done += 1
