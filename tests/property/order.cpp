@@ -34,8 +34,9 @@ std::string check(std::uint64_t seed, std::size_t& detours) {
   const Part part = whole_part(cluster);
   const BalanceOptions options;
   const std::vector<Placement> end = blind_end(start.placements, seed);
-  const auto [plan, stuck] =
+  const OrderedPlan ordered =
       order_steps({cluster, start, part, options, false, {1000, 1LL << 60}, {}}, end);
+  const BalanceResult& plan = ordered.plan;
   if (!replay(cluster, start, part, plan.steps, false)) return "a step does not hold";
   const Reach reach(options);
   for (auto step = plan.steps.begin(); step != plan.steps.end(); ++step) {
@@ -52,7 +53,9 @@ std::string check(std::uint64_t seed, std::size_t& detours) {
   const auto away = std::ranges::count_if(part.instances, [&](InstanceId id) {
     return !is_same_place(plan.state[id], end[id.index()]);
   });
-  return std::cmp_equal(away, stuck) ? "" : fmt::format("{} are away, {} counted", away, stuck);
+  return std::cmp_equal(away, ordered.stuck)
+             ? ""
+             : fmt::format("{} are away, {} counted", away, ordered.stuck);
 }
 
 }  // namespace
