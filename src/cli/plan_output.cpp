@@ -5,6 +5,7 @@
 #include "ballast/cli/values.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/plan/estimate.hpp"
+#include "ballast/plan/unplanned.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/render.hpp"
 
@@ -120,7 +121,7 @@ int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool,
       render_plan(plan, output.format, !output.file && is_colour_wanted()), output, tool, streams);
   if (status != kDone || !output.detailed_exit_code) return status;
   if (plan.result == plan::Outcome::Blocked) return kBlocked;
-  return plan.steps.empty() ? kDone : kHasChanges;
+  return plan.steps.empty() && plan::unplanned_names(plan).empty() ? kDone : kHasChanges;
 }
 
 }  // namespace ballast::cli

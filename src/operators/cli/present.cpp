@@ -69,7 +69,8 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
   if (settings.format == PlanFormat::Brief && own.tells_dangers)
     tell_dangers(program.tool, settings.verbosity > 0, plan, streams);
   if (plan.result == plan::Outcome::Blocked || own.is_blocked) return cli::kBlocked;
-  return settings.detailed_exit_code && !plan.steps.empty() ? cli::kHasChanges : cli::kDone;
+  const bool has_changes = !plan.steps.empty() || plan.result == plan::Outcome::Changes;
+  return settings.detailed_exit_code && has_changes ? cli::kHasChanges : cli::kDone;
 }
 
 Answer replay_and_present(const Program& program, const CommonSettings& settings, plan::Plan plan,
