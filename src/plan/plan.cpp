@@ -59,6 +59,8 @@ std::string_view to_string(CommandUse use) {
       return "watch";
     case CommandUse::Check:
       return "check";
+    case CommandUse::Wait:
+      return "wait";
     case CommandUse::Undo:
       return "undo";
   }

@@ -56,10 +56,16 @@ struct Wait {
 
 /// Hand: what makes the step. People run it where the system has no operator of its own (Ganeti);
 /// where it has one, the operator does this itself, and nobody runs it.
-enum class CommandUse { Hand, Watch, Check, Undo };
+/// Wait: a read-only test that is repeated until it succeeds, before the next command is run.
+enum class CommandUse { Hand, Watch, Check, Undo, Wait };
 struct Command {
   CommandUse use = CommandUse::Hand;
   std::string text;  ///< one shell line
+  /// Of a Wait or a Check: the condition in words, such as "node3 has booted".
+  std::string condition{};
+  /// A read-only shell line that succeeds if an interrupted run is already past this command.
+  /// If it is empty, the command is safe to repeat.
+  std::string skip_if{};
   friend bool operator==(const Command&, const Command&) = default;
 };
 

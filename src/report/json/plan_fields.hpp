@@ -58,6 +58,8 @@ template <class Archive>
 void describe(Archive& a, Field<Archive, plan::Command> command) {
   a.required("use", command.use);
   a.required("text", command.text);
+  a.optional("condition", command.condition);
+  a.optional("skip_if", command.skip_if);
 }
 
 template <class Archive>

@@ -31,7 +31,7 @@ constexpr std::size_t kWords<plan::Outcome> = 4;
 template <>
 constexpr std::size_t kWords<plan::Severity> = 3;
 template <>
-constexpr std::size_t kWords<plan::CommandUse> = 4;
+constexpr std::size_t kWords<plan::CommandUse> = 5;
 
 /// Reads one map; the first error wins and stops everything after it.
 class Reader {

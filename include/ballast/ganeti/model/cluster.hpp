@@ -38,6 +38,8 @@ struct Cluster {
       0;        ///< what listings show for node 0: 1 for simulated clusters, as in the reference
   Rules rules;  ///< of administrators; none by default
   std::string common_suffix;  ///< of all node and instance names; aliases leave it out
+  /// The volume group that Ganeti uses if a command names none; empty if it is unknown.
+  std::string default_volume_group{};
 
   [[nodiscard]] const Group& operator[](GroupId id) const { return groups[id.index()]; }
   [[nodiscard]] const Node& operator[](NodeId id) const { return nodes[id.index()]; }

@@ -48,6 +48,9 @@ struct Node {
   std::int32_t excluded_by = -1;
   double high_spindles = 0;  ///< policy's spindle ratio x total spindles
   double vcpu_ratio = 0;     ///< policy's or --max-cpu
+  /// The node is up but takes no new instances. `is_offline` is set too, as in htools. Text
+  /// snapshots do not record the difference.
+  bool is_drained = false;
 };
 
 /// What moves change. Figures with the prefix forth_ are the shadow values that count forthcoming

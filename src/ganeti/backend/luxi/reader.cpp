@@ -168,6 +168,7 @@ MaybeError LuxiReader::read_node_into(Node& node, const LuxiFields& fields) {
   if (auto e = fields.read(node.cpu_speed, node_at::Speed, "cpu_speed", json::to_double)) return e;
   const bool is_live = !is_offline && is_vm_capable;
   node.is_offline = !is_live || is_drained;
+  node.is_drained = is_live && is_drained;
   node.os_cpus = 0;
   if (auto e = read_spindles(node, fields, is_live)) return e;
   return is_live ? read_live_figures(node, fields) : std::nullopt;

@@ -91,6 +91,7 @@ MaybeError RapiReader::read_node_into(Node& node, const Owned& data) {
   node.group = *found;
   const bool is_live = !is_offline && is_vm_capable;
   node.is_offline = !is_live || is_drained;
+  node.is_drained = is_live && is_drained;
   node.os_cpus = 0;
   if (auto e = read_spindles(node, data, owned_params, is_live)) return e;
   if (auto e = is_live ? read_live_figures(node, data) : std::nullopt) return e;
