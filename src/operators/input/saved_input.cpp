@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/operators/input/saved_input.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <filesystem>
+#include <utility>
+
+#include "ballast/core/file.hpp"
+#include "ballast/doc/tree.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/kube/write.hpp"
+
+namespace ballast::operators {
+namespace {
+
+constexpr std::int64_t kIndexFormat = 1;
+
+constexpr std::array<std::pair<std::string_view, std::vector<std::string> SavedInput::*>, 7>
+    kSavedFiles{{{"current", &SavedInput::current},
+                 {"desired", &SavedInput::desired},
+                 {"kube", &SavedInput::kube},
+                 {"nodes", &SavedInput::nodes},
+                 {"pvs", &SavedInput::volumes},
+                 {"status", &SavedInput::status},
+                 {"pd", &SavedInput::pd}}};
+
+doc::Tree string_list(const std::vector<std::string>& strings) {
+  doc::Tree list = doc::Tree::list();
+  for (const std::string& one : strings) list.items().push_back(kube::text(one));
+  return list;
+}
+
+Result<std::vector<doc::Tree>> index_list(const doc::Tree* list, std::string_view key) {
+  if (list == nullptr) return std::vector<doc::Tree>();
+  if (!list->is_list()) return fail(fmt::format("{}: expected a list", key), list->place());
+  return list->items();
+}
+
+Status read_index_lists(const doc::Tree& index, const std::filesystem::path& directory,
+                        SavedInput& input) {
+  for (const auto& [key, member] : kSavedFiles) {
+    const auto names = index_list(index.at({"files", key}), key);
+    if (!names) return fail(names.error());
+    for (const doc::Tree& name : *names) {
+      if (name.text().empty() || name.text().find('/') != std::string::npos)
+        return fail(fmt::format("{}: expected a file name in this directory", key), name.place());
+      (input.*member).push_back((directory / name.text()).string());
+    }
+  }
+  const auto sets = index_list(index.find("set"), "set");
+  if (!sets) return fail(sets.error());
+  for (const doc::Tree& assignment : *sets) input.sets.push_back(assignment.text());
+  const auto assumptions = index_list(index.find("assumptions"), "assumptions");
+  if (!assumptions) return fail(assumptions.error());
+  for (const doc::Tree& one : *assumptions)
+    input.assumptions.push_back({text_at(one, {"code"}), text_at(one, {"text"})});
+  return {};
+}
+
+}  // namespace
+
+bool is_saved_input(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_directory(path, ignored);
+}
+
+Result<SavedInput> read_saved_input(const std::string& directory) {
+  const std::string path = (std::filesystem::path(directory) / kSavedIndex).string();
+  const auto text = read_file(path);
+  if (!text) {
+    return fail(fmt::format("cannot read {}: expected a file, or a directory written by kubectl "
+                            "ballast --save",
+                            kSavedIndex),
+                Place{directory});
+  }
+  const auto documents = doc::parse_json(*text, path);
+  if (!documents) return fail(documents.error());
+  const doc::Tree* format = documents->size() == 1 ? documents->front().find("format") : nullptr;
+  if (format == nullptr || format->as_int() != kIndexFormat) {
+    return fail(fmt::format("expected an index with \"format\": {}", kIndexFormat),
+                format == nullptr ? Place{path} : format->place());
+  }
+  const doc::Tree& index = documents->front();
+  SavedInput input;
+  input.kind = text_at(index, {"kind"});
+  input.name = text_at(index, {"name"});
+  input.name_space = text_at(index, {"namespace"});
+  if (const doc::Tree* time = index.find("time")) {
+    input.now = kube::parse_time(time->text());
+    if (!input.now) return fail("time: expected an RFC 3339 time", time->place());
+  }
+  if (Status read = read_index_lists(index, directory, input); !read) return fail(read.error());
+  return input;
+}
+
+std::string saved_index(const SavedInput& input) {
+  doc::Tree index = doc::Tree::map({{"format", doc::Tree::integer(kIndexFormat)}});
+  kube::put(index, "kind", input.kind);
+  kube::put(index, "name", input.name);
+  kube::put(index, "namespace", input.name_space);
+  kube::put_time(index, "time", input.now);
+  doc::Tree files = doc::Tree::map();
+  for (const auto& [key, member] : kSavedFiles) {
+    if (!(input.*member).empty()) files.set(key, string_list(input.*member));
+  }
+  index.set("files", std::move(files));
+  index.set("set", string_list(input.sets));
+  doc::Tree assumptions = doc::Tree::list();
+  for (const Remark& one : input.assumptions) {
+    assumptions.items().push_back(
+        doc::Tree::map({{"code", kube::text(one.code)}, {"text", kube::text(one.text)}}));
+  }
+  index.set("assumptions", std::move(assumptions));
+  return doc::emit_json(index) + "\n";
+}
+
+}  // namespace ballast::operators
