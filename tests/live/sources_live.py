@@ -45,7 +45,7 @@ class Replay:
 class Live:
     def __init__(self, cluster, folder):
         self.cluster, self.folder, self.problems = cluster, folder, []
-        self.socket = cluster.folder / "node1/var/run/ganeti/socket/ganeti-query"
+        self.socket = cluster.socket
         self.work = cluster.folder / "work"
         self.work.mkdir()
         self.work.chmod(0o777)
