@@ -64,6 +64,21 @@ enum class Statistic : std::uint8_t { Deviation, Sum, TagMap };
 /// Whose values: those of the online or of the offline nodes.
 enum class Scope : std::uint8_t { Online, Offline };
 
+/// The quantity that an instance adds to a node's value of a metric. The fast search derives its
+/// bounds from it. `None` is for metrics that are not such a sum; each of them needs its own code
+/// in the fast search, and search/balance/fast_metrics.hpp stops the build if there is none.
+enum class Demand : std::uint8_t {
+  None,
+  Memory,
+  Disk,
+  Cpus,
+  Spindles,
+  CpuLoad,
+  MemLoad,
+  NetLoad,
+  DiskLoad,
+};
+
 /// For people who do not know the name; the meaning stands word for word in ballast-score(7).
 struct MetricWords {
   std::string_view title;
@@ -80,6 +95,8 @@ struct Metric {
   MetricWords words{};
   std::string_view unit_name{};  ///< what it is called once storage units count; empty: the same
   MetricWords unit_words{};
+  Demand demand = Demand::None;
+  bool counts_on_secondary = false;  ///< a mirrored instance adds its demand to both of its nodes
 };
 
 namespace table {
@@ -95,7 +112,8 @@ inline constexpr PerMetric<Metric> kMetrics{{{
     {.id = MetricId::FreeMem,
      .name = "free_mem_cv",
      .weight = 0.5,
-     .words = {"evenness of free memory", "deviation of the share of memory that is free"}},
+     .words = {"evenness of free memory", "deviation of the share of memory that is free"},
+     .demand = Demand::Memory},
     {.id = MetricId::FreeDisk,
      .name = "free_disk_cv",
      .weight = 0.5,
@@ -104,7 +122,9 @@ inline constexpr PerMetric<Metric> kMetrics{{{
      .unit_name = "storage_cv",
      .unit_words =
          {"evenness of storage units",
-          "deviation of the share of each storage unit that is free, averaged over the units"}},
+          "deviation of the share of each storage unit that is free, averaged over the units"},
+     .demand = Demand::Disk,
+     .counts_on_secondary = true},
     {.id = MetricId::FailingN1,
      .name = "n1_cnt",
      .weight = 1,
@@ -135,23 +155,29 @@ inline constexpr PerMetric<Metric> kMetrics{{{
      .name = "vcpu_ratio_cv",
      .weight = 0.5,
      .words = {"evenness of virtual CPUs",
-               "deviation of virtual to physical CPUs, divided by the speed of the node's CPUs"}},
+               "deviation of virtual to physical CPUs, divided by the speed of the node's CPUs"},
+     .demand = Demand::Cpus},
     {.id = MetricId::CpuLoad,
      .name = "cpu_load_cv",
      .weight = 1,
-     .words = {"evenness of CPU load", table::kLoad}},
+     .words = {"evenness of CPU load", table::kLoad},
+     .demand = Demand::CpuLoad},
     {.id = MetricId::MemLoad,
      .name = "mem_load_cv",
      .weight = 1,
-     .words = {"evenness of memory load", table::kLoad}},
+     .words = {"evenness of memory load", table::kLoad},
+     .demand = Demand::MemLoad},
     {.id = MetricId::DiskLoad,
      .name = "disk_load_cv",
      .weight = 1,
-     .words = {"evenness of disk load", table::kLoad}},
+     .words = {"evenness of disk load", table::kLoad},
+     .demand = Demand::DiskLoad,
+     .counts_on_secondary = true},
     {.id = MetricId::NetLoad,
      .name = "net_load_cv",
      .weight = 1,
-     .words = {"evenness of network load", table::kLoad}},
+     .words = {"evenness of network load", table::kLoad},
+     .demand = Demand::NetLoad},
     {.id = MetricId::ExclusionTags,
      .name = "pri_tags_score",
      .weight = 2,
@@ -165,29 +191,37 @@ inline constexpr PerMetric<Metric> kMetrics{{{
      .words =
          {"evenness of spindles",
           "deviation of the spindle use of the instances, as a share of what the policy allows the "
-          "node"}},
+          "node"},
+     .demand = Demand::Spindles,
+     .counts_on_secondary = true},
     {.id = MetricId::ForthFreeMem,
      .name = "free_mem_cv_forth",
      .weight = 0.5,
      .is_forth = true,
-     .words = {"evenness of free memory, forthcoming too", table::kForthcoming}},
+     .words = {"evenness of free memory, forthcoming too", table::kForthcoming},
+     .demand = Demand::Memory},
     {.id = MetricId::ForthFreeDisk,
      .name = "free_disk_cv_forth",
      .weight = 0.5,
      .is_forth = true,
      .words = {"evenness of free disk, forthcoming too", table::kForthcoming},
      .unit_name = "storage_cv_forth",
-     .unit_words = {"evenness of storage units, forthcoming too", table::kForthcoming}},
+     .unit_words = {"evenness of storage units, forthcoming too", table::kForthcoming},
+     .demand = Demand::Disk,
+     .counts_on_secondary = true},
     {.id = MetricId::ForthCpuRatio,
      .name = "vcpu_ratio_cv_forth",
      .weight = 0.5,
      .is_forth = true,
-     .words = {"evenness of virtual CPUs, forthcoming too", table::kForthcoming}},
+     .words = {"evenness of virtual CPUs, forthcoming too", table::kForthcoming},
+     .demand = Demand::Cpus},
     {.id = MetricId::ForthSpindles,
      .name = "spindles_cv_forth",
      .weight = 0.5,
      .is_forth = true,
-     .words = {"evenness of spindles, forthcoming too", table::kForthcoming}},
+     .words = {"evenness of spindles, forthcoming too", table::kForthcoming},
+     .demand = Demand::Spindles,
+     .counts_on_secondary = true},
     {.id = MetricId::Location,
      .name = "location_score",
      .weight = 1,
