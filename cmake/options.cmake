@@ -1,15 +1,16 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # ballast_options: language standard, warnings and sanitizers, for every target of ours and for no other.
-set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 find_program(CCACHE_PROGRAM ccache)
-if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+if(PROJECT_IS_TOP_LEVEL AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
 endif()
 
 add_library(ballast_options INTERFACE)
 target_compile_features(ballast_options INTERFACE cxx_std_20)
 set(CMAKE_CXX_EXTENSIONS OFF)
-target_include_directories(ballast_options INTERFACE "${CMAKE_SOURCE_DIR}/include")
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # Ballast has no modules, and newer CMake would scan every source for them.
+target_include_directories(ballast_options INTERFACE "${PROJECT_SOURCE_DIR}/include")
 # Scores must equal the reference's to the last bit: no fused multiply-add, no value-changing optimisation.
 target_compile_options(ballast_options INTERFACE -ffp-contract=off)
 # Integers wrap as the reference's do.
@@ -24,6 +25,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 if(BALLAST_WERROR)
   target_compile_options(ballast_options INTERFACE -Werror)
+  if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+    # When it optimizes, GCC reports impossible null pointers inside std::vector.
+    target_compile_options(ballast_options INTERFACE -Wno-error=null-dereference)
+  endif()
 endif()
 if(BALLAST_ASSERTIONS)
   target_compile_definitions(ballast_options INTERFACE _GLIBCXX_ASSERTIONS)
@@ -65,11 +70,11 @@ endif()
 option(BALLAST_UNITY "Compile each folder as one file" ON)
 option(BALLAST_PRECOMPILE "Precompiled headers" ON)
 if(BALLAST_PRECOMPILE)
-  file(WRITE "${CMAKE_BINARY_DIR}/generated/precompiled.cpp.tmp" "// Carries the precompiled headers that all targets share.\n")
-  file(COPY_FILE "${CMAKE_BINARY_DIR}/generated/precompiled.cpp.tmp" "${CMAKE_BINARY_DIR}/generated/precompiled.cpp" ONLY_IF_DIFFERENT)
+  file(WRITE "${PROJECT_BINARY_DIR}/generated/precompiled.cpp.tmp" "// Carries the precompiled headers that all targets share.\n")
+  file(COPY_FILE "${PROJECT_BINARY_DIR}/generated/precompiled.cpp.tmp" "${PROJECT_BINARY_DIR}/generated/precompiled.cpp" ONLY_IF_DIFFERENT)
   find_package(fmt REQUIRED)
   find_package(tl-expected REQUIRED)
-  add_library(ballast_precompiled STATIC "${CMAKE_BINARY_DIR}/generated/precompiled.cpp")
+  add_library(ballast_precompiled STATIC EXCLUDE_FROM_ALL "${PROJECT_BINARY_DIR}/generated/precompiled.cpp")
   target_link_libraries(ballast_precompiled PUBLIC ballast_options fmt::fmt tl::expected)
   target_precompile_headers(ballast_precompiled PRIVATE
     <algorithm> <array> <chrono> <cmath> <cstdint> <functional> <map> <memory> <optional> <set> <span> <string>

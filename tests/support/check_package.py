@@ -71,6 +71,19 @@ def owner_problems(root, is_ours, when):
             yield f"{when}: /{name} leads to {real}"
 
 
+def content_problems(package, libraries):
+    programs, development = run("dpkg-deb", "-c", package), run("dpkg-deb", "-c", libraries)
+    for name in ("doc/ballast/README.md", "doc/ballast/docs/install.md", "doc/ballast/examples/embed/main.cpp", "ballast/ganeti/office.data",
+                 "zsh/vendor-completions/_ballast"):
+        if f"./usr/share/{name}" not in programs:
+            yield f"the package lacks /usr/share/{name}"
+    for part in ("libballast_core.a", "usr/include/ballast/", "BallastConfig.cmake"):
+        if part in programs or part not in development:
+            yield f"{part} must be in the development package only"
+    if "TAKES OVER" not in run("dpkg-deb", "-f", package, "Description"):
+        yield "the description does not say that the package takes over the htools names"
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     if not shutil.which("dpkg-shlibdeps"):
@@ -81,6 +94,8 @@ def main():
         folder = pathlib.Path(name)
         run("cpack", "-G", "DEB", "-B", folder, "--config", build / "CPackConfig.cmake", cwd=folder)
         (package,) = folder.glob("ballast_*.deb")
+        (libraries,) = folder.glob("libballast-dev_*.deb")
+        problems += content_problems(package, libraries)
         if shutil.which("lintian"):
             problems += [line for line in run("lintian", "--fail-on", "none", package).splitlines() if line.startswith("E:")]
         root = Root(folder / "root")
