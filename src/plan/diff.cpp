@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/diff.hpp"
 #include "ballast/core/contains.hpp"
+#include "equivalence.hpp"
 
 #include <algorithm>
 
 namespace ballast::plan {
 namespace {
 
-bool is_same_step(const Step& a, const Step& b) {
-  return a.action == b.action && a.subject == b.subject && a.targets == b.targets &&
-         a.from == b.from && a.to == b.to && a.before == b.before && a.after == b.after;
-}
-
-/// The same where only what stands around them differs.
+/// The same action on the same objects, whatever the surrounding state.
 bool is_alike(const Step& a, const Step& b) {
   return a.action == b.action && a.subject == b.subject && a.targets == b.targets &&
-         a.from == b.from && a.to == b.to;
+         equivalent(a.from, b.from) && equivalent(a.to, b.to);
+}
+
+bool is_same_step(const Step& a, const Step& b) {
+  return is_alike(a, b) && equivalent(a.before, b.before) && equivalent(a.after, b.after);
 }
 
 using Same = bool (*)(const Step&, const Step&);

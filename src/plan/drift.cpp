@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/drift.hpp"
 #include "ballast/core/contains.hpp"
+#include "equivalence.hpp"
 
 #include <algorithm>
 #include <array>
@@ -22,7 +23,7 @@ Index index_of(const Value& value) {
 
 void compare(const std::string& name, const std::string& figure, const Value& planned,
              const Value& found, std::vector<Drift>& drifts) {
-  if (planned == found) return;
+  if (equivalent(planned, found)) return;
   const auto* planned_map = planned.get<ValueMap>();
   const auto* found_map = found.get<ValueMap>();
   // A gauge is one figure.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/match.hpp"
 #include "ballast/core/contains.hpp"
+#include "equivalence.hpp"
 
 #include <fmt/format.h>
 
@@ -30,28 +31,54 @@ const Step& step_of(const Plan& plan, int number) {
   return plan.steps[static_cast<std::size_t>(number) - 1];
 }
 
-/// What a wait asks for, without what was seen and how long it takes.
-bool is_same_wait(const Wait& a, const Wait& b) {
-  return a.step == b.step && a.gate == b.gate && a.text == b.text && a.required == b.required;
+/// Compares what two waits ask for. Their texts, observations and durations do not count.
+bool is_same_wait(const Wait& stored, const Wait& today, bool is_same_release) {
+  // A requirement that is a string can be a sentence, which another release may word differently.
+  const bool is_prose =
+      !is_same_release && stored.required.is_string() && today.required.is_string();
+  return stored.step == today.step && stored.gate == today.gate &&
+         (is_prose || is_preserved(stored.required, today.required));
 }
 
-/// Parts of two steps on one snapshot that differ. Texts for people and commands do not count.
-std::vector<std::string_view> differing_parts(const Step& a, const Step& b) {
+bool is_same_change(const Change& stored, const Change& today) {
+  return stored.path == today.path && equivalent(stored.from, today.from) &&
+         equivalent(stored.to, today.to);
+}
+
+/// Commands may improve from one release to the next, and the first release wrote none.
+bool has_same_gates(const Step& stored, const Step& today, bool is_same_release) {
+  return !is_same_release || stored.done_when.empty() ||
+         std::ranges::equal(stored.done_when, today.done_when, {}, &Gate::command, &Gate::command);
+}
+
+/// The parts in which a stored step differs from today's step on the same snapshot. Prose does not
+/// count, nor does a key that the stored step lacks, because a later release may have added it.
+std::vector<std::string_view> differing_parts(const Step& stored, const Step& today,
+                                              bool is_same_release) {
   std::vector<std::string_view> parts;
-  const auto hold = [&](bool is_same, std::string_view word) {
-    if (!is_same) parts.push_back(word);
+  const auto require = [&](bool is_same, std::string_view part) {
+    if (!is_same) parts.push_back(part);
   };
-  hold(a.phase == b.phase, "phase");
-  hold(a.targets == b.targets, "targets");
-  hold(a.from == b.from && a.to == b.to, "place");
-  hold(a.changes == b.changes, "changes");
-  hold(std::ranges::equal(a.waits_for, b.waits_for, is_same_wait), "waits");
-  hold(a.done_when == b.done_when, "gates");
-  hold(a.cost.bytes == b.cost.bytes, "bytes");
-  hold(a.before == b.before && a.after == b.after, "figures");
-  hold(a.substeps == b.substeps, "substeps");
+  const auto is_same = [&](const Wait& a, const Wait& b) {
+    return is_same_wait(a, b, is_same_release);
+  };
+  const bool is_added_later = !is_same_release && stored.changes.empty();
+  require(stored.phase == today.phase, "phase");
+  require(stored.targets == today.targets, "targets");
+  require(is_preserved(stored.from, today.from) && is_preserved(stored.to, today.to), "placement");
+  require(is_added_later || std::ranges::equal(stored.changes, today.changes, is_same_change),
+          "changes");
+  require(std::ranges::equal(stored.waits_for, today.waits_for, is_same), "waits");
+  require(has_same_gates(stored, today, is_same_release), "completion checks");
+  require(stored.cost.bytes == today.cost.bytes || (!is_same_release && !stored.cost.bytes),
+          "bytes");
+  require(is_preserved(stored.before, today.before) && is_preserved(stored.after, today.after),
+          "values");
+  require(std::ranges::equal(stored.substeps, today.substeps, is_preserved), "substeps");
   return parts;
 }
+
+bool is_of_one_release(const Plan& a, const Plan& b) { return a.tool_version == b.tool_version; }
 
 /// Targets of today's step that the plan's lacks: some of the plan's may be done, none may be new.
 std::vector<std::string> new_targets(const Step& planned, const Step& today) {
@@ -80,7 +107,8 @@ void find_disorder(const Plan& planned, const Plan& today, const Match& match,
     if (!is_strict && step_of(today, pair.today).phase == step_of(today, last.today).phase)
       continue;
     problems.push_back(other_state(
-        pair.planned, fmt::format("comes after step {}, and is done before it", last.planned)));
+        pair.planned,
+        fmt::format("is planned after step {}, but would now run before it", last.planned)));
   }
 }
 
@@ -91,11 +119,13 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
     const Step& step = step_of(planned, pair.planned);
     const Step& now = step_of(today, pair.today);
     if (const auto names = new_targets(step, now); !names.empty()) {
-      problems.push_back(other_state(
-          step.n, fmt::format("is done to {} too, which is not planned", fmt::join(names, ", "))));
-    } else if (const auto parts = differing_parts(step, now); is_strict && !parts.empty()) {
       problems.push_back(
-          other_state(step.n, fmt::format("is not what is planned on this snapshot: other {}",
+          other_state(step.n, fmt::format("now also affects {}, which the plan does not include",
+                                          fmt::join(names, ", "))));
+    } else if (const auto parts = differing_parts(step, now, is_of_one_release(planned, today));
+               is_strict && !parts.empty()) {
+      problems.push_back(
+          other_state(step.n, fmt::format("differs from the current plan for this snapshot in: {}",
                                           fmt::join(parts, ", "))));
     }
   }
@@ -105,15 +135,17 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
 void find_other_waits(const Plan& planned, const Plan& today, std::vector<StepProblem>& problems) {
   if (!is_of_one_snapshot(planned, today) || !problems.empty()) return;
   const auto differ =
-      std::ranges::mismatch(planned.steps, today.steps, [](const Step& a, const Step& b) {
-        return key_of(a) == key_of(b) && (!is_wait(a) || differing_parts(a, b).empty());
+      std::ranges::mismatch(planned.steps, today.steps, [&](const Step& a, const Step& b) {
+        return key_of(a) == key_of(b) &&
+               (!is_wait(a) || differing_parts(a, b, is_of_one_release(planned, today)).empty());
       });
   if (differ.in1 == planned.steps.end() && differ.in2 == today.steps.end()) return;
   const int at =
       differ.in1 == planned.steps.end() ? static_cast<int>(planned.steps.size()) : differ.in1->n;
-  problems.push_back(other_state(at, differ.in2 == today.steps.end()
-                                         ? "is no part of what is planned on this snapshot"
-                                         : "on this snapshot comes here: " + name_of(*differ.in2)));
+  problems.push_back(
+      other_state(at, differ.in2 == today.steps.end()
+                          ? "is not in the current plan for this snapshot"
+                          : "the current plan has a different step here: " + name_of(*differ.in2)));
 }
 
 std::string list_text(const std::vector<int>& steps) {
@@ -198,12 +230,12 @@ Match match_plans(const Plan& planned, const Plan& today) {
 std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, const Match& match) {
   std::vector<StepProblem> problems;
   for (const int step : match.dropped) {
-    problems.push_back(
-        other_state(step, "is no part of what is left today: made out of order, or not needed"));
+    problems.push_back(other_state(
+        step, "is not among the remaining steps: it ran out of order, or is no longer needed"));
   }
   if (is_of_one_snapshot(planned, today)) {
     for (const int step : match.made)
-      problems.push_back(other_state(step, "is no part of what is planned on this snapshot"));
+      problems.push_back(other_state(step, "is not in the current plan for this snapshot"));
   }
   if (planned.steps.empty()) return problems;
   find_disorder(planned, today, match, problems);
@@ -222,9 +254,9 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
       break;
     }
     const Step& step = step_of(today, added);
-    problems.push_back(
-        other_state(before, fmt::format("today this is done too, and is not planned: {} ({})",
-                                        name_of(step), step.reason.text)));
+    problems.push_back(other_state(
+        before, fmt::format("the operator would now also run a step that the plan lacks: {} ({})",
+                            name_of(step), step.reason.text)));
   }
   find_other_waits(planned, today, problems);
   std::ranges::stable_sort(problems, {}, &StepProblem::step);
@@ -235,13 +267,13 @@ Plan rest_of(const Plan& planned, Plan today) {
   const Match match = match_plans(planned, today);
   today.notes.push_back(
       {"RESUMED", match.made.empty()
-                      ? "no step is made yet"
-                      : "steps made already, or not needed any more: " + list_text(match.made)});
+                      ? "no step has run yet"
+                      : "steps that are done or no longer needed: " + list_text(match.made)});
   if (!match.dropped.empty()) {
     today.warnings.push_back(
         {"NO_LONGER",
          Severity::Warning,
-         "steps of the plan that are no part of what is left: " + list_text(match.dropped),
+         "planned steps that are not among the remaining steps: " + list_text(match.dropped),
          {},
          {}});
   }

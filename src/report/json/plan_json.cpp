@@ -3,6 +3,7 @@
 
 #include "ballast/plan/shape.hpp"
 
+#include "number_spelling.hpp"
 #include "parse.hpp"
 #include "plan_value.hpp"
 #include "text.hpp"
@@ -25,16 +26,25 @@ Result<ReadPlan> plan_from_json(std::string_view text, const std::string& file) 
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
     return fail("empty: expected a plan in JSON", {file, 1, 1});
   }
-  const auto document = parse_json(text, file);
+  auto document = parse_json(text, file);
   if (!document) return fail(document.error());
+  // A tool such as jq may have respelled the numbers, which is not an edit.
+  const auto is_sealed = [](const Value& value) {
+    const Value* seal = value.find("seal");
+    return seal != nullptr && *seal == Value(seal_of(value));
+  };
+  bool seal_holds = is_sealed(*document);
+  if (!seal_holds) {
+    restore_number_spelling(*document);
+    seal_holds = is_sealed(*document);
+  }
   auto plan = plan_from_value(*document);
   if (!plan) return fail(plan.error().message, locate(text, file, plan.error().path));
   if (const auto flaws = plan::find_flaws(*plan); !flaws.empty()) {
     const Path path = path_of(flaws.front());
     return fail(to_string(path) + ": " + flaws.front().text, locate(text, file, path));
   }
-  const Value* seal = document->find("seal");
-  return ReadPlan{std::move(*plan), seal != nullptr && *seal == Value(seal_of(*document))};
+  return ReadPlan{std::move(*plan), seal_holds};
 }
 
 namespace {

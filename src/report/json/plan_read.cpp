@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/version.hpp"
 #include "plan_fields.hpp"
 #include "plan_value.hpp"
 #include "text.hpp"
@@ -8,8 +10,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <limits>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace ballast::report {
@@ -39,6 +43,8 @@ class Reader {
   static constexpr bool kReads = true;
 
   std::string_view system_key;
+  /// If set, unknown keys are collected here instead of being errors.
+  std::set<std::string>* unknown_keys = nullptr;
 
   Reader(const Value& value, Path path, std::optional<FieldError>& error)
       : path_(std::move(path)), error_(error), map_(value.get<ValueMap>()) {
@@ -78,6 +84,12 @@ class Reader {
   }
   void expect_no_other_keys() {
     if (error_) return;
+    if (unknown_keys != nullptr) {
+      for (const auto& entry : *map_) {
+        if (!contains(known_, entry.first)) unknown_keys->insert(quoted(entry.first));
+      }
+      return;
+    }
     const auto other = std::ranges::find_if(
         *map_, [&](const auto& entry) { return !contains(known_, entry.first); });
     if (other == map_->end()) return;
@@ -182,6 +194,7 @@ class Reader {
   void read(const Value& value, T& fields) {
     Reader reader(value, path_, error_);
     reader.system_key = system_key;
+    reader.unknown_keys = unknown_keys;
     if (error_) return;
     describe(reader, fields);
     reader.expect_no_other_keys();
@@ -211,6 +224,20 @@ std::optional<FieldError> kind_error(const Value& document) {
   return unlike("version", kPlanVersion);
 }
 
+std::vector<std::int64_t> release_numbers(std::string_view version) {
+  std::vector<std::int64_t> numbers;
+  for (const std::string_view part : split(version, '.'))
+    std::from_chars(part.data(), part.data() + part.size(), numbers.emplace_back());
+  return numbers;
+}
+
+/// Only a later release can have added keys. In any other plan an unknown key is a mistake.
+bool is_from_later_release(const Value& document) {
+  const Value* version = document.find("tool_version");
+  const auto* text = version == nullptr ? nullptr : version->get<std::string>();
+  return text != nullptr && release_numbers(*text) > release_numbers(kVersion);
+}
+
 }  // namespace
 
 tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
@@ -218,6 +245,8 @@ tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
   plan::Plan plan;
   if (!error) {
     Reader reader(document, {}, error);
+    std::set<std::string> unknown_keys;
+    if (is_from_later_release(document)) reader.unknown_keys = &unknown_keys;
     std::string text;
     int version = 0;
     reader.required("kind", text);
@@ -226,6 +255,15 @@ tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
     reader.required("seal", text);
     describe(reader, plan);
     reader.expect_no_other_keys();
+    if (!unknown_keys.empty()) {
+      plan.warnings.push_back(
+          {"LATER_RELEASE",
+           plan::Severity::Warning,
+           fmt::format("Ballast {} wrote this plan, and release {} ignores these keys: {}.",
+                       visible(plan.tool_version), kVersion, fmt::join(unknown_keys, ", ")),
+           {},
+           {}});
+    }
   }
   if (error) return tl::unexpected<FieldError>(std::move(*error));
   return plan;

@@ -140,6 +140,37 @@ TEST_CASE("on another snapshot steps keep the order of their phases, and take in
     CHECK(problems_of().empty());
     today.steps[1].targets = {{"pod", "f", ""}};
     REQUIRE(problems_of().size() == 1);
-    CHECK(problems_of()[0].problem.text == "is done to f too, which is not planned");
+    CHECK(problems_of()[0].problem.text == "now also affects f, which the plan does not include");
+  }
+}
+
+TEST_CASE("a stored step is compared without prose, key order, number spelling and later keys") {
+  using ballast::Value;
+  Plan stored = plan_of({{"restart", "a"}});
+  stored.steps[0].after = Value::map().set("pods", 3).set("ready", 2);
+  stored.steps[0].waits_for.emplace_back().text = "old wording";
+  stored.steps[0].done_when = {{"old wording", "old command"}};
+  Plan today = stored;
+  today.steps[0].after = Value::map().set("ready", 2.0).set("added", true).set("pods", 3);
+  today.steps[0].waits_for[0].text = "new wording";
+  today.steps[0].done_when[0].text = "new wording";
+  const auto problems = [&] {
+    return mismatches(stored, today, match_plans(stored, today)).size();
+  };
+  CHECK(problems() == 0);
+
+  SUBCASE("a changed value counts") {
+    today.steps[0].after.set("pods", 4);
+    CHECK(problems() == 1);
+  }
+  SUBCASE("a key that is gone counts") {
+    today.steps[0].after = Value::map().set("pods", 3);
+    CHECK(problems() == 1);
+  }
+  SUBCASE("a changed completion check counts only within one release") {
+    today.steps[0].done_when[0].command = "new command";
+    CHECK(problems() == 1);
+    today.tool_version = "9.0.0";
+    CHECK(problems() == 0);
   }
 }

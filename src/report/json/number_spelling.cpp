@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "number_spelling.hpp"
+
+#include <array>
+#include <cmath>
+#include <cstdint>
+#include <string_view>
+
+#include "ballast/core/contains.hpp"
+
+namespace ballast::report {
+namespace {
+
+/// All numbers below these keys are real numbers.
+constexpr auto kRealKeys = std::to_array<std::string_view>(
+    {"score", "score_after", "gain", "max-cpu", "min-disk", "min-gain", "min-gain-limit",
+     "min-score", "stop-at", "search", "move-price", "data-price", "rate", "minimal-resources",
+     "target-resources"});
+
+/// The keys of these maps are users' names, which may equal a key above.
+constexpr auto kNamedSections = std::to_array<std::string_view>({"before", "after", "objects"});
+
+enum class Spelling { ByKey, Integer, Real };
+
+void respell(Value& value, Spelling spelling) {
+  constexpr double kLargestExactInteger = 0x1p53;
+  if (auto* map = value.get<ValueMap>()) {
+    for (auto& [key, item] : *map) {
+      Spelling inner = spelling;
+      if (spelling == Spelling::ByKey && contains(kRealKeys, key)) inner = Spelling::Real;
+      if (spelling == Spelling::ByKey && contains(kNamedSections, key)) inner = Spelling::Integer;
+      respell(item, inner);
+    }
+  } else if (auto* list = value.get<ValueList>()) {
+    for (Value& item : *list) respell(item, spelling);
+  } else if (const auto* integer = value.get<std::int64_t>()) {
+    if (spelling == Spelling::Real) value = static_cast<double>(*integer);
+  } else if (const auto* real = value.get<double>()) {
+    const bool is_whole = std::trunc(*real) == *real && std::abs(*real) <= kLargestExactInteger;
+    if (spelling != Spelling::Real && is_whole) value = static_cast<std::int64_t>(*real);
+  }
+}
+
+}  // namespace
+
+void restore_number_spelling(Value& plan) { respell(plan, Spelling::ByKey); }
+
+}  // namespace ballast::report
