@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "site.hpp"
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 
 #include "ballast/core/contains.hpp"
@@ -89,7 +89,7 @@ Result<std::vector<Setting>> site_settings(std::string_view tool, const std::vec
   }
   const auto file = site_file(config_file);
   if (!file) return settings;
-  const auto text = read_file(*file);
+  const auto text = read_input(*file);
   if (!text) return fail(text.error());
   auto from_file = read_site_settings(*text, *file, tool, own);
   if (!from_file) return fail(from_file.error());

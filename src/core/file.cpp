@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <bit>
 #include <cerrno>
 #include <climits>
 #include <csignal>
@@ -60,12 +61,13 @@ bool is_input(const std::string& path) {
          inputs().files.contains({status.st_dev, status.st_ino});
 }
 
-tl::expected<std::string, FileError> read_all(int fd) {
+tl::expected<std::string, FileError> read_all(int fd, std::size_t max_bytes) {
   std::string content;
   struct stat status {};
   if (::fstat(fd, &status) == 0) {
     if (S_ISDIR(status.st_mode)) return failure(EISDIR);
     note_input(status);
+    if (std::cmp_greater(status.st_size, max_bytes)) return failure(EFBIG);
     if (status.st_size > 0) content.reserve(static_cast<std::size_t>(status.st_size) + 1);
   }
   std::array<char, 1U << 16U>
@@ -74,6 +76,10 @@ tl::expected<std::string, FileError> read_all(int fd) {
     const ssize_t count = ::read(fd, buffer.data(), buffer.size());
     if (count == 0) return content;
     if (count > 0) {
+      if (std::cmp_greater(count, max_bytes - content.size())) return failure(EFBIG);
+      // Powers of two keep the peak at 1.5 times the limit, whatever sizes a pipe delivers.
+      const std::size_t needed = content.size() + static_cast<std::size_t>(count);
+      if (needed > content.capacity()) content.reserve(std::bit_ceil(needed));
       content.append(buffer.data(), static_cast<std::size_t>(count));
     } else if (errno != EINTR) {
       return failure(errno);
@@ -262,27 +268,33 @@ bool is_writable_or_new(const std::string& path) {
   return ::access(path.c_str(), W_OK) == 0 || errno == ENOENT;
 }
 
-Error worded(const std::string& path, const FileError& error) {
-  return Error{error.is_input       ? "was read in this run: an input is not written over"
+}  // namespace
+
+Error describe_file_error(const std::string& path, const FileError& error) {
+  return Error{!error.cause.empty() ? error.cause
+               : error.is_input     ? "was read in this run: an input is not written over"
                : error.is_directory ? "is a directory, not a file"
                                     : std::strerror(error.error_number),
                Place{path == "-" ? "standard input" : path, 0, 0}, Fault::Input};
 }
 
-}  // namespace
-
 void guard_inputs() { inputs().is_guarded = true; }
 
-tl::expected<std::string, FileError> read_file_raw(const std::string& path) {
-  if (path == "-") return read_all(STDIN_FILENO);
+tl::expected<std::string, FileError> read_file_up_to(const std::string& path,
+                                                     std::size_t max_bytes) {
+  if (path == "-") return read_all(STDIN_FILENO, max_bytes);
   const Descriptor fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (fd.get() < 0) return failure(errno);
-  return read_all(fd.get());
+  return read_all(fd.get(), max_bytes);
+}
+
+tl::expected<std::string, FileError> read_file_raw(const std::string& path) {
+  return read_file_up_to(path, std::string().max_size());
 }
 
 Result<std::string> read_file(const std::string& path) {
   auto content = read_file_raw(path);
-  if (!content) return fail(worded(path, content.error()));
+  if (!content) return fail(describe_file_error(path, content.error()));
   return std::move(*content);
 }
 
@@ -303,7 +315,7 @@ tl::expected<void, FileError> write_file_raw(const std::string& path, std::strin
 
 Status write_file(const std::string& path, std::string_view content) {
   const auto written = write_file_raw(path, content);
-  if (!written) return fail(worded(path, written.error()));
+  if (!written) return fail(describe_file_error(path, written.error()));
   return {};
 }
 

@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/kube/object.hpp"
 
 namespace ballast::kube {
@@ -52,7 +52,7 @@ Result<std::vector<Tree>> parse_documents(std::string_view text, const std::stri
 }
 
 Result<std::vector<Tree>> load_documents(const std::string& path) {
-  auto text = read_file(path);
+  auto text = read_input(path);
   if (!text) return fail(text.error());
   return parse_documents(*text, path == "-" ? "standard input" : path);
 }

@@ -3,7 +3,7 @@
 #include "ballast/cli/option_makers.hpp"
 #include "ballast/cli/plan_output.hpp"
 #include "ballast/cli/run_main.hpp"
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/delivery/plan_check.hpp"
@@ -110,7 +110,7 @@ class Run {
   }
 
   int run(const std::string& command) {
-    const auto text = read_file(file_);
+    const auto text = read_input(file_);
     if (!text) return failure(text.error());
     const auto read = report::plan_from_json(*text, file_ == "-" ? "standard input" : file_);
     if (!read) return failure(read.error());

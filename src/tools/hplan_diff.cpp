@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_diff.hpp"
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
@@ -78,7 +78,7 @@ class Differ {
   ganeti::cli::OrExit<Side> read(const std::string& file) {
     std::error_code ignored;
     if (std::filesystem::is_directory(file, ignored)) return state(file);
-    const auto text = read_file(file);
+    const auto text = read_input(file);
     if (!text) return tl::unexpected(failure(text.error()));
     const auto first = text->find_first_not_of(" \t\r\n");
     const bool is_json = first != std::string::npos && (*text)[first] == '{';

@@ -13,7 +13,8 @@ namespace ballast {
 struct FileError {
   int error_number = 0;  ///< errno
   bool is_directory = false;
-  bool is_input = false;  ///< refused: the file was read in this run (see guard_inputs)
+  bool is_input = false;   ///< refused: the file was read in this run (see guard_inputs)
+  std::string cause = {};  ///< If not empty, the content was rejected, and this says why.
 };
 
 /// From now on every regular file that is read is an input, and no input is written over, whatever
@@ -26,6 +27,13 @@ Result<std::string> read_file(const std::string& path);
 
 /// As read_file, for callers with words of their own.
 tl::expected<std::string, FileError> read_file_raw(const std::string& path);
+
+/// Like read_file_raw, but fails with EFBIG as soon as the file exceeds `max_bytes`.
+tl::expected<std::string, FileError> read_file_up_to(const std::string& path,
+                                                     std::size_t max_bytes);
+
+/// The error as a message that names the file.
+Error describe_file_error(const std::string& path, const FileError& error);
 
 /// Replaces the file's content. A regular file (links followed, a dangling one's target is made;
 /// owner and mode kept, set-uid and set-gid dropped) is written without a name or beside its final

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/write.hpp"
@@ -68,7 +68,7 @@ bool is_saved_input(const std::string& path) {
 
 Result<SavedInput> read_saved_input(const std::string& directory) {
   const std::string path = (std::filesystem::path(directory) / kSavedIndex).string();
-  const auto text = read_file(path);
+  const auto text = read_input(path);
   if (!text) {
     return fail(fmt::format("cannot read {}: expected a file, or a directory written by kubectl "
                             "ballast --save",

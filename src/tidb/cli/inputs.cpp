@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "inputs.hpp"
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 
 #include <string>
 #include <utility>
@@ -25,7 +25,7 @@ std::optional<Error> read_files(Settings& settings) {
                              {&settings.nodes, &load.nodes},
                              {&settings.volumes, &load.volumes}}) {
     for (const std::string& file : *files) {
-      auto text = read_file(file);
+      auto text = read_input(file);
       if (!text) return text.error();
       into->push_back({file == "-" ? "(standard input)" : file, std::move(*text)});
     }

@@ -89,7 +89,16 @@ def explained_in_between(case, reference, ours):
     return mine[:same] + mine[same + len(block):] == theirs and all(EXPLANATION.fullmatch(line) for line in block)
 
 
+def utilization_error_has_a_position(case, reference, ours):
+    """Only the line of the error differs."""
+    theirs = re.compile(rb"Error: can't parse utilisation data: .*\n")
+    mine = re.compile(rb"\w+: broken:\d+:1: .*\n")
+    streams = ((reference.stdout, ours.stdout), (reference.stderr, ours.stderr))
+    return reference.status == ours.status == 1 and all(theirs.sub(b"ERROR", r) == mine.sub(b"ERROR", o) for r, o in streams)
+
+
 DIFFERENCES = [
+    Difference("an error in a utilization file names the file and line", "htools names neither", utilization_error_has_a_position),
     Difference("the reference does not end within the time limit",
                "tiers of a size that shrinks in thousands of steps; nothing is compared", reference_takes_too_long),
     Difference("an explanation under -v",

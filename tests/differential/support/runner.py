@@ -15,6 +15,14 @@ TIME_LIMIT = 120
 NICE = ["nice", "-n", "10"]
 
 
+def cleaned(content, is_utilization):
+    content = content.removeprefix(b"\xef\xbb\xbf").replace(b"\r\n", b"\n")
+    if is_utilization:
+        return b"".join(b" ".join(line.split()) + b"\n" for line in content.split(b"\n") if line.strip())
+    is_snapshot = b"|" in content.partition(b"\n")[0] and b"{" not in content[:2]
+    return b"\n".join(line.rstrip(b" \t\r") for line in content.split(b"\n")) if is_snapshot else content
+
+
 @dataclasses.dataclass
 class Case:
     tool: str
@@ -39,6 +47,11 @@ class Case:
 
     def contents(self):
         return {name: f if isinstance(f, bytes) else f.render() for name, f in self.files.items()}
+
+    def for_reference(self):
+        """The case with clean files: htools rejects or misreads what editors add, and ours must give the result of the clean file."""
+        utilization = {option[1] for option in self.words if option[0] == "-U" and len(option) > 1}
+        return dataclasses.replace(self, files={name: cleaned(content, name in utilization) for name, content in self.contents().items()})
 
     def for_ours(self):
         """The case as ours sees it."""
@@ -79,7 +92,7 @@ class Pair:
         self.scratch.cleanup()
 
     def run_reference(self, case):
-        return execute(self.links / case.tool, case)
+        return execute(self.links / case.tool, case.for_reference())
 
     def run(self, case):
         return self.run_reference(case), execute(self.ours / case.tool, case.for_ours())

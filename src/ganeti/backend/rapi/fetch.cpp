@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "ballast/core/input.hpp"
 #include "ballast/core/utf8.hpp"
 #include "ballast/ganeti/backend/json/json.hpp"
 #include "ballast/ganeti/backend/rapi/rapi.hpp"
@@ -16,7 +17,7 @@ constexpr std::string_view kFileScheme = "file://";
 Result<std::string> read_saved(const std::string& folder, std::string_view name) {
   const std::string path =
       fmt::format("{}{}{}.json", folder, folder.empty() || folder.ends_with('/') ? "" : "/", name);
-  auto content = read_file_raw(path);
+  auto content = read_input_raw(path);
   if (!content) return fail(file_error_text(path, content.error()));
   if (first_invalid_utf8(*content) != std::string_view::npos)
     return fail(fmt::format("{}: {}", path, json::kBadBytes));

@@ -16,7 +16,9 @@ std::vector<std::string_view> split_lines(std::string_view content) {
   std::vector<std::string_view> lines;
   while (!content.empty()) {
     const std::size_t end = content.find('\n');
-    lines.push_back(content.substr(0, end));
+    // No Ganeti name or tag ends in a space. Keeping one would silently disable a cluster tag.
+    const std::string_view line = content.substr(0, end);
+    lines.push_back(line.substr(0, line.find_last_not_of(" \t\r") + 1));
     if (end == std::string_view::npos) break;
     content.remove_prefix(end + 1);
   }

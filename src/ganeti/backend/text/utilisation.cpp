@@ -9,6 +9,20 @@
 #include "rows.hpp"
 
 namespace ballast::ganeti {
+namespace {
+
+std::vector<std::string_view> split_at_spaces(std::string_view line) {
+  constexpr std::string_view kSpaces = " \t\r";
+  std::vector<std::string_view> fields;
+  for (std::size_t begin = line.find_first_not_of(kSpaces); begin != std::string_view::npos;) {
+    const std::size_t end = line.find_first_of(kSpaces, begin);
+    fields.push_back(line.substr(begin, end - begin));
+    begin = line.find_first_not_of(kSpaces, end);
+  }
+  return fields;
+}
+
+}  // namespace
 
 Error invalid_utf8(std::string_view content, std::size_t offset, const std::string& file) {
   const std::string_view before = content.substr(0, offset);
@@ -27,19 +41,26 @@ Result<std::vector<Utilisation>> read_utilisation(std::string_view content,
     return fail(invalid_utf8(content, bad, file));
   }
   std::vector<Utilisation> entries;
-  while (!content.empty()) {
+  for (std::size_t number = 1; !content.empty(); ++number) {
     const std::size_t end = content.find('\n');
     const std::string_view line = content.substr(0, end);
     content.remove_prefix(end == std::string_view::npos ? content.size() : end + 1);
-    const std::vector<std::string_view> fields = split(line, ' ');
-    if (fields.size() != kColumns) return fail(fmt::format("Cannot parse line {}", line));
+    const std::vector<std::string_view> fields = split_at_spaces(line);
+    if (fields.empty()) continue;
+    const Place place{file, number, 1};
+    if (fields.size() != kColumns) {
+      return fail(
+          fmt::format("expected 5 columns (instance, CPU, memory, disk, network), found {}: {}",
+                      fields.size(), quoted(line)),
+          place);
+    }
     RowReader row(fields[0]);
     Utilisation entry{std::string(fields[0]), {}};
     entry.load.cpu = row.real(fields[1]);
     entry.load.mem = row.real(fields[2]);
     entry.load.disk = row.real(fields[3]);
     entry.load.net = row.real(fields[4]);
-    if (row.failed()) return fail(row.error());
+    if (row.failed()) return fail(row.error().message, place);
     entries.push_back(std::move(entry));
   }
   return entries;

@@ -5,7 +5,7 @@
 #include <sstream>
 #include <string>
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/ganeti/backend/transport/http.hpp"
 
 namespace ballast::ganeti {
@@ -24,7 +24,7 @@ std::string host_of(const std::string& url) {
 bool netrc_has(const std::string& host) {
   const char* home = std::getenv("HOME");
   if (home == nullptr) return false;
-  const auto text = read_file(std::string(home) + "/.netrc");
+  const auto text = read_input(std::string(home) + "/.netrc");
   if (!text) return false;
   std::istringstream words(*text);
   bool is_ours = false;

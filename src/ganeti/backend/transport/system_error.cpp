@@ -54,6 +54,7 @@ std::string system_error_text(int error_number) {
 }
 
 std::string file_error_text(const std::string& path, const FileError& error) {
+  if (!error.cause.empty()) return fmt::format("{}: {}", path, error.cause);
   if (error.is_input)
     return fmt::format("{}: was read in this run: an input is not written over", path);
   if (!error.is_directory)

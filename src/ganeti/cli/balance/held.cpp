@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "held.hpp"
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/plan_json.hpp"
@@ -36,7 +36,7 @@ OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& ou
   std::set<std::string> names;
   for (const std::string& path : wish.earlier_plans) {
     if (wish.keep_seconds && is_older_than(path, *wish.keep_seconds)) continue;
-    const auto text = read_file_raw(path);
+    const auto text = read_input_raw(path);
     if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
     const auto read = report::plan_from_json(*text, path);
     if (!read) return tl::unexpected(output.fail_at(read.error()));

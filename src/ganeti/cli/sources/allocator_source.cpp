@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/sources/allocator_source.hpp"
+#include "ballast/core/input.hpp"
 
 #include <fmt/format.h>
 
@@ -55,14 +56,14 @@ Exit refuse_request(const std::string& message, const RequestReading& how, Outpu
 
 OrExit<IallocatorDocument> read_request_file(const std::string& path, const LoadSettings& load,
                                              const RequestReading& how, Output& output) {
-  auto text = read_file_raw(path);
+  auto text = read_input_raw(path);
   if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
   return read_document(std::move(*text), path, load, load.static_kvm_memory, how, output);
 }
 
 OrExit<Snapshot> read_request_source(const std::string& path, const LoadSettings& load,
                                      Output& output) {
-  auto text = read_file_raw(path);
+  auto text = read_input_raw(path);
   if (!text) {
     return tl::unexpected(
         fail_on_loading(Error{file_error_text(path, text.error()), {}, Fault::Input}, output));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/sources/live_source.hpp"
 
-#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/ganeti/backend/rapi/rapi.hpp"
 
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ Result<HttpOptions> rapi_options(const SourceSettings& source) {
   HttpOptions options = http_options(source);
   options.uses_netrc = true;
   if (source.rapi_user_file) {
-    const auto text = read_file(*source.rapi_user_file);
+    const auto text = read_input(*source.rapi_user_file);
     if (!text) return fail(text.error());
     std::istringstream words(*text);
     if (!(words >> options.user >> options.password)) {

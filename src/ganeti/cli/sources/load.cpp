@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/sources/load.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 
 #include "added_nodes.hpp"
@@ -24,7 +25,7 @@ namespace ballast::ganeti::cli {
 namespace {
 
 OrExit<std::vector<Utilisation>> load_utilisation_file(const std::string& path, Output& output) {
-  const auto content = read_file_raw(path);
+  const auto content = read_input_raw(path);
   if (!content) return tl::unexpected(output.fail_on_file(path, content.error()));
   if (first_invalid_utf8(*content) != std::string_view::npos) {
     return tl::unexpected(output.fail(invalid_bytes_line(output, path)));
@@ -202,7 +203,7 @@ OrExit<void> apply_rules(Snapshot& snapshot, const LimitSettings& limits, Output
                          Newcomers newcomers) {
   std::vector<RuleSpec> specs = rules_of_tags(snapshot.cluster, newcomers);
   for (const std::string& path : limits.rule_files) {
-    const auto text = read_file_raw(path);
+    const auto text = read_input_raw(path);
     if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
     auto rules = read_rules(*text, path);
     if (!rules) return tl::unexpected(output.fail_at(rules.error()));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/sources/monitoring.hpp"
+#include "ballast/core/input.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/json/json.hpp"
@@ -14,7 +15,7 @@ namespace {
 
 OrExit<Measurements> read_file_measurements(const std::string& path, Collector collector,
                                             Output& output) {
-  auto text = read_file_raw(path);
+  auto text = read_input_raw(path);
   if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
   auto measurements = read_monitoring_file(std::move(*text), collector);
   if (measurements) return std::move(*measurements);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "source.hpp"
 
+#include "ballast/core/input.hpp"
 #include "ballast/core/utf8.hpp"
 #include "ballast/ganeti/backend/json/json.hpp"
 #include "ballast/ganeti/backend/simulate/simulate.hpp"
@@ -14,7 +15,7 @@ namespace ballast::ganeti::cli {
 namespace {
 
 OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& load, Output& output) {
-  const auto content = read_file_raw(path);
+  const auto content = read_input_raw(path);
   if (!content)
     return tl::unexpected(
         fail_on_loading(Error{file_error_text(path, content.error()), {}}, output));

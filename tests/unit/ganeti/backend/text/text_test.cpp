@@ -177,7 +177,7 @@ TEST_CASE("read_utilisation takes five fields a line") {
   CHECK(entries->size() == 2);
   CHECK(entries->front().load == Load{1, 2, 3, 4.5});
   CHECK(read_utilisation("")->empty());
-  CHECK(read_utilisation("i1 1 2 3\n").error().message == "Cannot parse line i1 1 2 3");
-  CHECK(read_utilisation("i1 1 2 3 4 \n").error().message == "Cannot parse line i1 1 2 3 4 ");
+  CHECK(read_utilisation("\ni1 1 2 3\n").error().place.line == 2);
+  CHECK(read_utilisation("i1\t1  2 3 4 \n\n")->size() == 1);
   CHECK(read_utilisation("i1 1 2 x 4\n").error().message == "i1: cannot parse string 'x'");
 }
