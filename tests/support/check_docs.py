@@ -52,7 +52,7 @@ def main():
     env = dict(os.environ, PATH=f"{args.bin}:{os.environ['PATH']}", LC_ALL="C.UTF-8")
     env.pop("HTOOLS", None)
     count = failed = 0
-    for path in [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]:
+    for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         for number, command, expected in examples(path):
             count += 1
             done = subprocess.run(["bash", "-c", command.replace("scripts/run ", "")], cwd=ROOT, env=env, timeout=120,

@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Runs the linters on the code that CI is responsible for.
+
+tidy:   clang-tidy on every source and header changed since the last release, and on new C++ tests.
+python: ruff on new Python files, and mypy on those outside tests/.
+
+A file is new if it was added after these checks were introduced. PATH arguments narrow the selection.
+"""
+import argparse
+import json
+import os
+import pathlib
+import shlex
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+# Tests and Python files that exist in this commit predate the checks and are not linted.
+BEFORE_CHECKS = "5d5f29b4"
+# Each file in these directories has its own main(), so they cannot share a translation unit.
+PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/bench")
+# At its default depth the analyzer takes hours, mostly inside the standard library.
+SHALLOW_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=5000"]
+
+
+def git(*words: str) -> list[str]:
+    done = subprocess.run(["git", *words], capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(f"lint: git {' '.join(words)} failed. The checks need the full history.\n{done.stderr}")
+    return done.stdout.splitlines()
+
+
+def changed(base: str, kinds: str, *patterns: str) -> list[str]:
+    untracked = git("ls-files", "--others", "--exclude-standard", "--", *patterns)
+    return git("diff", "--name-only", "--no-renames", f"--diff-filter={kinds}", base, "--", *patterns) + untracked
+
+
+def last_release() -> str:
+    releases = sorted(pathlib.Path("tests/compat/releases").glob("*/commit"))
+    return os.environ.get("BALLAST_BASE") or (releases[-1].read_text().strip() if releases else BEFORE_CHECKS)
+
+
+def compiler_flags(build: pathlib.Path) -> list[str]:
+    """The include paths and definitions of all targets together."""
+    flags = {"-std=c++20": None, f"-I{pathlib.Path('tests').resolve()}": None}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"])
+        flags |= {word: None for word in words if word.startswith(("-I", "-DBALLAST_"))}
+    return list(flags)
+
+
+def unit_of(file: str) -> str:
+    """Files of one library are linted together, because most of the time goes into the headers that they share."""
+    if file.startswith(PROGRAMS):
+        return file
+    return os.path.dirname(file.replace("include/ballast/", "src/", 1))
+
+
+def tidy_unit(unit: str, files: list[str], build: pathlib.Path, flags: list[str]) -> bool:
+    # The analyzer looks into included sources only if the file's name contains "UnifiedSource".
+    joined = build / "tidy" / f"UnifiedSource-{unit.replace('/', '-')}.cpp"
+    joined.parent.mkdir(exist_ok=True)
+    joined.write_text("".join(f'#include "{pathlib.Path(file).resolve()}"\n' for file in files))
+    only = json.dumps([{"name": file} for file in files])
+    command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", f"--line-filter={only}", str(joined)]
+    done = subprocess.run([*command, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        print(f"--- {unit}\n{done.stdout or done.stderr}", flush=True)
+    return done.returncode == 0
+
+
+def lint_cpp(files: list[str], build: pathlib.Path, jobs: int) -> bool:
+    units: dict[str, list[str]] = {}
+    for file in sorted(files):
+        units.setdefault(unit_of(file), []).append(file)
+    flags = compiler_flags(build)
+    with ThreadPoolExecutor(jobs) as pool:
+        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], build, flags), units))
+    print(f"clang-tidy: {len(files)} files in {len(units)} units, of which {sum(results)} passed")
+    return all(results)
+
+
+def lint_python(files: list[str]) -> bool:
+    typed = [file for file in files if not file.startswith("tests/")]
+    commands = [["ruff", "check", "--no-cache", "--line-length=140", "--select=E,F,W,B,UP", "--target-version=py311", *files]] if files else []
+    commands += [["mypy", "--strict", f"--cache-dir={os.devnull}", *typed]] if typed else []
+    return all([subprocess.run(command, check=False).returncode == 0 for command in commands])
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"), help="a finished build")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    parser.add_argument("--all", action="store_true", help="every source and header, changed or not")
+    parser.add_argument("linter", choices=["tidy", "python"])
+    parser.add_argument("paths", nargs="*", metavar="PATH")
+    args = parser.parse_args()
+    os.chdir(git("rev-parse", "--show-toplevel")[0])
+    if args.linter == "python":
+        files = changed(BEFORE_CHECKS, "A", "*.py")
+    else:
+        sources = [f"{directory}/*.[ch]pp" for directory in ("src", "include", "examples")]
+        files = git("ls-files", *sources) if args.all else changed(last_release(), "d", *sources)
+        files += changed(BEFORE_CHECKS, "A", "tests/*.[ch]pp")
+    prefixes = tuple(args.paths) or ("",)
+    files = [file for file in files if file.startswith(prefixes) or unit_of(file).startswith(prefixes)]
+    return 0 if (lint_python(files) if args.linter == "python" else lint_cpp(files, args.build, args.jobs)) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
