@@ -6,16 +6,12 @@
 
 #include "ballast/core/numbers.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "tree_items.hpp"
 
 namespace ballast::kube {
 namespace {
 
 using doc::Tree;
-
-const std::vector<Tree>& items_of(const Tree* list) {
-  static const std::vector<Tree> kNone;
-  return list == nullptr || !list->is_list() ? kNone : list->items();
-}
 
 /// Metadata, as much of it as can be read.
 ObjectMeta meta_of(const Tree& object) {
@@ -167,6 +163,10 @@ Machine read_machine(const Tree& object, const Complain& complain) {
   machine.cpu_milli = amounts.milli(allocatable, "cpu", "status.allocatable");
   machine.memory_bytes = amounts.units(allocatable, "memory", "status.allocatable");
   machine.max_pods = amounts.units_if_any(allocatable, "pods", "status.allocatable");
+  for (const auto& [name, amount] : read_texts(allocatable)) {
+    if (name != "cpu" && name != "memory" && name != "pods")
+      machine.other_resources[name] = amounts.units(allocatable, name, "status.allocatable");
+  }
   const Tree* off = object.at({"spec", "unschedulable"});
   machine.unschedulable = off != nullptr && off->as_bool() == true;
   for (const Condition& condition : read_conditions(object.at({"status", "conditions"}))) {

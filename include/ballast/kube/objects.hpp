@@ -79,6 +79,8 @@ struct Machine {
   std::int64_t used_cpu_milli = 0;
   std::int64_t used_memory_bytes = 0;
   std::optional<std::int64_t> max_pods;
+  /// Allocatable ephemeral storage, huge pages and extended resources, in whole units.
+  std::map<std::string, std::int64_t> other_resources{};
 };
 
 /// A PodDisruptionBudget: a number of pods, or a percentage of all, which rounds up.

@@ -6,6 +6,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "pod_placement.hpp"
 
 #include <fmt/format.h>
 
@@ -251,12 +252,7 @@ class GroupsReader {
           flatten(value, key, set.shown);
         }
       }
-      if (const Tree* overlay = pod->at({"overlay", "pod", "spec"})) {
-        Placement placement = read_placement(*overlay);
-        placement.cpu_milli = set.placement.cpu_milli;
-        placement.memory_bytes = set.placement.memory_bytes;
-        set.placement = std::move(placement);
-      }
+      set.placement = group_placement(*pod, set);
       if (set.component == Component::Pd && config != nullptr) {
         const Replication replication = read_replication(*config);
         if (replication.max_replicas) spec_.max_replicas = replication.max_replicas;

@@ -46,9 +46,11 @@ class InfraReader {
   void volumes(const SourceText& source) {
     constexpr std::string_view kExpected = "PersistentVolumes were expected";
     for (const Tree& document : parse(source, kExpected)) {
-      if (text_of(document.find("kind")) == "PersistentVolume") {
+      const std::string kind = text_of(document.find("kind"));
+      data_.scheduling.add(document);
+      if (kind == "PersistentVolume") {
         volume(document);
-      } else {
+      } else if (kind != "StorageClass") {
         unknown(document, source.file, kExpected);
       }
     }
@@ -135,6 +137,13 @@ class InfraReader {
     amounts(item.find("used"), path + ".used", node.used_cpu_milli, node.used_memory_bytes);
     if (const Tree* pods = item.at({"allocatable", "pods"}))
       node.max_pods = quantity_units(pods, path + ".allocatable.pods", errors_);
+    if (const Tree* size = item.at({"allocatable", "ephemeral-storage"})) {
+      const auto bytes = [&](const Tree* amount, const char* side) {
+        return quantity_units(amount, path + side + ".ephemeral-storage", errors_).value_or(0);
+      };
+      node.other_resources["ephemeral-storage"] =
+          bytes(size, ".allocatable") - bytes(item.at({"used", "ephemeral-storage"}), ".used");
+    }
     node.taints = kube::read_taints(item.find("taints"));
     if (const Tree* list = item.find("taints"); list != nullptr && list->is_list()) {
       for (const Tree& taint : list->items())

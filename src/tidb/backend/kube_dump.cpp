@@ -47,6 +47,7 @@ class KubeReader {
   /// Whether the object has a kind at all.
   bool add(const Tree& object) {
     const std::string kind = text_of(object.find("kind"));
+    data_.scheduling.add(object);
     if (kind == "StatefulSet") stateful_set(object);
     if (kind == "Pod") pod(object);
     if (kind == "PersistentVolumeClaim") claim(object);

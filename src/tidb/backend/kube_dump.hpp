@@ -55,6 +55,7 @@ struct KubeData {
   std::vector<KubeClaim> claims;
   bool has_pods = false;
   Time newest = 0;
+  kube::SchedulingState scheduling;
 };
 KubeData read_kube(const std::vector<SourceText>& sources, Diagnostics& errors);
 
@@ -65,6 +66,7 @@ struct InfraData {
   std::vector<Volume> volumes;
   bool has_nodes = false;
   bool has_volumes = false;
+  kube::SchedulingState scheduling;
 };
 void read_nodes(const SourceText& source, InfraData& data, Diagnostics& errors);
 /// --pvs: `kubectl get pv`.

@@ -80,6 +80,9 @@ class Builder {
     live_.nodes_known = from_.infra.has_nodes;
     live_.volumes = from_.infra.volumes;
     live_.volumes_known = from_.infra.has_volumes;
+    auto scheduling = std::make_shared<kube::SchedulingState>(from_.infra.scheduling);
+    scheduling->append(from_.kube.scheduling);
+    live_.scheduling = std::move(scheduling);
     live_.phase = {};
     for (const Component c : kComponents)
       live_.phase[index_of(c)] = from_.status.components[index_of(c)].phase;

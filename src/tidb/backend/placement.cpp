@@ -1,87 +1,210 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/backend/canonical.hpp"
+#include <fmt/format.h>
 
-#include <array>
+#include <algorithm>
+#include <memory>
 #include <utility>
 
-namespace ballast::tidb {
+#include "ballast/doc/merge.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "ballast/kube/write.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "pod_placement.hpp"
 
+namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-using Op = Requirement::Op;
 
-Op op_named(const std::string& name) {
-  static const std::array<std::pair<std::string_view, Op>, 6> kNames{
-      {{"In", Op::In},
-       {"NotIn", Op::NotIn},
-       {"Exists", Op::Exists},
-       {"DoesNotExist", Op::DoesNotExist},
-       {"Gt", Op::Gt},
-       {"Lt", Op::Lt}}};
-  for (const auto& [text, op] : kNames) {
-    if (text == name) return op;
-  }
-  return Op::In;
+const std::vector<Tree>& list_items(const Tree* list) {
+  static const Tree kAbsent;
+  return (list == nullptr ? kAbsent : *list).items();
 }
 
-std::vector<Requirement> requirements(const Tree* list) {
-  std::vector<Requirement> result;
-  if (list == nullptr || !list->is_list()) return result;
-  for (const Tree& item : list->items()) {
-    Requirement requirement;
-    requirement.key = text_of(item.find("key"));
-    requirement.op = op_named(text_of(item.find("operator")));
-    if (const Tree* values = item.find("values"); values != nullptr && values->is_list()) {
-      for (const Tree& value : values->items()) requirement.values.push_back(value.text());
-    }
-    result.push_back(std::move(requirement));
-  }
-  return result;
+Placement placement_from(kube::PodRules pod) {
+  Placement placement;
+  placement.node_selector = pod.node_selector;
+  for (const kube::NodeTerm& term : pod.node_terms) placement.node_terms.push_back(term.labels);
+  for (const kube::PodTerm& term : pod.anti_affinity)
+    placement.anti_affinity.push_back(
+        {term.topology_key, term.selector.value_or(kube::Selector{})});
+  placement.tolerations = pod.tolerations;
+  placement.scheduler = pod.scheduler;
+  placement.pod = std::make_shared<const kube::PodRules>(std::move(pod));
+  return placement;
 }
 
-void read_node_affinity(const Tree& affinity, Placement& placement) {
-  const Tree* terms = affinity.at(
-      {"nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms"});
-  if (terms == nullptr || !terms->is_list()) return;
-  for (const Tree& term : terms->items()) {
-    placement.node_terms.push_back(requirements(term.find("matchExpressions")));
+/// `holder` has `requests` and `limits`, either directly or below `resources`, and may be null.
+Tree container_with(std::string_view name, const Tree* holder) {
+  Tree container = Tree::map({{"name", kube::text(name)}});
+  if (holder != nullptr && holder->find("resources") != nullptr) holder = holder->find("resources");
+  for (const char* key : {"requests", "limits"}) {
+    const Tree* amounts = holder == nullptr ? nullptr : holder->find(key);
+    if (amounts == nullptr || !amounts->is_map()) continue;
+    Tree kept = *amounts;
+    kept.erase("storage");  // This is the size of the data volume.
+    doc::map_at(container, "resources").set(key, std::move(kept));
   }
+  return container;
 }
 
-void read_anti_affinity(const Tree& affinity, Placement& placement) {
-  const Tree* terms =
-      affinity.at({"podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"});
-  if (terms == nullptr || !terms->is_list()) return;
-  for (const Tree& term : terms->items()) {
-    AntiAffinity anti;
-    anti.topology_key = text_of(term.find("topologyKey"));
-    for (auto& [key, value] : kube::read_texts(term.at({"labelSelector", "matchLabels"}))) {
-      anti.selector.push_back({key, Op::In, {value}});
+/// A patch changes the container of the same name, or adds a container.
+Tree patched_containers(std::vector<Tree> containers, const Tree* patches) {
+  for (const Tree& patch : list_items(patches)) {
+    const auto same = std::ranges::find_if(containers, [&](const Tree& container) {
+      return text_at(container, {"name"}) == text_at(patch, {"name"});
+    });
+    if (same == containers.end()) {
+      containers.push_back(patch);
+      continue;
     }
-    for (Requirement& r : requirements(term.at({"labelSelector", "matchExpressions"}))) {
-      anti.selector.push_back(std::move(r));
-    }
-    placement.anti_affinity.push_back(std::move(anti));
+    std::vector<Tree> ports = list_items(same->find("ports"));
+    for (const Tree& port : list_items(patch.find("ports"))) ports.push_back(port);
+    *same = doc::merged(*same, patch);
+    if (same->is_map()) same->set("ports", Tree::list(std::move(ports)));
   }
+  return Tree::list(std::move(containers));
+}
+
+/// The ports become host ports if the pod uses the host network.
+Tree with_ports(Tree container, std::initializer_list<std::int64_t> numbers) {
+  Tree ports = Tree::list();
+  for (const std::int64_t number : numbers)
+    ports.items().push_back(Tree::map({{"containerPort", Tree::integer(number)}}));
+  container.set("ports", std::move(ports));
+  return container;
+}
+
+Tree main_container(Component component, const Tree& resources, bool has_status_port) {
+  Tree container = container_with(name_of(component), &resources);
+  if (component == Component::Pd) return with_ports(std::move(container), {2379, 2380});
+  if (component == Component::Tidb) return with_ports(std::move(container), {4000, 10080});
+  return has_status_port ? with_ports(std::move(container), {20160, 20180})
+                         : with_ports(std::move(container), {20160});
+}
+
+std::vector<Tree> v1_containers(const Tree& spec, Component component) {
+  std::vector<Tree> containers{
+      main_container(component, spec, doc::is_true(spec.find("enableNamedStatusPort")))};
+  if (component == Component::Tidb && text_at(spec, {"separateSlowLog"}) != "false")
+    containers.push_back(container_with("slowlog", spec.find("slowLogTailer")));
+  if (component == Component::Tikv && doc::is_true(spec.find("separateRocksDBLog")))
+    containers.push_back(container_with("rocksdblog", spec.find("logTailer")));
+  if (component == Component::Tikv && doc::is_true(spec.find("separateRaftLog")))
+    containers.push_back(container_with("raftlog", spec.find("logTailer")));
+  return containers;
+}
+
+/// The operator makes each constraint a hard one and writes the selector itself. Of matchLabels,
+/// it reads only the component and the instance.
+Tree v1_spread(const Tree* constraints, const SetContext& context) {
+  Tree list = Tree::list();
+  for (const Tree& given : list_items(constraints)) {
+    kube::Labels labels{{"app.kubernetes.io/component", std::string(name_of(context.component))},
+                        {"app.kubernetes.io/instance", context.cluster}};
+    for (auto& [key, value] : labels) {
+      if (const Tree* other = given.at({"matchLabels", key})) value = other->text();
+    }
+    labels["app.kubernetes.io/name"] = "tidb-cluster";
+    labels["app.kubernetes.io/managed-by"] = "tidb-operator";
+    Tree rule = Tree::map({{"labelSelector", Tree::map({{"matchLabels", kube::texts(labels)}})}});
+    for (const char* key : {"topologyKey", "maxSkew", "minDomains", "nodeAffinityPolicy"}) {
+      const Tree* value = given.find(key);
+      if (value != nullptr && value->as_int() != 0) rule.set(key, *value);
+    }
+    list.items().push_back(std::move(rule));
+  }
+  return list;
+}
+
+/// An empty list in a component does not override the list of the cluster.
+const Tree* inherited_list(const Tree& component, std::string_view key, const SetContext& context) {
+  const Tree* own = component.find(key);
+  const bool inherits = list_items(own).empty() && !context.values && context.root != nullptr;
+  return inherits ? context.root->find(key) : own;
+}
+
+kube::ClaimRequest claim_template(std::string name, const Tree* storage_class, const Tree* size) {
+  kube::ClaimRequest claim{std::move(name)};
+  if (storage_class != nullptr && !storage_class->is_null())
+    claim.storage_class = storage_class->text();
+  claim.bytes = kube::parse_quantity(text_of(size)).value_or(kube::Quantity{}).value();
+  claim.access_modes = {"ReadWriteOnce"};
+  return claim;
 }
 
 }  // namespace
 
 Placement read_placement(const Tree& pod_spec) {
-  Placement placement;
-  placement.node_selector = kube::read_texts(pod_spec.find("nodeSelector"));
-  placement.scheduler = text_of(pod_spec.find("schedulerName"));
-  if (const Tree* affinity = pod_spec.find("affinity")) {
-    read_node_affinity(*affinity, placement);
-    read_anti_affinity(*affinity, placement);
+  return placement_from(kube::read_pod_rules(pod_spec));
+}
+
+void set_main_requests(Placement& placement, std::int64_t cpu_milli, std::int64_t memory_bytes) {
+  placement.cpu_milli = cpu_milli;
+  placement.memory_bytes = memory_bytes;
+  if (!placement.pod) return;
+  placement.extra_cpu_milli = kube::amount_of(placement.pod->requests, "cpu") - cpu_milli;
+  placement.extra_memory_bytes = kube::amount_of(placement.pod->requests, "memory") - memory_bytes;
+}
+
+Placement component_placement(const Tree& component, const SetContext& context) {
+  Tree spec = Tree::map();
+  for (const char* key : {"nodeSelector", "affinity", "schedulerName", "priorityClassName",
+                          "hostNetwork", "initContainers"}) {
+    if (const Tree* value = component.find(key)) spec.set(key, *value);
   }
-  const Tree* tolerations = pod_spec.find("tolerations");
-  if (tolerations == nullptr || !tolerations->is_list()) return placement;
-  for (const Tree& item : tolerations->items()) {
-    placement.tolerations.push_back({text_of(item.find("key")),
-                                     text_of(item.find("operator")) == "Exists",
-                                     text_of(item.find("value")), text_of(item.find("effect"))});
+  if (const Tree* tolerations = inherited_list(component, "tolerations", context))
+    spec.set("tolerations", *tolerations);
+  if (const Tree* volumes = component.find("additionalVolumes")) spec.set("volumes", *volumes);
+  spec.set("topologySpreadConstraints",
+           v1_spread(inherited_list(component, "topologySpreadConstraints", context), context));
+  spec.set("containers", patched_containers(v1_containers(component, context.component),
+                                            component.find("additionalContainers")));
+  kube::PodRules pod = kube::read_pod_rules(spec);
+  pod.labels = kube::read_texts(component.find("labels"));
+  Placement placement = placement_from(std::move(pod));
+
+  const std::string name(name_of(context.component));
+  const Tree* data_class = component.find("storageClassName");
+  // An empty class name asks for a volume without a class, not for the default class.
+  if (!context.values && data_class != nullptr && data_class->as_string() == "")
+    placement.claims.push_back(
+        claim_template(name, data_class, component.at({"requests", "storage"})));
+  for (const Tree& volume : list_items(component.find("storageVolumes"))) {
+    const Tree* own_class = volume.find("storageClassName");
+    placement.claims.push_back(claim_template(fmt::format("{}-{}", name, text_at(volume, {"name"})),
+                                              text_of(own_class).empty() ? data_class : own_class,
+                                              volume.find("storageSize")));
+  }
+  return placement;
+}
+
+Placement group_placement(const Tree& spec, const SetSpec& set) {
+  const auto requests_at = [](const Tree* amounts) {
+    return Tree::map({{"requests", amounts == nullptr ? Tree::map() : *amounts}});
+  };
+  const Tree* overlay = spec.at({"overlay", "pod", "spec"});
+  Tree pod_spec = overlay != nullptr && overlay->is_map() ? *overlay : Tree::map();
+  pod_spec.set(
+      "containers",
+      patched_containers({main_container(set.component, requests_at(spec.find("resources")), true)},
+                         pod_spec.find("containers")));
+  if (set.component == Component::Tidb && !doc::is_true(spec.at({"slowLog", "disabled"}))) {
+    const Tree resources = requests_at(spec.at({"slowLog", "resources"}));
+    Tree sidecar = container_with("slowlog", &resources);
+    sidecar.set("restartPolicy", kube::text("Always"));
+    pod_spec.set("initContainers", patched_containers({sidecar}, pod_spec.find("initContainers")));
+  }
+  kube::PodRules pod = kube::read_pod_rules(pod_spec);
+  pod.labels = kube::read_texts(spec.at({"overlay", "pod", "metadata", "labels"}));
+  if (spec.at({"overlay", "volumeClaims"}) != nullptr)
+    pod.unchecked.emplace_back("overlay.volumeClaims");
+  Placement placement = placement_from(std::move(pod));
+  set_main_requests(placement, set.placement.cpu_milli, set.placement.memory_bytes);
+  for (const Tree& volume : list_items(spec.find("volumes"))) {
+    if (text_at(volume, {"name"}) == "data") continue;
+    placement.claims.push_back(claim_template(
+        text_at(volume, {"name"}), volume.find("storageClassName"), volume.find("storage")));
   }
   return placement;
 }

@@ -6,6 +6,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/keys.hpp"
+#include "pod_placement.hpp"
 
 #include <fmt/format.h>
 
@@ -56,8 +57,7 @@ class SetReader {
     storage();
     numbers();
     rollout();
-    set_.placement.cpu_milli = cpu_milli_;
-    set_.placement.memory_bytes = memory_bytes_;
+    set_main_requests(set_.placement, cpu_milli_, memory_bytes_);
     return std::move(set_);
   }
 
@@ -256,7 +256,7 @@ class SetReader {
       show("labels", *labels);
     }
     binlog();
-    set_.placement = read_placement(pod);
+    set_.placement = component_placement(pod, context_);
   }
 
   void replace_from_root(std::string_view key, Tree& pod) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "ballast/kube/objects.hpp"
+#include "ballast/kube/scheduling_state.hpp"
 #include "ballast/tidb/model/spec.hpp"
 
 #include <array>
@@ -183,6 +184,8 @@ struct Live {
   std::vector<std::string> pods_without_set;
   Time newest = 0;  // newest time in the inputs; 0: none
   std::vector<Remark> remarks;
+  /// The scheduling details of the pods, claims and volumes above; may be null.
+  std::shared_ptr<const kube::SchedulingState> scheduling;
 
   const std::vector<LiveSet>& of(Component component) const { return sets[index_of(component)]; }
   std::vector<LiveSet>& of(Component component) { return sets[index_of(component)]; }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "ballast/kube/pod_rules.hpp"
+
 #include <array>
 #include <cstdint>
 #include <map>
@@ -34,19 +36,8 @@ using Fields = std::map<std::string, std::string>;
 /// Names of the fields in which two sets of fields differ, sorted.
 std::vector<std::string> differing(const Fields& left, const Fields& right);
 
-struct Requirement {
-  enum class Op : std::uint8_t { In, NotIn, Exists, DoesNotExist, Gt, Lt };
-  std::string key;
-  Op op = Op::In;
-  std::vector<std::string> values;
-};
-
-struct Toleration {
-  std::string key;      // empty with Exists: every key
-  bool exists = false;  // else the values must be equal
-  std::string value;
-  std::string effect;  // empty: every effect
-};
+using kube::Requirement;
+using kube::Toleration;
 
 struct AntiAffinity {
   std::string topology_key;
@@ -63,6 +54,14 @@ struct Placement {
   std::string scheduler;
   std::int64_t cpu_milli = 0;
   std::int64_t memory_bytes = 0;
+  /// The whole pod template as it was read; null if the fields above are all that is known. They
+  /// take precedence for the node selector, the tolerations and the main container's requests.
+  kube::PodPointer pod{};
+  /// What the pod requests beyond its main container's requests.
+  std::int64_t extra_cpu_milli = 0;
+  std::int64_t extra_memory_bytes = 0;
+  /// The claim templates that SetSpec::storage_class and storage_bytes do not describe.
+  std::vector<kube::ClaimRequest> claims{};
 };
 
 /// v2: nodes that carry all of the labels, and how many instances they get for each of another

@@ -90,17 +90,11 @@ Engine::Going Engine::may_change_template(const SetSpec& spec, LiveSet& live,
   }
   std::int64_t total = 0;
   for (const std::string& set : order_[index_of(c)]) total += target(c, set);
-  const bool requests = contains(fields, "requests");
-  if (requests) {
-    std::vector<std::string> pods;
-    for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) pods.push_back(pod->name);
-    if (const auto refusal = capacity_.restart(spec, pods, total)) {
-      if (!refuse(c, spec.name, refusal->pod, "U-CAPACITY", "every restarted pod needs a node",
-                  refusal->text))
-        return false;
-    }
-  }
-  return true;
+  std::vector<std::string> pods;
+  for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) pods.push_back(pod->name);
+  const auto refusal = capacity_.restart(spec, pods, total);
+  return !refusal || refuse(c, spec.name, refusal->pod, "U-CAPACITY",
+                            "every restarted pod needs a node", refusal->text);
 }
 
 /// Below it no pod gets the new template.

@@ -383,6 +383,7 @@ void Engine::finish() {
   std::ranges::stable_sort(
       out_.warnings, {}, [](const plan::Warning& w) { return std::pair(w.code, w.subject.name); });
   if (capacity_.is_active()) out_.leftovers = capacity_.leftovers();
+  for (auto& [code, text] : capacity_.assumptions()) out_.assumptions.push_back({code, text});
 }
 
 }  // namespace ballast::tidb

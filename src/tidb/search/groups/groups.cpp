@@ -31,6 +31,7 @@ Outcome GroupPlanner::run() {
   std::ranges::stable_sort(
       out_.warnings, {}, [](const plan::Warning& w) { return std::pair(w.code, w.subject.name); });
   if (capacity_.is_active()) out_.leftovers = capacity_.leftovers();
+  for (auto& [code, text] : capacity_.assumptions()) out_.assumptions.push_back({code, text});
   return std::move(out_);
 }
 
@@ -182,8 +183,7 @@ GroupPlanner::Going GroupPlanner::begin(GroupState& group) {
     return true;
   }
   if (group.wished == nullptr) return true;
-  const bool requests = contains(group.fields, "requests");
-  if (requests) {
+  if (!group.fields.empty()) {
     std::vector<std::string> names;
     for (const Instance& instance : group.instances) names.push_back(instance.pod.name);
     if (const auto refusal = capacity_.restart(*group.wished, names, group.target())) {

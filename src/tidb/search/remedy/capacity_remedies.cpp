@@ -144,8 +144,8 @@ void add_nodes(Input& input, const SetSpec& spec, std::int64_t count) {
     node.name = fmt::format("new-{}", n);
     node.labels = spec.placement.node_selector;
     node.labels["kubernetes.io/hostname"] = node.name;
-    node.cpu_milli = spec.placement.cpu_milli;
-    node.memory_bytes = spec.placement.memory_bytes;
+    node.cpu_milli = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
+    node.memory_bytes = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
     Volume volume;
     volume.name = node.name + "-volume";
     volume.node = node.name;
@@ -171,10 +171,10 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
   const std::string asks_for =
       spec.storage_class.empty() ? "volume" : fmt::format("{} volume", spec.storage_class);
   std::vector<std::string> asked;
-  if (spec.placement.cpu_milli > 0)
-    asked.push_back(kube::format_cpu(spec.placement.cpu_milli) + " cpu");
-  if (spec.placement.memory_bytes > 0)
-    asked.push_back(kube::format_bytes(spec.placement.memory_bytes) + " memory");
+  const std::int64_t cpu = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
+  const std::int64_t memory = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
+  if (cpu > 0) asked.push_back(kube::format_cpu(cpu) + " cpu");
+  if (memory > 0) asked.push_back(kube::format_bytes(memory) + " memory");
   const std::string volume =
       spec.storage_bytes && input.live.volumes_known
           ? fmt::format(" and a {} of {}", asks_for, kube::format_bytes(*spec.storage_bytes))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "ballast/kube/scheduler.hpp"
 #include "ballast/tidb/search/placement/volumes.hpp"
 
 #include <cstdint>
@@ -36,8 +37,7 @@ class Capacity {
   /// targets of all sets of the component.
   std::optional<Refusal> add(const SetSpec& set, const std::vector<std::string>& pods,
                              std::int64_t total, std::vector<Placed>& placed);
-  /// Pods of a set that restart with other requests, in this order. A pod on a local volume stays
-  /// on its node.
+  /// Pods of a set that restart with its template, in this order. Each must be scheduled again.
   std::optional<Refusal> restart(const SetSpec& set, const std::vector<std::string>& pods,
                                  std::int64_t total);
   void remove(const std::string& pod);
@@ -48,61 +48,23 @@ class Capacity {
 
   /// "n1: cpu 3.5, memory 20Gi, volumes local-storage 200Gi x1" per node.
   std::vector<std::string> leftovers() const;
+  /// The scheduling rules that add and restart could not check.
+  std::vector<ballast::Remark> assumptions() const;
 
  private:
-  using SetKey = std::pair<Component, std::string>;
-  struct Room {
-    std::size_t index = 0;  // of the node
-    std::int64_t cpu_milli = 0;
-    std::int64_t memory_bytes = 0;
-    std::int64_t pods = 0;
-    std::map<Component, std::int64_t> of_component;
-    std::map<SetKey, std::int64_t> of_set;
-  };
-  struct Pod {
-    std::size_t room = 0;
-    Component component = Component::Pd;
-    std::int64_t cpu_milli = 0;
-    std::int64_t memory_bytes = 0;
-    std::string set;
-    std::vector<std::size_t> volumes;
-  };
-  struct Search {
-    const SetSpec& set;
-    const std::vector<std::string>& pods;
-    std::int64_t total;
-    std::int64_t visited = 0;
-  };
-
-  void take(const std::string& name, const Pod& pod);
-  void give_back(const std::string& name);
-  void undo(const std::string& name);
-  std::vector<std::size_t> candidates(const SetSpec& set, const std::string& pod,
-                                      std::int64_t total) const;
-  std::string refusal_on(const SetSpec& set, const std::string& pod, const Room& room) const;
-  std::string volume_refusal(const SetSpec& set, const std::string& pod, const Room& room) const;
-  bool anti_affinity_holds(const SetSpec& set, const Room& room) const;
-  std::string topology_of(const Room& room) const;
-  std::map<std::string, std::int64_t> per_topology(Component component) const;
-  bool below_limit(const SetSpec& set, const std::string& topology,
-                   const std::map<std::string, std::int64_t>& counts, std::int64_t total) const;
-  void choose(const SetSpec& set, const std::string& name, std::size_t room);
-  bool search(Search& state, std::size_t index);
-  Refusal explain(const SetSpec& set, const std::string& pod, std::int64_t total) const;
-  void index_topologies(const ClusterSpec& spec);
-  std::map<std::string, std::string> labels_of(const SetKey& set) const;
+  kube::PodRules pod_of(const SetSpec& set, const std::string& name) const;
+  kube::PodRules running_pod(const LiveSet& set, const LivePod& pod,
+                             const kube::PodRules* given) const;
+  kube::SchedulingPolicy policy_for(const SetSpec& set, std::int64_t total) const;
 
   bool active_ = false;
-  bool v10_ = false;
+  bool volumes_known_ = false;
+  bool restarts_unplaced_pods_ = false;
+  Profile profile_ = Profile::V16;
   std::string topology_key_;
   std::string cluster_;
-  std::vector<Machine> nodes_;
-  std::map<std::string, std::size_t> by_name_;  // of nodes_
-  std::vector<Room> rooms_;
-  /// Topology key -> value -> nodes.
-  std::map<std::string, std::map<std::string, std::vector<std::size_t>>> topologies_;
-  Volumes volumes_;
-  std::map<std::string, Pod> pods_;
+  std::string namespace_;
+  kube::Scheduler scheduler_;
 };
 
 }  // namespace ballast::tidb

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "ballast/kube/volume_binder.hpp"
 #include "ballast/tidb/search/basis/input.hpp"
 
 #include <map>
@@ -12,7 +13,8 @@
 
 namespace ballast::tidb {
 
-/// Persistent volumes and who is bound to them. An index is that of a volume in the input.
+/// The volumes of a TiDB cluster, as kube::VolumeBinder sees them. An index is that of a volume in
+/// the input.
 class Volumes {
  public:
   explicit Volumes(const Live& live);
@@ -24,21 +26,19 @@ class Volumes {
   /// The smallest free volume for a claim of the set on the node, then by name.
   std::optional<std::size_t> free_for(const SetSpec& set, std::string_view node) const;
 
-  void take(std::size_t index) { volumes_[index].available = false; }
-  void give_back(std::size_t index) { volumes_[index].available = true; }
-  const std::string& name(std::size_t index) const { return volumes_[index].name; }
+  void take(std::size_t index) { binder_.set_available(index, false); }
+  void give_back(std::size_t index) { binder_.set_available(index, true); }
+  const std::string& name(std::size_t index) const { return state_->volumes[index].name; }
 
   /// Free volumes of a node: "local-storage 200Gi" -> how many.
   std::map<std::string, std::int64_t> free_on(std::string_view node) const;
 
  private:
-  bool known_ = false;
-  std::vector<Volume> volumes_;
-  std::map<std::string, std::vector<std::size_t>, std::less<>> of_node_;
-  std::map<std::string, std::size_t> by_name_;
-  std::map<std::string, std::size_t> by_claim_;
-  std::map<std::string, std::string> bound_;  // claim -> volume, as the claim says
-  std::set<std::string> local_classes_;
+  std::optional<std::size_t> node_index(std::string_view name) const;
+
+  std::string namespace_;
+  std::shared_ptr<const kube::SchedulingState> state_;
+  kube::VolumeBinder binder_;
 };
 
 }  // namespace ballast::tidb

@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/kube/scheduler.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <random>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "ballast/core/contains.hpp"
+#include "node_filter.hpp"
+
+namespace ballast::kube {
+namespace {
+
+// kube-scheduler scores the feasible nodes and breaks ties at random, so its choice cannot be
+// predicted. A strategy is one way to choose. Numbers above these seed a random choice.
+constexpr std::uint64_t kSpreadGroup = 0;
+constexpr std::uint64_t kLeastAllocated = 1;
+constexpr std::uint64_t kMostAllocated = 2;
+
+double free_share(const Machine& node, const NodeLoad& load) {
+  const auto share = [](std::int64_t free, std::int64_t total) {
+    return total > 0 ? static_cast<double>(free) / static_cast<double>(total) : 0.0;
+  };
+  return share(amount_of(load.free, "cpu"), node.cpu_milli) +
+         share(amount_of(load.free, "memory"), node.memory_bytes);
+}
+
+/// Prefers the pod's former node, then the domain and the node with the fewest pods of its group,
+/// then the node with the most free capacity.
+std::size_t spread_choice(const std::vector<Machine>& nodes, const std::vector<NodeLoad>& loads,
+                          const std::vector<std::size_t>& feasible, const PodRules& pod,
+                          const std::string& spread_key) {
+  const auto domain = [&](std::size_t i) -> const std::string& {
+    const auto label = nodes[i].labels.find(spread_key);
+    return label == nodes[i].labels.end() ? nodes[i].name : label->second;
+  };
+  std::map<std::string, std::int64_t> by_domain;
+  for (std::size_t i = 0; i < nodes.size() && !spread_key.empty(); ++i)
+    by_domain[domain(i)] += amount_of(loads[i].groups, pod.group);
+  return *std::ranges::min_element(feasible, {}, [&](std::size_t i) {
+    return std::tuple(nodes[i].name != pod.node, amount_of(by_domain, domain(i)),
+                      amount_of(loads[i].groups, pod.group), -amount_of(loads[i].free, "memory"),
+                      -amount_of(loads[i].free, "cpu"), std::string_view(nodes[i].name));
+  });
+}
+
+void add_load(NodeLoad& load, const PodPointer& pod) {
+  for (const auto& [name, amount] : pod->requests) load.free[name] -= amount;
+  if (!pod->group.empty()) ++load.groups[pod->group];
+  load.pods.push_back(pod);
+}
+
+bool needs_namespace_labels(const PodTerm& term) {
+  return term.namespace_selector &&
+         std::ranges::any_of(*term.namespace_selector, [](const Requirement& requirement) {
+           return requirement.key != "kubernetes.io/metadata.name";
+         });
+}
+
+/// The rules of the pod that the model, or the given objects, cannot decide.
+std::vector<std::string> unchecked_rules(const SchedulingState& state, const PodRules& pod,
+                                         const SchedulingPolicy& policy) {
+  std::vector<std::string> rules = pod.unchecked;
+  if (!pod.scheduler.empty() && pod.scheduler != "default-scheduler" && !policy.extender)
+    rules.push_back("the scheduler " + pod.scheduler);
+  const auto lacks_storage = [](const Machine& node) {
+    return !node.other_resources.contains(kEphemeralStorage);
+  };
+  if (amount_of(pod.requests, kEphemeralStorage) > 0 &&
+      std::ranges::any_of(state.nodes, lacks_storage))
+    rules.emplace_back("ephemeral-storage (some nodes do not report it)");
+  std::vector<PodTerm> terms = pod.affinity;
+  terms.insert(terms.end(), pod.anti_affinity.begin(), pod.anti_affinity.end());
+  for (const SpreadConstraint& constraint : pod.spread) terms.push_back(constraint.term);
+  for (const PodTerm& term : terms) {
+    for (const auto* keys : {&term.match_label_keys, &term.mismatch_label_keys}) {
+      for (const std::string& key : *keys) {
+        if (!pod.labels.contains(key)) rules.push_back("matchLabelKeys " + key);
+      }
+    }
+  }
+  const auto selects_namespaces = [](const PodPointer& other) {
+    return std::ranges::any_of(other->anti_affinity, needs_namespace_labels);
+  };
+  if (state.namespaces.empty() && (std::ranges::any_of(terms, needs_namespace_labels) ||
+                                   std::ranges::any_of(state.pods, selects_namespaces)))
+    rules.emplace_back("namespaceSelector (no Namespace objects were given)");
+  return rules;
+}
+
+}  // namespace
+
+void Scheduler::Placements::add(const PodPointer& pod, std::size_t node) {
+  add_load(loads[node], pod);
+  pods[pod->name] = {pod, node};
+}
+
+void Scheduler::Placements::remove(const std::string& pod) {
+  const auto found = pods.find(pod);
+  if (found == pods.end()) return;
+  const PodPointer& rules = found->second.first;
+  NodeLoad& load = loads[found->second.second];
+  for (const auto& [name, amount] : rules->requests) load.free[name] += amount;
+  if (!rules->group.empty()) --load.groups[rules->group];
+  std::erase(load.pods, rules);
+  pods.erase(found);
+}
+
+Scheduler::Scheduler(SchedulingState state, std::string name_space)
+    : state_(std::make_shared<const SchedulingState>(std::move(state))),
+      name_space_(std::move(name_space)),
+      now_{{}, VolumeBinder(state_), {}} {
+  std::map<std::string, std::size_t> index;
+  for (const Machine& node : state_->nodes) {
+    index.emplace(node.name, now_.loads.size());
+    NodeLoad& load = now_.loads.emplace_back();
+    load.free = node.other_resources;
+    load.free["cpu"] = node.cpu_milli - node.used_cpu_milli;
+    load.free["memory"] = node.memory_bytes - node.used_memory_bytes;
+  }
+  for (const PodPointer& pod : state_->pods) {
+    if (const auto node = index.find(pod->node); node != index.end())
+      add_load(now_.loads[node->second], pod);
+  }
+  node_index_ = std::make_shared<const std::map<std::string, std::size_t>>(std::move(index));
+  add_daemon_sets();
+}
+
+/// A DaemonSet stands in for its pods only if no pod of its namespace was given.
+void Scheduler::add_daemon_sets() {
+  for (const PodPointer& daemon : state_->daemon_sets) {
+    const auto is_neighbour = [&](const PodPointer& pod) {
+      return pod->name_space == daemon->name_space;
+    };
+    if (std::ranges::any_of(state_->pods, is_neighbour)) continue;
+    for (std::size_t i = 0; i < now_.loads.size(); ++i) {
+      const Machine& node = state_->nodes[i];
+      if (matches_node_affinity(node, *daemon) &&
+          untolerated_taint(node, daemon->tolerations) == nullptr)
+        add_load(now_.loads[i], daemon);
+    }
+  }
+}
+
+void Scheduler::add_running(const PodPointer& pod) {
+  const auto node = node_index_->find(pod->node);
+  if (node == node_index_->end()) return;
+  now_.remove(pod->name);
+  now_.add(pod, node->second);
+}
+
+void Scheduler::remember_start() {
+  if (!start_) start_ = std::make_shared<const Placements>(now_);
+}
+
+void Scheduler::assume(Remark assumption) {
+  if (!contains(assumptions_, assumption)) assumptions_.push_back(std::move(assumption));
+}
+
+void Scheduler::remove(const std::string& pod) {
+  if (!now_.pods.contains(pod)) return;
+  remember_start();
+  now_.remove(pod);
+  changes_.push_back(std::make_shared<const Change>(Change{{}, {}, pod, ""}));
+}
+
+void Scheduler::delete_claim(const std::string& claim) {
+  remember_start();
+  if (now_.volumes.release(name_space_, claim)) {
+    assume({"A-VOLUME-REUSE",
+            "local volumes with the reclaim policy Delete become available again after their "
+            "claims are deleted"});
+  }
+  changes_.push_back(std::make_shared<const Change>(Change{{}, {}, "", claim}));
+}
+
+tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& placements,
+                                                                   const Change& change,
+                                                                   std::uint64_t strategy) const {
+  const std::vector<Machine>& nodes = state_->nodes;
+  std::mt19937_64 random(strategy + placements.pods.size() * 1000);
+  std::vector<Binding> bindings;
+  for (const PodPointer& pod : change.pods) {
+    placements.remove(pod->name);
+    const NodeFilter filter(*state_, placements.loads, placements.volumes, *pod);
+    std::vector<std::size_t> feasible;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      if (filter.refusal(i).empty()) feasible.push_back(i);
+    }
+    if (change.policy.extender) change.policy.extender(nodes, placements.loads, feasible);
+    if (feasible.empty()) {
+      std::string reason = filter.explain(change.policy.extender_refusal);
+      if (!pod->priority_class.empty())
+        reason +=
+            fmt::format("; preemption by priority class {} is not modelled", pod->priority_class);
+      return tl::unexpected(Unschedulable{pod->name, std::move(reason)});
+    }
+    const auto share = [&](std::size_t i) { return free_share(nodes[i], placements.loads[i]); };
+    std::size_t node = feasible[random() % feasible.size()];
+    if (strategy == kSpreadGroup)
+      node = spread_choice(nodes, placements.loads, feasible, *pod, change.policy.spread_key);
+    if (strategy == kLeastAllocated) node = *std::ranges::max_element(feasible, {}, share);
+    if (strategy == kMostAllocated) node = *std::ranges::min_element(feasible, {}, share);
+    const VolumeBinder::Match match = placements.volumes.match(*pod, node);
+    placements.volumes.bind(*pod, match);
+    placements.add(pod, node);
+    bindings.push_back(
+        {pod->name, nodes[node].name,
+         match.volumes.empty() ? "" : state_->volumes[match.volumes.begin()->second].name});
+  }
+  return bindings;
+}
+
+tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
+    const std::vector<PodPointer>& pods, const SchedulingPolicy& policy) {
+  remember_start();
+  auto change = std::make_shared<const Change>(Change{pods, policy, "", ""});
+  Placements attempt = now_;
+  auto bindings = place(attempt, *change, kSpreadGroup);
+  if (!bindings) {
+    if (pods.size() == 1) return bindings;
+    attempt = now_;
+    auto second = place(attempt, *change, kLeastAllocated);
+    if (!second) return bindings;
+    bindings = std::move(second);
+  }
+  for (const PodPointer& pod : pods) {
+    for (const std::string& rule : unchecked_rules(*state_, *pod, policy))
+      assume({"A-RULE-NOT-MODELLED", fmt::format("pods are not blocked by {}", rule)});
+    for (Remark& assumption : now_.volumes.assumptions(*pod)) assume(std::move(assumption));
+  }
+  now_ = std::move(attempt);
+  changes_.push_back(std::move(change));
+  return bindings;
+}
+
+const Machine* Scheduler::node(const std::string& name) const {
+  const auto found = node_index_->find(name);
+  return found == node_index_->end() ? nullptr : &state_->nodes[found->second];
+}
+
+const Machine* Scheduler::node_of(const std::string& pod) const {
+  const auto found = now_.pods.find(pod);
+  return found == now_.pods.end() ? nullptr : &state_->nodes[found->second.second];
+}
+
+const PodRules* Scheduler::running(const std::string& pod) const {
+  const auto found = now_.pods.find(pod);
+  return found == now_.pods.end() ? nullptr : found->second.first.get();
+}
+
+std::optional<std::string> Scheduler::pod_that_depends_on_choice() const {
+  // Small clusters, where single choices matter most, get the most replays.
+  constexpr std::size_t kBudget = 50'000;
+  constexpr std::size_t kMostReplays = 64;
+  std::size_t checks = 1;
+  for (const auto& change : changes_)
+    checks += change->pods.size() * (state_->nodes.size() + state_->pods.size() / 8);
+  const std::size_t replays = std::clamp<std::size_t>(kBudget / checks, 3, kMostReplays);
+  for (std::uint64_t strategy = 0; strategy < replays; ++strategy) {
+    Placements placements = *start_;
+    for (const auto& change : changes_) {
+      placements.remove(change->removed_pod);
+      if (!change->deleted_claim.empty())
+        placements.volumes.release(name_space_, change->deleted_claim);
+      const auto placed = place(placements, *change, strategy);
+      if (!placed) return placed.error().pod;
+    }
+  }
+  return std::nullopt;
+}
+
+std::vector<Remark> Scheduler::assumptions() const {
+  if (std::ranges::all_of(changes_, [](const auto& change) { return change->pods.empty(); }))
+    return {};
+  std::vector<Remark> list = assumptions_;
+  if (const auto pod = pod_that_depends_on_choice()) {
+    list.push_back({"A-SCHEDULER-CHOICE",
+                    fmt::format("the scheduler leaves a node for {}, which stays Pending if "
+                                "earlier pods land on other nodes than planned",
+                                *pod)});
+  }
+  const auto is_foreign = [&](const PodPointer& pod) { return pod->name_space != name_space_; };
+  const auto reports_use = [](const Machine& node) {
+    return node.used_cpu_milli > 0 || node.used_memory_bytes > 0;
+  };
+  if (std::ranges::none_of(state_->pods, is_foreign) &&
+      std::ranges::none_of(state_->nodes, reports_use)) {
+    list.push_back({"A-OTHER-PODS",
+                    fmt::format("pods of other namespaces{} use no capacity (none were given)",
+                                state_->daemon_sets.empty() ? ", including DaemonSets," : "")});
+  }
+  list.push_back({"A-ADMISSION",
+                  "quotas, LimitRanges, admission webhooks and volume attach limits do not block "
+                  "or enlarge the pods"});
+  return list;
+}
+
+}  // namespace ballast::kube

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/kube/scheduling_state.hpp"
+
+#include <utility>
+
+#include "ballast/core/strings.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "tree_items.hpp"
+
+namespace ballast::kube {
+namespace {
+
+using doc::Tree;
+
+std::string namespace_in(const Tree& object) {
+  const std::string name = text_at(object, {"metadata", "namespace"});
+  return name.empty() ? "default" : name;
+}
+
+/// `holder` has the labels and the spec: the pod itself, or the template of a DaemonSet.
+PodRules pod_in(const Tree& object, const Tree& holder) {
+  const Tree* spec = holder.find("spec");
+  PodRules pod = spec == nullptr ? PodRules() : read_pod_rules(*spec);
+  pod.name = text_at(object, {"metadata", "name"});
+  pod.name_space = namespace_in(object);
+  pod.labels = read_texts(holder.at({"metadata", "labels"}));
+  pod.is_terminating = !text_at(object, {"metadata", "deletionTimestamp"}).empty();
+  return pod;
+}
+
+/// Volumes of the in-tree cloud plugins name their zones in a label, joined by "__". Nodes without
+/// a zone label accept them.
+std::vector<NodeTerm> zone_label_terms(const Labels& labels) {
+  const std::string current = "topology.kubernetes.io/zone";
+  const std::string deprecated = "failure-domain.beta.kubernetes.io/zone";
+  auto label = labels.find(current);
+  if (label == labels.end()) label = labels.find(deprecated);
+  if (label == labels.end()) return {};
+  std::vector<std::string> zones;
+  for (const std::string_view zone : split(label->second, '_')) {
+    if (!zone.empty()) zones.emplace_back(zone);
+  }
+  using Op = Requirement::Op;
+  return {NodeTerm{{{current, Op::In, zones}}}, NodeTerm{{{label->first, Op::In, zones}}},
+          NodeTerm{{{current, Op::DoesNotExist, {}}, {deprecated, Op::DoesNotExist, {}}}}};
+}
+
+PersistentVolume volume_in(const Tree& object) {
+  PersistentVolume volume;
+  volume.name = text_at(object, {"metadata", "name"});
+  volume.labels = read_texts(object.at({"metadata", "labels"}));
+  volume.storage_class = text_at(object, {"spec", "storageClassName"});
+  volume.bytes =
+      parse_quantity(text_at(object, {"spec", "capacity", "storage"})).value_or(Quantity{}).value();
+  const std::string phase = text_at(object, {"status", "phase"});
+  const bool is_released = phase == "Released" || phase == "Failed";
+  if (!is_released) {
+    volume.claim = text_at(object, {"spec", "claimRef", "name"});
+    volume.claim_namespace = text_at(object, {"spec", "claimRef", "namespace"});
+  }
+  volume.available = volume.claim.empty() && (phase.empty() || phase == "Available") &&
+                     object.at({"metadata", "deletionTimestamp"}) == nullptr;
+  volume.node_terms =
+      read_node_terms(object.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"}));
+  if (volume.node_terms.empty()) volume.node_terms = zone_label_terms(volume.labels);
+  volume.access_modes = strings_of(object.at({"spec", "accessModes"}));
+  volume.is_block = text_at(object, {"spec", "volumeMode"}) == "Block";
+  const std::string policy = text_at(object, {"spec", "persistentVolumeReclaimPolicy"});
+  volume.is_retained = policy != "Delete" && policy != "Recycle";
+  return volume;
+}
+
+StorageClass class_in(const Tree& object) {
+  StorageClass result{text_at(object, {"metadata", "name"})};
+  for (const char* key : {"storageclass.kubernetes.io/is-default-class",
+                          "storageclass.beta.kubernetes.io/is-default-class"}) {
+    if (text_at(object, {"metadata", "annotations", key}) == "true") result.is_default = true;
+  }
+  result.provisions = text_at(object, {"provisioner"}) != "kubernetes.io/no-provisioner";
+  result.waits_for_pod = text_at(object, {"volumeBindingMode"}) == "WaitForFirstConsumer";
+  result.created = text_at(object, {"metadata", "creationTimestamp"});
+  for (const Tree& topology : items_of(object.find("allowedTopologies"))) {
+    NodeTerm& term = result.allowed_topologies.emplace_back();
+    for (const Tree& label : items_of(topology.find("matchLabelExpressions"))) {
+      term.labels.push_back(
+          {text_at(label, {"key"}), Requirement::Op::In, strings_of(label.find("values"))});
+    }
+  }
+  return result;
+}
+
+/// Copies the value at `path`, if there is one, and creates the mappings above it.
+void copy_path(const Tree& from, Tree& to, std::initializer_list<std::string_view> path) {
+  const Tree* value = from.at(path);
+  if (value == nullptr || (value->is_map() && value->entries().empty())) return;
+  Tree* parent = &to;
+  for (const auto* key = path.begin(); key + 1 != path.end(); ++key)
+    parent = &doc::map_at(*parent, *key);
+  parent->set(*(path.end() - 1), *value);
+}
+
+Tree trimmed_containers(const Tree& containers) {
+  Tree list = Tree::list();
+  for (const Tree& container : containers.items()) {
+    Tree& kept = list.items().emplace_back(Tree::map());
+    copy_path(container, kept, {"restartPolicy"});
+    // The API server has already copied limits to missing requests, and host network ports to
+    // hostPort.
+    copy_path(container, kept, {"resources", "requests"});
+    Tree ports = Tree::list();
+    for (const Tree& port : items_of(container.find("ports"))) {
+      if (port.find("hostPort") != nullptr) ports.items().push_back(port);
+    }
+    if (!ports.items().empty()) kept.set("ports", std::move(ports));
+  }
+  return list;
+}
+
+void trim_pod(const Tree& pod, Tree& kept) {
+  for (const char* key : {"nodeName", "overhead", "resources"}) copy_path(pod, kept, {"spec", key});
+  copy_path(
+      pod, kept,
+      {"spec", "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"});
+  for (const char* key : {"containers", "initContainers"}) {
+    if (const Tree* containers = pod.at({"spec", key}))
+      doc::map_at(kept, "spec").set(key, trimmed_containers(*containers));
+  }
+  copy_path(pod, kept, {"status", "nominatedNodeName"});
+}
+
+}  // namespace
+
+void SchedulingState::add(const Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  if (kind == "Pod") {
+    const std::string phase = text_at(object, {"status", "phase"});
+    if (phase == "Succeeded" || phase == "Failed") return;
+    PodRules pod = pod_in(object, object);
+    // The scheduler reserves capacity for a pod that has preempted others.
+    if (pod.node.empty()) pod.node = text_at(object, {"status", "nominatedNodeName"});
+    if (!pod.node.empty()) pods.push_back(std::make_shared<const PodRules>(std::move(pod)));
+  } else if (kind == "Node") {
+    nodes.push_back(read_machine(object, {}));
+  } else if (kind == "PersistentVolume") {
+    volumes.push_back(volume_in(object));
+  } else if (kind == "StorageClass") {
+    classes.push_back(class_in(object));
+  } else if (kind == "Namespace") {
+    namespaces[text_at(object, {"metadata", "name"})] =
+        read_texts(object.at({"metadata", "labels"}));
+  } else if (const Tree* spec = object.find("spec"); spec == nullptr) {
+    return;
+  } else if (kind == "PersistentVolumeClaim") {
+    claims.push_back({namespace_in(object),
+                      read_claim_request(text_at(object, {"metadata", "name"}), *spec),
+                      text_at(*spec, {"volumeName"})});
+  } else if (const Tree* holder = spec->find("template");
+             kind == "DaemonSet" && holder != nullptr) {
+    daemon_sets.push_back(std::make_shared<const PodRules>(pod_in(object, *holder)));
+  }
+}
+
+void SchedulingState::append(const SchedulingState& other) {
+  const auto extend = [](auto& list, const auto& more) {
+    list.insert(list.end(), more.begin(), more.end());
+  };
+  extend(nodes, other.nodes);
+  extend(pods, other.pods);
+  extend(daemon_sets, other.daemon_sets);
+  extend(volumes, other.volumes);
+  extend(claims, other.claims);
+  extend(classes, other.classes);
+  namespaces.insert(other.namespaces.begin(), other.namespaces.end());
+}
+
+Tree trimmed_object(const Tree& object) {
+  Tree kept = Tree::map();
+  for (const char* key : {"apiVersion", "kind"}) copy_path(object, kept, {key});
+  for (const char* key : {"name", "namespace", "labels", "deletionTimestamp"})
+    copy_path(object, kept, {"metadata", key});
+  const std::string kind = text_at(object, {"kind"});
+  if (kind == "Pod") {
+    trim_pod(object, kept);
+  } else if (kind == "Node") {
+    for (const char* key : {"taints", "unschedulable"}) copy_path(object, kept, {"spec", key});
+    copy_path(object, kept, {"status", "allocatable"});
+    for (const Tree& condition : items_of(object.at({"status", "conditions"}))) {
+      if (text_at(condition, {"type"}) == "Ready")
+        doc::map_at(kept, "status").set("conditions", Tree::list({condition}));
+    }
+  } else {
+    for (const char* key : {"storageClassName", "capacity", "claimRef", "nodeAffinity",
+                            "accessModes", "volumeMode", "persistentVolumeReclaimPolicy"})
+      copy_path(object, kept, {"spec", key});
+  }
+  copy_path(object, kept, {"status", "phase"});
+  return kept;
+}
+
+}  // namespace ballast::kube
