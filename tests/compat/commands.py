@@ -1,0 +1,87 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""The commands whose results are frozen with each release. They run in a copy of inputs/, with the release's files in stored/."""
+
+FDB = "--current fdb/cluster.yaml --kube fdb/pods.json --status fdb/status.json --now 2026-03-01T12:00:00Z"
+TIDB = "--current tidb/values-fig5.yaml --pd tidb/pd-store.json --now 2019-03-04T10:00:00Z"
+TIDB_PLAIN = "--current tidb/tidbcluster-fig3.yaml --now 2019-03-04T10:00:00Z"
+TIDB_SETS = "--current tidb/09-current.yaml --desired tidb/09-desired.yaml --now 2019-03-04T10:00:00Z"
+
+# Name: (the command that writes the plan, the inputs for `hplan check`).
+PLANS = {
+    "balance": ("hbal -t office.data -l 4", "-t office.data"),
+    "balance-real-options": ("hbal -t office.data -l 1 --max-cpu 8 -e 1 -g 1 --min-gain-limit 1 --stop-at 90", "-t office.data --max-cpu 8"),
+    "balance-units": ("hbal -t two-tiers.data -l 3", "-t two-tiers.data"),
+    "drain": ("hbal -t office.data -O hv03 -E -l 3", "-t office.data -O hv03"),
+    "reboot": ("hroller -t two-tiers.data --ignore-non-redundant --one-step-only", "-t two-tiers.data"),
+    "squeeze": ("hsqueeze -t squeeze.data", "-t squeeze.data"),
+    "fdb-density": (f"hfdb plan {FDB} --set storageServersPerPod=2", FDB),
+    "fdb-grow": (f"hfdb plan {FDB} --set processCounts.storage=5", FDB),
+    "fdb-knob": (f"hfdb plan {FDB} --set 'processes.general.customParameters=[knob_x=1]'", FDB),
+    "fdb-upgrade": (f"hfdb plan {FDB} --set version=7.3.70", FDB),
+    "tidb-grow": (f"htidb plan {TIDB_PLAIN} --set tikv.replicas=5", TIDB_PLAIN),
+    "tidb-upgrade": (f"htidb plan {TIDB} --desired tidb/values-fig6.yaml", f"{TIDB} --desired tidb/values-fig6.yaml"),
+    "tidb-remove-set": (f"htidb plan {TIDB} --desired tidb/06-desired.yaml", f"{TIDB} --desired tidb/06-desired.yaml"),
+    "tidb-new-machines": (f"htidb plan {TIDB_SETS}", TIDB_SETS),
+}
+
+# Run only when a release is frozen: they write the other stored files.
+WRITERS = [
+    "hbal -t two-tiers.data -l 2 -S stored/units",
+    f"hfdb plan {FDB} --set storageServersPerPod=2 --stop-after 8 --write-state stored/fdb-state",
+    f"htidb plan {TIDB_PLAIN} --set tikv.replicas=5 --stop-after 1 --write-state stored/tidb-state",
+]
+
+# The whole standard output is an interface, because it equals that of htools or is a stored format.
+EXACT = [
+    "hbal -t office.data -l 5 -C -p",
+    "hbal -t two-tiers.data --no-disk-moves",
+    "hbal -t office.data -l 4 --rules rules.yaml",
+    "BALLAST_CONFIG=ballast.toml hbal",
+    "hbal -t stored/units.balanced -l 0 -S again >/dev/null; cat again.original",
+    "hcheck -t office.data --machine-readable",
+    "hspace -t office.data --machine-readable --disk-template drbd",
+    "hroller -t office.data --ignore-non-redundant --print-moves",
+    "hail -t office.data new-instance.json",
+    "hscan file://saved-answers >/dev/null; cat file:__saved-answers.data",
+]
+
+FDB_STATE = "--current stored/fdb-state/cluster.yaml --kube stored/fdb-state/kube.json --status stored/fdb-state/status.json"
+TIDB_STATE = "--current stored/tidb-state/current.yaml --desired stored/tidb-state/desired.yaml --kube stored/tidb-state/kube.json"
+
+# The exit status, JSON keys and codes, `brief` rows and metric names are interfaces; prose is not.
+STRUCTURED = [
+    *(f"{command} --json" for command, _ in PLANS.values()),
+    *(f"{command} --format brief" for name, (command, _) in PLANS.items() if name.startswith(("fdb", "tidb"))),
+    *(f"{command} --metrics out.prom >/dev/null && cat out.prom"
+      for command in ("hbal -t two-tiers.data", "hinfo -t two-tiers.data",
+                      "hspace -t office.data --disk-template drbd", PLANS["fdb-grow"][0], PLANS["tidb-grow"][0])),
+    "hcheck -t office.data --metrics out.prom >/dev/null; cat out.prom",
+    *(f"{command} --detailed-exit-code >/dev/null" for command, _ in PLANS.values()),
+    f"hfdb plan {FDB_STATE} --now 2026-03-01T12:20:00Z --format brief",
+    f"htidb plan {TIDB_STATE} --now 2019-03-04T10:00:00Z --format brief",
+    f"BALLAST_CONFIG=ballast.toml hfdb plan {FDB} --set processCounts.storage=4",
+    "hbal -t two-tiers.data --explain mail --json",
+    "hbal -t two-tiers.data -e 100 --detailed-exit-code --quiet-if-nothing",
+    "hcheck -t office.data --doctor --json",
+    "hcheck -t two-tiers.data --what-if node=rack2-b --json",
+    "hinfo -t two-tiers.data --json",
+    "hspace -t office.data --disk-template drbd --json",
+    "hplan check -t office.data stored/balance.json --json",
+    "hplan check -t office.data -O hv10 stored/balance.json --json",
+    "hplan resume -t office.data stored/balance.json --json",
+    "hplan diff stored/balance.json stored/drain.json --json --detailed-exit-code",
+    f"hfdb plan {FDB} --detailed-exit-code --json",
+    f"hfdb plan {FDB} --profile seed --set storageServersPerPod=2 --format brief",
+    f"hfdb analyze {FDB} --json",
+    f"hfdb groups {FDB} --json",
+    f"hfdb spread {FDB} --domains 3 --json",
+    f"htidb show {TIDB} --kube tidb/kube.json --json",
+    f"htidb plan {TIDB_PLAIN} --detailed-exit-code --json",
+    "htidb plan --current tidb/14-current.yaml --desired tidb/14-desired.yaml --now 0 --json",
+    "hbal -t missing.data --json",
+    "hfdb plan --current missing.yaml --json",
+    "htidb plan --current missing.yaml --json",
+    "hplan show missing.json --json",
+    *(f"{tool} --no-such-option >/dev/null" for tool in ("hbal", "hail", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze",
+                                                          "hfdb plan", "htidb plan", "hplan show")),
+]

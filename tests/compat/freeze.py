@@ -1,0 +1,63 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Records what a release offers, in a new directory under releases/. An existing directory is never changed.
+
+Run it once after each release, with a checkout and a build of that release. It needs libclang's Python bindings (PyPI: libclang).
+"""
+import argparse
+import json
+import pathlib
+import re
+import shutil
+import sys
+
+import commands
+import freeze_api
+import observe
+
+
+def codes_among(names, source):
+    """Upper-case codes and metric names have a recognizable form. Lower-case codes are taken from the golden outputs."""
+    outputs = "\n".join(file.read_text(errors="replace") for file in source.glob("tests/golden/*/*/stdout"))
+    printed = set(re.findall(r'"(?:code|gate|action)": ?"([\w-]+)"', outputs))
+    printed |= set(re.findall(r"(?:\[|^ *|: )([a-z]+(?:-[a-z0-9]+)+)(?:\]$|: )", outputs, re.M))
+    form = re.compile(r"[EF]\d{3}|[A-Z](-[A-Z0-9]+)+|(?!BALLAST_)[A-Z]{2,}(_[A-Z0-9]+)+|ballast_[a-z_]+")
+    return {name for name in names if name in printed or form.fullmatch(name)}
+
+
+def freeze_programs(release, programs, source):
+    (release / "stored").mkdir()
+    with observe.workspace(programs, release / "stored") as (run, directory):
+        for command in [f"{command} --json > stored/{name}.json" for name, (command, _) in commands.PLANS.items()] + commands.WRITERS:
+            if (done := run(command)).returncode != 0:
+                sys.exit(f"{command}: {done.stderr}")
+        shutil.copytree(directory / "stored", release / "stored", dirs_exist_ok=True)
+        facts = {command: observe.observe(run, command, command in commands.EXACT)
+                 for command in observe.option_commands() + commands.EXACT + commands.STRUCTURED}
+    facts |= observe.source_facts(source)
+    facts["names in the source"] = codes_among(facts["names in the source"], source)
+    (release / "facts.json").write_text(json.dumps({subject: sorted(found) for subject, found in facts.items()}, indent=1) + "\n")
+    (release / "plans.json").write_text(json.dumps({name: inputs for name, (_, inputs) in commands.PLANS.items()}, indent=1) + "\n")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
+    parser.add_argument("--source", type=lambda text: pathlib.Path(text).resolve(), required=True)
+    parser.add_argument("date", help="the day of the release, YYYY-MM-DD")
+    parser.add_argument("commit")
+    args = parser.parse_args()
+    release = observe.HERE / "releases" / f"{args.date}-{args.commit}"
+    if release.exists():
+        sys.exit(f"{release} exists, and a frozen release is never rewritten")
+    release.mkdir()
+    (release / "commit").write_text(f"{args.commit}\n")
+    targets = re.findall(r"^ballast_(?:library|bundle)\((\w+)", (args.source / "src/CMakeLists.txt").read_text(), re.M)
+    (release / "targets.txt").write_text("".join(f"Ballast::{target}\n" for target in targets))
+    for name, text in freeze_api.programs(args.source / "include"):
+        (release / f"{name}.inc").write_text(text)
+    freeze_programs(release, args.bin, args.source)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,66 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""run.py --bin DIR: everything that a release under releases/ offered is still offered, and everything that it stored still opens.
+
+This test has no update mode. A fact may be dropped only because it was wrong, with the reason in corrections.py.
+"""
+import argparse
+import fnmatch
+import json
+import pathlib
+import sys
+
+import corrections
+import observe
+
+
+def lost_facts(release, run):
+    frozen = json.loads((release / "facts.json").read_text())
+    from_source = observe.source_facts(observe.HERE.parents[1])
+    for subject, facts in frozen.items():
+        is_exact = any(fact.startswith("output of") for fact in facts)
+        today = from_source[subject] if subject in from_source else observe.observe(run, subject, is_exact)
+        yield from (f"{subject}: lost: {fact}" for fact in facts if fact not in today)
+
+
+def as_other_tools_save_it(value):
+    """Reverses the keys and writes 2.0 as 2, as jq, Go and databases may."""
+    if isinstance(value, dict):
+        return {key: as_other_tools_save_it(value[key]) for key in sorted(value, reverse=True)}
+    if isinstance(value, list):
+        return [as_other_tools_save_it(item) for item in value]
+    return int(value) if isinstance(value, float) and value.is_integer() else value
+
+
+def stored_plan_problems(release, run, directory):
+    for name, inputs in json.loads((release / "plans.json").read_text()).items():
+        plan = json.loads((directory / f"stored/{name}.json").read_text())
+        (directory / "resaved.json").write_text(json.dumps(as_other_tools_save_it(plan)))
+        for file in (f"stored/{name}.json", "resaved.json"):
+            shown = run(f"hplan show --json {file}")
+            if shown.returncode != 0 or shown.stderr or {**json.loads(shown.stdout), "seal": ""} != {**plan, "seal": ""}:
+                yield f"plan {name} ({file}) does not open whole: {shown.stderr}"
+            checked = run(f"hplan check {inputs} {file}")
+            if checked.returncode != 0:
+                yield f"plan {name} ({file}) fails its check: {checked.stdout}{checked.stderr}"
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
+    programs = parser.parse_args().bin
+    problems = []
+    for release in observe.RELEASES:
+        with observe.workspace(programs, release / "stored") as (run, directory):
+            problems += [f"{release.name}: {problem}" for problem in (*lost_facts(release, run), *stored_plan_problems(release, run, directory))]
+    for pattern in corrections.CORRECTED:
+        corrected = [problem for problem in problems if fnmatch.fnmatchcase(problem, pattern)]
+        problems = [problem for problem in problems if problem not in corrected]
+        if not corrected:
+            problems.append(f"corrections.py: nothing matches {pattern!r}; remove it")
+    print("\n".join(problems) or f"compatible with {', '.join(release.name for release in observe.RELEASES)}")
+    return 1 if problems or not observe.RELEASES else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
