@@ -7,6 +7,7 @@ ballast_library(plan plan ballast_core)
 ballast_library(ganeti_metrics ganeti/metrics ballast_core)  # a table: who explains the score's metrics reads it too
 # YAML and JSON documents with positions; what Kubernetes makes of them.
 ballast_library(doc doc ballast_core yaml-cpp)
+ballast_library(doc_toml doc/toml ballast_doc tomlplusplus::tomlplusplus)
 ballast_library(kube kube ballast_doc)
 # Words and figures of a plan, and a room for each kind of form.
 ballast_library(report_words report ballast_plan)
@@ -107,7 +108,7 @@ ballast_bundle(fdb_search ballast_fdb_plan ballast_fdb_ask)
 ballast_library(fdb_cli fdb/cli ballast_fdb_search ballast_fdb_backend ballast_operators_cli)
 
 ballast_library(tidb_model tidb/model ballast_kube)
-ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_input)
+ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_input ballast_doc_toml)
 # What the operator does: one pass after the other (engine, operator 1.x), or by groups (operator 2); then ways out, and replay.
 ballast_library(tidb_basis tidb/search/basis ballast_tidb_model ballast_operators_plan)
 ballast_library(tidb_placement tidb/search/placement ballast_tidb_basis)

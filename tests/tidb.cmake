@@ -2,3 +2,6 @@
 ballast_script_test(tidb/samples golden tidb/shared_cases.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/tidb operator operator/tidb/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/tidb_groups operator operator/tidb/groups.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(tidb/edits golden tidb/edits.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(tidb/crd_fields golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(tidb/mutations golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin" --mutations 200)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The one place that knows CLI11: it reads the site's file and checks which options go together.
+// Reads the configuration file and checks which options go together, with CLI11.
 #include "option_set.hpp"
 #include "site_text.hpp"
 

@@ -7,6 +7,7 @@
 #include "ballast/core/words.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "command_line.hpp"
 #include "option_set.hpp"
 #include "scan.hpp"
 #include "site.hpp"
@@ -156,7 +157,8 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
 Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Option>& options,
                                       const std::vector<std::string>& words) {
   const std::vector<Option> table = complete_table(options);
-  Scan scan = scan_words(table, words);
+  Scan scan =
+      usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words);
   if (!scan.errors.empty() || !scan.unrecognized.empty())
     return fail(Error{syntax_error(usage, options, scan), {}, Fault::Usage});
   const ParsedLine::Wish wish = wish_of(scan);

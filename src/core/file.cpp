@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/file.hpp"
+#include "ballast/core/writable.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -311,6 +312,15 @@ tl::expected<void, FileError> write_file_raw(const std::string& path, std::strin
     return write_through(path, content);
   }
   return written;
+}
+
+Status check_writable(const std::string& path) {
+  struct stat status {};
+  if (is_input(path)) return fail(describe_file_error(path, {EEXIST, false, true}));
+  if (::stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode))
+    return fail(describe_file_error(path, {EISDIR, true, false}));
+  if (!is_writable_or_new(path)) return fail(describe_file_error(path, {errno, false, false}));
+  return {};
 }
 
 Status write_file(const std::string& path, std::string_view content) {

@@ -40,7 +40,7 @@ std::string incomplete_notice(const Plan& plan) {
   // A key may contain any character, and the notice must stay on one line.
   std::ranges::replace_if(
       list, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
-  return "Incomplete plan: the effect of changing " + list + " is not known.";
+  return "Incomplete plan: cannot predict the steps for the change to " + list + ".";
 }
 
 void flag_unplanned_changes(Plan& plan) {

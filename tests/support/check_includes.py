@@ -35,7 +35,7 @@ def read_table():
 ALLOWED, LINKED = read_table()
 
 # header of an outside library -> what a folder has to link itself to use it
-OUTSIDE = {"nlohmann/": "nlohmann_json::nlohmann_json", "yaml-cpp/": "yaml-cpp", "curl/": "CURL::libcurl"}
+OUTSIDE = {"nlohmann/": "nlohmann_json::nlohmann_json", "yaml-cpp/": "yaml-cpp", "toml++/": "tomlplusplus::tomlplusplus", "curl/": "CURL::libcurl"}
 # header -> folders that may use it
 STREAMS = {"iostream": {"cli"}, "fstream": set()}
 # A search neither prints nor reads.

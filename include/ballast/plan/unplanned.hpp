@@ -20,7 +20,7 @@ Warning unplanned_change(std::string code, std::string name, std::string text);
 /// The distinct names of the plan's unplanned changes, in the order of its warnings.
 std::vector<std::string> unplanned_names(const Plan& plan);
 
-/// "Incomplete plan: the effect of changing A and B is not known." Empty if the plan is complete.
+/// "Incomplete plan: cannot predict the steps for the change to A and B." Empty for a full plan.
 std::string incomplete_notice(const Plan& plan);
 
 /// Call this once, after the steps, warnings, result and headline are final. If the plan has

@@ -44,10 +44,12 @@ std::vector<Option> input_options(CommonSettings& s, const InputHelp& help) {
 }
 
 std::vector<Option> selection_options(CommonSettings& s) {
+  Option name_space = cli::text_option(
+      "namespace", "NS", "none", "the namespace, if the files have several or none", s.name_space);
+  name_space.letter = 'n';
   return {
-      cli::text_option("name", "NAME", "none", "which object, where a file holds several", s.name),
-      cli::text_option("namespace", "NS", "none",
-                       "which namespace, where a file holds several or says none", s.name_space),
+      cli::text_option("name", "NAME", "none", "the cluster, if the files have several", s.name),
+      std::move(name_space),
       cli::value_option("now", "TIME", "none", "the present time, RFC 3339 or Unix seconds",
                         [&s](std::string_view given) { return read_time(given, s.now); })};
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/plan_json.hpp"
 
@@ -59,20 +60,18 @@ class Run {
   int command(const std::vector<std::string>& arguments) {
     const auto& known = planner_.usage.commands;
     if (arguments.empty())
-      return wrong_usage("one of the words " + names_of(known, ", ") + " was expected");
+      return wrong_usage("missing subcommand: expected " + names_of(known, " or "));
     const std::string& word = arguments.front();
     if (std::ranges::find(known, word, &cli::Subcommand::name) == known.end()) {
       std::vector<std::string_view> names;
       names.reserve(known.size());
       for (const cli::Subcommand& command : known) names.emplace_back(command.name);
-      return wrong_usage(fmt::format("unknown subcommand {}: {} was expected{}", quoted(word),
+      return wrong_usage(fmt::format("unknown subcommand {}: expected {}{}", quoted(word),
                                      names_of(known, " or "), did_you_mean(word, names)));
     }
     if (arguments.size() > 1) {
       return wrong_usage(fmt::format(
-          "{} was not expected: files are given by --current and --desired, one word is the "
-          "subcommand",
-          quoted(arguments[1])));
+          "unexpected argument {}: give files with --current and --desired", quoted(arguments[1])));
     }
     const Answer answer = planner_.answer(word, streams_);
     if (answer) return *answer;
@@ -81,7 +80,7 @@ class Run {
   }
 
   std::vector<Diagnostic> usage_problem(std::string message) const {
-    return {{std::string(planner_.program.usage_code), "-", std::move(message)}};
+    return {{std::string(planner_.program.usage_code), "-", std::move(message), {}, Fault::Usage}};
   }
 
   int wrong_usage(std::string message) {
@@ -92,8 +91,16 @@ class Run {
 
   int refuse(const std::vector<Diagnostic>& diagnostics, int status) {
     const std::string_view tool = planner_.program.tool;
-    const std::vector<std::string> lines = lines_of(diagnostics);
+    std::vector<std::string> lines = lines_of(diagnostics);
+    const Diagnostic& first = diagnostics.front();
+    if (first.fault == Fault::Usage) {
+      // A usage error has no file, and usually no path.
+      const bool has_path = !first.path.empty() && first.path != "-";
+      lines = {fmt::format("{}{} ({})", has_path ? first.path + ": " : "", visible(first.message),
+                           first.code)};
+    }
     for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", tool, line));
+    if (first.fault == Fault::Usage) streams_.err(fmt::format("Try '{} --help'.\n", tool));
     if (!settings_.is_json()) return status;
     std::vector<report::ListedError> errors;
     errors.reserve(diagnostics.size());

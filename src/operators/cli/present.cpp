@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <system_error>
 
 #include "ballast/core/file.hpp"
@@ -102,17 +101,6 @@ int refuse_broken(const Program& program, const CommonSettings& settings,
     streams.out(report::error_to_json(Error{all, {}, Fault::Internal}, program.tool, cli::kFailed));
   }
   return cli::kFailed;
-}
-
-Status write_folder(const std::string& folder, const Files& files) {
-  std::error_code failed;
-  std::filesystem::create_directory(folder, failed);
-  if (failed) return fail("cannot be made a directory: " + failed.message(), {folder, 0, 0});
-  for (const auto& [name, content] : files) {
-    const std::string path = (std::filesystem::path(folder) / name).string();
-    if (Status written = write_file(path, content); !written) return written;
-  }
-  return {};
 }
 
 std::string render_answer(const CommonSettings& settings, const report::Document& document,

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/documents.hpp"
 
-#include "ballast/doc/edit.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/documents.hpp"
 #include "ballast/operators/input/missing.hpp"
-#include "ballast/tidb/backend/keys.hpp"
 
 #include <fmt/format.h>
 
@@ -24,7 +23,21 @@ std::string kind_of(const Tree& document) {
   return kind == nullptr ? "" : kind->text();
 }
 
+/// Other projects also have kinds that are called Cluster, or that end in Group.
+bool is_foreign(const Tree& document) {
+  const std::string version = text_of(document.find("apiVersion"));
+  return !version.empty() && !version.starts_with("pingcap.com/") &&
+         !version.starts_with("core.pingcap.com/");
+}
+
 bool is_group_kind(std::string_view kind) { return kind == "Cluster" || kind.ends_with("Group"); }
+
+/// "; did you mean ...?" for a kind that looks like a misspelling.
+std::string kind_hint(std::string_view kind) {
+  constexpr auto kKinds = std::to_array<std::string_view>(
+      {"TidbCluster", "Cluster", "PDGroup", "TiKVGroup", "TiDBGroup"});
+  return kind == "DMCluster" ? "" : did_you_mean(kind, kKinds);
+}
 
 /// A values file of the operator itself has none of the three components.
 bool looks_like_values(const Tree& document) {
@@ -45,7 +58,15 @@ class Reader {
     for (const Tree& document : flat) add(document, source.file);
   }
 
-  Documents take() { return std::move(result_); }
+  Documents take() {
+    if (result_.kind == Documents::Kind::None && !result_.patch && skipped_) {
+      unknown(*skipped_, result_.file,
+              fmt::format("found kind {}, but no TidbCluster and no Cluster or group of "
+                          "core.pingcap.com",
+                          quoted(kind_of(*skipped_))));
+    }
+    return std::move(result_);
+  }
 
  private:
   void add(const Tree& document, const std::string& file) {
@@ -57,16 +78,27 @@ class Reader {
     const std::string kind = kind_of(document);
     if (kind == "TidbCluster") {
       add_object(document, file, Documents::Kind::Cluster);
-    } else if (is_group_kind(kind)) {
+    } else if (is_group_kind(kind) && !is_foreign(document)) {
       add_object(document, file, Documents::Kind::Groups);
     } else if (document.find("kind") != nullptr) {
-      unknown(document, file, fmt::format("unknown kind {}", quoted(kind)));
+      skip(document, file);
     } else if (const Tree* spec = document.find("spec")) {
       add_patch(document, *spec, file);
     } else if (looks_like_values(document)) {
       add_values(document, file);
     } else {
       needed_key(document, file);
+    }
+  }
+
+  /// The output of helm and kustomize contains other objects. A misspelled kind is still an error,
+  /// because skipping the object would plan its deletion.
+  void skip(const Tree& document, const std::string& file) {
+    const std::string kind = kind_of(document);
+    if (const std::string hint = kind_hint(kind); !hint.empty() && !is_foreign(document)) {
+      unknown(document, file, fmt::format("unknown kind {}{}", quoted(kind), hint));
+    } else if (!skipped_) {
+      skipped_ = document;
     }
   }
 
@@ -142,93 +174,8 @@ class Reader {
 
   Diagnostics& errors_;
   Documents result_;
+  std::optional<Tree> skipped_;
 };
-
-/// "tikv[name-1].replicas" -> "tikv[name=name-1].replicas": an element by name, as people write it.
-std::string with_names(std::string_view path) {
-  std::string result;
-  for (std::size_t i = 0; i < path.size(); ++i) {
-    result += path[i];
-    if (path[i] != '[') continue;
-    const std::size_t end = path.find(']', i);
-    if (end == std::string_view::npos) continue;
-    const std::string_view inside = path.substr(i + 1, end - i - 1);
-    const bool number =
-        !inside.empty() && inside.find_first_not_of("0123456789") == std::string_view::npos;
-    if (!number && inside.find('=') == std::string_view::npos) result += "name=";
-  }
-  return result;
-}
-
-/// Where the first '=' stands that is not inside brackets.
-std::size_t end_of_path(std::string_view assignment) {
-  bool inside = false;
-  for (std::size_t i = 0; i < assignment.size(); ++i) {
-    if (assignment[i] == '[') inside = true;
-    if (assignment[i] == ']') inside = false;
-    if (assignment[i] == '=' && !inside) return i;
-  }
-  return std::string_view::npos;
-}
-
-/// Key names of a path, list indexes left out.
-std::vector<std::string> path_keys(std::string_view path) {
-  std::vector<std::string> keys(1);
-  bool inside = false;
-  for (const char c : path) {
-    if (c == '[') inside = true;
-    if (c == '.' && !inside) keys.emplace_back();
-    if (!inside && c != '.') keys.back() += c;
-    if (c == ']') inside = false;
-  }
-  return keys;
-}
-
-/// Why the keys cannot exist, with the nearest one that can; empty: they may. Deeper parts are
-/// free.
-std::string impossible(const std::vector<std::string>& keys, Documents::Kind kind) {
-  if (kind == Documents::Kind::Groups) return "";
-  const bool values = kind == Documents::Kind::Values;
-  const auto refusal = [](const std::optional<std::string>& nearest) {
-    return nearest ? fmt::format("path cannot exist; the nearest key is {}", quoted(*nearest))
-                   : "path cannot exist";
-  };
-  if (!is_cluster_key(keys[0], values)) return refusal(nearest_cluster_key(keys[0], values));
-  const auto component = component_named(keys[0]);
-  if (keys.size() < 2 || !component) return "";
-  const std::size_t last = keys[1] == "extra" ? 2 : 1;
-  if (keys.size() <= last || is_component_key(keys[last], values, *component)) return "";
-  return refusal(nearest_component_key(keys[last], values, *component));
-}
-
-Tree* group_of(Documents& side, std::string& path) {
-  const std::string name = path.substr(0, path.find('.'));
-  for (Tree& object : side.objects) {
-    const Tree* own = object.at({"metadata", "name"});
-    const Tree* kind = object.find("kind");
-    const bool is_group = kind != nullptr && kind->text() != "Cluster";
-    if (!is_group || own == nullptr || own->text() != name || name.size() == path.size()) continue;
-    path.erase(0, name.size() + 1);
-    return object.find("spec");
-  }
-  return nullptr;
-}
-
-/// Where a path begins. In groups its first key is the name of one, whose spec it goes on in; it is
-/// cut off. nullptr: there is nothing of that name.
-Tree* target_of(Documents& side, const std::string& object_name, std::string& path) {
-  if (side.kind == Documents::Kind::Values) return &side.values;
-  if (side.kind == Documents::Kind::Groups) return group_of(side, path);
-  Tree* part = nullptr;
-  for (Tree& object : side.objects) {
-    const Tree* name = object.at({"metadata", "name"});
-    if (!object_name.empty() && (name == nullptr || name->text() != object_name)) continue;
-    // Of several TidbClusters, the one that the others are parts of.
-    if (object.at({"spec", "cluster", "name"}) == nullptr) return object.find("spec");
-    if (part == nullptr) part = object.find("spec");
-  }
-  return part;
-}
 
 }  // namespace
 
@@ -263,7 +210,13 @@ Documents with_patch(const Documents& current, const Documents& desired, Diagnos
                desired.patch->place());
     return result;
   }
-  Tree& object = result.objects.front();
+  // Of several TidbClusters, the patch is for the one that it names, or else for the main one.
+  const std::string name = text_at(*desired.patch, {"metadata", "name"});
+  const auto target = std::ranges::find_if(result.objects, [&](const Tree& one) {
+    return name.empty() ? one.at({"spec", "cluster", "name"}) == nullptr
+                        : text_at(one, {"metadata", "name"}) == name;
+  });
+  Tree& object = target == result.objects.end() ? result.objects.front() : *target;
   object.set("spec", doc::merged(*object.find("spec"), *desired.patch->find("spec")));
   if (const Tree* metadata = desired.patch->find("metadata");
       metadata != nullptr && metadata->is_map()) {
@@ -271,33 +224,6 @@ Documents with_patch(const Documents& current, const Documents& desired, Diagnos
     object.set("metadata", old == nullptr ? *metadata : doc::merged(*old, *metadata));
   }
   return result;
-}
-
-void apply_sets(Documents& side, const std::vector<std::string>& assignments,
-                const std::string& object_name, Diagnostics& errors) {
-  for (const std::string& assignment : assignments) {
-    const std::size_t equals = end_of_path(assignment);
-    const auto refuse = [&](std::string_view why) {
-      errors.add("E019", "-", fmt::format("--set {}: {}", quoted(assignment), why));
-    };
-    if (equals == std::string::npos || equals == 0) {
-      refuse("PATH=VALUE was expected");
-      continue;
-    }
-    std::string path = assignment.substr(0, equals);
-    Tree* target = target_of(side, object_name, path);
-    if (target == nullptr) {
-      refuse(side.kind == Documents::Kind::Groups ? "the name of a group was expected, then its key"
-                                                  : "there is nothing to set it in");
-      continue;
-    }
-    if (const std::string why = impossible(path_keys(path), side.kind); !why.empty()) {
-      refuse(why);
-      continue;
-    }
-    const auto done = doc::set_path(*target, with_names(path) + assignment.substr(equals));
-    if (!done) refuse(done.error().message);
-  }
 }
 
 }  // namespace ballast::tidb

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "group_instances.hpp"
 
+#include "member_names.hpp"
 #include "running_template.hpp"
 
 #include <fmt/format.h>
@@ -23,6 +24,7 @@ std::vector<LivePod> shown_by_kubectl(const LiveSources& sources, const LiveSet&
   std::vector<LivePod> pods;
   for (const KubePod& kube : sources.kube.pods) {
     if (!here(sources, kube.ns) || !is_instance_of(group.statefulset, kube.pod.name)) continue;
+    if (!kube.instance.empty() && kube.instance != sources.current->name) continue;
     pods.push_back(kube.pod);
     LivePod& pod = pods.back();
     pod.updated = group.update_revision.empty() || pod.revision.empty() ||
@@ -54,7 +56,7 @@ std::vector<std::string> known_by_pd(const LiveSources& sources, const LiveSet& 
     }
   }
   if (group.component == Component::Pd) {
-    for (const Member& member : sources.pd.members) add(member.name);
+    for (const Member& member : sources.pd.members) add(pod_of_instance(group, member.name));
   }
   if (static_cast<std::int64_t>(names.size()) != group.replicas) names.clear();
   return names;

@@ -6,6 +6,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "fields.hpp"
 #include "pod_placement.hpp"
 
 #include <fmt/format.h>
@@ -23,12 +24,16 @@ using doc::Tree;
 constexpr std::size_t kLongestGroup = 40;
 constexpr std::int64_t kMostWeight = 1'000'000;
 
-std::optional<Component> component_of(std::string_view kind) {
-  if (kind == "PDGroup") return Component::Pd;
-  if (kind == "TiKVGroup") return Component::Tikv;
-  if (kind == "TiDBGroup") return Component::Tidb;
-  return std::nullopt;
-}
+struct RestartingGate {
+  std::string_view name;
+  std::string_view component;
+};
+
+/// The feature gates that change the pods of a component.
+constexpr auto kRestartingGates =
+    std::to_array<RestartingGate>({{"DisablePDDefaultReadinessProbe", "pd"},
+                                   {"UsePDReadyAPI", "pd"},
+                                   {"SessionTokenSigning", "tidb"}});
 
 class GroupsReader {
  public:
@@ -43,7 +48,7 @@ class GroupsReader {
       if (kind == "Cluster") continue;
       if (!spec_.name.empty() && text_of(object.at({"spec", "cluster", "name"})) != spec_.name)
         continue;
-      if (const auto component = component_of(kind)) {
+      if (const auto component = component_named(component_of_group(kind))) {
         group(*component, kind, object);
       } else {
         spec_.other_components[fmt::format("{} {}", kind,
@@ -68,6 +73,8 @@ class GroupsReader {
         others.insert(other->text());
       if (is_cluster && !name.empty() && names.contains(name)) {
         spec_.ns = text_of(object.at({"metadata", "namespace"}));
+        cluster_ = &object;
+        spec_.tls = is_true(object.at({"spec", "tlsCluster", "enabled"}));
         spec_.no_constraints = text_of(object.at({"spec", "upgradePolicy"})) == "NoConstraints";
         spec_.paused = object.at({"spec", "paused"}) != nullptr &&
                        object.at({"spec", "paused"})->as_bool() == true;
@@ -108,6 +115,7 @@ class GroupsReader {
     resources(spec, set);
     volumes(spec, set);
     pods(spec, set);
+    restarting_fields(spec, set);
     if (c == Component::Pd)
       set.bootstrapped =
           spec.find("bootstrapped") != nullptr && spec.find("bootstrapped")->as_bool() == true;
@@ -189,7 +197,9 @@ class GroupsReader {
         colon != std::string::npos && set.image.find('/', colon) == std::string::npos;
     if (!has_tag) set.image += ":" + set.version;
     set.pod_template["version"] = set.version;
-    if (has_tag) set.pod_template["image"] = set.image;
+    const bool is_default =
+        set.image == fmt::format("pingcap/{}:{}", name_of(set.component), set.version);
+    if (has_tag || !is_default) set.pod_template["image"] = set.image;
     set.shown["version"] = set.version;
     set.shown["image"] = set.image;
   }
@@ -236,6 +246,42 @@ class GroupsReader {
     }
   }
 
+  void restarting_fields(const Tree& spec, SetSpec& set) const {
+    const auto put = [&](const std::string& key, const Tree& value) {
+      const Field* field = find_field(Scope::GroupTemplate, key, name_of(set.component));
+      const bool is_config = field != nullptr && field->effect == Effect::Config;
+      std::string text = canonical(value);
+      if (text.empty()) return;
+      (is_config ? set.config : set.pod_template)[key] = std::move(text);
+      flatten(value, key, set.shown);
+    };
+    if (const Tree* metadata = spec.at({"template", "metadata"})) put("metadata", *metadata);
+    if (const Tree* pod = spec.at({"template", "spec"})) {
+      const Tree fixed = without_reloadable(name_of(set.component), *pod);
+      for (const auto& [key, value] : fixed.entries()) {
+        if (is_listed("config image resources updateStrategy version", key)) continue;
+        if (key != "volumes" || !is_plain_data_volume(value)) put(key, value);
+      }
+    }
+    const Tree* gates = cluster_ == nullptr ? nullptr : cluster_->at({"spec", "featureGates"});
+    if (gates == nullptr) return;
+    for (const Tree& gate : gates->items()) {
+      const std::string name = text_of(gate.find("name"));
+      const auto* const row = std::ranges::find(kRestartingGates, name, &RestartingGate::name);
+      if (row != kRestartingGates.end() && row->component == name_of(set.component))
+        set.pod_template["featureGates." + name] = "on";
+    }
+  }
+
+  /// The usual single volume adds nothing to the template, with or without its explicit mount.
+  static bool is_plain_data_volume(const Tree& volumes) {
+    if (volumes.items().size() != 1 || text_of(volumes.items()[0].find("name")) != "data")
+      return false;
+    const Tree* mounts = volumes.items()[0].find("mounts");
+    return mounts == nullptr ||
+           *mounts == Tree::list({Tree::map({{"type", Tree::string("data")}})});
+  }
+
   void pods(const Tree& spec, SetSpec& set) {
     if (const Tree* pod = spec.at({"template", "spec"})) {
       const Tree* config = pod->find("config");
@@ -244,14 +290,6 @@ class GroupsReader {
         flatten(*config, "config", set.shown);
       }
       set.config_rollout = text_of(pod->at({"updateStrategy", "config"})) != "HotReload";
-      for (const auto& [key, value] : pod->entries()) {
-        static const std::set<std::string_view> kApart{"version", "image",  "resources",
-                                                       "volumes", "config", "updateStrategy"};
-        if (std::string text = canonical(value); !kApart.contains(key) && !text.empty()) {
-          set.pod_template[key] = std::move(text);
-          flatten(value, key, set.shown);
-        }
-      }
       set.placement = group_placement(*pod, set);
       if (set.component == Component::Pd && config != nullptr) {
         const Replication replication = read_replication(*config);
@@ -285,6 +323,7 @@ class GroupsReader {
   const SpecOptions& options_;
   Diagnostics& errors_;
   ClusterSpec spec_;
+  const Tree* cluster_ = nullptr;
 };
 
 }  // namespace

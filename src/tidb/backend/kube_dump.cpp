@@ -33,11 +33,10 @@ class KubeReader {
     bool known = false;
     const std::vector<Tree> objects = kube::flatten_lists(std::move(*documents));
     for (const Tree& object : objects) known = add(object) || known;
-    if (!known) {
+    if (!known && !objects.empty()) {
       errors_.add("E015", "-", fmt::format("unknown content: {}", kExpected),
-                  objects.empty() || objects.front().place().file.empty()
-                      ? Place{source.file, 1, 1}
-                      : objects.front().place());
+                  objects.front().place().file.empty() ? Place{source.file, 1, 1}
+                                                       : objects.front().place());
     }
   }
 
@@ -79,6 +78,14 @@ class KubeReader {
                   object.at({"spec", "replicas"})->place());
       return;
     }
+    if (const Tree* owners = object.at({"metadata", "ownerReferences"})) {
+      for (const Tree& owner : owners->items()) {
+        if (set.owner.empty() || is_true(owner.find("controller")))
+          set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
+      }
+    }
+    set.instance = text_at(object, {"metadata", "labels", "app.kubernetes.io/instance"});
+    set.component = text_at(object, {"metadata", "labels", "app.kubernetes.io/component"});
     set.generation = int_at(object, {"metadata", "generation"}).value_or(0);
     const std::string type = text_of(object.at({"spec", "updateStrategy", "type"}));
     const Tree* rolling = object.at({"spec", "updateStrategy", "rollingUpdate"});

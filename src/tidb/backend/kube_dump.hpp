@@ -30,6 +30,9 @@ struct KubeStatefulSet {
   std::optional<std::vector<std::int64_t>> slots;
   doc::Tree pod_spec;  // spec.template.spec
   doc::Tree claims;    // spec.volumeClaimTemplates
+  std::string owner;   // "KIND/NAME" of its controller; empty: none
+  std::string instance;
+  std::string component;
 };
 
 struct KubePod {

@@ -2,6 +2,7 @@
 #include "live_builder.hpp"
 
 #include "group_instances.hpp"
+#include "member_names.hpp"
 #include "running_template.hpp"
 #include "set_status.hpp"
 
@@ -29,6 +30,7 @@ class Builder {
       for (const Component c : kComponents) sets(c);
       stores();
       members();
+      match_to_pods(*from_.current, live_);
       tidb_members();
       synced();
     }
@@ -44,15 +46,24 @@ class Builder {
     return live_.ns.empty() || ns.empty() || ns == live_.ns;
   }
 
-  bool is_name_of(Component c, const std::string& statefulset) const {
+  bool is_specified(Component c, const std::string& statefulset) const {
+    return std::ranges::any_of(std::array{from_.current, from_.desired}, [&](const auto* spec) {
+      return spec != nullptr && std::ranges::find(spec->of(c), statefulset,
+                                                  &SetSpec::statefulset) != spec->of(c).end();
+    });
+  }
+
+  /// The last resort, for hand-written input that has neither owner references nor labels.
+  bool has_our_name(Component c, const std::string& statefulset) const {
     const std::string own = fmt::format("{}-{}", cluster_, name_of(c));
-    if (statefulset == own || statefulset.starts_with(own + "-")) return true;
-    const auto spelled = [&](const ClusterSpec* spec) {
-      return spec != nullptr && std::ranges::any_of(spec->of(c), [&](const SetSpec& set) {
-               return set.statefulset == statefulset;
-             });
-    };
-    return spelled(from_.current) || spelled(from_.desired);
+    return statefulset == own || statefulset.starts_with(own + "-");
+  }
+
+  bool owns(Component c, const KubeStatefulSet& set) const {
+    if (is_specified(c, set.name)) return true;
+    if (!set.owner.empty() && set.owner != "TidbCluster/" + cluster_) return false;
+    if (set.owner.empty() && !set.instance.empty() && set.instance != cluster_) return false;
+    return set.component.empty() ? has_our_name(c, set.name) : set.component == name_of(c);
   }
 
   void choose_namespace() {
@@ -61,7 +72,7 @@ class Builder {
     if (!live_.ns.empty()) return;
     for (const KubeStatefulSet& set : from_.kube.sets) {
       for (const Component c : kComponents) {
-        if (is_name_of(c, set.name)) {
+        if (owns(c, set)) {
           live_.ns = set.ns;
           return;
         }
@@ -100,6 +111,9 @@ class Builder {
 
   void replication() {
     live_.max_replicas = from_.pd.max_replicas;
+    live_.placement_rules = from_.pd.placement_rules;
+    live_.placement_rules_enabled = from_.pd.placement_rules_enabled;
+    live_.store_labels_known = from_.pd.has_stores;
     live_.location_labels = from_.pd.location_labels;
     if (from_.pd.low_space_ratio) live_.low_space_ratio = *from_.pd.low_space_ratio;
   }
@@ -113,9 +127,8 @@ class Builder {
 
   /// The StatefulSets of a component are all given where one of them is.
   bool sets_complete(Component c) const {
-    return std::ranges::any_of(from_.kube.sets, [&](const KubeStatefulSet& set) {
-      return here(set.ns) && is_name_of(c, set.name);
-    });
+    return std::ranges::any_of(
+        from_.kube.sets, [&](const KubeStatefulSet& set) { return here(set.ns) && owns(c, set); });
   }
 
   void sets(Component c) {
@@ -129,7 +142,7 @@ class Builder {
       add_set(c, spec, kube);
     }
     for (const KubeStatefulSet& kube : from_.kube.sets) {
-      if (!here(kube.ns) || !is_name_of(c, kube.name) || !done.insert(kube.name).second) continue;
+      if (!here(kube.ns) || !owns(c, kube) || !done.insert(kube.name).second) continue;
       SetSpec spec;
       const auto& wished = from_.desired->of(c);
       const auto found = std::ranges::find(wished, kube.name, &SetSpec::statefulset);
@@ -252,9 +265,11 @@ class Builder {
   }
 
   bool belongs(Component c, const KubePod& pod) const {
-    if (!pod.owner.empty()) return is_name_of(c, pod.owner);
     const auto split = split_pod_name(pod.pod.name);
-    return split && is_name_of(c, split->first);
+    const std::string owner = !pod.owner.empty() || !split ? pod.owner : split->first;
+    if (is_specified(c, owner)) return true;
+    if (pod.instance.empty() || pod.component.empty()) return has_our_name(c, owner);
+    return pod.instance == cluster_ && pod.component == name_of(c);
   }
 
   const KubePod* kube_pod(const std::string& statefulset, std::int64_t ordinal) {

@@ -2,6 +2,7 @@
 #include "ballast/tidb/backend/live_dump.hpp"
 
 #include "ballast/core/strings.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/kube/write.hpp"
 
 #include <fmt/format.h>
@@ -199,7 +200,10 @@ Tree kube_list_of(const Live& live, const std::string& cluster, Form form) {
     }
   }
   for (const OtherPod& pod : live.other_pods) items.push_back(other_pod_of(pod));
-  for (const Claim& claim : live.claims) items.push_back(claim_of(claim, live.ns));
+  for (const Claim& claim : live.claims) {
+    // The PVC of an instance whose name is not known has no valid name either.
+    if (kube::is_object_name(claim.name)) items.push_back(claim_of(claim, live.ns));
+  }
   return kube::list_of(std::move(items));
 }
 

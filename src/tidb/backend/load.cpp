@@ -6,7 +6,9 @@
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/spec_reader.hpp"
+#include "edits.hpp"
 #include "live_builder.hpp"
+#include "manifests.hpp"
 
 #include <fmt/format.h>
 
@@ -33,11 +35,13 @@ class Loader {
     orders();
     if (is_way_back_) turn_round(sources);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (result_.current) relate_sides(*result_.current, result_.desired);
     sources.current = result_.current ? &*result_.current : nullptr;
     sources.desired = &result_.desired;
     sources.style = result_.style;
     sources.failure_needs_deletion = result_.profile != Profile::V10;
     result_.live = build_live(sources);
+    if (result_.current) find_edits();
     max_replicas();
     return std::move(result_);
   }
@@ -50,6 +54,7 @@ class Loader {
     }
     std::swap(*result_.current, result_.desired);
     std::swap(result_.current_documents, result_.desired_documents);
+    std::swap(current_, desired_);
     sources.status = {};
     sources.kube = {};
     sources.pd = {};
@@ -65,7 +70,7 @@ class Loader {
   void specifications() {
     Documents current = read_documents(request_.current, errors_);
     Documents desired = read_documents(request_.desired, errors_);
-    for (Documents* side : {&current, &desired}) keep_namespace(*side);
+    select_cluster(current, desired, request_.object_name, request_.ns);
     const bool readable = errors_.empty();
     sources_.kube = read_kube(request_.kube, errors_);
     if (!readable) return;
@@ -74,15 +79,25 @@ class Loader {
                   current.patch->place());
       return;
     }
+    apply_manifests(current, desired, errors_);
     desired = with_patch(current, desired, errors_);
     if (desired.kind == Documents::Kind::None) return;
     const bool groups = desired.kind == Documents::Kind::Groups;
+    if (current.kind != Documents::Kind::None &&
+        groups != (current.kind == Documents::Kind::Groups)) {
+      errors_.add("E014", "-",
+                  "one side is for operator v1 and the other for v2; htidb cannot plan a migration "
+                  "between them");
+      return;
+    }
     profile(groups);
     const Documents unset = request_.sets.empty() ? Documents() : desired;
     apply_sets(desired, request_.sets, request_.object_name, errors_);
     result_.current_documents = std::move(current);
     result_.desired_documents = std::move(desired);
-    SpecOptions options;
+    current_ = normalized(result_.current_documents, result_.desired_documents);
+    desired_ = normalized(result_.desired_documents, result_.current_documents);
+    SpecOptions& options = options_;
     options.cluster = request_.cluster;
     options.object_name = request_.object_name;
     options.ns = request_.ns;
@@ -92,19 +107,77 @@ class Loader {
       result_.style.default_name = running_style(sources_.kube, cluster_name());
     options.style = result_.style;
     if (result_.current_documents.kind != Documents::Kind::None) {
-      result_.current = read_spec(result_.current_documents, options, errors_);
+      result_.current = read_spec(current_, options, errors_);
       named_as_asked(*result_.current);
     }
     result_.desired = read_desired(unset, options);
     named_as_asked(result_.desired);
     if (result_.current) count_pods("current", *result_.current);
     count_pods("desired", result_.desired);
-    if (result_.current && !result_.current->name.empty() && !result_.desired.name.empty() &&
-        result_.current->name != result_.desired.name) {
+    if (result_.current) check_same_cluster(*result_.current, result_.desired);
+  }
+
+  void check_same_cluster(const ClusterSpec& current, const ClusterSpec& desired) {
+    const auto differ = [](const std::string& a, const std::string& b) {
+      return !a.empty() && !b.empty() && a != b;
+    };
+    if (differ(current.name, desired.name)) {
+      errors_.add(
+          "E014", "-",
+          fmt::format("current is cluster {}, desired is cluster {}", current.name, desired.name));
+    } else if (differ(current.ns, desired.ns)) {
       errors_.add("E014", "-",
-                  fmt::format("current is cluster {}, desired is cluster {}", result_.current->name,
-                              result_.desired.name));
+                  fmt::format("the current {} is in namespace {}, but the desired one is in "
+                              "namespace {}",
+                              current.name, current.ns, desired.ns));
     }
+  }
+
+  /// Settles what only follows from both sides together.
+  void relate_sides(ClusterSpec& current, ClusterSpec& desired) const {
+    if (current.form == Form::Hetero && desired.form == Form::Single) desired.form = Form::Hetero;
+    if (current.form == Form::Values || desired.form == Form::Values) return;
+    for (const Component c : kComponents) {
+      // Deleting the last group of a kind deletes its pods. In v1, they keep running.
+      if (desired.form == Form::Groups && current.given[index_of(c)])
+        desired.given[index_of(c)] = true;
+      for (SetSpec& set : current.of(c)) {
+        // The update strategy decides how a later change is applied, and restarts nothing itself.
+        if (const SetSpec* next = desired.find(c, set.name))
+          set.config_rollout = next->config_rollout;
+      }
+    }
+  }
+
+  /// The operator leaves the StatefulSet of a component alone if its block is removed. With one
+  /// TidbCluster the simulation knows that; with several it would drain the set.
+  void keep_dropped_components(std::vector<Edit>& edits) {
+    if (result_.desired.form != Form::Hetero) return;
+    for (const Component c : kComponents) {
+      if (!result_.desired.given[index_of(c)]) continue;
+      for (const SetSpec& set : result_.current->of(c)) {
+        const std::string owner = set.name == kDefaultSet ? result_.desired.name : set.name;
+        if (result_.desired.find(c, set.name) != nullptr ||
+            std::ranges::find(desired_.objects, owner, object_name_of) == desired_.objects.end())
+          continue;
+        result_.desired.of(c).push_back(set);
+        const std::string path = fmt::format("{}.spec.{}", owner, name_of(c));
+        edits.push_back({Edit::Kind::Ignored, "W-COMPONENT-DROPPED", path,
+                         fmt::format("{} is removed, but its pods keep running; set its replicas "
+                                     "to 0 first",
+                                     path)});
+      }
+    }
+  }
+
+  void find_edits() {
+    const bool is_groups = desired_.kind == Documents::Kind::Groups;
+    std::vector<Edit> edits = is_groups ? group_edits(current_, desired_)
+                                        : cluster_edits(current_, desired_, options_, result_.live);
+    keep_dropped_components(edits);
+    result_.desired.edits = std::move(edits);
+    result_.desired.edits_known = true;
+    result_.desired.applied = applied_values(current_, desired_);
   }
 
   void count_pods(std::string_view side, const ClusterSpec& spec) {
@@ -119,9 +192,9 @@ class Loader {
 
   /// What --set does wrong is told of the --set, not of the file around it.
   ClusterSpec read_desired(const Documents& unset, const SpecOptions& options) {
-    if (request_.sets.empty()) return read_spec(result_.desired_documents, options, errors_);
+    if (request_.sets.empty()) return read_spec(desired_, options, errors_);
     Diagnostics found;
-    ClusterSpec spec = read_spec(result_.desired_documents, options, found);
+    ClusterSpec spec = read_spec(desired_, options, found);
     std::size_t asked = 0;
     for (const Diagnostic& error : found.sorted()) {
       // Nobody reads the cause of more errors than are told.
@@ -168,21 +241,6 @@ class Loader {
     check("--name", request_.object_name, spec.name);
     check("--cluster", request_.cluster, spec.name);
     check("--namespace", request_.ns, spec.ns);
-  }
-
-  /// Where some objects say that they are of the namespace asked for, those of others are not
-  /// there.
-  void keep_namespace(Documents& side) const {
-    if (request_.ns.empty()) return;
-    const auto says = [](const doc::Tree& object) {
-      const doc::Tree* ns = object.at({"metadata", "namespace"});
-      return ns == nullptr ? std::string() : ns->text();
-    };
-    if (std::ranges::find(side.objects, request_.ns, says) == side.objects.end()) return;
-    std::erase_if(side.objects, [&](const doc::Tree& object) {
-      const std::string ns = says(object);
-      return !ns.empty() && ns != request_.ns;
-    });
   }
 
   void profile(bool groups) {
@@ -270,6 +328,10 @@ class Loader {
   Diagnostics errors_;
   Loaded result_;
   LiveSources sources_;
+  SpecOptions options_;
+  // The normalized copies of the two sides, from which the specifications are read.
+  Documents current_;
+  Documents desired_;
 };
 
 }  // namespace

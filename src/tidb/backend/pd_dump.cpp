@@ -16,12 +16,33 @@ namespace {
 
 using doc::Tree;
 
+/// `tiup ctl` announces the component before its output. The line is emptied, which keeps the line
+/// numbers of messages right.
+SourceText without_banner(SourceText source) {
+  if (source.text.starts_with("Starting component")) source.text.erase(0, source.text.find('\n'));
+  return source;
+}
+
+/// A rule, or a bundle of rules as `config placement-rules rule-bundle load` prints it.
+bool is_placement_rule(const Tree& node) {
+  return node.find("group_id") != nullptr &&
+         (node.find("count") != nullptr || node.find("rules") != nullptr);
+}
+
+std::optional<Requirement::Op> constraint_op(const std::string& name) {
+  if (name == "in") return Requirement::Op::In;
+  if (name == "notIn") return Requirement::Op::NotIn;
+  if (name == "exists") return Requirement::Op::Exists;
+  if (name == "notExists") return Requirement::Op::DoesNotExist;
+  return std::nullopt;
+}
+
 class PdReader {
  public:
   explicit PdReader(Diagnostics& errors) : errors_(errors) {}
 
   void read(const SourceText& source) {
-    const auto documents = parse_source(source, kExpected, errors_);
+    const auto documents = parse_source(without_banner(source), kExpected, errors_);
     if (!documents) return;
     for (const Tree& document : *documents) read_document(document, source.file);
   }
@@ -34,7 +55,8 @@ class PdReader {
 
  private:
   static constexpr std::string_view kExpected =
-      "what pd-ctl prints for store, member, health or config show was expected";
+      "expected the output of pd-ctl store, member, health, config show or config placement-rules "
+      "show";
 
   void unknown(const Tree& node, const std::string& file) {
     errors_.add("E015", "-", fmt::format("unknown content: {}", kExpected),
@@ -54,6 +76,15 @@ class PdReader {
                document.items().front().find("health") != nullptr) {
       data_.has_health = true;
       for (const Tree& item : document.items()) member(item, true);
+    } else if (document.at({"store", "id"}) != nullptr) {
+      errors_.add("E015", "-",
+                  "this is the output of pd-ctl store ID; a plan needs all stores, so run pd-ctl "
+                  "store without an ID",
+                  document.place());
+    } else if (is_placement_rule(document)) {
+      rule(document);
+    } else if (!document.items().empty() && is_placement_rule(document.items().front())) {
+      for (const Tree& item : document.items()) rule(item);
     } else if (document.find("replication") != nullptr || document.find("schedule") != nullptr ||
                document.find("max-replicas") != nullptr) {
       config(document);
@@ -62,7 +93,34 @@ class PdReader {
     }
   }
 
+  void rule(const Tree& item) {
+    if (const Tree* bundle = item.find("rules")) {
+      for (const Tree& one : bundle->items()) rule(one);
+      return;
+    }
+    PlacementRule rule;
+    rule.name = text_of(item.find("group_id")) + "/" + text_of(item.find("id"));
+    rule.count = whole_number(item.find("count"), "count", errors_).value_or(0);
+    const Tree none;
+    const Tree* constraints = item.find("label_constraints");
+    for (const Tree& one : (constraints == nullptr ? none : *constraints).items()) {
+      const auto op = constraint_op(text_of(one.find("op")));
+      if (!op) {
+        errors_.add("E015", "label_constraints", "op must be in, notIn, exists or notExists",
+                    one.place());
+        continue;
+      }
+      const Tree* values = one.find("values");
+      rule.constraints.push_back(
+          {text_of(one.find("key")), *op, label_list(values == nullptr ? none : *values)});
+    }
+    data_.placement_rules.push_back(std::move(rule));
+  }
+
   void config(const Tree& document) {
+    const Tree* section = document.find("replication");
+    if (text_at(section == nullptr ? document : *section, {"enable-placement-rules"}) == "true")
+      data_.placement_rules_enabled = true;
     const Replication replication = read_replication(document);
     if (replication.max_replicas && *replication.max_replicas > 0)
       data_.max_replicas = replication.max_replicas;
@@ -83,7 +141,9 @@ class PdReader {
     Store store;
     store.id = *id;
     const std::string address = text_of(inner->find("address"));
-    store.pod = address.substr(0, address.find('.'));
+    store.host = address.substr(0, address.rfind(':'));
+    const bool is_ip = store.host.find_first_not_of("0123456789.") == std::string::npos;
+    store.pod = is_ip ? store.host : address.substr(0, address.find('.'));
     const auto state = store_state_named(text_of(inner->find("state_name")));
     if (!state) {
       errors_.add("E015", "stores",

@@ -92,7 +92,11 @@ class Resolver {
       if (!found) mains.push_back(&object);
     }
     if (mains.size() == 1) return mains.front();
-    errors_.add("E010", "-", mains.empty() ? nothing_asked_for() : "several objects and no --name",
+    errors_.add("E010", "-",
+                mains.empty() ? nothing_asked_for()
+                : metadata(*mains[0], "name") == metadata(*mains[1], "name")
+                    ? "several TidbClusters have this name; select one with --namespace"
+                    : "several objects and no --name",
                 mains.empty() ? side_.objects.front().place() : mains[1]->place());
     return nullptr;
   }

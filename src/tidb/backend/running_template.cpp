@@ -40,6 +40,14 @@ const Tree* container_of(const Tree& pod_spec, Component component) {
   return nullptr;
 }
 
+/// The operator merges an additional container into the main one if it has the same name.
+bool is_patched(const SetSpec& spec) {
+  return std::ranges::any_of(spec.shown, [&](const auto& leaf) {
+    return leaf.first.starts_with("additionalContainers[") && leaf.first.ends_with("].name") &&
+           leaf.second == name_of(spec.component);
+  });
+}
+
 void overlay_container(const Tree& container, SetSpec& spec) {
   Diagnostics ignored;  // kubectl prints no quantity that Kubernetes would not read
   if (const std::string image = text_of(container.find("image")); !image.empty()) {
@@ -56,7 +64,10 @@ void overlay_container(const Tree& container, SetSpec& spec) {
     const Tree* amounts = resources->find(key);
     put(spec.pod_template, key,
         amounts == nullptr ? "" : canonical_quantities(*amounts, "", "storage", ignored));
+    // The size of the volume is a request of the component, but not of its container.
+    auto storage = spec.shown.extract(std::string(key) + ".storage");
     show(spec, key, amounts);
+    spec.shown.insert(std::move(storage));
   }
   if (const Tree* requests = resources->find("requests")) {
     spec.placement.cpu_milli = quantity_milli(requests->find("cpu"), "", ignored).value_or(0);
@@ -68,8 +79,8 @@ void overlay_container(const Tree& container, SetSpec& spec) {
 
 void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec) {
   const Tree& pod_spec = statefulset.pod_spec;
-  if (const Tree* container = container_of(pod_spec, spec.component))
-    overlay_container(*container, spec);
+  const Tree* container = container_of(pod_spec, spec.component);
+  if (container != nullptr && !is_patched(spec)) overlay_container(*container, spec);
   // A complete dump always shows the scheduler; only then does a missing key mean "none".
   const bool complete = pod_spec.find("schedulerName") != nullptr;
   for (const char* key : {"nodeSelector", "affinity", "tolerations", "schedulerName"}) {
@@ -94,6 +105,13 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
   if (container == nullptr || container->find("image") == nullptr) return false;
   SetSpec own = running;
   overlay_container(*container, own);
+  // Kubernetes copies a pod's limits to the requests that it lacks.
+  const auto amounts = [](const SetSpec& spec, const char* key) {
+    const auto found = spec.pod_template.find(key);
+    return found == spec.pod_template.end() ? std::string() : found->second;
+  };
+  if (amounts(wished, "requests").empty() && amounts(own, "requests") == amounts(own, "limits"))
+    own.pod_template.erase("requests");
   std::vector<std::string> shown{"image"};
   if (container->find("resources") != nullptr) {
     shown.emplace_back("requests");

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "set_reader.hpp"
-#include "ballast/doc/merge.hpp"
 
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/keys.hpp"
+#include "fields.hpp"
 #include "pod_placement.hpp"
 
 #include <fmt/format.h>
@@ -27,14 +27,6 @@ std::string shown(const Tree& node) {
   if (node.is_list()) return "a list";
   if (node.is_null()) return "nothing";
   return node.kind() == Tree::Kind::String ? quoted(node.text()) : node.text();
-}
-
-/// A value that means the same as leaving the key out.
-bool is_default(std::string_view key, const Tree& value) {
-  if (key == "hostNetwork" || key == "privileged") return value.as_bool() == false;
-  if (key == "imagePullPolicy") return value.text() == "IfNotPresent";
-  if (key == "schedulerName") return value.text() == "default-scheduler";
-  return false;
 }
 
 class SetReader {
@@ -190,23 +182,19 @@ class SetReader {
         unknown(key, value);
         continue;
       }
-      switch (*use) {
-        case KeyUse::Template:
-          if (!is_default(key, value)) put(key, canonical(value));
-          show(key, value);
-          break;
-        case KeyUse::Config:
-          show(key, value);
-          if (std::string text = canonical(value); !text.empty())
-            set_.config[key] = std::move(text);
-          break;
-        case KeyUse::Service:
-          service(value);
-          break;
-        default:
-          break;
-      }
+      if (*use == KeyUse::Service) service(value);
+      if (*use != KeyUse::Template && *use != KeyUse::Config) continue;
+      const Field* field = find_field(Scope::Component, key, name_of(set_.component));
+      // The fields of an object are read with their inheritance, in inherited().
+      if (context_.values || field == nullptr)
+        pod_value(key, *use, value, field != nullptr && FieldValue{field, value}.is_default());
     }
+  }
+
+  void pod_value(const std::string& key, KeyUse use, const Tree& value, bool is_default) {
+    show(key, value);
+    if (std::string text = canonical(value); !is_default && !text.empty())
+      (use == KeyUse::Config ? set_.config : set_.pod_template)[key] = std::move(text);
   }
 
   void unknown(const std::string& key, const Tree& value) {
@@ -227,44 +215,24 @@ class SetReader {
     }
   }
 
-  /// From the cluster level: some mappings merge and the component wins, the rest is replaced.
   void inherited() {
+    // The chart passes only a few cluster-level keys on to the pods.
+    Tree chart = Tree::map();
+    for (const auto& [key, field] : {std::pair{"schedulerName", "schedulerName"},
+                                     {"timezone", "timezone"},
+                                     {"extraLabels", "labels"}}) {
+      if (const Tree* value = root(key)) chart.set(field, *value);
+    }
+    const Tree& spec = context_.values || context_.root == nullptr ? chart : *context_.root;
     Tree pod = element_;
-    if (!context_.values) {
-      for (const std::string_view key : {"nodeSelector", "annotations", "labels"}) {
-        const Tree* above = root(key);
-        if (above == nullptr) continue;
-        const Tree* own = find(key);
-        pod.set(key, own == nullptr ? *above : doc::merged(*above, *own));
-        put(std::string(key), canonical(*pod.find(key)));
-        show(std::string(key), *pod.find(key));
-      }
-    }
-    static constexpr std::array kReplaced{"affinity",          "tolerations",
-                                          "priorityClassName", "hostNetwork",
-                                          "imagePullPolicy",   "topologySpreadConstraints"};
-    for (const std::string_view key : kReplaced) {
-      if (!context_.values) replace_from_root(key, pod);
-    }
-    replace_from_root("schedulerName", pod);
-    if (const Tree* zone = root("timezone"); zone != nullptr && zone->text() != "UTC") {
-      put("timezone", canonical(*zone));
-      show("timezone", *zone);
-    }
-    if (const Tree* labels = root("extraLabels"); labels != nullptr && context_.values) {
-      put("labels", canonical(*labels));
-      show("labels", *labels);
+    for (const FieldValue& one : pod_fields(name_of(set_.component), element_, spec)) {
+      const std::string key(one.field->name);
+      pod_value(key, one.field->effect == Effect::Config ? KeyUse::Config : KeyUse::Template,
+                one.value, one.is_default());
+      pod.set(key, one.value);
     }
     binlog();
     set_.placement = component_placement(pod, context_);
-  }
-
-  void replace_from_root(std::string_view key, Tree& pod) {
-    const Tree* above = root(key);
-    if (above == nullptr || find(key) != nullptr) return;
-    pod.set(key, *above);
-    if (!is_default(key, *above)) put(std::string(key), canonical(*above));
-    show(std::string(key), *above);
   }
 
   void binlog() {
@@ -284,6 +252,10 @@ class SetReader {
       const std::string name = text_of(volume.find("name"));
       set_.volumes[name] = canonical(volume);
       set_.claim_templates.push_back(fmt::format("{}-{}", name_of(set_.component), name));
+      if (const std::string mount = text_of(volume.find("mountPath")); !mount.empty()) {
+        set_.pod_template["storageVolumes"] += fmt::format("{}={},", name, mount);
+        set_.shown[fmt::format("storageVolumes[{}].mountPath", name)] = mount;
+      }
     }
   }
 
@@ -331,11 +303,9 @@ class SetReader {
     const Tree* recover = find("recoverFailover");
     set_.recover_failover = recover != nullptr && recover->as_bool() == true;
     set_.recover_by_uid = text_of(element_.at({"failover", "recoverByUID"}));
-    const Tree* suspend = element_.at({"suspendAction", "suspendStatefulSet"});
-    if (suspend == nullptr && context_.root != nullptr) {
-      suspend = context_.root->at({"suspendAction", "suspendStatefulSet"});
-    }
-    set_.suspended = suspend != nullptr && suspend->as_bool() == true;
+    const Tree* suspend = find("suspendAction");
+    if (suspend == nullptr) suspend = root("suspendAction");
+    set_.suspended = suspend != nullptr && is_true(suspend->find("suspendStatefulSet"));
   }
 
   void rollout() {

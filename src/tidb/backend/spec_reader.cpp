@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/spec_reader.hpp"
 
+#include "ballast/kube/object.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
@@ -72,6 +73,12 @@ class SpecReader {
     spec_.reclaim_policy = text_of(root.find("pvReclaimPolicy"));
     if (spec_.reclaim_policy.empty()) spec_.reclaim_policy = "Retain";
     spec_.paused = is_true(root.find("paused"));
+    spec_.tls =
+        is_true(root.at({"tlsCluster", "enabled"})) || is_true(root.find("enableTLSCluster"));
+    spec_.across_k8s = is_true(root.find("acrossK8s"));
+    spec_.cluster_domain = host_name(root.find("clusterDomain"), "spec.clusterDomain");
+    spec_.joins = host_name(root.at({"cluster", "name"}), "spec.cluster.name");
+    spec_.joins_ns = host_name(root.at({"cluster", "namespace"}), "spec.cluster.namespace");
     spec_.reclaim_claims = is_true(root.find("enablePVReclaim"));
     spec_.replace_volumes = is_true(root.find("enablePVCReplace"));
     const auto has_replicas = [&](std::string_view name) {
@@ -88,6 +95,15 @@ class SpecReader {
       if (action != nullptr && is_true(action->find("suspendStatefulSet")))
         spec_.suspended_others.emplace_back(name);
     }
+  }
+
+  /// These names end up in printed commands, so they must not contain anything else.
+  std::string host_name(const Tree* node, const std::string& path) {
+    std::string name = text_of(node);
+    if (name.empty() || kube::is_object_name(name)) return name;
+    errors_.add("E010", path, fmt::format("{} is not a valid DNS name", quoted(name)),
+                node->place());
+    return {};
   }
 
   void unknown(const std::string& key, const Tree& value) {

@@ -3,6 +3,8 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
+#include "ballast/tidb/backend/released_forms.hpp"
+#include "object_stages.hpp"
 
 #include <fmt/format.h>
 
@@ -66,9 +68,7 @@ class Stager {
 
   Tree whole_desired() const {
     if (desired_.kind == Documents::Kind::Values) return desired_.values;
-    Tree object = *wished_.object;
-    object.erase("status");
-    return object;
+    return manifest_of(*wished_.object);
   }
 
   /// The element as it is at this stage; nullptr: it is not there.
@@ -150,8 +150,7 @@ class Stager {
       }
     }
     if (now_.object == nullptr) return root;
-    Tree object = *now_.object;
-    object.erase("status");
+    Tree object = manifest_of(*now_.object);
     object.set("spec", std::move(root));
     return object;
   }
@@ -193,17 +192,22 @@ std::vector<Stage> make_stages(const Documents& current, const Documents& desire
                                const SpecOptions& options,
                                const std::vector<std::pair<Component, std::string>>& order,
                                Diagnostics& errors) {
+  if (desired.kind == Documents::Kind::Groups) return object_stages(current, desired, "", order);
   std::vector<Remark> remarks;
   const RawCluster wished = resolve_sets(desired, options, errors, remarks);
   const RawCluster now = resolve_sets(current, options, errors, remarks);
-  if (!errors.empty() || order.empty()) return {};
+  if (!errors.empty()) return {};
+  if ((wished.form == Form::Hetero || now.form == Form::Hetero) && current.kind == desired.kind &&
+      !is_proposal(current) && !is_proposal(desired))
+    return object_stages(current, desired, wished.name, order);
+  if (order.empty()) return {};
   const auto staged = [](Form form) {
     return form == Form::Values || form == Form::Single || form == Form::List;
   };
   if (!staged(wished.form) || !staged(now.form) || wished.root == nullptr || now.root == nullptr) {
-    errors.add("E020", "-",
-               "contradicting options: --stages needs values files or TidbClusters in single or "
-               "list form on both sides");
+    errors.add(
+        "E020", "-",
+        "--stages cannot mix these formats; convert both sides with htidb convert --to clusters");
     return {};
   }
   if (wished.form == now.form) return Stager(now, wished, desired).make(order);

@@ -2,6 +2,8 @@
 #include "status_reader.hpp"
 
 #include "ballast/tidb/backend/canonical.hpp"
+#include "ballast/tidb/model/names.hpp"
+#include "fields.hpp"
 
 #include <fmt/format.h>
 
@@ -19,12 +21,26 @@ const std::vector<Tree::Entry>& entries_of(const Tree* node) {
   return node == nullptr || !node->is_map() ? kNone : node->entries();
 }
 
+/// Keeps one entry for each store or member, and prefers that of its own TidbCluster.
+template <class Entry, class Same>
+void drop_listed_peers(std::vector<Entry>& entries, Same is_same) {
+  std::ranges::stable_sort(entries, {}, &Entry::peer);
+  std::vector<Entry> kept;
+  for (Entry& entry : entries) {
+    const auto is_entry = [&](const Entry& other) { return is_same(entry, other); };
+    if (!entry.peer || std::ranges::none_of(kept, is_entry)) kept.push_back(std::move(entry));
+  }
+  entries = std::move(kept);
+}
+
 class StatusReader {
  public:
   explicit StatusReader(Diagnostics& errors) : errors_(errors) {}
 
-  void read(const Tree& status) {
+  /// `part` is the name of a heterogeneous TidbCluster, or empty for the main one.
+  void read(const Tree& status, const std::string& part) {
     data_.given = true;
+    part_ = part;
     for (const Component c : kComponents) {
       if (const Tree* node = status.find(name_of(c)); node != nullptr && node->is_map())
         component(c, *node);
@@ -40,10 +56,7 @@ class StatusReader {
   void read_group(const Tree& object) {
     const Tree* status = object.find("status");
     const std::string kind = text_of(object.find("kind"));
-    const std::optional<Component> c = kind == "PDGroup"     ? std::optional(Component::Pd)
-                                       : kind == "TiKVGroup" ? std::optional(Component::Tikv)
-                                       : kind == "TiDBGroup" ? std::optional(Component::Tidb)
-                                                             : std::nullopt;
+    const std::optional<Component> c = component_named(component_of_group(kind));
     if (!c || status == nullptr || !status->is_map()) return;
     SetStatus set = one_set(*status, "status");
     set.key = text_of(object.at({"metadata", "name"}));
@@ -51,6 +64,10 @@ class StatusReader {
   }
 
   StatusData take() {
+    // Each TidbCluster of a heterogeneous cluster lists the others' stores and members as peers.
+    drop_listed_peers(data_.stores, [](const Store& a, const Store& b) { return a.id == b.id; });
+    drop_listed_peers(data_.members,
+                      [](const Member& a, const Member& b) { return a.name == b.name; });
     std::ranges::sort(data_.stores, {}, &Store::id);
     std::ranges::sort(data_.members, {}, &Member::name);
     return std::move(data_);
@@ -59,8 +76,11 @@ class StatusReader {
  private:
   void component(Component c, const Tree& node) {
     ComponentStatus& status = data_.components[index_of(c)];
-    if (const std::string phase = text_of(node.find("phase")); !phase.empty()) status.phase = phase;
-    if (const Tree* synced = node.find("synced")) status.synced = synced->as_bool();
+    // The component is busy or out of sync if it is so in any TidbCluster.
+    const std::string phase = text_of(node.find("phase"));
+    if (!phase.empty() && (status.phase.empty() || status.phase == "Normal")) status.phase = phase;
+    if (const Tree* synced = node.find("synced"); synced != nullptr && status.synced != false)
+      status.synced = synced->as_bool();
     sets(c, node, status);
     if (c == Component::Pd) pd(node, status);
     if (c == Component::Tikv) tikv(node, status);
@@ -95,6 +115,7 @@ class StatusReader {
         for (const Tree& item : set->items()) status.sets.push_back(one_set(item, path));
       } else if (set->is_map()) {
         status.sets.push_back(one_set(*set, path));
+        status.sets.back().key = part_;
       }
     }
     for (const auto& [key, value] : entries_of(node.find("statefulSets"))) {
@@ -154,9 +175,11 @@ class StatusReader {
       seen(failure.created);
       status.failures.push_back(std::move(failure));
     }
-    const Tree* bootstrapped = node.find("bootStrapped");
-    if (bootstrapped != nullptr) data_.bootstrapped = bootstrapped->as_bool() != false;
-    data_.failover_uid = text_of(node.find("failoverUID"));
+    if (part_.empty() || part_ == kDefaultSet) {
+      const Tree* bootstrapped = node.find("bootStrapped");
+      if (bootstrapped != nullptr) data_.bootstrapped = bootstrapped->as_bool() != false;
+    }
+    if (data_.failover_uid.empty()) data_.failover_uid = text_of(node.find("failoverUID"));
     for (const auto& [pod, value] : entries_of(node.find("evictLeader")))
       data_.asked_evictions.push_back(pod);
   }
@@ -175,6 +198,7 @@ class StatusReader {
     }
     store.state = *state;
     store.pod = text_of(value.find("podName"));
+    store.host = text_of(value.find("ip"));
     const std::string path = fmt::format("status.tikv.{}.{}", list, key);
     store.in_status = true;
     store.leaders = whole(value, "leaderCount", path);
@@ -205,6 +229,7 @@ class StatusReader {
 
   Diagnostics& errors_;
   StatusData data_;
+  std::string part_;
 };
 
 }  // namespace
@@ -213,8 +238,14 @@ StatusData read_status(const Documents& side, Diagnostics& errors) {
   StatusReader reader(errors);
   if (side.kind == Documents::Kind::Cluster) {
     for (const Tree& object : side.objects) {
-      if (const Tree* status = object.find("status"); status != nullptr && status->is_map())
-        reader.read(*status);
+      const Tree* status = object.find("status");
+      if (status == nullptr || !status->is_map()) continue;
+      const std::string joined = text_at(object, {"spec", "cluster", "name"});
+      const bool is_part = std::ranges::any_of(side.objects, [&](const Tree& other) {
+        return &other != &object && text_at(other, {"metadata", "name"}) == joined;
+      });
+      const std::string_view main = side.objects.size() > 1 ? kDefaultSet : "";
+      reader.read(*status, is_part ? text_at(object, {"metadata", "name"}) : std::string(main));
     }
   }
   if (side.kind == Documents::Kind::Groups) {

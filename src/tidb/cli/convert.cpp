@@ -1,30 +1,56 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "convert.hpp"
 
+#include <fmt/format.h>
+
+#include "ballast/core/visible.hpp"
+#include "ballast/kube/write.hpp"
+#include "ballast/report/document.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
+#include "ballast/tidb/backend/released_forms.hpp"
 
 namespace ballast::tidb {
 
-tl::expected<doc::Tree, std::vector<Diagnostic>> to_list_form(const Documents& side,
-                                                              const LoadRequest& request) {
-  Diagnostics errors;
-  SpecOptions options;
-  options.cluster = request.cluster;
-  options.object_name = request.object_name;
-  options.ns = request.ns;
-  doc::Tree object = list_form(side, options, errors);
-  if (!errors.empty()) return tl::unexpected(errors.told());
-  return object;
-}
+namespace {
 
-report::Document converted(const doc::Tree& object) {
+/// With --json, the result is summary.object: the object itself, or a List of several.
+report::Document converted(const std::string& format, const Conversion& result) {
   report::Document document;
   document.tool = "htidb";
-  document.options.set("to", "list");
-  if (const doc::Tree* name = object.at({"metadata", "name"}))
+  document.options.set("to", format);
+  const doc::Tree& first = result.objects.front();
+  if (const doc::Tree* name = first.at({"metadata", "name"}))
     document.summary.set("cluster", name->text());
-  document.summary.set("object", object.to_value());
+  document.summary.set("object",
+                       (format == "list" ? first : kube::list_of(result.objects)).to_value());
   return document;
+}
+
+}  // namespace
+
+operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
+  Diagnostics errors;
+  SpecOptions options;
+  options.cluster = settings.load.cluster;
+  options.object_name = settings.load.object_name;
+  options.ns = settings.load.ns;
+  const Documents& side = loaded.desired_documents;
+  const std::string& format = settings.convert_to;
+  const Conversion result = format == "clusters" ? to_clusters(side, options, errors)
+                            : format == "groups"
+                                ? to_groups(side, options, errors)
+                                : Conversion{{list_form(side, options, errors)}, {}};
+  if (!errors.empty()) return tl::unexpected(errors.told());
+  for (const std::string& path : result.dropped)
+    streams.err(
+        fmt::format("htidb: warning: {} has no equivalent and is left out\n", visible(path)));
+  if (settings.is_json()) {
+    streams.out(report::document_to_json(converted(format, result)));
+    return cli::kDone;
+  }
+  for (const doc::Tree& object : result.objects)
+    streams.out((&object == result.objects.data() ? "" : "---\n") + doc::emit_yaml(object));
+  return cli::kDone;
 }
 
 }  // namespace ballast::tidb

@@ -1,22 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/report/document.hpp"
 #include "ballast/tidb/backend/load.hpp"
-
-#include <tl/expected.hpp>
-
-#include <vector>
+#include "ballast/tidb/cli/settings.hpp"
 
 namespace ballast::tidb {
 
-/// The list form of a values file or a single-form object: every set with all of its fields,
-/// `default` first.
-tl::expected<doc::Tree, std::vector<Diagnostic>> to_list_form(const Documents& side,
-                                                              const LoadRequest& request);
-
-/// The same as the document that --json prints: the object stands in the summary.
-report::Document converted(const doc::Tree& object);
+/// `htidb convert`: prints the desired state in the format that --to names. Settings that this
+/// format cannot express are listed on standard error.
+operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams);
 
 }  // namespace ballast::tidb

@@ -2,16 +2,53 @@
 #include "inputs.hpp"
 
 #include "ballast/core/input.hpp"
+#include "ballast/operators/input/saved_input.hpp"
 
+#include <fmt/format.h>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace ballast::tidb {
 
+namespace {
+
+/// Replaces a directory that kubectl ballast saved by its files. The user's own options win.
+std::optional<Error> expand_saved_input(Settings& settings) {
+  if (settings.current.size() != 1 || !operators::is_saved_input(settings.current.front()))
+    return std::nullopt;
+  auto saved = operators::read_saved_input(settings.current.front());
+  if (!saved) return saved.error();
+  if (saved->kind != "TidbCluster" && saved->kind != "Cluster") {
+    return Error{fmt::format("this directory holds a {}; use hfdb for it", quoted(saved->kind)),
+                 {settings.current.front(), 0, 0}};
+  }
+  settings.current = saved->current;
+  if (settings.desired.empty()) {
+    settings.desired = saved->desired;
+    settings.sets.insert(settings.sets.begin(), saved->sets.begin(), saved->sets.end());
+  }
+  for (auto [own, from] : {std::pair{&settings.kube, &saved->kube},
+                           {&settings.pd, &saved->pd},
+                           {&settings.nodes, &saved->nodes},
+                           {&settings.volumes, &saved->volumes}}) {
+    if (own->empty()) *own = *from;
+  }
+  if (settings.name.empty()) settings.name = saved->name;
+  if (settings.name_space.empty()) settings.name_space = saved->name_space;
+  if (!settings.now) settings.now = saved->now;
+  for (const auto& one : saved->assumptions) settings.assumptions.push_back({one.code, one.text});
+  return std::nullopt;
+}
+
+}  // namespace
+
 std::optional<Error> read_files(Settings& settings) {
+  const std::vector<std::string> own_sets = settings.sets;
+  if (auto error = expand_saved_input(settings)) return error;
   LoadRequest& load = settings.load;
-  load.sets = settings.sets;
+  // A plan records only the user's assignments, because the directory supplies its own again.
+  load.sets = std::exchange(settings.sets, own_sets);
   load.object_name = settings.name;
   load.ns = settings.name_space;
   settings.plan.assume_healthy = settings.assume_healthy;

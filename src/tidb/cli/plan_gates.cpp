@@ -4,9 +4,11 @@
 #include "plan_gates.hpp"
 
 #include "ballast/core/shell.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
+#include "edit_gates.hpp"
 
 #include <fmt/format.h>
 
@@ -15,22 +17,16 @@
 namespace ballast::tidb {
 namespace {
 
-/// Bytes of a quantity of Kubernetes, as a jq function.
-constexpr std::string_view kBytes =
-    "def bytes: capture(\"^(?<n>[0-9.]+)(?<u>[A-Za-z]*)$\") | (.n | tonumber) * {\"\": 1, \"k\": "
-    "1e3, \"M\": 1e6, \"G\": 1e9, \"T\": 1e12, \"Ki\": 1024, \"Mi\": 1048576, \"Gi\": 1073741824, "
-    "\"Ti\": 1099511627776, \"Pi\": 1125899906842624}[.u]; ";
-
 using Gates = std::vector<plan::Gate>;
 
 class GateWriter {
  public:
-  explicit GateWriter(const Input& input) : live_(input.live), kube_(namespace_of(input)) {
-    pdctl_ =
-        "pd-ctl -u " +
-        shell_word(fmt::format("http://{}-pd.{}:2379", input.desired.name, namespace_of(input))) +
-        " ";
-  }
+  GateWriter(const Input& input, std::span<const Line> earlier)
+      : input_(input),
+        earlier_(earlier),
+        live_(input.live),
+        kube_(namespace_of(input)),
+        pdctl_(pdctl(input, "")) {}
 
   [[nodiscard]] Gates of(const Line& step) const {
     switch (step.action) {
@@ -42,18 +38,22 @@ class GateWriter {
         return {kube_.exists("service", step.object)};
       case Action::CreateConfigMap:
         return {config_map(step.object)};
+      case Action::UpdateConfigMap:
+        return config_is_written(step);
       case Action::DeleteService:
         return {kube_.gone("service", step.object)};
       case Action::DeleteConfigMap:
         return {kube_.gone("configmap", step.object)};
       case Action::DeleteStatefulSet:
-        return {kube_.gone("statefulset", step.object)};
+        return step.phase > 0 ? group_has_at_most(step, 0)
+                              : Gates{kube_.gone("statefulset", step.object)};
       case Action::CreateStatefulSet:
         return step.phase > 0 ? group_is_ready(step, step.count)
                               : Gates{kube_.set_has_ready(step.object, step.count)};
       case Action::UpdateTemplate:
         return template_changed(step);
       case Action::ScaleOut:
+        if (step.phase > 0 && updates_template(step)) return group_is_updated(step);
         return has_drawn_name(step.object) ? group_is_ready(step, step.replicas_after)
                                            : is_well(step);
       case Action::ScaleIn:
@@ -82,14 +82,93 @@ class GateWriter {
         fmt::format("configmap {} is there", name), kube_.kubectl() + "get configmap -o json",
         fmt::format("any(.items[].metadata.name; startswith({}))", plan::jq_text(name)));
   }
+  /// Only the settings that get a new value can be looked for.
+  [[nodiscard]] Gates config_is_written(const Line& step) const {
+    std::vector<std::string> tests;
+    for (const plan::Change& change : step.changes) {
+      const auto* value = change.to.get<std::string>();
+      if (value == nullptr || value->empty()) continue;
+      if (change.path.find(" line ") != std::string::npos) {
+        // Operator v2 reformats the file, so only the last word of the line is certain to be kept.
+        const std::size_t word = value->find_last_of(" ='\"", value->find_last_not_of(" '\""));
+        std::string last = value->substr(word == std::string::npos ? 0 : word + 1);
+        std::erase_if(last, [](char c) { return c == '"' || c == '\'' || c == ' '; });
+        if (value->find('=') != std::string::npos && value->find('#') == std::string::npos)
+          tests.push_back(fmt::format("any(.[]; contains({}))", plan::jq_text(last)));
+      } else if (change.path.find(".config.") != std::string::npos && !change.path.ends_with(']')) {
+        const std::string key = change.path.substr(change.path.rfind('.') + 1);
+        tests.push_back(fmt::format("({})", jq_sets_toml(key, *value)));
+      }
+    }
+    if (tests.empty()) return {};
+    const std::string name =
+        step.phase > 0 ? fmt::format("{}-{}", step.set, name_of(*step.component)) : step.object;
+    return {plan::json_gate(
+        fmt::format("configmap {} has the new content", name),
+        kube_.kubectl() + "get configmap -o json",
+        fmt::format("any(.items[] | select(.metadata.name | startswith({})) | .data; {})",
+                    plan::jq_text(name), fmt::join(tests, " and ")))};
+  }
+
+  [[nodiscard]] std::string get_group_pods(const Line& step) const {
+    return fmt::format("{}get pod -l {} -o json", kube_.kubectl(),
+                       shell_word(fmt::format("pingcap.com/group={},pingcap.com/component={}",
+                                              step.set, name_of(*step.component))));
+  }
+
+  static std::string group_resource(const Line& step) {
+    return fmt::format("{}groups.core.pingcap.com", name_of(*step.component));
+  }
+
   [[nodiscard]] Gates group_is_ready(const Line& step, std::int64_t pods) const {
     return {plan::json_gate(
-        fmt::format("group {} has {} ready pods", step.set, pods),
-        fmt::format("{}get pod -l {} -o json", kube_.kubectl(),
-                    shell_word(fmt::format("pingcap.com/group={},pingcap.com/component={}",
-                                           step.set, name_of(*step.component)))),
-        fmt::format("[.items[] | select({})] | length >= {}", operators::kPodIsReady, pods))};
+        fmt::format("group {} has {} ready pods", step.set, pods), get_group_pods(step),
+        fmt::format("[.items[] | select({})] | length >= {}", operators::kPodIsReady,
+                    std::min(pods, desired_replicas(step))))};
   }
+
+  /// A surge pod is there only for a moment, so no condition asks for more pods than this.
+  [[nodiscard]] std::int64_t desired_replicas(const Line& step) const {
+    const SetSpec* spec = input_.desired.find(*step.component, step.set);
+    return spec == nullptr ? 0 : spec->replicas;
+  }
+
+  [[nodiscard]] Gates group_has_at_most(const Line& step, std::int64_t pods) const {
+    pods = std::max(pods, desired_replicas(step));
+    return {plan::json_gate(fmt::format("group {} has at most {} pods", step.set, pods),
+                            get_group_pods(step), fmt::format(".items | length <= {}", pods))};
+  }
+
+  [[nodiscard]] bool updates_template(const Line& step) const {
+    return std::ranges::any_of(earlier_, [&](const Line& line) {
+      return line.action == Action::UpdateTemplate && line.component == step.component &&
+             line.set == step.set;
+    });
+  }
+
+  /// The operator picks the instances of a group itself, so this counts the updated pods.
+  [[nodiscard]] Gates group_is_updated(const Line& step) const {
+    const LiveSet* group = live_.find(*step.component, step.set);
+    std::int64_t pods =
+        1 + std::ranges::count_if(earlier_, [&](const Line& line) {
+          return line.component == step.component && line.set == step.set &&
+                 (line.action == Action::RestartPod || line.action == Action::ScaleOut);
+        });
+    if (group != nullptr && !updates_template(step))
+      pods += std::ranges::count_if(group->pods, &LivePod::updated);
+    pods = std::min(pods, desired_replicas(step));
+    const std::string filter = fmt::format(
+        "input | [.items[] | select(.metadata.labels[\"pingcap.com/instance-revision-hash\"] == "
+        "$revision and {})] | length >= {}",
+        operators::kPodIsReady, pods);
+    return {{fmt::format("group {} has {} ready pods of the newest revision", step.set, pods),
+             fmt::format("revision=$({}get {} {} -o jsonpath={}) && test -n \"$revision\" && {} | "
+                         "jq -en --arg revision \"$revision\" {}",
+                         kube_.kubectl(), group_resource(step), shell_word(step.set),
+                         shell_quoted("{.status.updateRevision}"), get_group_pods(step),
+                         shell_quoted(filter))}};
+  }
+
   /// Ready, and PD says the same of its store or member.
   [[nodiscard]] Gates is_well(const Line& step) const {
     Gates gates = {kube_.pod_is_ready(step.object)};
@@ -100,16 +179,17 @@ class GateWriter {
                       plan::jq_text(step.object + "."))));
     }
     if (step.component == Component::Pd) {
-      gates.push_back(plan::json_gate(
-          fmt::format("member {} is healthy", step.object), pdctl_ + "health",
-          fmt::format("any(.[]; .name == {} and .health)", plan::jq_text(step.object))));
+      gates.push_back(
+          plan::json_gate(fmt::format("member {} is healthy", step.object), pdctl_ + "health",
+                          fmt::format("any(.[]; .name == {} and .health)",
+                                      plan::jq_text(member_name(input_, step.object)))));
     }
     return gates;
   }
 
   /// Its store is a Tombstone, or forgotten, and the pod is gone.
   [[nodiscard]] Gates is_gone(const Line& step) const {
-    if (has_drawn_name(step.object)) return {};
+    if (has_drawn_name(step.object)) return group_has_at_most(step, step.replicas_after);
     Gates gates;
     const Store* store = step.component == Component::Tikv ? live_.store_of(step.object) : nullptr;
     if (store != nullptr && store->id != 0) {
@@ -128,7 +208,8 @@ class GateWriter {
     if (step.component == Component::Pd && !step.forced && !has_drawn_name(step.object)) {
       gates.push_back(
           plan::json_gate(fmt::format("member {} has left PD", step.object), pdctl_ + "member",
-                          fmt::format("all(.members[]; .name != {})", plan::jq_text(step.object))));
+                          fmt::format("all(.members[]; .name != {})",
+                                      plan::jq_text(member_name(input_, step.object)))));
     }
     if (!step.awaits_majority) return gates;
     gates.push_back(plan::json_gate("a majority of PD members is healthy", pdctl_ + "health",
@@ -136,23 +217,52 @@ class GateWriter {
     return gates;
   }
 
-  /// The set's revision is not the one that it had; where that is not known, nothing can be seen.
+  [[nodiscard]] std::string known_revision(const Line& step) const {
+    const LiveSet* set = live_.find(*step.component, step.set);
+    return set == nullptr ? std::string() : set->update_revision;
+  }
+
+  /// The new image, if the step's set gets one.
+  [[nodiscard]] std::string new_image(const Line& step) const {
+    const LiveSet* set = live_.find(*step.component, step.set);
+    const SetSpec* spec = input_.desired.find(*step.component, step.set);
+    return set == nullptr || spec == nullptr || set->spec.image == spec->image ? "" : spec->image;
+  }
+
+  /// Without a known revision or a new image, only the restarts that follow show the change.
   [[nodiscard]] Gates template_changed(const Line& step) const {
-    if (step.phase > 0) return {};
-    for (const Component c : kComponents) {
-      for (const LiveSet& set : live_.of(c)) {
-        if (set.statefulset != step.object || set.update_revision.empty()) continue;
-        return {kube_.has_new_revision(step.object, set.update_revision)};
-      }
+    const std::string revision = known_revision(step);
+    if (step.phase > 0) {
+      return {plan::json_gate(fmt::format("group {} has a new revision", step.set),
+                              kube_.get(group_resource(step), step.set),
+                              fmt::format(".status.observedGeneration >= .metadata.generation and "
+                                          ".status.updateRevision != {}",
+                                          plan::jq_text(revision)))};
     }
-    return {};
+    if (!revision.empty()) return {kube_.has_new_revision(step.object, revision)};
+    const std::string image = new_image(step);
+    if (image.empty()) return {};
+    return {plan::json_gate(fmt::format("statefulset {} has the image {}", step.object, image),
+                            kube_.get("statefulset", step.object),
+                            fmt::format("any(.spec.template.spec.containers[]; .image == {}) and "
+                                        ".status.observedGeneration >= .metadata.generation",
+                                        plan::jq_text(image)))};
   }
 
   [[nodiscard]] Gates is_restarted(const Line& step) const {
-    if (step.phase > 0 || has_drawn_name(step.object)) return {};
+    if (step.phase > 0 || has_drawn_name(step.object)) return group_is_updated(step);
     const auto split = split_pod_name(step.object);
     if (!split) return is_well(step);
-    Gates gates = {kube_.runs_newest(step.object, split->first)};
+    Gates gates;
+    // Until the operator updates the StatefulSet, every pod runs its newest revision.
+    if (updates_template(step) && known_revision(step).empty() && new_image(step).empty()) {
+      const std::string since = kube::format_time(input_.options.now);
+      gates.push_back(
+          plan::json_gate(fmt::format("pod {} was created after {}", step.object, since),
+                          kube_.get("pod", step.object),
+                          fmt::format(".metadata.creationTimestamp > {}", plan::jq_text(since))));
+    }
+    gates.push_back(kube_.runs_newest(step.object, split->first));
     std::ranges::move(is_well(step), std::back_inserter(gates));
     return gates;
   }
@@ -163,10 +273,12 @@ class GateWriter {
     if (wished == nullptr || has_drawn_name(step.object)) return {};
     return {plan::json_gate(fmt::format("claim {} has {}", step.object, *wished),
                             kube_.get("pvc", step.object),
-                            fmt::format("{}(.status.capacity.storage | bytes) >= ({} | bytes)",
-                                        kBytes, plan::jq_text(*wished)))};
+                            fmt::format("{}(.status.capacity.storage | amount) >= ({} | amount)",
+                                        kJqQuantity, plan::jq_text(*wished)))};
   }
 
+  const Input& input_;
+  std::span<const Line> earlier_;
   const Live& live_;
   operators::KubeGates kube_;
   std::string pdctl_;
@@ -174,8 +286,11 @@ class GateWriter {
 
 }  // namespace
 
-std::vector<plan::Gate> gates_of(const Input& input, const Line& step) {
-  return GateWriter(input).of(step);
+std::vector<plan::Gate> gates_of(const Input& input, std::span<const Line> earlier,
+                                 const Line& step) {
+  Gates gates = std::ranges::any_of(earlier, is_step) ? Gates() : edit_gates(input);
+  std::ranges::move(GateWriter(input, earlier).of(step), std::back_inserter(gates));
+  return gates;
 }
 
 }  // namespace ballast::tidb

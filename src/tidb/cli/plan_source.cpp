@@ -38,7 +38,8 @@ tl::expected<plan::Plan, Lines> plan_from_words(const std::vector<std::string>& 
   const auto loaded = is_way_back ? load_way_back(settings->load) : load(settings->load);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
   const Input input = input_of(*loaded, *settings);
-  const Outcome outcome = plan_cluster(input);
+  Outcome outcome = plan_cluster(input);
+  std::ranges::copy(settings->assumptions, std::back_inserter(outcome.assumptions));
   plan::ReplayReport report = replay(input, outcome);
   if (!report.problems.empty()) return tl::unexpected(operators::broken_lines(lines_of(report)));
   return to_plan(input, outcome, std::move(report.weakest), Value::map());

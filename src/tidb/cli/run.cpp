@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/run.hpp"
 
+#include "ballast/core/visible.hpp"
+#include "ballast/plan/unplanned.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/cli/to_plan.hpp"
 #include "ballast/tidb/cli/write_state.hpp"
@@ -17,6 +19,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace ballast::tidb {
@@ -49,7 +52,7 @@ operators::OwnForms own_forms(const plan::Plan& plan, const Outcome& outcome, bo
   own.brief = [&outcome] { return brief(outcome); };
   own.below_headline = text_head(outcome.summary, plan);
   own.is_blocked = !never_reached(outcome).empty();
-  if (!outcome.snippet.empty()) own.ending += "\nThe way round, as values:\n" + outcome.snippet;
+  if (!outcome.snippet.empty()) own.ending += "\nThe workaround, as values:\n" + outcome.snippet;
   if (is_verbose && !outcome.leftovers.empty()) {
     own.ending += "\nLeft on the nodes at the end:\n";
     for (const std::string& line : outcome.leftovers) own.ending += "  " + line + "\n";
@@ -76,7 +79,8 @@ tl::expected<void, std::vector<Diagnostic>> write_folders(const Settings& settin
 
 Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
   const Input input = input_of(loaded, settings);
-  const Outcome outcome = plan_cluster(input);
+  Outcome outcome = plan_cluster(input);
+  std::ranges::copy(settings.assumptions, std::back_inserter(outcome.assumptions));
   plan::ReplayReport report = replay(input, outcome);
   if (!report.problems.empty())
     return operators::refuse_broken(kProgram, settings, lines_of(report), streams);
@@ -84,16 +88,12 @@ Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams&
       to_plan(input, outcome, std::move(report.weakest), shaping_options(settings));
   if (auto written = write_folders(settings, loaded, input, outcome); !written)
     return tl::unexpected(written.error());
+  // The brief format lists only steps, and an empty list would read as "no changes".
+  if (const std::string notice = plan::incomplete_notice(plan);
+      !notice.empty() && settings.format == cli::PlanFormat::Brief)
+    streams.err(fmt::format("htidb: {}\n", visible(notice)));
   return operators::present(kProgram, settings, plan,
                             own_forms(plan, outcome, settings.verbosity > 0), streams);
-}
-
-Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
-  const auto object = to_list_form(loaded.desired_documents, settings.load);
-  if (!object) return tl::unexpected(object.error());
-  streams.out(settings.is_json() ? report::document_to_json(converted(*object))
-                                 : doc::emit_yaml(*object));
-  return cli::kDone;
 }
 
 Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
@@ -103,16 +103,17 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (command == "show" && settings.format == cli::PlanFormat::Shell)
     return operators::no_shell_form(kProgram, command);
   if (command == "convert" && !is_document) {
-    return wrong_usage(
-        fmt::format("contradicting options: {} has no other --format than text and json", command));
+    return wrong_usage(fmt::format("{} only supports --format text and json", command));
   }
-  if (command == "convert" && !settings.convert_to_list)
-    return wrong_usage("convert needs --to list");
+  if (command == "convert" && settings.convert_to.empty())
+    return wrong_usage("convert needs --to clusters, --to groups or --to list");
   if (const auto error = read_files(settings)) return refuse(*error);
   const auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(loaded.error());
-  if (command == "convert") return convert(settings, *loaded, streams);
   if (command == "plan") return answer_plan(settings, *loaded, streams);
+  for (const plan::CodedText& assumption : settings.assumptions)
+    streams.err(fmt::format("htidb: assumed: {}\n", visible(assumption.text)));
+  if (command == "convert") return convert(settings, *loaded, streams);
   const Input input = input_of(*loaded, settings);
   streams.out(render_answer(settings, show(input), show_text(input)));
   return cli::kDone;

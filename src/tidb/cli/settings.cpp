@@ -58,16 +58,14 @@ Status add_features(std::string_view list, std::set<std::string>& features) {
 
 std::vector<Option> input_table(Settings& s) {
   std::vector<Option> table;
-  cli::append(
-      table,
-      operators::input_options(
-          s, {"the cluster as it is, with status; repeatable for values files",
-              "the cluster as wished, or a patch of it; repeatable for values files (default: "
-              "--current)",
-              "statefulsets,pods,pvc", ", or the short form"}));
-  table.push_back(
-      cli::list_option("pd", "FILE", "file",
-                       "output of pd-ctl store, member, health or config show; repeatable", s.pd));
+  cli::append(table,
+              operators::input_options(
+                  s, {"the live objects, a values file, or a directory saved by kubectl ballast",
+                      "the new manifests, or a patch (default: the same as --current)",
+                      "statefulsets,pods,pvc", ", or the short form"}));
+  table.push_back(cli::list_option(
+      "pd", "FILE", "file",
+      "output of pd-ctl store, member, health, config show or placement-rules; repeatable", s.pd));
   table.push_back(cli::text_option("cluster", "NAME", "none",
                                    "cluster name for values files without clusterName",
                                    s.load.cluster));
@@ -78,7 +76,7 @@ std::vector<Option> input_table(Settings& s) {
 std::vector<Option> rule_table(Settings& s) {
   std::vector<Option> table;
   table.push_back(cli::choice_option(
-      "profile", {"v1.6", "v1.0", "v2"}, "the operator's rules (default v1.6, for groups v2)",
+      "profile", {"v1.6", "v1.0", "v2"}, "the operator version (default: v1.6, or v2 for groups)",
       [&s](std::size_t i) {
         static constexpr std::array kProfiles{Profile::V16, Profile::V10, Profile::V2};
         s.load.profile = kProfiles[i];
@@ -107,8 +105,8 @@ std::vector<Option> rule_table(Settings& s) {
   table.push_back(duration("stuck-after", "when a restarted pod counts as stuck (default 10m)",
                            s.plan.stuck_after_s));
   table.push_back(cli::integer_option("max-replicas", "N",
-                                      "copies of each region, over what PD's config says", 1, kMany,
-                                      [&s](std::int64_t n) { s.load.max_replicas = n; }));
+                                      "replicas of each Region (default: from PD's configuration)",
+                                      1, kMany, [&s](std::int64_t n) { s.load.max_replicas = n; }));
   table.push_back(cli::value_option(
       "features", "LIST", "none", "features of the operator, e.g. AdvancedStatefulSet",
       [&s](std::string_view given) -> Status {
@@ -125,24 +123,31 @@ std::vector<Option> rule_table(Settings& s) {
       "configmap-style", {"statefulset", "short"}, "names of ConfigMaps", [&s](std::size_t i) {
         s.load.config_map = i == 0 ? ConfigMapName::StatefulSet : ConfigMapName::Short;
       }));
+  table.push_back(cli::value_option(
+      "pd-url", "URL", "none", "address of PD in the printed commands (default: its Service)",
+      [&s](std::string_view given) -> Status {
+        if (!given.starts_with("http://") && !given.starts_with("https://"))
+          return fail(fmt::format("{}: expected an http:// or https:// URL", quoted(given)));
+        s.plan.pd_url = given;
+        return {};
+      }));
   cli::append(table, operators::time_options(s));
   return table;
 }
 
 std::vector<Option> output_table(Settings& s) {
-  std::vector<Option> table =
-      operators::output_options(s, {"plan"}, "say more; with --nodes, what is left on each node");
+  std::vector<Option> table = operators::output_options(
+      s, {"plan"}, "print every step in detail, and the free capacity of the nodes");
   table.push_back(cli::only_for(
       {"plan"}, cli::needing("current",
                              cli::text_option(
                                  "stages", "DIR", "dir",
                                  "also write one file per set that changes, to be applied in order",
                                  s.stages))));
-  table.push_back(
-      cli::only_for({"plan"}, cli::text_option("write-state", "DIR", "dir",
-                                               "also write what there is when the steps are done: "
-                                               "specification, kubectl and pd-ctl output",
-                                               s.write_state)));
+  table.push_back(cli::only_for(
+      {"plan"}, cli::text_option("write-state", "DIR", "dir",
+                                 "also write the state after the plan, as input files for htidb",
+                                 s.write_state)));
   table.push_back(cli::only_for(
       {"plan"},
       cli::needing(
@@ -150,26 +155,37 @@ std::vector<Option> output_table(Settings& s) {
           cli::integer_option("stop-after", "N", "for --write-state: after N steps instead of all",
                               0, kMany, [&s](std::int64_t n) { s.stop_after = n; }))));
   table.push_back(cli::only_for(
-      {"convert"}, cli::choice_option("to", {"list"}, "the form to write",
-                                      [&s](std::size_t) { s.convert_to_list = true; })));
+      {"convert"},
+      cli::choice_option("to", {"clusters", "groups", "list"},
+                         "TidbClusters for operator v1, groups for v2, or the proposed list",
+                         [&s](std::size_t i) {
+                           constexpr std::array kFormats{"clusters", "groups", "list"};
+                           s.convert_to = kFormats[i];
+                           s.convert_to_list = s.convert_to == "list";
+                         })));
   return table;
 }
 
 }  // namespace
 
 cli::Usage usage() {
-  return {"htidb",
-          "htidb plan|show|convert [--current FILE] [--desired FILE] [OPTION...]",
-          "Plans what TiDB Operator does for a changed TidbCluster with several StatefulSets per "
-          "component. Reads files, changes nothing.",
-          {std::string(operators::kExitStatuses)},
-          {{"plan", "every step, with its reason and what it waits for"},
-           {"show", "the components, their sets, members and stores"},
-           {"convert", "the specification in another form"}}};
+  return {
+      "htidb",
+      "htidb plan|show|convert [--current FILE] [--desired FILE] [OPTION...]",
+      "Predicts what TiDB Operator does when a cluster's manifests change. It only reads files.",
+      {"", "Examples:",
+       "  htidb plan --current live.yaml --desired cluster.yaml     # before kubectl apply",
+       "  htidb plan --current live.yaml --set version=v8.5.2       # an upgrade",
+       "  htidb plan --current live.yaml --set tikv.replicas=3 --pd stores.json",
+       "  htidb convert --to clusters --current live.yaml --set +big.tikv.replicas=3", "",
+       std::string(operators::kExitStatuses)},
+      {{"plan", "list the operator's steps, with their reasons and waits"},
+       {"show", "list the sets, pods, members and stores, and any inconsistencies"},
+       {"convert", "print the desired state in another format"}}};
 }
 
 std::vector<Option> option_table(Settings& settings) {
-  return cli::option_groups({{"What there is, and what is wished", input_table(settings)},
+  return cli::option_groups({{"Current and desired state", input_table(settings)},
                              {"Rules", rule_table(settings)},
                              {"Output", output_table(settings)}});
 }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 namespace ballast::tidb {
 
@@ -26,6 +27,14 @@ std::vector<std::pair<Component, std::string>> order_of(const Outcome& outcome) 
     const std::pair key{*step.component, step.set};
     if (!contains(order, key)) order.push_back(key);
   }
+  // Groups of a component proceed together, so the plan may list a shrinking one first.
+  const auto shrinks = [&](const std::pair<Component, std::string>& key) {
+    return std::ranges::any_of(outcome.steps, [&](const Line& step) {
+      return step.phase > 0 && step.action == Action::ScaleIn && step.component == key.first &&
+             step.set == key.second;
+    });
+  };
+  std::stable_partition(order.begin(), order.end(), std::not_fn(shrinks));
   return order;
 }
 
@@ -44,8 +53,14 @@ tl::expected<void, std::vector<Diagnostic>> write_stages(const std::string& dire
   const auto stages = make_stages(current, desired, options, order_of(outcome), errors);
   if (!errors.empty()) return tl::unexpected(errors.told());
   operators::Files files;
-  for (const Stage& stage : stages)
-    files.emplace_back(stage.name + ".yaml", doc::emit_yaml(stage.document));
+  for (const Stage& stage : stages) {
+    const std::string comment =
+        stage.command.empty()
+            ? ""
+            : "# kubectl apply deletes nothing. When the pods are gone, run: " + stage.command +
+                  "\n";
+    files.emplace_back(stage.name + ".yaml", comment + doc::emit_yaml(stage.document));
+  }
   return write_files("--stages", directory, files);
 }
 

@@ -7,6 +7,9 @@
 #include "ballast/plan/estimate.hpp"
 #include "headline.hpp"
 
+#include "ballast/core/strings.hpp"
+#include "ballast/core/visible.hpp"
+#include "ballast/plan/unplanned.hpp"
 #include "plan_gates.hpp"
 
 #include <fmt/format.h>
@@ -102,7 +105,10 @@ plan::Step plan_step(const Line& step) {
 
 operators::Block block_of(const Line& step) {
   operators::Block block{step.code, {"pod", step.object, group_of(step)}};
-  if (step.object == "-")
+  if (!step.component && step.other == "cluster") {
+    block.subject = {"field", step.object, ""};
+    block.demand = step.reason;
+  } else if (step.object == "-")
     block.subject = {"component", std::string(name_of(*step.component)), group_of(step)};
   if (!step.required.empty()) block.required = step.required;
   if (!step.observed.empty()) block.observed = step.observed;
@@ -192,7 +198,7 @@ void add_lines(const Input& input, const Outcome& outcome, plan::Plan& plan) {
       before = &line;
       if (const std::string name = statefulset_of(input, line); !name.empty())
         step.system.set("statefulset", name);
-      step.done_when = gates_of(input, line);
+      step.done_when = gates_of(input, {outcome.steps.data(), &line}, line);
       if (auto unprotected = unprotected_by(line, step.n))
         step.unprotected.push_back(std::move(*unprotected));
     }
@@ -201,6 +207,30 @@ void add_lines(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   if (plan.blocked.empty()) return;
   for (const Remedy& remedy : outcome.remedies)
     plan.blocked.front().remedies.push_back(worded(remedy));
+}
+
+/// A plan without steps must not say "No changes" if the desired state differs.
+void flag_edits(const std::vector<Edit>& edits, plan::Plan& plan) {
+  const auto paths_of = [&](Edit::Kind kind) {
+    std::vector<std::string> paths;
+    for (const Edit& edit : edits) {
+      if (edit.kind == kind) paths.push_back(visible(edit.path));
+    }
+    return join(paths, ", ");
+  };
+  const std::string in_place = paths_of(Edit::Kind::InPlace);
+  const std::string ignored = paths_of(Edit::Kind::Ignored);
+  if (plan.result == plan::Outcome::NoChange && plan::unplanned_names(plan).empty()) {
+    const std::string rest = plan.headline.starts_with("No changes") ? "" : " " + plan.headline;
+    if (!in_place.empty()) {
+      plan.result = plan::Outcome::Changes;
+      plan.headline =
+          fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
+    } else if (!ignored.empty()) {
+      plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);
+    }
+  }
+  plan::flag_unplanned_changes(plan);
 }
 
 }  // namespace
@@ -234,6 +264,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   }
   const Counts counts = count(outcome);
   plan.headline = headline(input, counts, outcome);
+  flag_edits(input.desired.edits, plan);
   plan.weakest = std::move(weakest);
   plan.before = sets_value(outcome, false);
   plan.after = sets_value(outcome, true);

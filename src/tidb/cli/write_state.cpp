@@ -5,10 +5,12 @@
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
 #include "ballast/tidb/backend/live_dump.hpp"
+#include "ballast/tidb/backend/released_forms.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 
 namespace ballast::tidb {
 
@@ -129,7 +131,11 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
                                  const Documents& desired) {
   std::vector<Tree> objects;
   for (const Tree& object : desired.objects) {
-    if (text_of(object.find("kind")) == "Cluster") objects.push_back(object);
+    std::string kind = text_of(object.find("kind"));
+    std::ranges::transform(kind, kind.begin(), [](unsigned char c) { return std::tolower(c); });
+    // The Cluster, and the groups that are not simulated, are taken to be as desired.
+    if (!component_named(kind.substr(0, kind.rfind("group"))))
+      objects.push_back(manifest_of(object));
   }
   for (const Component c : kComponents) {
     const std::string kind = c == Component::Pd     ? "PDGroup"
@@ -141,7 +147,7 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
       if (object == nullptr) object = object_named(current, kind, group.name);
       if (object == nullptr) object = object_named(desired, kind, group.name);
       if (object == nullptr) continue;
-      Tree copy = *object;
+      Tree copy = manifest_of(*object);
       if (!as_wished) config_as_wished(copy, object_named(desired, kind, group.name), group, input);
       copy.set("status", group_status_of(group));
       objects.push_back(std::move(copy));
@@ -150,31 +156,67 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
   return objects;
 }
 
-/// Heterogeneous clusters: of each object the components by which it runs.
+/// One TidbCluster with the components by which it runs; null if none of them runs.
+Tree running_part(const Input& input, const Tree* was, const Tree* wish) {
+  Tree object = manifest_of(wish != nullptr ? *wish : *was);
+  const std::string name = text_at(object, {"metadata", "name"});
+  const std::string set = name == input.desired.name ? std::string(kDefaultSet) : name;
+  const auto is_outdated = [&](Component c) {
+    const LiveSet* live = input.live.find(c, set);
+    return live != nullptr && !is_as_wished(*live, input.desired.find(c, set));
+  };
+  // Cluster-level fields reach all components, so they are the old ones until all are updated.
+  if (was != nullptr && std::ranges::any_of(kComponents, is_outdated))
+    object.set("spec", *was->find("spec"));
+  bool runs = set == kDefaultSet;
+  for (const Component c : kComponents) {
+    const LiveSet* live = input.live.find(c, set);
+    const Tree* old = was == nullptr ? nullptr : was->at({"spec", name_of(c)});
+    const Tree* fresh = wish == nullptr ? nullptr : wish->at({"spec", name_of(c)});
+    Tree& spec = *object.find("spec");
+    runs = runs || live != nullptr || input.live.suspended[index_of(c)];
+    if (live == nullptr) {
+      if (!input.live.suspended[index_of(c)]) spec.erase(name_of(c));
+    } else if (old != nullptr && (fresh == nullptr || is_outdated(c))) {
+      spec.set(name_of(c), partly_wished(*old, fresh, *live, input.desired.find(c, set)));
+    } else if (fresh != nullptr) {
+      spec.set(name_of(c), *fresh);
+    }
+  }
+  if (set == kDefaultSet) object.set("status", status_of(input.live));
+  return runs || (was != nullptr && wish != nullptr) ? object : Tree();
+}
+
 std::vector<Tree> running_parts(const Input& input, const Documents& current,
                                 const Documents& desired) {
+  const auto like = [](const Documents& side, const Tree& object) {
+    return object_named(side, "TidbCluster", text_at(object, {"metadata", "name"}));
+  };
   std::vector<Tree> objects;
-  for (const Tree& wish : desired.objects) {
-    const std::string name = text_of(wish.at({"metadata", "name"}));
-    const Tree* was = object_named(current, "TidbCluster", name);
-    Tree copy = wish;
-    const bool is_main = wish.at({"spec", "cluster", "name"}) == nullptr;
-    for (const Component c : kComponents) {
-      const std::string set = is_main ? std::string(kDefaultSet) : name;
-      const LiveSet* live = input.live.find(c, set);
-      const Tree* old = was == nullptr ? nullptr : was->at({"spec", name_of(c)});
-      if (live == nullptr) {
-        copy.find("spec")->erase(name_of(c));
-      } else if (old != nullptr && !is_as_wished(*live, input.desired.find(c, set))) {
-        const Tree* fresh = wish.at({"spec", name_of(c)});
-        copy.find("spec")->set(name_of(c),
-                               partly_wished(*old, fresh, *live, input.desired.find(c, set)));
-      }
-    }
-    if (is_main) copy.set("status", status_of(input.live));
-    objects.push_back(std::move(copy));
+  for (const Tree& wish : desired.objects)
+    objects.push_back(running_part(input, like(current, wish), &wish));
+  for (const Tree& was : current.objects) {
+    if (like(desired, was) == nullptr) objects.push_back(running_part(input, &was, nullptr));
   }
+  std::erase_if(objects, [](const Tree& object) { return object.is_null(); });
   return objects;
+}
+
+/// Turns the list form back into the released one, in which each component has a single set.
+Tree without_lists(Tree object) {
+  Tree& spec = *object.find("spec");
+  for (const Component c : kComponents) {
+    const Tree* list = spec.find(name_of(c));
+    if (list == nullptr || !list->is_list()) continue;
+    if (list->items().empty()) {
+      spec.erase(name_of(c));
+      continue;
+    }
+    Tree block = list->items().front();
+    block.erase("name");
+    spec.set(name_of(c), std::move(block));
+  }
+  return object;
 }
 
 std::string yaml_of(const std::vector<Tree>& objects) {
@@ -199,7 +241,9 @@ tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input
                          yaml_of(form == Form::Groups ? running_groups(input, current, desired)
                                                       : running_parts(input, current, desired)));
     }
-    files.emplace_back("desired.yaml", yaml_of(desired.objects));
+    std::vector<Tree> manifests(desired.objects.size());
+    std::ranges::transform(desired.objects, manifests.begin(), manifest_of);
+    files.emplace_back("desired.yaml", yaml_of(manifests));
   } else {
     SpecOptions options;
     options.cluster = request.cluster;
@@ -209,12 +253,17 @@ tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input
     const Tree was =
         current.kind == Documents::Kind::None ? Tree() : list_form(current, options, errors);
     if (!errors.empty()) return tl::unexpected(errors.sorted());
+    const bool is_released = form == Form::Single && !is_proposal(desired) &&
+                             current.kind != Documents::Kind::Values && !is_proposal(current);
+    const auto in_own_form = [&](const Tree& list) {
+      return manifest_of(is_released ? without_lists(list) : list);
+    };
     if (input.live.exists) {
-      Tree object = running_list(input, was, wish);
+      Tree object = in_own_form(running_list(input, was, wish));
       object.set("status", status_of(input.live));
       files.emplace_back("current.yaml", doc::emit_yaml(object));
     }
-    files.emplace_back("desired.yaml", doc::emit_yaml(wish));
+    files.emplace_back("desired.yaml", doc::emit_yaml(in_own_form(wish)));
   }
   if (!input.live.exists) return files;
   files.emplace_back("kube.json", doc::emit_json(kube_list_of(input.live, name, form)) + "\n");

@@ -40,7 +40,8 @@ Documents read_documents(const std::vector<SourceText>& sources, Diagnostics& er
 Documents with_patch(const Documents& current, const Documents& desired, Diagnostics& errors);
 
 /// Applies --set PATH=VALUE. Paths are relative to .spec for objects and to the root for values;
-/// [NAME] in them means the element with that name. Errors are E019.
+/// [NAME] in them means the element with that name. A path may start with "spec.", and before that
+/// with the name of an object. Errors are E019.
 void apply_sets(Documents& side, const std::vector<std::string>& assignments,
                 const std::string& object_name, Diagnostics& errors);
 

@@ -27,9 +27,12 @@ struct PdData {
   std::optional<std::int64_t> max_store_down_s;  // without a heartbeat, until a store is Down
   std::vector<Remark> remarks;
   Time newest = 0;
+  std::vector<PlacementRule> placement_rules;
+  bool placement_rules_enabled = false;
 };
 
-/// Each text is told apart by its content: `store`, `member`, `health`, `config show`. Anything
+/// Each text is told apart by its content: `store`, `member`, `health`, `config show`,
+/// `config placement-rules show`. Anything
 /// else is E015, and so are two texts of one sort that differ about one id. A member without a name
 /// (one that was added and has not started) is left out with a remark.
 PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors);

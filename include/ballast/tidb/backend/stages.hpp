@@ -16,13 +16,14 @@ struct Stage {
   std::string set;
   std::string name;  // "01-tikv-name-2"
   doc::Tree document;
+  std::string command{};  ///< To run after the document is applied; empty: none.
 };
 
 /// The way from current to desired, one set after the other in `order`: each document is the
 /// current one with the changes of all sets so far, in the desired side's form; the last is the
 /// desired one. Values a set would inherit from a set whose turn came earlier are written into it
-/// as they were. Cluster-level keys change with the last. Errors: E020 for groups and heterogeneous
-/// clusters.
+/// as they were. Cluster-level keys change with the last. Heterogeneous clusters and groups are
+/// staged as Lists of all their objects, and an object is scaled to 0 before it is deleted.
 std::vector<Stage> make_stages(const Documents& current, const Documents& desired,
                                const SpecOptions& options,
                                const std::vector<std::pair<Component, std::string>>& order,

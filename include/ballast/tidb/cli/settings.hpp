@@ -19,7 +19,9 @@ struct Settings : operators::CommonSettings {
   bool convert_to_list = false;
   std::string stages;
   std::string write_state;
-  std::optional<std::int64_t> stop_after;  ///< steps; nothing: all
+  std::optional<std::int64_t> stop_after;    ///< steps; nothing: all
+  std::string convert_to;                    ///< "list", "clusters" or "groups"
+  std::vector<plan::CodedText> assumptions;  ///< from a directory that kubectl ballast saved
 };
 
 inline constexpr operators::Program kProgram{"htidb", "E020", "E015"};

@@ -38,6 +38,14 @@ struct Store {
   std::optional<std::int64_t> capacity_bytes;
   std::optional<std::int64_t> available_bytes;
   std::map<std::string, std::string> labels;
+  std::string host{};  // from its address; empty: not known
+};
+
+/// A PD placement rule: how many replicas must be on stores with certain labels.
+struct PlacementRule {
+  std::string name;  // "GROUP/ID"
+  std::int64_t count = 0;
+  std::vector<Requirement> constraints;
 };
 
 /// A PD member.
@@ -47,6 +55,7 @@ struct Member {
   bool healthy = true;
   bool peer = false;  // of another TidbCluster
   std::optional<Time> since;
+  std::string pd_name{};  // its name in PD; empty: the pod's name
 };
 
 /// A record of the failover module.
@@ -186,6 +195,9 @@ struct Live {
   std::vector<Remark> remarks;
   /// The scheduling details of the pods, claims and volumes above; may be null.
   std::shared_ptr<const kube::SchedulingState> scheduling;
+  std::vector<PlacementRule> placement_rules;
+  bool placement_rules_enabled = false;  // PD's configuration says so
+  bool store_labels_known = false;       // the stores come from pd-ctl, not from a status
 
   const std::vector<LiveSet>& of(Component component) const { return sets[index_of(component)]; }
   std::vector<LiveSet>& of(Component component) { return sets[index_of(component)]; }

@@ -117,6 +117,32 @@ struct Remark {
   std::string text;
 };
 
+/// A difference from the current side that has no steps in the simulation.
+struct Edit {
+  enum class Kind : std::uint8_t {
+    Unplanned,  ///< The operator may act, and the steps are not known.
+    InPlace,    ///< Applied without a restart.
+    Ignored,    ///< The operator does not apply it.
+    Unsafe,     ///< It breaks the cluster.
+    Rejected    ///< The API server does not accept it.
+  };
+  Kind kind = Kind::Unplanned;
+  std::string code;
+  std::string path;
+  std::string text;
+  std::string workaround{};
+  std::vector<std::string> set{};  ///< The workaround as --set assignments.
+};
+
+/// A value by which a live object shows that the desired state was applied.
+struct AppliedValue {
+  std::string kind;
+  std::string name;
+  /// Keys from the root of the object. A list index is written as "[2]".
+  std::vector<std::string> path;
+  std::string json;  ///< "null" if the value is removed.
+};
+
 /// One side of a plan: everything that is wished, defaults and inheritance resolved.
 struct ClusterSpec {
   std::string name;
@@ -143,6 +169,15 @@ struct ClusterSpec {
   bool slots_given = false;
   bool no_constraints = false;  // v2 upgradePolicy
   std::vector<Remark> remarks;
+  bool tls = false;  // tlsCluster.enabled
+  bool across_k8s = false;
+  std::string cluster_domain;
+  std::string joins;     // spec.cluster.name, if that cluster is not in the input
+  std::string joins_ns;  // empty: the same namespace
+  // Only the desired side has these, and only if it was compared with a current side.
+  bool edits_known = false;
+  std::vector<Edit> edits;
+  std::vector<AppliedValue> applied;
 
   const std::vector<SetSpec>& of(Component component) const { return sets[index_of(component)]; }
   std::vector<SetSpec>& of(Component component) { return sets[index_of(component)]; }

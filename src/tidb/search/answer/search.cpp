@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/answer/search.hpp"
 
+#include "ballast/tidb/search/basis/review.hpp"
 #include "ballast/tidb/search/remedy/remedies.hpp"
 
 #include <fmt/format.h>
@@ -10,6 +11,7 @@ namespace ballast::tidb {
 Outcome plan_cluster(const Input& input) {
   Outcome outcome = plan_steps(input);
   add_remedies(input, outcome);
+  review(input, outcome);
   return outcome;
 }
 

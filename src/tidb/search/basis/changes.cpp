@@ -86,6 +86,7 @@ std::string spelled(const SetSpec& set, const std::string& field, Form form) {
   const std::string top = top_of(field);
   const bool amounts = top == "requests" || top == "limits";
   if (form == Form::Groups) {
+    if (top == "metadata") return fmt::format("{}.spec.template.{}", set.path, field);
     const std::string rest = top == "requests" ? "resources" + field.substr(top.size()) : field;
     return fmt::format("{}.spec.template.spec.{}", set.path, rest);
   }

@@ -31,6 +31,7 @@ struct PlanOptions {
   NameStyle names;
   std::optional<double> rate_mib;
   std::int64_t parallel = 1;
+  std::string pd_url;  // empty: the address of PD's Service
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
 };
@@ -49,5 +50,8 @@ std::string namespace_of(const Input& input);
 /// "kubectl -n NS REST", "pd-ctl -u URL REST".
 std::string kubectl(const Input& input, std::string_view rest);
 std::string pdctl(const Input& input, std::string_view rest);
+
+/// The name under which PD knows the member that runs in this pod.
+std::string member_name(const Input& input, const std::string& pod);
 
 }  // namespace ballast::tidb

@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The edits of TidbClusters and values files that have no steps.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/toml/toml.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "ballast/tidb/backend/keys.hpp"
+#include "edits.hpp"
+#include "manifests.hpp"
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+std::int64_t volume_size(const Tree& volume) {
+  const auto size = kube::parse_quantity(text_of(volume.find("storageSize")));
+  return size ? size->milli : 0;
+}
+
+/// Everything that decides what runs for a component that is not simulated.
+Fields component_state(std::string_view component, const Tree& block, const Tree& spec) {
+  Fields state;
+  if (block.is_null()) return state;
+  state["block"] = "present";
+  for (const auto& [key, value] : block.entries()) {
+    const Field* field = find_field(Scope::Component, key, component);
+    const bool is_inert = field != nullptr &&
+                          (field->effect == Effect::None || FieldValue{field, value}.is_default());
+    if (!is_inert) state[key] = canonical(value);
+  }
+  for (const FieldValue& one : pod_fields(component, block, spec)) {
+    if (!one.is_default()) state[std::string(one.field->name)] = canonical(one.value);
+  }
+  for (const char* key : {"version", "statefulSetUpdateStrategy", "suspendAction"}) {
+    if (std::string text = canonical(value_at(spec, {key})); !text.empty())
+      state.try_emplace(key, std::move(text));
+  }
+  return state;
+}
+
+bool is_modelled_annotation(std::string_view key) {
+  return key.ends_with("/delete-slots") || key.ends_with("-min-ready-seconds") ||
+         is_listed(
+             "pingcap.com/ha-topology-key tidb.pingcap.com/force-upgrade "
+             "tidb.pingcap.com/pd-check-quorum-before-upgrade "
+             "tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade",
+             key);
+}
+
+class ClusterEdits {
+ public:
+  ClusterEdits(const Documents& current, const Documents& desired, const SpecOptions& options,
+               const Live& live)
+      : current_(current), desired_(desired), live_(live) {
+    Diagnostics reported_earlier;
+    std::vector<Remark> remarks;
+    before_ = resolve_sets(current, options, reported_earlier, remarks);
+    after_ = resolve_sets(desired, options, reported_earlier, remarks);
+  }
+
+  std::vector<Edit> find() {
+    if (before_.root == nullptr || after_.root == nullptr) return {};
+    if (current_.kind != desired_.kind || desired_.kind == Documents::Kind::Values) {
+      values_file();
+      return edits_.take();
+    }
+    for (const Tree& object : desired_.objects) tidb_cluster(object);
+    for (const Tree& object : current_.objects) {
+      if (counterpart(desired_, object) == nullptr) deleted(object);
+    }
+    for (const RawSet& set : after_.sets) {
+      if (const RawSet* old = find_set(before_, set)) component(*old, set);
+    }
+    return edits_.take();
+  }
+
+ private:
+  static const RawSet* find_set(const RawCluster& side, const RawSet& like) {
+    const auto found = std::ranges::find_if(side.sets, [&](const RawSet& set) {
+      return set.component == like.component && set.name == like.name;
+    });
+    return found == side.sets.end() ? nullptr : &*found;
+  }
+
+  /// A values file can only be compared with an object in the keys that both have.
+  void values_file() {
+    constexpr std::string_view kModelled =
+        "clusterName enableConfigMapRollout extraLabels haTopologyKey pd schedulerName services "
+        "tidb tikv timezone";
+    const bool is_mixed = current_.kind != desired_.kind;
+    for (const std::string& key : changed_keys(*before_.root, *after_.root)) {
+      if (is_listed(kModelled, key) || (is_mixed && !is_other_component(key))) continue;
+      if (const Field* field = find_field(Scope::TidbCluster, key);
+          field != nullptr && field->effect == Effect::InPlace) {
+        edits_.in_place(key, field->note);
+      } else if (is_cluster_key(key, true)) {
+        edits_.unplanned(key, "htidb does not simulate this part of the chart");
+      } else {
+        edits_.unknown(key);
+      }
+    }
+    if (is_mixed) return;
+    for (const RawSet& set : after_.sets) {
+      const RawSet* old = find_set(before_, set);
+      if (old == nullptr) continue;
+      for (const std::string& key : changed_keys(old->element, set.element)) {
+        if (!is_component_key(key, true, set.component)) edits_.unknown(set.path + "." + key);
+      }
+    }
+  }
+
+  /// Paths in a heterogeneous part start with its name, as they do for --set.
+  std::string prefix_of(const Tree& object) const {
+    return &object == after_.object ? "" : object_name_of(object) + ".";
+  }
+
+  void tidb_cluster(const Tree& object) {
+    static const Tree kNewObject;
+    const Tree* known = counterpart(current_, object);
+    const Tree& before = value_at(known == nullptr ? kNewObject : *known, {"spec"});
+    const Tree& after = value_at(object, {"spec"});
+    const std::string path = prefix_of(object) + "spec";
+    for (const std::string_view name : field_names(Scope::TidbCluster)) {
+      if (is_other_component(name)) other_component(name, before, after, path);
+    }
+    if (known == nullptr) return;
+    edits_.compare(Scope::TidbCluster, "", before, after, path);
+    if (!changed_keys(value_at(before, {"discovery"}), value_at(after, {"discovery"})).empty()) {
+      edits_.in_place(path + ".discovery",
+                      "the discovery pod is replaced, which does not affect the database");
+    }
+    if (canonical(value_at(before, {"pdAddresses"})) != canonical(value_at(after, {"pdAddresses"})))
+      edits_.in_place(path + ".pdAddresses", "new PD pods join the cluster at these addresses");
+    metadata(value_at(*known, {"metadata"}), object);
+  }
+
+  void other_component(std::string_view name, const Tree& before, const Tree& after,
+                       const std::string& path) {
+    const Tree& old_block = value_at(before, {name});
+    const Tree& new_block = value_at(after, {name});
+    const auto compare = [&](const Tree& from, const Tree& to) {
+      const auto keys =
+          differing(component_state(name, from, before), component_state(name, to, after));
+      if (keys.empty()) return;
+      const std::string what = from.is_null() ? "it is added"
+                               : to.is_null() ? "it is removed"
+                                              : join(keys, ", ");
+      const std::string where = fmt::format("{}.{}", path, name);
+      edits_.add(
+          Edit::Kind::Unplanned, "W-NOT-PLANNED", where,
+          fmt::format("{} is affected ({}), but htidb does not plan this component", where, what));
+    };
+    if (!old_block.is_list() && !new_block.is_list()) return compare(old_block, new_block);
+    for (const Tree* list : {&old_block, &new_block}) {
+      for (const Tree& item : list->items()) {
+        const std::string service = text_of(item.find("name"));
+        compare(item_named(old_block, service), item_named(new_block, service));
+      }
+    }
+  }
+
+  /// Keys that only the current side has are skipped, because controllers add their own.
+  void metadata(const Tree& before, const Tree& object) {
+    const std::string path = prefix_of(object) + "metadata";
+    for (const auto& [key, value] : value_at(object, {"metadata", "annotations"}).entries()) {
+      if (key.find("pingcap.com/") != std::string::npos && !is_modelled_annotation(key) &&
+          text_at(before, {"annotations", key}) != value.text())
+        edits_.unknown(fmt::format("{}.annotations[{}]", path, key));
+    }
+    constexpr std::string_view kInstance = "app.kubernetes.io/instance";
+    const std::string label = text_at(object, {"metadata", "labels", kInstance});
+    std::string old_label = text_at(before, {"labels", kInstance});
+    if (old_label.empty()) old_label = object_name_of(object);
+    if (!label.empty() && label != old_label) {
+      edits_.unplanned(fmt::format("{}.labels[{}]", path, kInstance),
+                       "the operator uses this label to select the pods of the cluster");
+    }
+  }
+
+  /// A TidbCluster has no finalizer, so Kubernetes deletes all its pods as soon as it is deleted.
+  void deleted(const Tree& object) {
+    const std::string name = object_name_of(object);
+    std::vector<std::string> pods;
+    std::vector<std::string> assignments;
+    for (const std::string_view key : {"pd", "tikv", "tiflash"}) {
+      const auto planned = component_named(key);
+      const LiveSet* set = planned ? live_.find(*planned, name) : nullptr;
+      const std::int64_t running =
+          set != nullptr ? set->replicas
+                         : value_at(object, {"spec", key, "replicas"}).as_int().value_or(0);
+      if (running == 0) continue;
+      pods.push_back(fmt::format("{} {}", running, key));
+      assignments.push_back(fmt::format("{}.{}.replicas=0", name, key));
+    }
+    for (const auto& [key, block] : value_at(object, {"spec"}).entries()) {
+      if (is_other_component(key) && !block.is_null())
+        edits_.unplanned(fmt::format("{}.spec.{}", name, key), "its pods are deleted");
+    }
+    if (pods.empty()) return;
+    Edit& edit = edits_.add(
+        Edit::Kind::Unsafe, "U-DELETE-WITH-DATA", name,
+        fmt::format("TidbCluster {} is missing from the desired state. Deleting it removes its "
+                    "pods ({}) at once, without moving their data, so Regions or PD can lose "
+                    "their majority",
+                    name, join(pods, ", ")));
+    edit.workaround = fmt::format(
+        "keep {} in the desired state and scale it to 0, wait until its pods are gone, and only "
+        "then delete it",
+        name);
+    edit.set = std::move(assignments);
+  }
+
+  void component(const RawSet& old, const RawSet& set) {
+    const std::string_view name = name_of(set.component);
+    const std::string path = set.root == nullptr ? set.path : set.name + "." + set.path;
+    const Tree& before = old.element;
+    const Tree& after = set.element;
+    edits_.compare(Scope::Component, name, before, after, path);
+    const Tree& spec = set.root == nullptr ? *after_.root : *set.root;
+    const bool replaces = is_true(spec.find("enablePVCReplace"));
+    for (const std::string& key : changed_keys(before, after)) {
+      const std::string where = fmt::format("{}.{}", path, key);
+      if (key == "image" && !text_of(after.find("baseImage")).empty()) {
+        edits_.ignored(where,
+                       "baseImage has a default and takes priority; set baseImage and version");
+      }
+      if (const Tree& config = value_at(after, {key}); key == "config" && config.as_string()) {
+        if (const auto parsed = doc::parse_toml(config.text()); !parsed) {
+          edits_.unplanned(where, "the operator cannot read it, because it is not valid TOML: " +
+                                      parsed.error().message);
+        }
+      }
+      if (replaces && is_listed("storageClassName storageVolumes", key)) {
+        edits_.unplanned(where, "with enablePVCReplace, the operator replaces each pod's volumes");
+      } else if (key == "storageVolumes") {
+        volumes(value_at(before, {key}), value_at(after, {key}), where);
+      } else if (key == "storageClaims") {
+        edits_.unplanned(where, "htidb does not simulate changes to these volumes");
+      }
+    }
+  }
+
+  void volumes(const Tree& before, const Tree& after, const std::string& path) {
+    for (const Tree* list : {&before, &after}) {
+      for (const Tree& item : list->items()) {
+        const std::string name = text_of(item.find("name"));
+        volume(item_named(before, name), item_named(after, name),
+               fmt::format("{}[{}]", path, name));
+      }
+    }
+  }
+
+  void volume(const Tree& before, const Tree& after, const std::string& path) {
+    if (before.is_null() || after.is_null()) {
+      edits_
+          .add(Edit::Kind::Unsafe, "U-VOLUME-LIST", path,
+               fmt::format("{} is {}, but the operator does not change the list of PVC templates "
+                           "of a StatefulSet, so {}",
+                           path, before.is_null() ? "added" : "removed",
+                           before.is_null() ? "the first pod that restarts cannot be recreated"
+                                            : "the pods restart without the data on that volume"))
+          .workaround =
+          "add a heterogeneous TidbCluster that has the new volumes, then scale this one to 0";
+      return;
+    }
+    if (volume_size(after) > volume_size(before))
+      edits_.in_place(path + ".storageSize", "the operator expands the PVCs one pod at a time");
+    if (volume_size(after) < volume_size(before))
+      edits_.ignored(path + ".storageSize", "a volume cannot shrink");
+    for (const std::string& key : changed_keys(before, after)) {
+      const std::string where = fmt::format("{}.{}", path, key);
+      if (key == "storageClassName") {
+        edits_.unplanned(where, "the result depends on the cloud provider's volume modifier");
+      } else if (key == "volumeAttributesClassName") {
+        edits_.in_place(where, find_field(Scope::Component, key)->note);
+      } else if (key != "mountPath" && key != "storageSize") {
+        edits_.unknown(where);
+      }
+    }
+  }
+
+  const Documents& current_;
+  const Documents& desired_;
+  const Live& live_;
+  RawCluster before_;
+  RawCluster after_;
+  EditList edits_;
+};
+
+}  // namespace
+
+std::vector<Edit> cluster_edits(const Documents& current, const Documents& desired,
+                                const SpecOptions& options, const Live& live) {
+  return ClusterEdits(current, desired, options, live).find();
+}
+
+}  // namespace ballast::tidb

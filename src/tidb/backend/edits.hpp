@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Finds the differences between the two sides that the simulation has no steps for, so that none
+// of them ends in "No changes".
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/tidb/backend/spec_reader.hpp"
+#include "ballast/tidb/model/live.hpp"
+#include "fields.hpp"
+
+namespace ballast::tidb {
+
+class EditList {
+ public:
+  /// Adds an edit, unless one with the same code and path is already there.
+  Edit& add(Edit::Kind kind, std::string code, std::string path, std::string text);
+  void unknown(const std::string& path);
+  void in_place(const std::string& path, std::string_view note);
+  void ignored(const std::string& path, std::string_view note);
+  void immutable(const std::string& path);
+  void unplanned(const std::string& path, std::string_view note);
+
+  /// Classifies every key that differs between two mappings by the field table of `scope`.
+  void compare(Scope scope, std::string_view component, const doc::Tree& before,
+               const doc::Tree& after, const std::string& path);
+
+  std::vector<Edit> take() { return std::move(edits_); }
+
+ private:
+  void classify(const Field& field, const std::string& path);
+
+  std::vector<Edit> edits_;
+};
+
+/// The value at a path of keys, or a null value.
+const doc::Tree& value_at(const doc::Tree& tree, std::initializer_list<std::string_view> path);
+/// The element of a list that has this name, or a null value.
+const doc::Tree& item_named(const doc::Tree& list, const std::string& name);
+/// The keys of two mappings whose values differ. Null and empty values count as absent.
+std::vector<std::string> changed_keys(const doc::Tree& before, const doc::Tree& after);
+
+// Both sides must be normalized and valid.
+
+/// For TidbClusters and values files.
+std::vector<Edit> cluster_edits(const Documents& current, const Documents& desired,
+                                const SpecOptions& options, const Live& live);
+/// For a Cluster and its groups.
+std::vector<Edit> group_edits(const Documents& current, const Documents& desired);
+
+/// Some changed values of each object, by which a script can tell that the edit was applied. Empty
+/// for the forms that no released operator accepts.
+std::vector<AppliedValue> applied_values(const Documents& current, const Documents& desired);
+
+}  // namespace ballast::tidb

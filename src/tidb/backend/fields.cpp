@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "fields.hpp"
+
+#include <algorithm>
+#include <array>
+#include <span>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+
+namespace ballast::tidb {
+
+namespace {
+
+constexpr std::string_view kAffinityKeys = "nodeAffinity podAffinity podAntiAffinity";
+constexpr std::string_view kDnsKeys = "nameservers options searches";
+constexpr std::string_view kPodSecurityKeys =
+    "fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seLinuxOptions seccompProfile "
+    "supplementalGroups sysctls windowsOptions";
+constexpr std::string_view kProbeKeys = "initialDelaySeconds periodSeconds type";
+constexpr std::string_view kSidecarKeys = "claims limits requests securityContext";
+constexpr std::string_view kSpreadKeys =
+    "matchLabels maxSkew minDomains nodeAffinityPolicy topologyKey";
+constexpr std::string_view kTolerationKeys = "effect key operator tolerationSeconds value";
+constexpr std::string_view kWithVolumes = "pd tikv tidb ticdc tiproxy pump pdms";
+constexpr std::string_view kStatefulSetFixed =
+    "the operator only sets this when it creates the StatefulSet";
+constexpr std::string_view kRenamesMembers =
+    "the addresses of all members and stores change, but PD keeps the old ones, so restarted pods "
+    "cannot rejoin the cluster";
+
+// clang-format off
+constexpr auto kTidbClusterFields = std::to_array<Field>({
+    // A component's own value overrides these. Labels, annotations and nodeSelector are merged.
+    {"affinity", Effect::Restart, "", kAffinityKeys},
+    {"annotations", Effect::Restart},
+    {"dnsConfig", Effect::Restart, "", kDnsKeys},
+    {"dnsPolicy", Effect::Restart},
+    {"hostNetwork", Effect::Restart, "", "", "false"},
+    {"imagePullPolicy", Effect::Restart, "", "", "IfNotPresent"},
+    {"imagePullSecrets", Effect::Restart, "", "name"},
+    {"labels", Effect::Restart},
+    {"nodeSelector", Effect::Restart},
+    {"podSecurityContext", Effect::Restart, "", kPodSecurityKeys},
+    {"priorityClassName", Effect::Restart},
+    {"schedulerName", Effect::Restart, "", "", "default-scheduler"},
+    {"serviceAccount", Effect::Restart},
+    {"tolerations", Effect::Restart, "", kTolerationKeys},
+    {"topologySpreadConstraints", Effect::Restart, "", kSpreadKeys},
+    {"configUpdateStrategy", Effect::Modelled},
+    {"statefulSetUpdateStrategy", Effect::Modelled},
+    {"suspendAction", Effect::Modelled, "", "suspendStatefulSet"},
+    {"version", Effect::Modelled},
+    {.name = "podManagementPolicy", .effect = Effect::Ignored, .fallback = "Parallel",
+     .note = kStatefulSetFixed},
+    // These exist only at the cluster level.
+    {"helper", Effect::Restart, "", "image imagePullPolicy"},
+    {"timezone", Effect::Restart, "", "", "UTC"},
+    {"enableDynamicConfiguration", Effect::Config, "tikv tiflash", "", "false"},
+    {"pdAddresses", Effect::Config},
+    {"preferIPv6", Effect::Config, "tikv tiflash", "", "false"},
+    {"startScriptV2FeatureFlags", Effect::Config},
+    {"startScriptVersion", Effect::Config, "", "", "v1"},
+    {.name = "tlsCluster", .effect = Effect::Restart, .keys = "enableDiscoveryMTLS enabled",
+     .hazard = "the operator cannot switch TLS on a running cluster: restarted pods cannot reach "
+               "the others, and the operator loses its connection to PD"},
+    {.name = "acrossK8s", .effect = Effect::Config, .fallback = "false", .hazard = kRenamesMembers},
+    {.name = "clusterDomain", .effect = Effect::Config, .hazard = kRenamesMembers},
+    {.name = "cluster", .effect = Effect::Unplanned, .keys = "clusterDomain name namespace",
+     .note = "it changes which PD cluster the pods join",
+     .hazard = "the pods would try to join another PD cluster with their existing data"},
+    {.name = "recoveryMode", .effect = Effect::Unplanned, .fallback = "false",
+     .note = "the operator stops managing TiKV and TiDB until a snapshot restore finishes"},
+    {.name = "enablePVReclaim", .effect = Effect::InPlace, .fallback = "false",
+     .note = "while it is true, the operator deletes the PVCs that a scale-in left behind"},
+    {.name = "pvReclaimPolicy", .effect = Effect::InPlace, .fallback = "Retain",
+     .note = "the operator sets this policy on every PersistentVolume of the cluster"},
+    {.name = "enablePVCReplace", .effect = Effect::InPlace, .fallback = "false",
+     .note = "while it is true, the operator replaces every volume that differs from the spec"},
+    {"paused", Effect::Modelled},
+    {"services", Effect::Modelled, "", "name type"},
+    {"discovery", Effect::Modelled},
+    {"pd", Effect::Modelled},
+    {"pdms", Effect::Modelled},
+    {"pump", Effect::Modelled},
+    {"ticdc", Effect::Modelled},
+    {"tidb", Effect::Modelled},
+    {"tiflash", Effect::Modelled},
+    {"tikv", Effect::Modelled},
+    {"tiproxy", Effect::Modelled},
+    // The proposed form with several StatefulSets per component.
+    {"pds", Effect::Modelled},
+    {"tidbs", Effect::Modelled},
+    {"tikvs", Effect::Modelled},
+});
+
+constexpr auto kComponentFields = std::to_array<Field>({
+    {"additionalContainers", Effect::Restart},
+    {"additionalVolumeMounts", Effect::Restart},
+    {"additionalVolumes", Effect::Restart},
+    {"affinity", Effect::Restart, "", kAffinityKeys},
+    {"annotations", Effect::Restart},
+    {"automountServiceAccountToken", Effect::Restart},
+    {"claims", Effect::Restart, "", "name"},
+    {"dnsConfig", Effect::Restart, "", kDnsKeys},
+    {"dnsPolicy", Effect::Restart},
+    {"env", Effect::Restart, "", "name value valueFrom"},
+    {"envFrom", Effect::Restart, "", "configMapRef prefix secretRef"},
+    {"hostNetwork", Effect::Restart, "", "", "false"},
+    {"imagePullPolicy", Effect::Restart, "", "", "IfNotPresent"},
+    {"imagePullSecrets", Effect::Restart, "", "name"},
+    {"initContainers", Effect::Restart},
+    {"labels", Effect::Restart},
+    {"nodeSelector", Effect::Restart},
+    {"podSecurityContext", Effect::Restart, "", kPodSecurityKeys},
+    {"priorityClassName", Effect::Restart},
+    {"readinessProbe", Effect::Restart, "", kProbeKeys},
+    {"schedulerName", Effect::Restart, "", "", "default-scheduler"},
+    {"securityContext", Effect::Restart},
+    {"serviceAccount", Effect::Restart},
+    {"terminationGracePeriodSeconds", Effect::Restart},
+    {"tolerations", Effect::Restart, "", kTolerationKeys},
+    {"topologySpreadConstraints", Effect::Restart, "", kSpreadKeys},
+    {"binlogEnabled", Effect::Restart, "tidb", "", "false"},
+    {"bootstrapSQLConfigMapName", Effect::Restart, "tidb"},
+    {"certLayout", Effect::Restart, "tiproxy"},
+    {"customizedStartupProbe", Effect::Restart, "tidb"},
+    {"enableNamedStatusPort", Effect::Restart, "tikv", "", "false"},
+    {"initializer", Effect::Restart, "tiflash", kSidecarKeys},
+    {"lifecycle", Effect::Restart, "tidb", "postStart preStop"},
+    {"livenessProbe", Effect::Restart, "discovery", kProbeKeys},
+    {"logTailer", Effect::Restart, "tikv tiflash", kSidecarKeys},
+    {"mountClusterClientSecret", Effect::Restart, "pd tikv pdms", "", "false"},
+    {"privileged", Effect::Restart, "tikv tiflash", "", "false"},
+    {"raftLogVolumeName", Effect::Restart, "tikv"},
+    {"rocksDBLogVolumeName", Effect::Restart, "tikv"},
+    {"separateRaftLog", Effect::Restart, "tikv", "", "false"},
+    {"separateRocksDBLog", Effect::Restart, "tikv", "", "false"},
+    {"separateSlowLog", Effect::Restart, "tidb", "", "true"},
+    {"setTimeZone", Effect::Restart, "pump", "", "false"},
+    {"slowLogTailer", Effect::Restart, "tidb",
+     "claims image imagePullPolicy limits requests securityContext"},
+    {"slowLogVolumeName", Effect::Restart, "tidb"},
+    {"sslEnableTiDB", Effect::Restart, "tiproxy", "", "false"},
+    {"tlsClient", Effect::Restart, "tidb", "disableClientAuthn enabled skipInternalClientCA"},
+    {"tlsClientSecretName", Effect::Restart, "pd tiproxy pdms"},
+    {"tlsClientSecretNames", Effect::Restart, "ticdc"},
+    {"tokenBasedAuthEnabled", Effect::Restart, "tidb", "", "false"},
+    // The start script is in the ConfigMap, next to the configuration file.
+    {"arguments", Effect::Config, "tidb"},
+    {"config", Effect::Config},
+    {"enableDashboardInternalProxy", Effect::Config, "pd"},
+    {"initWaitTime", Effect::Config, "pd", "", "0"},
+    {"mode", Effect::Config, "pd"},
+    {"plugins", Effect::Config, "tidb"},
+    {"startTimeout", Effect::Config, "pd pdms", "", "30"},
+    {"startUpScriptVersion", Effect::Config, "pd pdms"},
+    {"baseImage", Effect::Modelled},
+    {"configUpdateStrategy", Effect::Modelled},
+    {"dataSubDir", Effect::Modelled, "pd tikv"},
+    {"failover", Effect::Modelled, "tikv tiflash", "recoverByUID"},
+    {"image", Effect::Modelled},
+    {"limits", Effect::Modelled},
+    {"recoverFailover", Effect::Modelled, "tikv tiflash"},
+    {"replicas", Effect::Modelled},
+    {"requests", Effect::Modelled},
+    {"service", Effect::Modelled, "pd tidb pdms",
+     "additionalPorts annotations clusterIP exposeStatus externalTrafficPolicy labels "
+     "loadBalancerClass loadBalancerIP loadBalancerSourceRanges mysqlNodePort port portName "
+     "statusNodePort type"},
+    {"statefulSetUpdateStrategy", Effect::Modelled},
+    {"storageClaims", Effect::Modelled, "tiflash",
+     "resources storageClassName volumeAttributesClassName"},
+    {"storageClassName", Effect::Modelled, kWithVolumes},
+    {"storageVolumes", Effect::Modelled, "pd tikv tidb ticdc tiproxy pdms",
+     "mountPath name storageClassName storageSize volumeAttributesClassName"},
+    {"suspendAction", Effect::Modelled, "", "suspendStatefulSet"},
+    {"version", Effect::Modelled},
+    {"evictLeaderTimeout", Effect::None, "tikv"},
+    {"gracefulShutdownTimeout", Effect::None, "ticdc"},
+    {"initializer", Effect::None, "tidb", "createPassword"},
+    {"maxFailoverCount", Effect::None, "pd tikv tidb tiflash pdms"},
+    {"scalePolicy", Effect::None, "tikv tidb tiflash", "scaleInParallelism scaleOutParallelism"},
+    {"spareVolReplaceReplicas", Effect::None, "pd tikv"},
+    {"waitLeaderTransferBackTimeout", Effect::None, "tikv"},
+    {.name = "storeLabels", .effect = Effect::InPlace, .components = "tikv",
+     .note = "the operator copies these node labels to the stores in PD"},
+    {.name = "volumeAttributesClassName", .effect = Effect::InPlace, .components = kWithVolumes,
+     .note = "the operator sets this class on the existing PVCs"},
+    {.name = "podManagementPolicy", .effect = Effect::Ignored, .fallback = "Parallel",
+     .note = kStatefulSetFixed},
+    // "name" selects a PD microservice. It also names a set in the proposed forms.
+    {"name", Effect::Modelled},
+    {"extra", Effect::Modelled},
+});
+
+constexpr auto kClusterFields = std::to_array<Field>({
+    {"bootstrapSQL", Effect::Modelled, "", "name"},
+    {"featureGates", Effect::Modelled, "", "name"},
+    {"paused", Effect::Modelled},
+    {"suspendAction", Effect::Modelled, "", "suspendCompute"},
+    {"upgradePolicy", Effect::Modelled},
+    {"revisionHistoryLimit", Effect::None},
+    {"tlsCluster", Effect::Immutable, "", "enabled"},
+    {.name = "security", .effect = Effect::Unplanned, .keys = "sessionTokenSigningCertKeyPair",
+     .note = "TiDB reads the new key pair only when its pods are recreated"},
+});
+
+constexpr auto kGroupFields = std::to_array<Field>({
+    {"cluster", Effect::Immutable, "", "name"},
+    {"replicas", Effect::Modelled},
+    {"schedulePolicies", Effect::Modelled, "", "evenlySpread type"},
+    {"template", Effect::Modelled, "", "metadata spec"},
+    // The operator itself writes these two.
+    {"bootstrapped", Effect::None, "pd"},
+    {"features", Effect::None},
+    // These are from releases before and after v2.0.0.
+    {"maxSurge", Effect::None},
+    {"minReadySeconds", Effect::None},
+    {"version", Effect::Modelled},
+});
+
+constexpr auto kGroupTemplateFields = std::to_array<Field>({
+    {"config", Effect::Modelled},
+    {"image", Effect::Modelled},
+    {"resources", Effect::Modelled, "", "cpu memory"},
+    {"updateStrategy", Effect::Modelled, "", "config"},
+    {"version", Effect::Modelled},
+    {"volumes", Effect::Modelled, "",
+     "mounts name storage storageClassName volumeAttributesClassName"},
+    {"proxyConfig", Effect::Config, "tiflash"},
+    {"mode", Effect::Immutable, "pd"},
+    // See without_reloadable for the parts of these that do not restart a pod.
+    {"logTailer", Effect::Restart, "tiflash", "image resources"},
+    {"overlay", Effect::Restart, "", "pod volumeClaims"},
+    {"preStop", Effect::Restart, "tikv tidb ticdc tiproxy", "image sleepSeconds"},
+    {"probes", Effect::Restart, "tidb tiproxy", "readiness"},
+    {"security", Effect::Restart, "tidb tiproxy", "authToken tls"},
+    {"server", Effect::Restart, "", "labels ports"},
+    {"slowLog", Effect::Restart, "tidb", "image resources"},
+});
+// clang-format on
+
+struct GroupKind {
+  std::string_view kind;
+  std::string_view component;
+};
+
+constexpr auto kGroupKinds = std::to_array<GroupKind>({{"PDGroup", "pd"},
+                                                       {"TiKVGroup", "tikv"},
+                                                       {"TiDBGroup", "tidb"},
+                                                       {"TiFlashGroup", "tiflash"},
+                                                       {"TiCDCGroup", "ticdc"},
+                                                       {"TiProxyGroup", "tiproxy"},
+                                                       {"TSOGroup", "tso"},
+                                                       {"SchedulingGroup", "scheduling"},
+                                                       {"SchedulerGroup", "scheduler"}});
+
+std::span<const Field> table_of(Scope scope) {
+  switch (scope) {
+    case Scope::TidbCluster:
+      return kTidbClusterFields;
+    case Scope::Component:
+      return kComponentFields;
+    case Scope::Cluster:
+      return kClusterFields;
+    case Scope::Group:
+      return kGroupFields;
+    case Scope::GroupTemplate:
+      return kGroupTemplateFields;
+  }
+  return {};
+}
+
+bool applies_to(const Field& field, std::string_view component) {
+  // In v1, both PD microservices are elements of spec.pdms.
+  if (component == "tso" || component == "scheduling") component = "pdms";
+  return component.empty() || field.components.empty() || is_listed(field.components, component);
+}
+
+}  // namespace
+
+bool is_listed(std::string_view list, std::string_view word) {
+  return contains(split(list, ' '), word);
+}
+
+const Field* find_field(Scope scope, std::string_view name, std::string_view component) {
+  for (const Field& field : table_of(scope)) {
+    if (field.name == name && applies_to(field, component)) return &field;
+  }
+  return nullptr;
+}
+
+std::vector<std::string_view> field_names(Scope scope, std::string_view component) {
+  std::vector<std::string_view> names;
+  for (const Field& field : table_of(scope)) {
+    if (applies_to(field, component)) names.push_back(field.name);
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+std::string_view component_of_group(std::string_view kind) {
+  const auto* const row = std::ranges::find(kGroupKinds, kind, &GroupKind::kind);
+  return row == kGroupKinds.end() ? std::string_view() : row->component;
+}
+
+std::string_view group_kind_of(std::string_view component) {
+  const auto* const row = std::ranges::find(kGroupKinds, component, &GroupKind::component);
+  return row == kGroupKinds.end() ? std::string_view() : row->kind;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What TiDB Operator does when a field of its custom resources changes. The tables cover the CRDs
+// of v1.6.6 and v2.0.0; tests/tidb/crd_fields.py checks that no field is missing.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "ballast/doc/tree.hpp"
+
+namespace ballast::tidb {
+
+enum class Effect : std::uint8_t {
+  Restart,    ///< Part of the pod template: every pod restarts.
+  Config,     ///< Part of the ConfigMap: pods restart if configUpdateStrategy is RollingUpdate.
+  Modelled,   ///< Has its own reader and its own steps.
+  None,       ///< Only changes how the operator handles later events.
+  InPlace,    ///< Applied without a restart. The plan names it, but has no step for it.
+  Ignored,    ///< The operator does not apply it to a running cluster.
+  Immutable,  ///< The API server rejects the change.
+  Unplanned,  ///< The operator acts, but the planner cannot predict the steps.
+};
+
+struct Field {
+  std::string_view name;
+  Effect effect;
+  /// The components that have the field, or that a cluster-level field reaches. Empty: all.
+  std::string_view components = {};
+  /// The keys of the mapping, or of each list element. Empty: they are not checked.
+  std::string_view keys = {};
+  /// The scalar that is equivalent to omitting the field.
+  std::string_view fallback = {};
+  /// What happens, for the effects that have no steps.
+  std::string_view note = {};
+  /// If not empty, the change breaks a running cluster for this reason.
+  std::string_view hazard = {};
+};
+
+/// The mapping that a field belongs to.
+enum class Scope : std::uint8_t {
+  TidbCluster,    ///< v1: spec
+  Component,      ///< v1: spec.pd, spec.tikv, ...
+  Cluster,        ///< v2: spec of the Cluster
+  Group,          ///< v2: spec of a group
+  GroupTemplate,  ///< v2: spec.template.spec of a group
+};
+
+/// Whether `word` is in a space-separated list.
+bool is_listed(std::string_view list, std::string_view word);
+
+/// Null if the field does not exist. With an empty `component`, a field of any component matches.
+const Field* find_field(Scope scope, std::string_view name, std::string_view component = {});
+std::vector<std::string_view> field_names(Scope scope, std::string_view component = {});
+
+/// "tikv" for "TiKVGroup". Empty for a kind that is not a group.
+std::string_view component_of_group(std::string_view kind);
+/// "TiKVGroup" for "tikv". Empty if operator v2 has no such component.
+std::string_view group_kind_of(std::string_view component);
+
+struct FieldValue {
+  const Field* field;
+  doc::Tree value;
+  /// Whether the value is equivalent to omitting the field.
+  [[nodiscard]] bool is_default() const;
+};
+
+/// The Restart and Config fields that reach the pods of one v1 component: those of its own
+/// `block`, and those that it inherits from `spec` or that depend on another component.
+std::vector<FieldValue> pod_fields(std::string_view component, const doc::Tree& block,
+                                   const doc::Tree& spec);
+
+/// A v2 `spec.template.spec` without the parts that the operator updates in a running pod.
+doc::Tree without_reloadable(std::string_view component, doc::Tree template_spec);
+
+}  // namespace ballast::tidb

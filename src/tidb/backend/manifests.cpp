@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "manifests.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/kube/apply.hpp"
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+std::string namespace_said(const Tree& object) {
+  return text_at(object, {"metadata", "namespace"});
+}
+
+bool is_v2_cluster(const Tree& object) { return text_of(object.find("kind")) == "Cluster"; }
+
+/// The name of the cluster that an object is part of. A TidbCluster that joins one which is not in
+/// the input stands for itself.
+std::string cluster_of(const Tree& object, const std::set<std::string>& tidb_clusters) {
+  std::string joined = text_at(object, {"spec", "cluster", "name"});
+  const bool is_group = text_of(object.find("kind")).ends_with("Group");
+  return is_group || tidb_clusters.contains(joined) ? joined : object_name_of(object);
+}
+
+void keep_namespace(Documents& side, const std::string& ns) {
+  if (ns.empty() || std::ranges::find(side.objects, ns, namespace_said) == side.objects.end())
+    return;
+  std::erase_if(side.objects, [&](const Tree& object) {
+    const std::string said = namespace_said(object);
+    return !said.empty() && said != ns;
+  });
+}
+
+bool has_duplicates(const Documents& side) {
+  return std::ranges::any_of(
+      side.objects, [&](const Tree& object) { return counterpart(side, object) != &object; });
+}
+
+bool describes_whole_cluster(const Documents& current, const Documents& desired) {
+  if (desired.kind == Documents::Kind::Groups) {
+    if (std::ranges::all_of(desired.objects, is_v2_cluster)) return false;
+    return std::ranges::any_of(desired.objects, is_v2_cluster) ||
+           std::ranges::none_of(current.objects, is_v2_cluster);
+  }
+  return !std::ranges::all_of(desired.objects, [&](const Tree& part) {
+    const std::string joined = text_at(part, {"spec", "cluster", "name"});
+    const auto has = [&](const Documents& side) {
+      return std::ranges::find(side.objects, joined, object_name_of) != side.objects.end();
+    };
+    return !joined.empty() && has(current) && !has(desired);
+  });
+}
+
+}  // namespace
+
+std::string object_name_of(const Tree& object) { return text_at(object, {"metadata", "name"}); }
+
+const Tree* counterpart(const Documents& side, const Tree& like) {
+  const std::string kind = text_of(like.find("kind"));
+  const std::string name = object_name_of(like);
+  const auto found = std::ranges::find_if(side.objects, [&](const Tree& object) {
+    return object_name_of(object) == name && text_of(object.find("kind")) == kind;
+  });
+  return found == side.objects.end() ? nullptr : &*found;
+}
+
+void select_cluster(Documents& current, Documents& desired, std::string name, std::string ns) {
+  keep_namespace(desired, ns);
+  if (ns.empty() && !desired.objects.empty() && has_duplicates(current))
+    ns = namespace_said(desired.objects.front());
+  keep_namespace(current, ns);
+
+  std::set<std::string> tidb_clusters;
+  for (const Documents* side : {&current, &desired}) {
+    if (side->kind != Documents::Kind::Cluster) continue;
+    for (const Tree& object : side->objects) tidb_clusters.insert(object_name_of(object));
+  }
+  const auto cluster = [&](const Tree& object) { return cluster_of(object, tidb_clusters); };
+  if (name.empty() && !desired.objects.empty()) {
+    name = cluster(desired.objects.front());
+    const auto is_other = [&](const Tree& object) { return cluster(object) != name; };
+    if (std::ranges::any_of(desired.objects, is_other)) return;
+  }
+  for (Documents* side : {&current, &desired}) {
+    if (name.empty() || std::ranges::find(side->objects, name, cluster) == side->objects.end())
+      continue;
+    std::erase_if(side->objects, [&](const Tree& object) { return cluster(object) != name; });
+  }
+}
+
+void apply_manifests(const Documents& current, Documents& desired, Diagnostics& errors) {
+  if (desired.objects.empty() || current.kind != desired.kind) return;
+  for (Tree& manifest : desired.objects) {
+    const Tree* live = counterpart(current, manifest);
+    if (live == nullptr) continue;
+    auto applied = kube::apply_manifest(*live, manifest);
+    if (!applied) {
+      errors.add("E015", "metadata.annotations", applied.error().message, applied.error().place);
+    } else if (const Tree* spec = applied->find("spec"); spec != nullptr && spec->is_map()) {
+      manifest = std::move(*applied);
+    }
+  }
+  if (describes_whole_cluster(current, desired)) return;
+  std::vector<Tree> all;
+  for (const Tree& live : current.objects) {
+    const Tree* applied = counterpart(desired, live);
+    all.push_back(applied == nullptr ? live : *applied);
+  }
+  for (const Tree& manifest : desired.objects) {
+    if (counterpart(current, manifest) == nullptr) all.push_back(manifest);
+  }
+  desired.objects = std::move(all);
+}
+
+Tree manifest_of(Tree object) {
+  if (!object.is_map()) return object;
+  object.erase("status");
+  Tree* metadata = object.find("metadata");
+  if (metadata == nullptr || !metadata->is_map()) return object;
+  for (const char* key :
+       {"creationTimestamp", "generation", "managedFields", "resourceVersion", "selfLink", "uid"})
+    metadata->erase(key);
+  Tree* annotations = metadata->find("annotations");
+  if (annotations != nullptr && annotations->is_map() && annotations->erase(kube::kLastApplied) &&
+      annotations->entries().empty())
+    metadata->erase("annotations");
+  return object;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What kubectl, the API server and the operator do to manifests before they take effect.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ballast/tidb/backend/documents.hpp"
+#include "ballast/tidb/backend/released_forms.hpp"
+
+namespace ballast::tidb {
+
+std::string object_name_of(const doc::Tree& object);
+
+/// The object of `side` with the kind and name of `like`, or null.
+const doc::Tree* counterpart(const Documents& side, const doc::Tree& like);
+
+/// Drops the objects of other clusters and namespaces. If `name` or `ns` is empty, the desired
+/// objects supply it. A side that has no matching object stays as it is, for the error message.
+void select_cluster(Documents& current, Documents& desired, std::string name, std::string ns);
+
+/// Turns the desired manifests into the objects that exist after `kubectl apply`.
+///
+/// Manifests that include the main TidbCluster, or the Cluster and a group, describe the whole
+/// cluster, so an object that they omit is deleted. Any others leave the omitted objects alone.
+void apply_manifests(const Documents& current, Documents& desired, Diagnostics& errors);
+
+/// A copy of `side` in which equivalent spellings are equal: CRD defaults are filled in, zero
+/// values are dropped, quantities are canonical, and a v1 `config` is a mapping. `other` is the
+/// opposite side of the plan. A values file on either side disables all of this, because the chart
+/// copies text as it is.
+Documents normalized(const Documents& side, const Documents& other);
+
+/// If the `keys` of a path lead into a component's TOML text, replaces that text in `spec` by the
+/// equivalent mapping, so that one setting can be changed.
+void expand_config(doc::Tree& spec, const std::vector<std::string>& keys);
+
+}  // namespace ballast::tidb

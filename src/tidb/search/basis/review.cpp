@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/tidb/search/basis/review.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/plan/unplanned.hpp"
+
+namespace ballast::tidb {
+
+namespace {
+
+using StoreLabels = std::map<std::string, std::string>;
+
+/// Replaces the lines from `index` on with a block, and drops what was said about them.
+void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
+  outcome.steps.resize(index);
+  outcome.steps.push_back(std::move(block));
+  for (plan::Warning& warning : outcome.warnings) {
+    if (warning.steps.empty()) continue;
+    std::erase_if(warning.steps, [&](int line) { return static_cast<std::size_t>(line) > index; });
+    if (warning.steps.empty()) warning.code.clear();
+  }
+  std::erase_if(outcome.warnings, [&](const plan::Warning& warning) {
+    const bool is_about_removal = warning.code == "W-CLAIM-LEFT" || warning.code == "W-SET-REMOVED";
+    return warning.code.empty() || (index == 0 && is_about_removal);
+  });
+  if (outcome.first_block() != &outcome.steps.back()) return;
+  outcome.remedies = {std::move(remedy)};
+  outcome.snippet.clear();
+}
+
+bool satisfies(const StoreLabels& labels, const Requirement& constraint) {
+  const auto label = labels.find(constraint.key);
+  const bool exists = label != labels.end();
+  const bool is_in = exists && contains(constraint.values, label->second);
+  if (constraint.op == Requirement::Op::Exists) return exists;
+  if (constraint.op == Requirement::Op::DoesNotExist) return !exists;
+  return is_in == (constraint.op == Requirement::Op::In);
+}
+
+/// PD reserves a store with an exclusive label for the rules that name that label.
+bool matches(const PlacementRule& rule, const StoreLabels& labels) {
+  for (const auto& [key, value] : labels) {
+    const bool is_exclusive = key == "engine" || key == "exclusive" || key.starts_with('$');
+    if (is_exclusive &&
+        std::ranges::find(rule.constraints, key, &Requirement::key) == rule.constraints.end())
+      return false;
+  }
+  return std::ranges::all_of(rule.constraints,
+                             [&](const Requirement& one) { return satisfies(labels, one); });
+}
+
+/// Follows the stores through the plan, to find a removal that leaves a rule too few of them.
+class RuleCheck {
+ public:
+  explicit RuleCheck(const Input& input) : input_(input) {
+    for (const Store& store : input.live.stores) {
+      if (store.state == StoreState::Up || store.state == StoreState::Disconnected)
+        stores_.emplace(store.pod, store.labels);
+    }
+  }
+
+  /// The rule that this line breaks, or null.
+  const PlacementRule* apply(const Line& line) {
+    if (line.component == Component::Tikv && line.action == Action::ScaleOut) add(line);
+    if (line.component == Component::Tikv && line.action == Action::CreateStatefulSet) {
+      for (std::int64_t i = 0; i < line.count; ++i) add(line);
+    }
+    const auto leaving = stores_.find(line.object);
+    if (line.action != Action::ScaleIn || leaving == stores_.end()) return nullptr;
+    const StoreLabels labels = leaving->second;
+    stores_.erase(leaving);
+    for (const PlacementRule& rule : input_.live.placement_rules) {
+      if (matches(rule, labels) && matching(rule) < rule.count) return &rule;
+    }
+    return nullptr;
+  }
+
+  [[nodiscard]] std::int64_t matching(const PlacementRule& rule) const {
+    return std::ranges::count_if(stores_,
+                                 [&](const auto& store) { return matches(rule, store.second); });
+  }
+
+ private:
+  /// A new store has the labels that all stores of its set share, and those that its spec sets.
+  void add(const Line& line) {
+    std::optional<StoreLabels> shared;
+    if (const LiveSet* set = input_.live.find(Component::Tikv, line.set)) {
+      for (const LivePod& pod : set->pods) {
+        const Store* store = input_.live.store_of(pod.name);
+        if (store == nullptr) continue;
+        if (!shared) shared = store->labels;
+        std::erase_if(*shared, [&](const auto& label) { return !contains(store->labels, label); });
+      }
+    }
+    StoreLabels labels = shared.value_or(StoreLabels());
+    if (const SetSpec* spec = input_.desired.find(Component::Tikv, line.set)) {
+      constexpr std::string_view kPrefix = "config.server.labels.";
+      for (const auto& [key, value] : spec->placement.node_selector) {
+        if (key == "topology.kubernetes.io/zone" || key == "zone") labels["zone"] = value;
+      }
+      for (const auto& [path, value] : spec->shown) {
+        if (path.starts_with(kPrefix)) labels[path.substr(kPrefix.size())] = value;
+      }
+    }
+    stores_.emplace(line.object, std::move(labels));
+  }
+
+  const Input& input_;
+  std::multimap<std::string, StoreLabels> stores_;
+};
+
+void check_placement_rules(const Input& input, Outcome& outcome) {
+  const Live& live = input.live;
+  const bool removes_store = std::ranges::any_of(outcome.steps, [](const Line& line) {
+    return line.action == Action::ScaleIn && line.component == Component::Tikv;
+  });
+  if (live.placement_rules.empty() || !live.store_labels_known) {
+    // Without any output of pd-ctl, the plan already says that it assumes the state of the stores.
+    if (removes_store && (live.placement_rules_enabled || !live.placement_rules.empty())) {
+      outcome.assumptions.push_back(
+          {"A-PLACEMENT-RULES",
+           "no placement rule needs the removed stores (to check this, give --pd the output of "
+           "pd-ctl store and of pd-ctl config placement-rules show)"});
+    }
+    return;
+  }
+  RuleCheck check(input);
+  for (std::size_t i = 0; i < outcome.steps.size(); ++i) {
+    const Line& line = outcome.steps[i];
+    const PlacementRule* rule = check.apply(line);
+    if (rule == nullptr) continue;
+    const std::string code = "U-PLACEMENT-RULE";
+    const std::string required = fmt::format("placement rule {} needs {}", rule->name,
+                                             counted(rule->count, "matching store"));
+    const std::string observed =
+        fmt::format("only {} would remain, so the store of {} would stay Offline",
+                    check.matching(*rule), line.object);
+    if (input.options.allow_unsafe) {
+      outcome.warnings.push_back({code,
+                                  Severity::Danger,
+                                  fmt::format("{}; {}", required, observed),
+                                  {static_cast<int>(i) + 1},
+                                  {"", line.object, ""}});
+      continue;
+    }
+    Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule", rule->name)};
+    remedy.commands = {pdctl(input, "config placement-rules show")};
+    return block_at(outcome, i, blocked(line, code, required, observed), std::move(remedy));
+  }
+}
+
+plan::Warning warning_of(const Edit& edit) {
+  plan::Warning warning = plan::unplanned_change(edit.code, edit.path, edit.text);
+  warning.severity = edit.kind == Edit::Kind::InPlace ? Severity::Note : severity_of(edit.code);
+  if (edit.kind != Edit::Kind::Unplanned) warning.subject.kind = "field";
+  if (edit.code == "U-DELETE-WITH-DATA")
+    warning.text += ". The steps below show the safe order instead: " + edit.workaround;
+  return warning;
+}
+
+}  // namespace
+
+void review(const Input& input, Outcome& outcome) {
+  check_placement_rules(input, outcome);
+  const std::vector<Edit>& edits = input.desired.edits;
+  // The edits say the same as the simulation's general warning, but field by field.
+  if (input.desired.edits_known)
+    std::erase_if(outcome.warnings, [](const auto& one) { return one.code == "W-NOT-PLANNED"; });
+  bool is_blocked = false;
+  for (const Edit& edit : edits) {
+    const bool blocks = edit.kind == Edit::Kind::Rejected ||
+                        (edit.kind == Edit::Kind::Unsafe && !input.options.allow_unsafe);
+    if (!blocks) {
+      outcome.warnings.push_back(warning_of(edit));
+      continue;
+    }
+    Line block;
+    block.action = Action::Blocked;
+    block.other = "cluster";
+    block.object = edit.path;
+    block.code = block.detail = edit.code;
+    block.reason = edit.text;
+    Remedy remedy{edit.workaround.empty() ? "revert " + edit.path : edit.workaround};
+    remedy.set = edit.set;
+    block_at(outcome, is_blocked ? outcome.steps.size() : 0, std::move(block), std::move(remedy));
+    is_blocked = true;
+  }
+}
+
+}  // namespace ballast::tidb
