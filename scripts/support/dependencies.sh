@@ -21,7 +21,7 @@ bench_packages=(ganeti-htools-3.0=file:/usr/lib/ganeti/3.0/usr/bin/htools hyperf
 
 is_present() {
   local probe=${1#*=} directory
-  local what=${probe#*:} prefixes="${CMAKE_PREFIX_PATH:-}:${CONDA_PREFIX:-}:/usr/local:/usr"
+  local what=${probe#*:} prefixes="${CMAKE_PREFIX_PATH:-}:/usr/local:/usr"
   case ${probe%%:*} in
     command) command -v "${what%% *}" >/dev/null ;;
     file) compgen -G "$what" >/dev/null ;;

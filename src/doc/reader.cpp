@@ -127,8 +127,8 @@ Error too_large(Place place, std::size_t most) {
 }
 
 Error too_many(Place place) {
-  return {fmt::format("{}: expected at least 16 bytes for each", kTooMany), std::move(place),
-          Fault::Input};
+  return {fmt::format("{}: the limit is 300000 plus one for each 16 bytes", kTooMany),
+          std::move(place), Fault::Input};
 }
 
 bool is_limit_error(const Error& error) {

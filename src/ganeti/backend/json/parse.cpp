@@ -132,7 +132,10 @@ class Parser {
     constexpr std::string_view kNoValue = "Malformed JSON: invalid token in this context ";
     needs_value = false;
     if (tape_.size() > kManyValues + text_.size() / kLeastBytes)
-      return failed("too many values for a document of this size", at_);
+      return failed(
+          fmt::format("too many values: the limit is {} plus one for each {} bytes of the document",
+                      kManyValues, kLeastBytes),
+          at_);
     switch (peek()) {
       case '"':
         return string();
