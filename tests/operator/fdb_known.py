@@ -69,14 +69,6 @@ def until_the_hour_is_over(scenario, plan, theirs, ours):
     return early._replace(end="stuck"), ours
 
 
-def shows_no_pod(scenario, _plan, _theirs, _ours):
-    return all(item["kind"] != "Pod" for item in scenario["kube"]["items"])
-
-
-def without_anything(_scenario, _plan, theirs, ours):
-    return first_effects(theirs, 0), first_effects(ours, 0)
-
-
 def only_repeats(effects):
     return bool(effects) and all(effect.action in ("set-maintenance", "kill-processes") for effect in effects)
 
@@ -148,12 +140,6 @@ DIFFERENCES = [
         "after an hour the operator removes it without exclusion; a plan does not wait for that: it stops, names the time and the ways out",
         stops_at("no-address"),
         until_the_hour_is_over,
-    ),
-    Difference(
-        "all pods are gone at once",
-        "a list without any pod looks like one for which pods were not asked, and those are taken to be there",
-        shows_no_pod,
-        without_anything,
     ),
     Difference(
         "a sick group stays sick",

@@ -17,6 +17,11 @@
 namespace ballast::fdb {
 namespace {
 
+/// Whether the status says which processes run.
+bool knows_processes(const Cluster& cluster) {
+  return cluster.given.database && cluster.database.lists_processes;
+}
+
 void carry_conditions(const Cluster& cluster, ProcessGroup& group) {
   group.carried = group.conditions;
   if (cluster.given.pods) {
@@ -24,7 +29,7 @@ void carry_conditions(const Cluster& cluster, ProcessGroup& group) {
       group.carried.clear(c);
   }
   if (cluster.given.volumes) group.carried.clear(Condition::MissingPvc);
-  if (cluster.given.database) group.carried.clear(Condition::MissingProcesses);
+  if (knows_processes(cluster)) group.carried.clear(Condition::MissingProcesses);
 }
 
 bool is_gone(const ProcessGroup& group) {
@@ -49,7 +54,8 @@ void assume_processes(const Cluster& cluster, ProcessGroup& group) {
       group.conditions.has(Condition::MissingProcesses))
     return;
   std::string host = group.addresses.empty() ? std::string() : group.addresses.back();
-  if (host.empty() && !group.pod->public_ips.empty()) host = group.pod->public_ips.front();
+  if ((host.empty() || cluster.given.database) && !group.pod->public_ips.empty())
+    host = group.pod->public_ips.front();
   for (int i = 1; i <= group.pod->servers; ++i) {
     Process process;
     process.number = i;
@@ -123,7 +129,7 @@ std::vector<std::string> other_data_centers(const ClusterSpec& spec) {
 /// Coordinators that the connection string names and that no own process holds stand, where no
 /// status was given, for healthy servers of the other objects, evenly over their places.
 void assume_foreign_coordinators(Cluster& cluster) {
-  if (cluster.given.database || !cluster.spec.shares_database()) return;
+  if (knows_processes(cluster) || !cluster.spec.shares_database()) return;
   const std::vector<std::string> centers = other_data_centers(cluster.spec);
   std::size_t i = 0;
   for (const CoordinatorState& coordinator : cluster.database.coordinators) {
@@ -182,11 +188,12 @@ void note_disagreements(Cluster& cluster) {
         !group.is_leaving()) {
       note(group.id + " has no volume claim");
     }
-    if (cluster.given.database && group.processes.empty() && !group.is_leaving())
+    if (knows_processes(cluster) && group.processes.empty() && !group.is_leaving())
       note(group.id + " does not report to the database");
   }
   for (const CoordinatorState& coordinator : cluster.database.coordinators) {
-    if (!is_known(cluster, coordinator.address) && !cluster.groups.empty())
+    if (!is_known(cluster, coordinator.address) && !cluster.groups.empty() &&
+        cluster.database.lists_processes)
       note("coordinator " + to_string(coordinator.address) + " is no process of the database");
   }
 }
@@ -256,11 +263,16 @@ void assume_absent(Cluster& cluster) {
       group.has_service = cluster.spec.routing.public_ip_source == IpSource::Service && !gone;
     if (group.pod && group.pod->is_assumed && !group.addresses.empty())
       group.pod->public_ips = group.addresses;
-    if (!cluster.given.database) assume_processes(cluster, group);
+    if (!knows_processes(cluster)) assume_processes(cluster, group);
   }
   assume_coordinators(cluster);
   assume_foreign_coordinators(cluster);
-  if (!cluster.given.database) assume_exclusions(cluster);
+  if (!knows_processes(cluster) && !cluster.database.configuration) assume_exclusions(cluster);
+  if (cluster.given.database && !knows_processes(cluster) && !cluster.groups.empty()) {
+    cluster.assumptions.push_back(
+        {"processes-assumed",
+         "the processes in running pods are healthy (the status lists no processes)"});
+  }
   if (!cluster.database.configuration && cluster.status.is_configured) {
     cluster.database.configuration =
         cluster.status.configuration.value_or(normalised_configuration(cluster.spec));

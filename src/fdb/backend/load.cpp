@@ -7,14 +7,19 @@
 #include <array>
 #include <utility>
 
+#include "assume_running.hpp"
+#include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/edit.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/server_config.hpp"
+#include "ballast/kube/apply.hpp"
 #include "ballast/kube/documents.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/operators/input/saved_input.hpp"
+#include "crd.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -23,6 +28,27 @@ using doc::Tree;
 
 constexpr std::string_view kGroup = "apps.foundationdb.org/";
 constexpr std::size_t kLongestCommand = 10'000;
+
+/// Fills the request from a directory that kubectl-ballast saved. Explicit options win.
+LoadRequest with_saved_input(LoadRequest request, const operators::SavedInput& saved) {
+  // A cluster that does not exist yet is planned from its manifest alone.
+  const bool exists = !saved.current.empty();
+  request.current = exists ? saved.current.back() : request.desired.value_or(saved.desired.back());
+  if (!request.desired) {
+    if (!saved.desired.empty()) request.desired = saved.desired.back();
+    request.sets.insert(request.sets.begin(), saved.sets.begin(), saved.sets.end());
+  }
+  if (!exists) request.desired.reset();
+  request.pod_files = request.pod_files.value_or(request.kube.size()) + saved.kube.size();
+  request.kube.insert(request.kube.begin(), saved.kube.begin(), saved.kube.end());
+  for (const auto* files : {&saved.nodes, &saved.volumes})
+    request.kube.insert(request.kube.end(), files->begin(), files->end());
+  if (!request.status && !saved.status.empty()) request.status = saved.status.back();
+  if (request.name.empty()) request.name = saved.name;
+  if (request.name_space.empty()) request.name_space = saved.name_space;
+  if (!request.now) request.now = saved.now;
+  return request;
+}
 
 class Loader {
  public:
@@ -33,10 +59,16 @@ class Loader {
   tl::expected<Loaded, std::vector<Diagnostic>> run() {
     auto object = read_current();
     std::vector<Tree> objects;
-    for (const std::string& file : request_.kube) append(objects, kube_objects(documents(file)));
+    bool expects_pods = false;
+    for (std::size_t i = 0; i < request_.kube.size(); ++i) {
+      std::vector<Tree> listed = kube_objects(documents(request_.kube[i]));
+      if (i < request_.pod_files.value_or(request_.kube.size()))
+        expects_pods = expects_pods || listed.empty();
+      append(objects, std::move(listed));
+    }
     std::optional<Tree> status;
     if (request_.status) {
-      auto list = documents(*request_.status);
+      auto list = status_documents(*request_.status);
       if (list.size() == 1) status = std::move(list.front());
       if (list.size() > 1) errors_.add("F001", "", "expected one document", list[1].place());
     }
@@ -49,10 +81,13 @@ class Loader {
     read_objects(objects, cluster, context_, request_.has_peers);
     if (status) read_database(*status, cluster, request_.now, context_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
+    read_desired(*object);
+    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (is_bare_manifest(*object)) assume_running(cluster, result_.desired);
+    settle_missing_pods(expects_pods);
     settle_configured();
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
-    read_desired(*object);
     check_commands();
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     result_.objects = std::move(objects);
@@ -76,7 +111,10 @@ class Loader {
 
   std::vector<Tree> documents(const std::string& file) {
     errors_.rank(file);
-    auto read = kube::load_documents(file);
+    return documents_from(kube::load_documents(file), file);
+  }
+
+  std::vector<Tree> documents_from(Result<std::vector<Tree>> read, const std::string& file) {
     if (!read) {
       Error error = read.error();
       if (error.place.file.empty()) error.place.file = file;
@@ -90,20 +128,72 @@ class Loader {
     return std::move(*read);
   }
 
+  /// fdbcli and kubectl may print messages around the JSON. The operator skips them, too.
+  std::vector<Tree> status_documents(const std::string& file) {
+    errors_.rank(file);
+    auto text = read_input(file);
+    if (!text) return documents_from(tl::unexpected(text.error()), file);
+    auto read = kube::parse_documents(*text, file);
+    const bool is_status =
+        read && !read->empty() &&
+        (read->front().find("client") != nullptr || read->front().find("cluster") != nullptr);
+    const auto first = text->find('{');
+    if (!is_status && first != std::string::npos &&
+        text->find("\"client\"", first) != std::string::npos) {
+      // Spaces replace the messages, so that positions in errors stay right.
+      std::replace_if(
+          text->begin(), text->begin() + static_cast<std::ptrdiff_t>(first),
+          [](char c) { return c != '\n'; }, ' ');
+      read = kube::parse_documents(*text, file);
+      if (const auto last = text->rfind('}'); !read && last != std::string::npos) {
+        if (auto cut = kube::parse_documents(text->substr(0, last + 1), file))
+          read = std::move(cut);
+      }
+    }
+    return documents_from(std::move(read), file);
+  }
+
+  /// An object without a namespace belongs to whichever namespace it is applied to.
+  static bool is_in(const Tree& object, const std::string& name_space) {
+    const std::string own = text_at(object, {"metadata", "namespace"});
+    return own.empty() || name_space.empty() || own == name_space;
+  }
+
   [[nodiscard]] bool is_selected(const Tree& object) const {
-    if (!request_.name.empty() && text_at(object, {"metadata", "name"}) != request_.name)
-      return false;
-    std::string space = text_at(object, {"metadata", "namespace"});
-    if (space.empty()) space = "default";
-    return request_.name_space.empty() || space == request_.name_space;
+    if (!own_name_.empty()) return is_own(object);
+    return (request_.name.empty() || text_at(object, {"metadata", "name"}) == request_.name) &&
+           is_in(object, request_.name_space);
   }
 
   /// The object that is planned, once it is known.
   [[nodiscard]] bool is_own(const Tree& object) const {
-    std::string space = text_at(object, {"metadata", "namespace"});
-    if (space.empty()) space = "default";
-    return text_at(object, {"metadata", "name"}) == own_name_ &&
-           space == result_.snapshot.name_space;
+    return text_at(object, {"metadata", "name"}) == own_name_ && is_in(object, own_name_space_);
+  }
+
+  static std::string full_name(const std::string& name_space, const std::string& name) {
+    return quoted(name_space.empty() ? name : name_space + "/" + name);
+  }
+
+  /// Explains why `named` does not hold exactly one of `clusters`.
+  [[nodiscard]] std::string selection_problem(const std::vector<Tree*>& clusters,
+                                              const std::vector<Tree*>& named) const {
+    const auto name_of = [](const Tree* object) { return text_at(*object, {"metadata", "name"}); };
+    if (named.size() > 1) {
+      return fmt::format("{} FoundationDBClusters: expected one, or {} that selects it",
+                         named.size(),
+                         name_of(named[0]) == name_of(named[1]) ? "--namespace" : "--name");
+    }
+    const std::string found =
+        full_name(text_at(*clusters.front(), {"metadata", "namespace"}), name_of(clusters.front()));
+    if (!own_name_.empty()) {
+      return fmt::format("{} is a different cluster: expected {}, as in --current", found,
+                         full_name(own_name_space_, own_name_));
+    }
+    if (request_.name.empty() || name_of(clusters.front()) == request_.name)
+      return fmt::format("no FoundationDBCluster in namespace {}: found {}",
+                         quoted(request_.name_space), found);
+    return "no FoundationDBCluster of that name: expected one, or --name that selects it" +
+           name_hint(clusters);
   }
 
   std::optional<Tree> read_current() {
@@ -140,17 +230,10 @@ class Loader {
       }
       return std::nullopt;
     }
-    if (named.size() > 1 && !own_name_.empty()) {
-      std::erase_if(named, [&](const Tree* object) { return !is_own(*object); });
-    }
+
     if (named.size() != 1) {
       const Place place = (named.size() > 1 ? named[1] : clusters.front())->place();
-      const std::string what = named.empty() ? "no FoundationDBCluster of that name"
-                                             : fmt::format("{} FoundationDBClusters", named.size());
-      errors_.add("F002", "",
-                  what + ": expected one, or --name that selects it" +
-                      (named.empty() ? name_hint(clusters) : ""),
-                  place);
+      errors_.add("F002", "", selection_problem(clusters, named), place);
       return std::nullopt;
     }
     Tree object = std::move(*named.front());
@@ -178,8 +261,12 @@ class Loader {
     cluster.name = text_at(object, {"metadata", "name"});
     if (cluster.name.empty())
       errors_.add("F004", "metadata.name", "missing: expected the cluster's name", object.place());
-    if (const std::string space = text_at(object, {"metadata", "namespace"}); !space.empty())
-      cluster.name_space = space;
+    own_name_space_ = text_at(object, {"metadata", "namespace"});
+    if (own_name_space_.empty()) own_name_space_ = request_.name_space;
+    if (!own_name_space_.empty()) cluster.name_space = own_name_space_;
+    live_ = Tree::map(
+        {{"metadata", object.find("metadata") != nullptr ? *object.find("metadata") : Tree()},
+         {"spec", *object.find("spec")}});
     own_name_ = cluster.name;
     cluster.uid = text_at(object, {"metadata", "uid"});
     if (const Tree* generation = object.at({"metadata", "generation"}))
@@ -193,6 +280,32 @@ class Loader {
     result_.current_spec = *object.find("spec");
     result_.desired_spec = result_.current_spec;
     result_.desired_generation = cluster.generation;
+  }
+
+  /// Two manifests and nothing else, as in a pull request, describe a change to a running cluster.
+  [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
+    const Cluster& cluster = result_.snapshot;
+    const Tree* status = object.find("status");
+    return request_.desired && (status == nullptr || status->entries().empty()) &&
+           cluster.uid.empty() && cluster.groups.empty() && !cluster.given.database;
+  }
+
+  /// A list without pods means either that all pods are gone or that pods were not requested.
+  void settle_missing_pods(bool has_empty_list) {
+    Cluster& cluster = result_.snapshot;
+    const Given& given = cluster.given;
+    if (given.pods || cluster.groups.empty() || request_.has_peers) return;
+    if (!has_empty_list && !given.volumes && !given.services) return;
+    const bool any_reports = std::ranges::any_of(
+        cluster.groups, [](const ProcessGroup& group) { return !group.processes.empty(); });
+    if (!any_reports && (has_empty_list || given.database)) {
+      cluster.given.pods = true;
+      cluster.assumptions.push_back({"pods-gone", "all pods are gone (--kube lists no pods)"});
+    } else if (!any_reports || has_empty_list) {
+      cluster.disagreements.push_back(
+          {"no-pods-listed",
+           "--kube lists no pods. The plan assumes that every process group has a healthy pod."});
+    }
   }
 
   void settle_configured() {
@@ -225,7 +338,11 @@ class Loader {
   void read_desired(const Tree& object) {
     Cluster& cluster = result_.snapshot;
     result_.desired = cluster.spec;
-    if (!request_.desired && request_.sets.empty()) return;
+    if (!request_.desired && request_.sets.empty()) {
+      const bool is_stored = cluster.given.status || !cluster.uid.empty();
+      check_limits(result_.current_spec, is_stored ? &result_.current_spec : nullptr, context_);
+      return;
+    }
     result_.has_wish = true;
     Tree spec = *object.find("spec");
     if (request_.desired) {
@@ -246,6 +363,7 @@ class Loader {
     result_.desired_spec = *holder.find("spec");
     result_.desired = read_spec(&result_.desired_spec, cluster.name, cluster.is_v1beta1,
                                 request_.is_seed, context);
+    if (found.empty()) check_limits(result_.desired_spec, &result_.current_spec, context);
     for (const Diagnostic& error : found.sorted()) blame(error);
     for (const UnknownKey& key : unknown) {
       const bool is_new =
@@ -256,6 +374,31 @@ class Loader {
       const bool known = std::any_of(cluster.notes.begin(), cluster.notes.end(),
                                      [&](const Remark& r) { return r.text == note.text; });
       if (!known) cluster.notes.push_back(std::move(note));
+    }
+  }
+
+  /// Only the desired spec is checked, so that the edit that fixes a bad value can be planned.
+  void check_limits(const Tree& spec, const Tree* stored, const ReadContext& context) {
+    if (result_.snapshot.is_v1beta1 || request_.is_seed) return;
+    check_crd_limits(spec, stored, context);
+    check_operator_limits(spec, context);
+    const auto accepted = stored == nullptr ? decltype(pod_specs_without_containers(spec))()
+                                            : pod_specs_without_containers(*stored);
+    for (const auto& [path, place] : pod_specs_without_containers(spec)) {
+      if (std::ranges::find(accepted, path, &std::pair<std::string, Place>::first) !=
+          accepted.end())
+        continue;
+      // --set and patches are shorthand for an edit, so they only get a reminder.
+      if (stored == nullptr || (has_desired_manifest_ && set_behind(path) == nullptr)) {
+        context.errors->add("F004", path + ".containers",
+                            "missing: the CRD requires it; write containers: []", place);
+      } else {
+        result_.snapshot.notes.push_back(
+            {"containers-required",
+             fmt::format(
+                 "The CRD requires {}.containers. Add \"containers: []\" when you apply this edit.",
+                 path)});
+      }
     }
   }
 
@@ -304,6 +447,13 @@ class Loader {
         return current;
       auto object = select(std::move(objects), file);
       if (!object) return std::nullopt;
+      has_desired_manifest_ = true;
+      auto applied = kube::apply_manifest(live_, *object);
+      if (!applied) {
+        errors_.add("F004", "metadata.annotations", applied.error().message, applied.error().place);
+        return std::nullopt;
+      }
+      object = std::move(*applied);
       resolve_aliases(*object, context_);
       if (const Tree* generation = object->at({"metadata", "generation"})) {
         result_.desired_generation = generation->as_int().value_or(result_.desired_generation);
@@ -377,6 +527,9 @@ class Loader {
   ReadContext context_;
   Loaded result_;
   std::string own_name_;
+  std::string own_name_space_;  ///< empty if neither the object nor --namespace names one
+  Tree live_;                   ///< metadata and spec of --current, before aliases are resolved
+  bool has_desired_manifest_ = false;
   std::vector<UnknownKey> unknown_;     ///< of the snapshot's spec
   std::vector<std::string> set_paths_;  ///< of the assignments, under the names of today
 };
@@ -384,7 +537,23 @@ class Loader {
 }  // namespace
 
 tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
-  return Loader(request).run();
+  if (!operators::is_saved_input(request.current)) return Loader(request).run();
+  const auto saved = operators::read_saved_input(request.current);
+  if (!saved)
+    return tl::unexpected(
+        std::vector<Diagnostic>{{"F001", "", saved.error().message, saved.error().place}});
+  if (saved->kind != "FoundationDBCluster" || (saved->current.empty() && saved->desired.empty())) {
+    return tl::unexpected(std::vector<Diagnostic>{
+        {"F003", "kind", quoted(saved->kind) + ": expected a saved FoundationDBCluster",
+         Place{request.current, 0, 0}}});
+  }
+  const LoadRequest expanded = with_saved_input(request, *saved);
+  auto loaded = Loader(expanded).run();
+  if (loaded) {
+    auto& assumptions = loaded->snapshot.assumptions;
+    assumptions.insert(assumptions.end(), saved->assumptions.begin(), saved->assumptions.end());
+  }
+  return loaded;
 }
 
 }  // namespace ballast::fdb

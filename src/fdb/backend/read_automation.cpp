@@ -125,7 +125,7 @@ void read_automation(MapReader reader, Automation& options, bool is_v1beta1) {
     options.is_global = *i == 1;
   reader.one_of("databaseInteractionMode", {"fdbcli", "managementapi"});
   reader.texts("ignoreLogGroupsForUpgrade", options.ignored_log_groups);
-  reader.ignore({"cacheDatabaseStatusForReconciliation"});
+  reader.ignore({"cacheDatabaseStatusForReconciliation", "useManagementAPI"});
   reader.finish();
 }
 

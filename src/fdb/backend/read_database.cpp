@@ -66,6 +66,10 @@ void read_roles(const Tree& node, Process& process) {
     add(process.used_bytes, whole_at(role, {"kvstore_used_bytes"}));
     process.store_free_bytes = whole_at(role, {"kvstore_free_bytes"});
     process.store_total_bytes = whole_at(role, {"kvstore_total_bytes"});
+    const auto available = whole_at(role, {"kvstore_available_bytes"});
+    if (available && process.store_free_bytes.value_or(-1) >= 0 &&
+        *available > *process.store_free_bytes)
+      process.reusable_bytes = *available - *process.store_free_bytes;
   }
 }
 
@@ -143,7 +147,11 @@ void mark_incomplete(Cluster& cluster) {
 void read_processes_of(const Tree& document, Cluster& cluster, Time now,
                        const ReadContext& context) {
   const Tree* list = document.at({"cluster", "processes"});
-  if (list == nullptr) return;
+  const bool is_empty = list != nullptr && list->is_map() && list->entries().empty();
+  if (list == nullptr || (is_empty && !cluster.database.is_available)) {
+    cluster.database.lists_processes = false;
+    return;
+  }
   if (!list->is_map()) {
     context.errors->add("F004", "cluster.processes", "expected a mapping", list->place());
     return;
@@ -332,6 +340,9 @@ void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Ti
   db.timestamp = database_time(document);
   const Time at = db.timestamp.value_or(now.value_or(cluster.now));
   db.is_available = flag_at(document, {"client", "database_status", "available"}, true);
+  for (const Tree& message : items_at(document, {"client", "messages"})) {
+    if (db.client_message.empty()) db.client_message = text_at(message, {"name"});
+  }
   read_coordinators(document, cluster);
   read_cluster_section(document, cluster, at, context);
   read_data(document, db);

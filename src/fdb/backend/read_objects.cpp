@@ -61,7 +61,7 @@ class ObjectReader {
     if (is_pod) cluster_.given.pods = true;
     if (is_claim) cluster_.given.volumes = true;
     if (is_service) cluster_.given.services = true;
-    if (!belongs(*metadata)) {
+    if (!belongs(*metadata) || has_other_owner(object)) {
       if (!foreign_place_) foreign_place_ = object.place();
       return;
     }
@@ -80,6 +80,21 @@ class ObjectReader {
       group->has_service = metadata->deletion_timestamp.empty();
       group->service_ip = text_at(object, {"spec", "clusterIP"});
     }
+  }
+
+  /// Pods of a Deployment or a Job may carry the cluster's labels, for example those of a client.
+  [[nodiscard]] bool has_other_owner(const Tree& object) const {
+    const Tree* owners = object.at({"metadata", "ownerReferences"});
+    if (owners == nullptr || owners->items().empty()) return false;
+    const auto is_cluster = [&](const Tree& owner) {
+      return text_at(owner, {"kind"}) == "FoundationDBCluster" &&
+             text_at(owner, {"name"}) == cluster_.name;
+    };
+    const auto is_controller = [](const Tree& owner) {
+      return doc::is_true(owner.find("controller"));
+    };
+    return std::ranges::none_of(owners->items(), is_cluster) &&
+           (cluster_.spec.filter_on_owner || std::ranges::any_of(owners->items(), is_controller));
   }
 
   [[nodiscard]] bool belongs(const ObjectMeta& metadata) const {

@@ -10,6 +10,7 @@
 #include "ballast/fdb/backend/canonical.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "crd.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -70,12 +71,13 @@ Tree& child_map(Tree& parent, std::string_view key) {
 void fill_resources(Tree& container, std::string_view cpu, std::string_view memory) {
   Tree& resources = child_map(container, "resources");
   const Tree* requests = resources.find("requests");
-  if (requests == nullptr || !requests->is_map() || requests->entries().empty()) {
+  // An empty mapping is kept, which is how a spec turns the defaults off.
+  if (requests == nullptr || !requests->is_map()) {
     resources.set("requests", Tree::map({{"cpu", Tree::string(std::string(cpu))},
                                          {"memory", Tree::string(std::string(memory))}}));
   }
   const Tree* limits = resources.find("limits");
-  if (limits == nullptr || !limits->is_map() || limits->entries().empty()) {
+  if (limits == nullptr || !limits->is_map()) {
     resources.set("limits", *resources.find("requests"));
   }
 }
@@ -108,6 +110,38 @@ Tree with_defaults(const Tree* pod_spec, ImageType image) {
   return spec;
 }
 
+/// Removes what the operator overwrites or would add anyway, so that equal results mean equal pods.
+Tree effective_pod_spec(const Tree& written, const ClusterSpec& cluster) {
+  constexpr std::string_view kInit = "foundationdb-kubernetes-init";
+  const bool is_split = cluster.image_type == ImageType::Split;
+  Tree spec = without_crd_defaults(written);
+  if (cluster.routing.headless_service) {
+    spec.erase("hostname");
+    spec.erase("subdomain");
+  }
+  for (const std::string_view key : {"containers", "initContainers"}) {
+    Tree* list = spec.find(key);
+    if (list == nullptr || !list->is_list()) continue;
+    const bool is_init = key == "initContainers";
+    if (is_init && !is_split)
+      std::erase_if(list->items(),
+                    [&](const Tree& item) { return text_at(item, {"name"}) == kInit; });
+    for (Tree& container : list->items()) {
+      const std::string name = text_at(container, {"name"});
+      if (is_init ? name != kInit
+                  : name != "foundationdb" && name != "foundationdb-kubernetes-sidecar")
+        continue;
+      container.erase("args");
+      if (is_split && name == "foundationdb") container.erase("command");
+      Tree& security = child_map(container, "securityContext");
+      if (doc::is_true(security.find("readOnlyRootFilesystem")))
+        security.erase("readOnlyRootFilesystem");
+      if (security.entries().empty()) container.erase("securityContext");
+    }
+  }
+  return without_empty_fields(spec);
+}
+
 void check_images(const Tree* pod_spec, const std::string& path, const ReadContext& context) {
   for (const std::string_view list : {"containers", "initContainers"}) {
     const Tree* containers = pod_spec == nullptr ? nullptr : pod_spec->find(list);
@@ -127,7 +161,7 @@ void check_images(const Tree* pod_spec, const std::string& path, const ReadConte
   }
 }
 
-PodTemplate read_template(const Tree* node, const std::string& path, ImageType image,
+PodTemplate read_template(const Tree* node, const std::string& path, const ClusterSpec& cluster,
                           const ReadContext& context) {
   PodTemplate result;
   MapReader reader(node, path, context);
@@ -140,12 +174,14 @@ PodTemplate read_template(const Tree* node, const std::string& path, ImageType i
   check_images(given, path + ".spec", context);
   Tree known = Tree::map();
   if (given != nullptr && given->is_map()) known = known_pod_spec(*given, path + ".spec", context);
-  metadata.ignore({"name", "namespace", "creationTimestamp"});
+  metadata.ignore({"name", "namespace", "creationTimestamp", "finalizers"});
   metadata.finish();
   reader.finish();
-  const Tree spec = without_empty_fields(with_defaults(&known, image));
-  result.canonical = canonical_json(spec);
-  result.fields = leaves_of(spec);
+  const Tree written = without_empty_fields(with_defaults(&known, cluster.image_type));
+  const Tree spec = effective_pod_spec(written, cluster);
+  result.canonical = canonical_json(written);
+  result.effective = canonical_json(spec);
+  result.fields = leaves_of(written);
   result.containers = read_containers(spec.find("containers"), path + ".spec.containers", context);
   result.init_containers =
       read_containers(spec.find("initContainers"), path + ".spec.initContainers", context);
@@ -170,7 +206,7 @@ VolumeTemplate read_volume(const Tree* node, const std::string& path, const Read
   if (const Tree* size = checked.map("resources").map("requests").raw("storage")) {
     quantity(size, path + ".spec.resources.requests.storage", context, false);
   }
-  metadata.ignore({"name", "namespace", "creationTimestamp"});
+  metadata.ignore({"name", "namespace", "creationTimestamp", "finalizers"});
   metadata.finish();
   reader.ignore({"apiVersion", "kind", "status"});
   reader.finish();
@@ -190,9 +226,9 @@ void check_parameters(const Tree* node, const std::vector<std::string>& paramete
   std::vector<std::string> names;
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     const Place& place = i < node->items().size() ? node->items()[i].place() : node->place();
-    const std::string parameter = parameters[i].substr(0, parameters[i].find('='));
+    const std::string parameter = parameter_name(parameters[i]);
     const bool is_twice = contains(names, parameter);
-    const bool is_reserved = parameter == "datadir" || contains(kReserved, parameter);
+    const bool is_reserved = parameter == "datadir" || is_monitor_option(parameter);
     if (is_twice)
       context.errors->add("F010", path, quoted(parameters[i]) + ": expected each parameter once",
                           place);
@@ -226,12 +262,20 @@ Entry read_entry(const Tree* node, const std::string& path, const ReadContext& c
 std::vector<std::string> parameter_list(const Tree* node) {
   std::vector<std::string> list;
   if (node == nullptr) return list;
-  for (const Tree& item : node->items()) list.push_back(item.text());
+  for (const Tree& item : node->items()) {
+    // The operator trims the name and the value, and drops what follows a second equals sign.
+    const std::string& text = item.text();
+    const auto equals = text.find('=');
+    list.push_back(equals == std::string::npos
+                       ? text
+                       : parameter_name(text) + "=" +
+                             parameter_name(std::string_view(text).substr(equals + 1)));
+  }
   return list;
 }
 
 void settle_class(ProcessSettings& settings, const Entry& own, const Entry& general,
-                  ImageType image, const ReadContext& context) {
+                  const ClusterSpec& cluster, const ReadContext& context) {
   // Problems were recorded once where the text stands; here they would repeat for each class.
   operators::Diagnostics dropped;
   ReadContext quiet = context;
@@ -240,7 +284,8 @@ void settle_class(ProcessSettings& settings, const Entry& own, const Entry& gene
   quiet.unknown_keys = nullptr;
   settings.pod_is_general = own.pod == nullptr;
   settings.volume_is_general = own.volume == nullptr;
-  settings.pod = read_template(own.pod != nullptr ? own.pod : general.pod, own.path, image, quiet);
+  settings.pod =
+      read_template(own.pod != nullptr ? own.pod : general.pod, own.path, cluster, quiet);
   settings.volume =
       read_volume(own.volume != nullptr ? own.volume : general.volume, own.path, quiet);
   settings.custom_parameters =
@@ -248,6 +293,15 @@ void settle_class(ProcessSettings& settings, const Entry& own, const Entry& gene
 }
 
 }  // namespace
+
+std::string parameter_name(std::string_view parameter) {
+  constexpr std::string_view kSpace = " \t\r\n";
+  parameter = parameter.substr(0, parameter.find('='));
+  parameter.remove_prefix(std::min(parameter.size(), parameter.find_first_not_of(kSpace)));
+  return std::string(parameter.substr(0, parameter.find_last_not_of(kSpace) + 1));
+}
+
+bool is_monitor_option(std::string_view name) { return contains(kReserved, name); }
 
 std::vector<Container> read_containers(const doc::Tree* list, const std::string& path,
                                        const ReadContext& context) {
@@ -294,20 +348,19 @@ void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadCon
     }
   }
   const auto check = [&](const Entry& entry) {
-    if (entry.pod != nullptr)
-      read_template(entry.pod, entry.path + ".podTemplate", spec.image_type, context);
+    if (entry.pod != nullptr) read_template(entry.pod, entry.path + ".podTemplate", spec, context);
     if (entry.volume != nullptr)
       read_volume(entry.volume, entry.path + ".volumeClaimTemplate", context);
   };
   check(general);
   for (const Entry& entry : own) check(entry);
   ProcessSettings shared;
-  settle_class(shared, Entry{}, general, spec.image_type, context);
+  settle_class(shared, Entry{}, general, spec, context);
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (own[i].path.empty()) {
       spec.processes[i] = shared;
     } else {
-      settle_class(spec.processes[i], own[i], general, spec.image_type, context);
+      settle_class(spec.processes[i], own[i], general, spec, context);
     }
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // `spec` of a FoundationDBCluster.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>
@@ -8,6 +9,7 @@
 #include <utility>
 
 #include "ballast/fdb/backend/canonical.hpp"
+#include "crd.hpp"
 #include "spec_parts.hpp"
 
 namespace ballast::fdb {
@@ -78,6 +80,7 @@ void read_images(MapReader& reader, ClusterSpec& spec, bool is_v1beta1) {
   const std::vector<ImageConfig> sidecar_images = read_image_configs(sidecar);
   sidecar.ignore(
       {"enableTls", "peerVerificationRules", "enableLivenessProbe", "enableReadinessProbe"});
+  main.ignore({"enableLivenessProbe", "enableReadinessProbe"});  // The operator never reads them.
   main.finish();
   sidecar.finish();
   const bool is_split = spec.image_type == ImageType::Split;
@@ -93,6 +96,16 @@ void read_images(MapReader& reader, ClusterSpec& spec, bool is_v1beta1) {
     settings += "|" + json_or_empty(sidecar.raw(key));
   }
   spec.sidecar_settings = settings;
+  const auto is_on = [&](std::string_view key, bool fallback) {
+    const Tree* node = sidecar.raw(key);
+    return node == nullptr ? fallback : node->as_bool().value_or(fallback);
+  };
+  std::vector<std::string> variables;
+  reader.texts("sidecarVariables", variables);
+  spec.effective_sidecar_settings =
+      fmt::format("{}|{}|{}|{}|{}", fmt::join(variables, ","), is_on("enableTls", false),
+                  doc::text_of(sidecar.raw("peerVerificationRules")),
+                  is_on("enableLivenessProbe", true), is_on("enableReadinessProbe", false));
 }
 
 void read_selection(MapReader& reader, ClusterSpec& spec) {
@@ -257,6 +270,10 @@ DatabaseConfiguration read_configuration(const doc::Tree* node, std::string path
   reader.integer("usable_regions", base.usable_regions, 0, 2);
   reader.integer("storage", base.storage, -1, kMostOfARole);
   reader.integer("logs", base.logs, -1, kMostOfARole);
+  // A count that is reported must not be mixed with counts that come from the spec.
+  if (is_live &&
+      (reader.has("proxies") || reader.has("commit_proxies") || reader.has("grv_proxies")))
+    base.proxies = base.commit_proxies = base.grv_proxies = 0;
   reader.integer("proxies", base.proxies, -1, kMostOfARole);
   reader.integer("commit_proxies", base.commit_proxies, -1, kMostOfARole);
   reader.integer("grv_proxies", base.grv_proxies, -1, kMostOfARole);
@@ -287,8 +304,8 @@ ClusterSpec read_spec(const doc::Tree* node, const std::string& cluster_name, bo
   read_counts(reader.map("processCounts"), spec);
   read_fault_domain(reader.map("faultDomain"), spec);
   read_images(reader, spec, is_v1beta1);
-  read_processes(reader.raw("processes"), spec, context);
   read_routing(reader.map("routing"), spec.routing, is_v1beta1);
+  read_processes(reader.raw("processes"), spec, context);
   read_automation(reader.map("automationOptions"), spec.automation, is_v1beta1);
   read_selection(reader, spec);
   read_labels(reader.map("labels"), spec, cluster_name);
@@ -298,6 +315,7 @@ ClusterSpec read_spec(const doc::Tree* node, const std::string& cluster_name, bo
   if (spec.log_group.empty()) spec.log_group = cluster_name;
   check_engine(reader, spec);
   reader.finish();
+  if (node != nullptr) spec.fields = spec_fields(*node);
   return spec;
 }
 

@@ -271,6 +271,7 @@ void read_generations(MapReader& reader, Cluster& cluster) {
   if (node == nullptr || !node->is_map()) return;
   const Tree* reconciled = node->find("reconciled");
   const std::int64_t success = reconciled == nullptr ? 0 : reconciled->as_int().value_or(0);
+  cluster.status.is_reconciled = success > 0 && success == cluster.generation;
   for (const auto& [state, generation] : node->entries()) {
     if (state == "reconciled" || state == "hasPendingRemoval") continue;
     if (generation.as_int().value_or(0) > success) cluster.status.work_under_way.push_back(state);

@@ -7,6 +7,7 @@
 #include "analysis_report.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/kube/object.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 constexpr std::size_t kTold = 8;  ///< of a list, to stay on one screen; --json has all
 
 std::string line(std::string_view word, std::string_view text) {
-  return fmt::format("  {:<13} {}\n", word, text);
+  return fmt::format("  {:<13} {}\n", word, visible(text));
 }
 
 std::string listed(const std::vector<std::string>& texts) {
@@ -103,7 +104,7 @@ Value optional_bytes(const std::optional<std::int64_t>& bytes) {
 std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
   std::string text = fmt::format("{}/{} at {}: {}\n", cluster.name_space, cluster.name,
                                  kube::format_time(cluster.now),
-                                 analysis.is_well() ? "all is well" : "not all is well");
+                                 analysis.is_well() ? "healthy" : "needs attention");
   text += database_lines(analysis);
   text += line("reconciled", reconciled_text(analysis));
   text += line("unhealthy", analysis.unhealthy.empty() ? "none" : listed(analysis.unhealthy));

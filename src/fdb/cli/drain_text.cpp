@@ -4,6 +4,7 @@
 
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/fdb/cli/drain_report.hpp"
 
 namespace ballast::fdb {
@@ -33,7 +34,7 @@ std::string drain_to_text(const Drain& drain) {
   for (const DrainedGroup& group : drain.groups) {
     const bool holds_data = group.process_class == ProcessClass::Storage;
     rows.push_back({group.id, std::string(name(group.process_class)),
-                    group.zone.empty() ? "?" : group.zone,
+                    group.zone.empty() ? "?" : visible(group.zone),
                     holds_data ? group.stored_bytes ? size_text(*group.stored_bytes) : "?" : "-",
                     step_text(group.excluded_at, group.is_leaving_already),
                     step_text(group.removed_at, false)});

@@ -7,6 +7,7 @@
 
 #include "ballast/core/strings.hpp"
 #include "ballast/core/units.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
 #include "ballast/kube/object.hpp"
 
@@ -20,7 +21,7 @@ constexpr std::array<std::string_view, kColumns> kHeads{
     "ID",     "CLASS",  "DOMAIN",   "ADDRESSES",  "PROCESSES",
     "STORED", "MARKED", "EXCLUDED", "CONDITIONS", "FLAGS"};
 
-std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
+std::string or_dash(const std::string& text) { return text.empty() ? "-" : visible(text); }
 
 std::string time_text(const std::optional<Time>& time) {
   return time ? kube::format_time(*time) : "-";

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include <set>
+
 #include "present.hpp"
 
 #include <fmt/format.h>
 
 #include "analysis_report.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/cli/drain_report.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
@@ -12,6 +15,7 @@
 #include "ballast/fdb/search/ask/drain.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/simulate/simulate.hpp"
+#include "ballast/plan/gate.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -23,12 +27,17 @@ tl::unexpected<std::vector<Diagnostic>> refuse(std::string code, std::string pat
 
 constexpr std::string_view kNoGroups = "no process groups: expected a status, or pods with --kube";
 
+constexpr std::string_view kSpreadProposal =
+    "Proposal: operator 2.33 has no logical fault domains, and no field of its CRD assigns a "
+    "process\n"
+    "group to a domain. This report shows what an operator with faultDomain.distribution would do.";
+
 /// How the operator gets there, in a line.
 std::string operator_text(const Simulation& simulation) {
-  if (simulation.steps.empty()) return "\nthe operator has nothing to do\n";
-  std::string text =
-      fmt::format("\nthe operator needs {} steps in {} passes (--format brief shows them)\n",
-                  simulation.steps.size(), simulation.passes);
+  if (simulation.steps.empty()) return "\nSuch an operator would have nothing to do.\n";
+  std::string text = fmt::format(
+      "\nSuch an operator would need {} steps in {} reconciles (--format brief shows them).\n",
+      simulation.steps.size(), simulation.passes);
   for (const TraceStep& step : simulation.steps) {
     if (step.action == Action::Blocked)
       text += fmt::format("blocked: {}{}{}\n", step.gate, step.observed.empty() ? "" : ": ",
@@ -82,9 +91,12 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
   const bool is_blocked = simulation.ending == Ending::Blocked;
   if (settings.is_json()) {
     report::Document document = spread_document(spread, loaded.snapshot);
+    document.findings.push_back({Severity::Warning, "proposal", std::string(kSpreadProposal),
+                                 Value::map(), Value::map(), ""});
     document.summary.set("operator_steps", simulation.steps.size()).set("is_blocked", is_blocked);
     streams.out(report::document_to_json(document));
   } else {
+    streams.out(std::string(kSpreadProposal) + "\n\n");
     streams.out(spread_to_text(spread, loaded.snapshot));
     streams.out(operator_text(simulation));
   }
@@ -102,6 +114,32 @@ std::vector<std::string_view> names_like(const DrainPart& part, const Cluster& s
     if (part.option == "--zone") names.push_back(group.fault_domain);
   }
   return names;
+}
+
+/// The commands that start a drain. Without the cordon, a replacement may land on the same node.
+std::vector<std::string> drain_commands(const Cluster& snapshot,
+                                        const std::vector<DrainPart>& parts,
+                                        const DrainSelection& selection,
+                                        const ClusterSpec& desired) {
+  std::set<std::string> nodes(selection.nodes.begin(), selection.nodes.end());
+  std::vector<std::string> commands;
+  for (const DrainPart& part : parts) {
+    if (part.option == "--node-label")
+      commands.push_back("kubectl cordon -l " + shell_word(part.value));
+    if (part.option != "--zone") continue;
+    for (const std::string& id : part.groups) {
+      const ProcessGroup* group = snapshot.find(id);
+      if (group != nullptr && group->pod && !group->pod->node.empty())
+        nodes.insert(group->pod->node);
+    }
+  }
+  for (const std::string& node : nodes) commands.push_back("kubectl cordon " + shell_word(node));
+  commands.push_back(
+      fmt::format("kubectl -n {} patch foundationdbcluster {} --type merge -p {}",
+                  shell_word(snapshot.name_space), shell_word(snapshot.name),
+                  shell_quoted(fmt::format(R"({{"spec":{{"processGroupsToRemove":{}}}}})",
+                                           plan::jq_list(desired.groups_to_remove)))));
+  return commands;
 }
 
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
@@ -137,7 +175,14 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
         fmt::format("Draining {} of {}/{}: {} group{}\n", what, loaded.snapshot.name_space,
                     loaded.snapshot.name, ids.size(), ids.size() == 1 ? "" : "s");
     const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
-    return {head + drain_to_text(drain) + "\n", drain_notes(drain)};
+    Opening opening{head + drain_to_text(drain) + "\nTo start the drain, run:\n",
+                    drain_notes(drain)};
+    for (const std::string& command : drain_commands(loaded.snapshot, parts, wanted, desired)) {
+      opening.text += "  " + command + "\n";
+      opening.notes.push_back({"drain-start", "To start the drain, run: " + command});
+    }
+    opening.text += "\n";
+    return opening;
   };
   return present_plan(loaded, desired, settings, preface, streams);
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/visible.hpp"
 #include "ballast/fdb/cli/settings.hpp"
 #include "present.hpp"
 
@@ -64,6 +65,11 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
       std::ranges::find(kAnswers, command, &std::pair<std::string_view, Present>::first);
   Answer answer = found->second(*loaded, settings, streams);
   if (answer) note(loaded->snapshot, streams);
+  // A plan lists its assumptions itself.
+  if (answer && command != "plan" && command != "drain") {
+    for (const Remark& remark : loaded->snapshot.assumptions)
+      streams.err(fmt::format("hfdb: assumed: {}\n", visible(remark.text)));
+  }
   return answer;
 }
 

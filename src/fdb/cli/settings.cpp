@@ -83,13 +83,13 @@ Status set_operator_flag(OperatorFlags& flags, std::string_view assignment) {
 
 std::vector<Option> rule_table(Settings& s) {
   std::vector<Option> table;
-  table.push_back(
-      cli::choice_option("profile", {"today", "seed"},
-                         "the operator's rules: release 2.33, or the first design (default today)",
-                         [&s](std::size_t i) {
-                           s.plan.profile = i == 0 ? Profile::Today : Profile::Seed;
-                           s.load.is_seed = i == 1;
-                         }));
+  table.push_back(cli::choice_option(
+      "profile", {"today", "original-design", "seed"},
+      "operator rules: release 2.33 (default) or its original design; seed is an alias",
+      [&s](std::size_t i) {
+        s.plan.profile = i == 0 ? Profile::Today : Profile::Seed;
+        s.load.is_seed = i != 0;
+      }));
   cli::append(table, operators::rule_options(s));
   cli::append(table, operators::time_options(s));
   table.push_back(cli::choice_option(
@@ -182,6 +182,7 @@ void settle(Settings& s) {
   if (!s.desired.empty()) s.load.desired = s.desired.back();
   s.load.sets = s.sets;
   s.load.kube = s.kube;
+  s.load.pod_files = s.kube.size();
   for (const auto* more : {&s.nodes, &s.volumes})
     s.load.kube.insert(s.load.kube.end(), more->begin(), more->end());
   s.load.name = s.name;

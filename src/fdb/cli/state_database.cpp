@@ -10,6 +10,7 @@
 #include "ballast/core/sha256.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/world/commands.hpp"
 #include "ballast/kube/write.hpp"
 
@@ -34,7 +35,13 @@ class DatabaseStatus {
   Tree document() {
     Tree document = given_.is_map() ? given_ : Tree::map();
     set_client(map_at(document, "client"));
-    set_cluster(map_at(document, "cluster"));
+    if (db_.is_available || (db_.quorum_reachable && db_.lists_processes)) {
+      set_cluster(map_at(document, "cluster"));
+    } else {
+      // Without a cluster controller, the client has nobody to ask for the cluster section.
+      document.set("cluster",
+                   Tree::map({{"layers", Tree::map({{"_valid", Tree::boolean(false)}})}}));
+    }
     return document;
   }
 
@@ -44,6 +51,9 @@ class DatabaseStatus {
     state.set("available", Tree::boolean(db_.is_available));
     if (state.find("healthy") == nullptr) state.set("healthy", Tree::boolean(db_.is_available));
     client.set("timestamp", Tree::integer(world_.now));
+    if (!db_.quorum_reachable) client.set("messages", messages_node({"quorum_not_reachable"}));
+    if (db_.is_available && !db_.client_message.empty() && !db_.lists_processes)
+      client.set("messages", Tree::list());
     if (!db_.coordinators_given) return;
     Tree list = Tree::list();
     std::size_t reachable = 0;
@@ -83,10 +93,11 @@ class DatabaseStatus {
   void set_configuration(Tree& cluster) const {
     if (!db_.configuration) return;
     Tree& configuration = map_at(cluster, "configuration");
-    if (configuration.entries().empty() ||
-        !(world_.snapshot->database.configuration == db_.configuration)) {
-      configuration = configuration_node(*db_.configuration);
-    }
+    // Keys that the plan does not know stay as they were given.
+    const Tree reported =
+        configuration_node(as_reported(*db_.configuration, world_.status.running_version));
+    configuration.erase("regions");
+    for (const auto& [key, value] : reported.entries()) configuration.set(key, value);
     Tree excluded = Tree::list();
     for (const std::string& target : db_.exclusions) {
       const bool is_locality = target.find("locality_") == 0;
@@ -249,6 +260,9 @@ class DatabaseStatus {
       role.set("kvstore_free_bytes", Tree::integer(*process.store_free_bytes));
     if (process.store_total_bytes)
       role.set("kvstore_total_bytes", Tree::integer(*process.store_total_bytes));
+    if (process.store_free_bytes)
+      role.set("kvstore_available_bytes",
+               Tree::integer(*process.store_free_bytes + process.reusable_bytes));
     return role;
   }
 

@@ -2,6 +2,7 @@
 #include <array>
 #include <utility>
 
+#include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
 #include "ballast/kube/write.hpp"
@@ -96,7 +97,11 @@ Tree configuration_node(const DatabaseConfiguration& configuration) {
   for (const auto& [key, count] : counts) {
     if (count != 0) node.set(key, Tree::integer(count));
   }
-  for (const auto& [key, value] : configuration.knobs) node.set(key, text(value));
+  for (const auto& [key, value] : configuration.knobs) {
+    // The locality is a string even when it is "0". The other numeric settings are numbers.
+    const auto number = key.ends_with("_locality") ? std::nullopt : whole_number(value);
+    node.set(key, number ? Tree::integer(*number) : text(value));
+  }
   return node;
 }
 

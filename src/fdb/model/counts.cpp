@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/release.hpp"
 
 #include <algorithm>
 #include <array>
@@ -145,9 +146,11 @@ DatabaseConfiguration normalised_configuration(const ClusterSpec& spec) {
 
 DatabaseConfiguration comparable_configuration(const DatabaseConfiguration& live,
                                                const DatabaseConfiguration& wanted) {
-  DatabaseConfiguration configuration = live;
+  DatabaseConfiguration configuration = with_all_proxies(live);
   configuration.storage = 0;
-  configuration.storage_engine = engine_name(configuration.storage_engine);
+  configuration.storage_engine = is_same_engine(live.storage_engine, wanted.storage_engine)
+                                     ? wanted.storage_engine
+                                     : engine_name(live.storage_engine);
   // A key that the database leaves out counts as equal to the wish.
   const auto fill = [](int& value, int other) {
     if (value == 0) value = other;
@@ -163,7 +166,12 @@ DatabaseConfiguration comparable_configuration(const DatabaseConfiguration& live
     configuration.grv_proxies = wanted.grv_proxies;
     configuration.commit_proxies = wanted.commit_proxies;
   }
-  if (configuration.grv_proxies > 0 || configuration.commit_proxies > 0) configuration.proxies = 0;
+  // The database reports all three counts. The operator compares only those that the spec uses.
+  if (wanted.grv_proxies > 0 || wanted.commit_proxies > 0) {
+    configuration.proxies = 0;
+  } else {
+    configuration.grv_proxies = configuration.commit_proxies = 0;
+  }
   sort_regions(configuration.regions);
   std::erase_if(configuration.knobs,
                 [&](const auto& knob) { return !wanted.knobs.contains(knob.first); });

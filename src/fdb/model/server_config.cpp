@@ -83,7 +83,9 @@ std::vector<std::string> listed_arguments(const CommandInputs& inputs, ProcessCl
   if (!is_plain) arguments.push_back("--locality_process_id=" + env.group + "-" + env.number);
   arguments.push_back("--locality_instance_id=" + env.group);
   arguments.push_back("--locality_machineid=" + env.machine);
-  arguments.push_back("--locality_zoneid=" + env.zone);
+  const std::string& zone_source = spec.fault_domain.value_from;
+  const bool has_own_variable = zone_source.starts_with('$') && env.zone.starts_with('$');
+  arguments.push_back("--locality_zoneid=" + (has_own_variable ? zone_source : env.zone));
   if (names_listen_address(spec) && inputs.status->has_listen_ips) {
     arguments.push_back("--listen_address=" + public_address(inputs.status->required,
                                                              bracketed(env.pod_ip, image),

@@ -51,10 +51,23 @@ bool ClusterSpec::shares_database() const {
          fault_domain.key == "foundationdb.org/kubernetes-cluster";
 }
 
-std::string pod_shape(const ClusterSpec& spec, ProcessClass c) {
-  const FaultDomain& domain = spec.fault_domain;
+namespace {
+
+/// The fault domain settings that end up in a pod's environment and anti-affinity.
+FaultDomain effective_domain(FaultDomain domain) {
+  if (domain.key.empty()) domain.key = FaultDomain{}.key;
+  const bool is_fixed = domain.key == "foundationdb.org/kubernetes-cluster";
+  if (!is_fixed) domain.value.clear();
+  if (is_fixed || domain.key == "foundationdb.org/none" || domain.value_from == "spec.nodeName")
+    domain.value_from.clear();
+  if (domain.value_from.starts_with('$')) domain.value_from.resize(1);
+  return domain;
+}
+
+std::string shape_of(const ClusterSpec& spec, ProcessClass c, const FaultDomain& domain,
+                     const std::string& pod, const std::string& sidecar) {
   std::string text;
-  put(text, spec.processes[index(c)].pod.canonical);
+  put(text, pod);
   put(text, to_string(spec.version));
   put(text, spec.main_image);
   put(text, spec.sidecar_image);
@@ -76,8 +89,24 @@ std::string pod_shape(const ClusterSpec& spec, ProcessClass c) {
   put(text, names_listen_address(spec));
   put(text, spec.match_labels);
   put(text, spec.class_labels.empty() ? std::string_view() : spec.class_labels.front());
-  if (spec.image_type == ImageType::Split) put(text, spec.sidecar_settings);
+  if (spec.image_type == ImageType::Split) put(text, sidecar);
   return text;
+}
+
+}  // namespace
+
+std::string pod_shape(const ClusterSpec& spec, ProcessClass c) {
+  return shape_of(spec, c, spec.fault_domain, spec.processes[index(c)].pod.canonical,
+                  spec.sidecar_settings);
+}
+
+std::string effective_pod_shape(const ClusterSpec& spec, ProcessClass c) {
+  // Specs that a program builds itself may set only the older fields.
+  const PodTemplate& pod = spec.processes[index(c)].pod;
+  return shape_of(spec, c, effective_domain(spec.fault_domain),
+                  pod.effective.empty() ? pod.canonical : pod.effective,
+                  spec.effective_sidecar_settings.empty() ? spec.sidecar_settings
+                                                          : spec.effective_sidecar_settings);
 }
 
 }  // namespace ballast::fdb

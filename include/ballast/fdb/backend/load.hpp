@@ -31,6 +31,8 @@ struct LoadRequest {
   /// Other objects of the database are loaded as well: the files may hold several objects and their
   /// pods, and `desired` may have nothing on this one.
   bool has_peers = false;
+  /// How many of the `kube` files, from the first, were meant to list pods. Nothing: all of them.
+  std::optional<std::size_t> pod_files;
 };
 
 struct Loaded {

@@ -33,6 +33,7 @@ struct ClusterStatus {
   std::vector<ImageType> image_types;
   std::vector<std::string> work_under_way;  ///< states that the operator saw after its last success
   std::optional<PerClass<int>> counts;      ///< groups per class, which early operators noted
+  bool is_reconciled = false;  ///< the operator reports that it has reconciled this generation
 };
 
 /// Which kinds of input were there. A kind that is given is complete; one that is not is assumed
@@ -66,6 +67,7 @@ struct Cluster {
   Time now = 0;
   std::vector<Remark> notes;          ///< aliases resolved, things kept but not understood
   std::vector<Remark> disagreements;  ///< between status, pods, volumes and database
+  std::vector<Remark> assumptions;    ///< made while loading; every plan lists them
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
 };

@@ -79,6 +79,11 @@ struct Database {
   Time lock_until = 0;
   std::set<std::string> lock_denied;       ///< IDs that may not have it
   std::set<std::string> pending_upgrades;  ///< groups whose binaries are ready
+
+  /// False if the status had no process list, as when the database is unavailable. That says
+  /// nothing about the processes, so they are assumed as if no status had been given.
+  bool lists_processes = true;
+  std::string client_message;  ///< why the client could not get a full status
 };
 
 }  // namespace ballast::fdb

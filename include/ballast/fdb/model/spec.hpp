@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -90,6 +91,8 @@ struct PodTemplate {
   Pairs labels;
   Pairs annotations;
   std::map<std::string, std::string> fields;  ///< leaves of `canonical`: path -> value
+  /// `canonical` without CRD defaults and without the fields that the operator overwrites.
+  std::string effective;
   friend bool operator==(const PodTemplate&, const PodTemplate&) = default;
 };
 
@@ -191,6 +194,24 @@ struct Buggify {
   friend bool operator==(const Buggify&, const Buggify&) = default;
 };
 
+/// One scalar of a spec document.
+struct SpecField {
+  std::string jq_path;  ///< selects the field in the object
+  std::string json;     ///< its value
+
+  friend bool operator==(const SpecField&, const SpecField&) = default;
+};
+
+/// The fields of a spec as they were written, except those that hold the CRD's default.
+struct SpecFields {
+  /// The keys are paths such as "spec.trustedCAs[0]". Null if the spec was not read from a
+  /// document.
+  std::shared_ptr<const std::map<std::string, SpecField>> by_path;
+
+  /// Two specs that mean the same are equal, however they were written.
+  friend bool operator==(const SpecFields&, const SpecFields&) { return true; }
+};
+
 struct ClusterSpec {
   Version version;
   PerClass<int> counts{};  ///< as written: 0 derive, -1 none
@@ -232,6 +253,8 @@ struct ClusterSpec {
   bool skip = false;
   bool ignore_upgradability = false;
   Buggify buggify;
+  std::string effective_sidecar_settings;  ///< `sidecar_settings` with defaults filled in
+  SpecFields fields;
 
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 
@@ -252,5 +275,9 @@ struct ClusterSpec {
 
 /// The pod shape of one class: two specs whose texts are equal make equal pods of that class.
 std::string pod_shape(const ClusterSpec& spec, ProcessClass c);
+
+/// Like pod_shape, but also equal for specs that differ only in settings that never reach a pod.
+/// Plan fingerprints keep using pod_shape, so that stored plans still match their inputs.
+std::string effective_pod_shape(const ClusterSpec& spec, ProcessClass c);
 
 }  // namespace ballast::fdb

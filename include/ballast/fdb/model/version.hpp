@@ -13,6 +13,7 @@ struct Version {
   int major = 0;
   int minor = 0;
   int patch = 0;
+  int release_candidate = 0;  ///< N of a version x.y.z-rcN; 0 for a release
 
   friend auto operator<=>(const Version&, const Version&) = default;
   /// 0.0.0 stands for "not known".

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/shell.hpp"
@@ -26,38 +27,53 @@ std::string host_now(const ProcessGroup& group, const std::string& before) {
 }
 
 std::vector<plan::Remedy> steps_for(const Cluster& cluster, const std::string& connection) {
-  const std::string kubectl = "kubectl -n " + cluster.name_space + " ";
+  const std::string kubectl = "kubectl -n " + shell_word(cluster.name_space) + " ";
   const auto patch = [&](const std::string& options, const std::string& document) {
     return fmt::format("{}patch foundationdbcluster {} {}--type merge -p {}", kubectl,
                        shell_quoted(cluster.name), options, shell_quoted(document));
   };
   std::vector<plan::Remedy> steps;
-  steps.push_back(
-      {"keep the operator out meanwhile", {}, {patch("", R"({"spec":{"skip":true}})")}});
+  steps.push_back({"Pause the operator", {}, {patch("", R"({"spec":{"skip":true}})")}});
   plan::Remedy files{
-      "write the new connection string where the servers read it, and restart them", {}, {}};
-  const std::string command =
-      fmt::format("echo {} > /var/fdb/data/fdb.cluster && pkill fdbserver", connection);
+      "Write the new connection string to each pod and restart its processes", {}, {}};
+  const bool is_plain = std::ranges::all_of(connection, [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           contains(std::string_view("_:@.,-"), c);
+  });
+  const std::string command = fmt::format("echo {} > /var/fdb/data/fdb.cluster && pkill fdbserver",
+                                          is_plain ? connection : shell_quoted(connection));
+  std::string probe;
   for (const ProcessGroup& group : cluster.groups) {
     if (!group.pod || group.pod->phase != Phase::Running) continue;
     files.commands.push_back(fmt::format("{}exec {} -c foundationdb -- sh -c {}", kubectl,
                                          shell_quoted(group.pod->name), shell_quoted(command)));
+    if (probe.empty()) {
+      probe = fmt::format(
+          "{}exec {} -c foundationdb -- fdbcli -C /var/fdb/data/fdb.cluster --timeout 10 --exec "
+          "'status minimal' | grep -q 'The database is available'",
+          kubectl, shell_quoted(group.pod->name));
+    }
   }
   steps.push_back(std::move(files));
-  steps.push_back({"the same for pods that start later",
+  steps.push_back({"Update the ConfigMap, for pods that start later",
                    {},
                    {fmt::format("{}patch configmap {} --type merge -p {}", kubectl,
                                 shell_quoted(config_map_name(cluster.name)),
                                 shell_quoted(fmt::format(R"({{"data":{{"cluster-file":"{}"}}}})",
                                                          connection)))}});
   steps.push_back(
-      {"tell the operator",
+      {"Update the connection string in the status",
        {},
        {patch("--subresource=status ",
               fmt::format(R"({{"status":{{"connectionString":"{}"}}}})", connection))}});
-  steps.push_back({"once the database is available again, let the operator go on",
+  // With no running pod there is nothing to ask, and the operator must stay paused.
+  steps.push_back({"Wait until the database is available, and stop after 60 attempts",
                    {},
-                   {patch("", R"({"spec":{"skip":null}})")}});
+                   {fmt::format("tries=0; until {}; do tries=$((tries + 1)); [ \"$tries\" -lt 60 ] "
+                                "|| {{ echo 'The database is still unavailable; the operator stays "
+                                "paused.' >&2; exit 1; }}; sleep 5; done",
+                                probe.empty() ? "false" : probe)}});
+  steps.push_back({"Resume the operator", {}, {patch("", R"({"spec":{"skip":null}})")}});
   return steps;
 }
 

@@ -65,9 +65,9 @@ std::int64_t uptime(const World& world) {
 
 bool may_restart(World& world, const std::vector<std::string>& ids) {
   const Reconciler self = Reconciler::BounceProcesses;
-  if (!world.options.assume_healthy) {
+  if (!world.ignores_health()) {
     if (!world.db.is_available) {
-      world.block(self, "unavailable", ids, "the database is not available");
+      world.block(self, "unavailable", ids, unavailable_text(world.db));
     } else if (world.db.active_generations.value_or(1) > 10) {
       world.block(self, "generations", ids, "more than 10 active generations");
     } else if (!world.db.can_clean_bounce) {
@@ -161,7 +161,8 @@ bool restarts_in_vain(World& world, const std::vector<Member*>& matches) {
   };
   if (world.is_upgrading || !std::ranges::all_of(matches, is_in_vain)) return false;
   world.block(Reconciler::BounceProcesses, "held-pods", ids_of(matches),
-              "finalizers hold the pods: the operator restarts their servers again and again");
+              "finalizers keep the pods from being deleted, so the operator restarts their "
+              "processes forever");
   world.end_pass(15);
   return true;
 }
@@ -171,7 +172,10 @@ std::string kill_command(const std::vector<Member*>& groups, int& processes) {
   for (const Member* group : groups) {
     for (const Process& process : group->processes) {
       ++processes;
-      if (!process.addresses.empty()) list += " " + to_string(process.addresses.front());
+      if (process.addresses.empty()) continue;
+      // fdbcli's kill command lists processes without the :tls suffix and accepts only that form.
+      const Address& address = process.addresses.front();
+      list += " " + to_string(Address{address.host, address.port, false});
     }
   }
   return "kill; kill" + list + "; sleep 5";
@@ -201,7 +205,7 @@ void kill_servers(World& world, const std::vector<Member*>& matches) {
   TraceStep& step = world.emit(Reconciler::BounceProcesses, Action::KillProcesses, ids,
                                fmt::format("processes {}", processes));
   step.reason = world.is_upgrading ? "version" : world.is_tls_conversion() ? "tls" : "command-line";
-  step.because = "their start command differs from the wanted one; all restart at once";
+  step.because = "their command line has changed; all of them restart at once";
   step.commands = {command};
   step.changes = std::move(changes);
   step.needs_lock = world.spec.uses_locks;

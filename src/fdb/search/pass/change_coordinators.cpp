@@ -34,8 +34,8 @@ void change_coordinators(World& world) {
   if (check.are_valid || !check.addresses_ready) return;
   if (!world.db.quorum_reachable) {
     world.block(self, "coordinators", {},
-                "no majority of the coordinators is reachable, and without one they cannot be "
-                "changed: only a new connection string brings the database back");
+                "a majority of the coordinators is unreachable, so the database is down and the "
+                "operator cannot change them");
     world.delay_pass(2);
     return;
   }
@@ -46,7 +46,8 @@ void change_coordinators(World& world) {
     return;
   }
   const OperatorFlags& flags = world.options.flags;
-  const bool are_present = are_seen(world);
+  // Without a process list, a coordinator only looks missing. The gate then waits for the database.
+  const bool are_present = are_seen(world) || (!world.db.lists_processes && !world.db.is_available);
   const DatabaseGate gate{
       self,
       are_present ? flags.uptime_for_undesired_coordinator : flags.uptime_for_missing_coordinator,

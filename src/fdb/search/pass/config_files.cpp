@@ -109,9 +109,8 @@ void update_config_map(World& world) {
   TraceStep& step = world.emit(Reconciler::UpdateConfigMap,
                                is_new ? Action::CreateConfigMap : Action::UpdateConfigMap,
                                {config_map_name(world.snapshot->name)}, std::move(detail));
-  step.because = changes.empty() && !is_new
-                     ? "labels or annotations of the map differ; its data stays"
-                     : "the data that spec and status ask for differs from what the map holds";
+  step.because = changes.empty() && !is_new ? "the ConfigMap's labels or annotations have changed"
+                                            : "the ConfigMap is out of date";
   step.listing = std::move(templates);
   for (const std::string& change : changes) {
     if (change.front() == '+') step.keys_added.push_back(change.substr(1));
@@ -179,8 +178,7 @@ void update_pod_config(World& world) {
   if (ready.empty()) return;
   TraceStep& step =
       world.emit(Reconciler::UpdatePodConfig, Action::SyncPodConfig, std::move(ready));
-  step.because =
-      "their copies of cluster file or monitor configuration are out of date; no server restarts";
+  step.because = "their cluster file or monitor configuration is out of date; no process restarts";
 }
 
 }  // namespace ballast::fdb

@@ -10,6 +10,7 @@
 
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/region_stages.hpp"
+#include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 
@@ -55,7 +56,7 @@ std::optional<std::int64_t> bytes_to_move(const World& world, const DatabaseConf
 bool is_engine_refused(const World& world, const DatabaseConfiguration& live,
                        const DatabaseConfiguration& next) {
   if (live.storage_engine == next.storage_engine) return false;
-  if (world.status.running_version < Version{7, 0, 0}) return false;
+  if (!release_of(world.status.running_version).has_migration_type) return false;
   return migration_type(*world.db.configuration, next) == "disabled";
 }
 
@@ -87,14 +88,32 @@ std::string unserved(const World& world, const DatabaseConfiguration& live,
   const Places places = storage_places(world);
   const Redundancy redundancy = redundancy_of(next.redundancy_mode);
   if (redundancy.is_three_data_hall && places.halls.size() < 3) {
-    return fmt::format("{} wants copies in 3 data halls, storage servers run in {} now",
+    return fmt::format("{} needs 3 data halls, but storage processes run in {}",
                        next.redundancy_mode, places.halls.size());
   }
   if (static_cast<int>(places.zones.size()) < redundancy.minimum_domains) {
-    return fmt::format("{} wants copies in {} zones, storage servers run in {} now",
-                       next.redundancy_mode, redundancy.minimum_domains, places.zones.size());
+    return fmt::format("{} needs {} zones, but storage processes run in {}", next.redundancy_mode,
+                       redundancy.minimum_domains, places.zones.size());
   }
   return "";
+}
+
+/// The operator compares engine names literally. If the database reports the engine under another
+/// name, the operator configures it again and again. True if that blocks the plan.
+bool is_engine_misnamed(World& world) {
+  const std::string& wanted = world.wanted_configuration.storage_engine;
+  const Version& running = world.status.running_version;
+  const std::string reported = reported_engine(wanted, running);
+  // The CRD offers no matching name for the memory engines, so those only get a warning.
+  if (world.is_upgrading || reported == wanted || wanted.starts_with("memory") ||
+      running < Version{7, 1, 0})
+    return false;
+  world.block(Reconciler::UpdateDatabaseConfiguration, "engine-name", {},
+              fmt::format("FoundationDB {} calls the storage engine {}, but the spec calls it {}. "
+                          "The operator compares the names and never finishes",
+                          to_string(running), reported, wanted));
+  world.delay_pass(10);
+  return true;
 }
 
 void configure_first(World& world) {
@@ -112,6 +131,7 @@ void configure_first(World& world) {
   step.because = "the database has never been configured";
   step.commands = {step.detail};
   world.status.is_configured = true;
+  world.db.is_available = true;
   world.db.configuration = world.wanted_configuration;
   world.recovery_pending = true;
 }
@@ -134,7 +154,7 @@ void configure_database(World& world) {
     configure_first(world);
     return;
   }
-  if (!world.db.configuration) return;
+  if (!world.db.configuration || is_engine_misnamed(world)) return;
   const DatabaseConfiguration live =
       comparable_configuration(*world.db.configuration, world.wanted_configuration);
   if (live == world.wanted_configuration) return;
@@ -147,8 +167,8 @@ void configure_database(World& world) {
   const DatabaseConfiguration next = next_configuration(live, world.wanted_configuration);
   if (is_engine_refused(world, live, next)) {
     world.block(self, "storage-migration", {},
-                fmt::format("the database refuses to change its storage engine from {} to {} while "
-                            "storage_migration_type is disabled",
+                fmt::format("the database rejects a change of its storage engine from {} to {} "
+                            "while storage_migration_type is disabled",
                             live.storage_engine, next.storage_engine));
     world.delay_pass(10);
     return;
@@ -162,7 +182,7 @@ void configure_database(World& world) {
   step.changes = configuration_changes(live, next);
   step.unserved = unserved(world, live, next);
   step.reason = "configuration";
-  step.because = "the live configuration differs from the wanted one";
+  step.because = "the database configuration differs from the spec";
   step.needs_lock = world.spec.uses_locks;
   step.bytes = bytes_to_move(world, live, next);
   step.moves_data = true;

@@ -146,7 +146,7 @@ void add_groups(World& world) {
   TraceStep& step =
       world.emit(Reconciler::AddProcessGroups, Action::AddProcessGroup, std::move(ids), detail);
   step.reason = "count";
-  step.because = "fewer groups than wanted are not marked for removal";
+  step.because = "the spec needs more process groups than will remain";
   if (world.options.ids == NewIds::RandomNote) step.listing = draws(world, before);
 }
 
@@ -182,7 +182,7 @@ void add_volumes(World& world) {
   }
   if (!ids.empty()) {
     world.emit(Reconciler::AddPVCs, Action::CreatePvc, std::move(ids)).because =
-        "the groups have no volume claim";
+        "the process groups have no PVC";
   }
 }
 
@@ -200,7 +200,7 @@ void add_pods(World& world) {
   }
   if (ids.empty()) return;
   TraceStep& step = world.emit(Reconciler::AddPods, Action::CreatePod, std::move(ids));
-  step.because = "the groups have no pod";
+  step.because = "the process groups have no pod";
   for (std::size_t i = 0; i < std::min(layouts.size(), kMostListed); ++i)
     step.listing.push_back(layout_text(layouts[i]));
   if (layouts.size() > kMostListed)

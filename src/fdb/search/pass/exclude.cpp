@@ -81,7 +81,7 @@ void add_bytes(const World& world, TraceStep& step, const std::vector<const Memb
   for (const Member* group : leaving) {
     if (group->process_class != ProcessClass::Storage) continue;
     auto bytes = group->stored_bytes();
-    if (!bytes && world.db.is_given && group->processes.empty())
+    if (!bytes && world.db.is_given && world.db.lists_processes && group->processes.empty())
       bytes = 0;  // nobody reports there: nothing to read from it
     step.moves.push_back({group->id, bytes, bytes ? std::nullopt : most_bytes(*group)});
     is_known = is_known && bytes.has_value();
@@ -134,6 +134,59 @@ bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, 
   return false;
 }
 
+/// The data halls that can hold the class, without the groups in `gone`. Under three_data_hall a
+/// hall needs one zone for storage and two for logs.
+std::set<std::string> usable_halls(const World& world, ProcessClass c,
+                                   const std::set<const Member*>& gone) {
+  std::map<std::string, std::set<std::string>> zones;
+  const auto add = [&](const Process& process) {
+    if (!process.is_excluded) zones[process.data_hall].insert(process.zone);
+  };
+  for (const Member& group : world.groups) {
+    if (group.process_class != c || gone.contains(&group)) continue;
+    for (const Process& process : group.processes) add(process);
+  }
+  for (const ForeignProcess& other : world.db.foreign) {
+    if (other.process.process_class == c && !other.is_assumed) add(other.process);
+  }
+  std::set<std::string> halls;
+  for (const auto& [hall, in_hall] : zones) {
+    // A hall that is not known could be any hall, so nothing can be concluded.
+    if (hall.empty() || hall.front() == '<') return {""};
+    if (in_hall.size() >= (c == ProcessClass::Log ? 2U : 1U)) halls.insert(hall);
+  }
+  return halls;
+}
+
+/// three_data_hall keeps data in three halls, and logs in two zones of each of two halls.
+bool has_hall_shortage(const World& world, const std::vector<Member*>& leaving, std::string& text) {
+  if (!world.db.configuration ||
+      !redundancy_of(world.db.configuration->redundancy_mode).is_three_data_hall)
+    return false;
+  for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
+    const std::size_t needed = c == ProcessClass::Log ? 2 : 3;
+    const auto after = usable_halls(world, c, {leaving.begin(), leaving.end()});
+    // Without a status, the logs of other objects are not known, but may be enough.
+    const bool knows_all = world.db.is_given && world.db.lists_processes;
+    if (after.size() >= needed || after.contains("") || (c == ProcessClass::Log && !knows_all))
+      continue;
+    for (const std::string& hall : usable_halls(world, c, {})) {
+      if (hall.empty() || after.contains(hall)) continue;
+      text = c == ProcessClass::Log
+                 ? fmt::format(
+                       "data hall {} would have log processes in fewer than 2 zones, but "
+                       "three_data_hall needs 2 zones in each of 2 data halls",
+                       hall)
+                 : fmt::format(
+                       "data hall {} would have no storage process, but three_data_hall keeps one "
+                       "replica in each of 3 data halls, so the exclusion would never finish",
+                       hall);
+      return true;
+    }
+  }
+  return false;
+}
+
 /// What was looked at before an exclude, for the step to tell.
 struct Findings {
   std::vector<std::string> checks;
@@ -156,7 +209,7 @@ bool has_room(World& world, const std::vector<Member*>& leaving, Findings& findi
     return false;
   }
   std::string shortage;
-  if (has_zone_shortage(world, leaving, shortage)) {
+  if (has_hall_shortage(world, leaving, shortage) || has_zone_shortage(world, leaving, shortage)) {
     if (!world.options.allow_unsafe) {
       world.block(Reconciler::ExcludeProcesses, "zone-shortage", ids_of(leaving), shortage);
       return false;
@@ -253,12 +306,17 @@ std::string unschedulable(const World& world, const PerClass<ClassWork>& work) {
 
 std::string budget_text(const World& world, ProcessClass c, const ClassWork& own) {
   if (own.is_fresh)
-    return fmt::format("{}: 0 while any group has missed its processes for less than 5 min",
-                       name(c));
+    return fmt::format(
+        "{}: no exclusion starts while a process group has been missing its processes for less "
+        "than 5 min",
+        name(c));
   const int tolerance = world.spec.redundancy().fault_tolerance;
   const int wanted = world.wanted[index(c)];
-  return fmt::format("{}: {} valid + {} - {} wanted - {} ongoing = {}", name(c), own.valid,
-                     tolerance, wanted, own.ongoing, own.valid + tolerance - wanted - own.ongoing);
+  return fmt::format(
+      "{}: {} healthy groups + fault tolerance {} - {} desired - {} being excluded = {} exclusions "
+      "allowed",
+      name(c), own.valid, tolerance, wanted, own.ongoing,
+      own.valid + tolerance - wanted - own.ongoing);
 }
 
 void hold(World& world, const PerClass<ClassWork>& work, const Admission& admission) {

@@ -103,7 +103,7 @@ class Marks {
       const std::int64_t has = group.volume ? group.volume->request_bytes : 0;
       const std::int64_t wanted = world_.spec.processes[index(group.process_class)].volume.bytes;
       return fmt::format(
-          "the volume claim asks for another size or class{}; existing claims are never changed",
+          "the PVC template has changed{}, and the operator never modifies an existing PVC",
           has == wanted ? "" : fmt::format(" ({} bytes -> {} bytes)", has, wanted));
     }
     if (reason == "node-selector") return "nodeSelector differs between the pod and spec.processes";

@@ -110,7 +110,7 @@ void delete_resources(World& world, const std::vector<Member*>& chosen, const st
   world.release(kRemover, "between-removals", world.spec.automation.wait_between_removals_seconds);
   world.release(kRemover, "recovery-age", world.options.flags.recovery_for_exclusion);
   TraceStep& step = world.emit(kRemover, Action::DeleteResources, ids_of(deletable), zone);
-  step.because = "their exclusion is complete; pod, volume claim and service go together";
+  step.because = "their exclusion is complete; pod, PVC and service are deleted together";
   for (const Member* group : deletable) {
     if (group->exclusion_skipped) step.because = "they are removed without exclusion";
   }
@@ -191,7 +191,8 @@ void include(World& world, const std::vector<Member*>& terminating) {
     for (const std::string& target : all_targets) world.db.exclusions.erase(target);
     world.recovered();
   }
-  world.emit(kRemover, Action::DropProcessGroup, ids_of(gone)).because = "nothing of them is left";
+  world.emit(kRemover, Action::DropProcessGroup, ids_of(gone)).because =
+      "all their resources are gone";
   const std::vector<std::string> dropped = world.steps.back().targets;
   std::erase_if(world.groups,
                 [&](const Member& group) { return std::ranges::binary_search(dropped, group.id); });

@@ -52,7 +52,8 @@ void choose_removals(World& world) {
       world.emit(Reconciler::ChooseRemovals, Action::MarkForRemoval, std::move(leaving), "shrink");
   step.reason = "shrink";
   step.because =
-      "more groups than wanted; kept are reporting groups spread over zones, ties by ID as text";
+      "the spec needs fewer process groups; the operator keeps those that report, spread over "
+      "zones";
 }
 
 }  // namespace ballast::fdb

@@ -96,7 +96,7 @@ std::vector<Member*> batch(const World& world, const std::vector<Member*>& list,
   const Mode mode = world.spec.automation.deletion_mode;
   if (mode == Mode::All) return list;
   std::map<std::string, std::vector<Member*>> zones;
-  for (Member* group : list) zones[group->fault_domain].push_back(group);
+  for (Member* group : list) zones[zone_or_own(*group)].push_back(group);
   for (const auto& [name, members] : zones) {
     const bool has_storage = std::any_of(members.begin(), members.end(), [](const Member* g) {
       return g->process_class == ProcessClass::Storage;
@@ -194,15 +194,14 @@ void update_pods(World& world) {
   const std::vector<std::string> tried = ids_of(chosen);
   std::erase_if(chosen, has_terminating_pod);
   if (chosen.empty()) {
-    world.block(kUpdater, "held-pods", tried,
-                "finalizers hold the pods: to delete them again changes nothing");
+    world.block(kUpdater, "held-pods", tried, "finalizers keep the pods from being deleted");
     world.delay_pass(10);
     return;
   }
   world.release(kUpdater, "maintenance", 1);
   TraceStep& step = world.emit(kUpdater, Action::DeletePod, ids_of(chosen));
   step.reason = "pod-spec";
-  step.because = "the pod spec differs; the pod is made anew under its name, the volume stays";
+  step.because = "the pod spec has changed; the pod is recreated and keeps its name and volume";
   step.needs_lock = world.spec.uses_locks && rules.deletion_mode != Mode::All;
   step.changes = pod_changes(world, step.targets);
   for (Member* group : chosen) group->pod_deleted = true;
@@ -267,7 +266,7 @@ void delete_terminal_pods(World& world) {
   }
   if (!old.empty()) {
     world.emit(Reconciler::DeleteTerminalPods, Action::DeletePod, std::move(old)).because =
-        "the pods have ended and would never run again";
+        "the pods have terminated and will not restart";
   }
 }
 

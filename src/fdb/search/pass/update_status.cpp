@@ -67,7 +67,8 @@ void reach_sidecar(Member& group) {
 
 void process_conditions(World& world, Member& group) {
   Conditions& conditions = group.conditions;
-  const bool knows = world.db.is_given || group.was_touched || group.pod_created;
+  const bool knows =
+      (world.db.is_given && world.db.lists_processes) || group.was_touched || group.pod_created;
   reach_sidecar(group);
   const bool is_missing = group.reporting() < world.expected_processes(group);
   if (knows) conditions.assign(Condition::MissingProcesses, is_missing, world.now);
@@ -87,7 +88,7 @@ void process_conditions(World& world, Member& group) {
                           process.run_loop_busy >= *world.options.flags.high_run_loop_busy);
   }
   conditions.assign(Condition::IncorrectCommandLine, is_incorrect, world.now);
-  if (is_missing || !world.db.is_given) return;
+  if (is_missing || !world.db.is_given || !world.db.lists_processes) return;
   conditions.assign(Condition::ProcessIsMarkedAsExcluded, is_excluded, world.now);
   conditions.assign(Condition::ProcessHasIoError, has_error, world.now);
   conditions.assign(Condition::ProcessHasHighRunLoopBusy, is_busy, world.now);
@@ -337,6 +338,24 @@ void update_fields(World& world) {
 
 }  // namespace
 
+namespace {
+
+/// A new object with a seed connection string joins a database that is configured already.
+void join_database(World& world) {
+  const std::string& seed = world.spec.seed_connection_string;
+  if (seed.empty() || world.status.is_configured || world.db.layers_missing_configuration) return;
+  if (world.status.connection_string.empty()) {
+    world.status.connection_string = seed;
+    world.clear_signature_cache();
+    world.emit(Reconciler::UpdateStatus, Action::SetStatus, {}, "connectionString ->" + seed)
+        .because = "the cluster joins the existing database that seedConnectionString names";
+  }
+  world.status.is_configured = true;
+  if (!world.db.configuration) world.db.configuration = world.wanted_configuration;
+}
+
+}  // namespace
+
 void mark(World& world, Member& group) {
   world.rouse(group);
   group.marked = world.now;
@@ -347,6 +366,7 @@ void update_status(World& world) {
   // Where only removals are under way, nothing happens to the groups that stay.
   const bool is_narrow = world.pass.is_quiet;
   const int epoch = world.epoch();
+  join_database(world);
   follow_running_version(world);
   if (is_narrow) {
     for (const std::size_t i : world.departing()) {

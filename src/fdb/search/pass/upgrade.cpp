@@ -91,7 +91,10 @@ void follow_running_version(World& world) {
   if (world.is_upgrading && !world.db.is_given) return;
   const Version running = reported_version(world).value_or(
       world.db.is_given ? world.status.running_version : world.spec.version);
-  if (world.status.running_version == running) return;
+  // A release candidate counts as the release that the status of the object names.
+  if (world.status.running_version == running ||
+      world.status.running_version == Version{running.major, running.minor, running.patch})
+    return;
   world.status.running_version = running;
   // The status of a snapshot that was taken right after the restart still has the old version.
   world.is_upgrading = !is_protocol_compatible(running, world.spec.version);
@@ -137,7 +140,7 @@ void update_sidecars(World& world) {
   add_change(step.changes, "image of foundationdb-kubernetes-sidecar",
              world.snapshot->spec.sidecar_image, world.spec.sidecar_image);
   step.because =
-      "the sidecars bring the new binaries before the servers restart; no pod is made anew";
+      "the sidecars copy the new binaries before the processes restart; no pod is recreated";
 }
 
 void remove_incompatible_processes(World& world) {
@@ -163,6 +166,7 @@ void remove_incompatible_processes(World& world) {
 void generate_cluster_file(World& world) {
   if (!world.status.connection_string.empty() || world.status.is_configured) return;
   const Reconciler self = Reconciler::GenerateInitialClusterFile;
+  // join_database() leaves this to us if the seed names a database that was never configured.
   if (!world.spec.seed_connection_string.empty()) {
     world.status.connection_string = world.spec.seed_connection_string;
     world.clear_signature_cache();

@@ -9,38 +9,40 @@ namespace ballast::fdb {
 std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const PlanOptions& options,
                                               const Simulation& simulation) {
   std::vector<plan::CodedText> list;
+  for (const Remark& remark : snapshot.assumptions) list.push_back({remark.code, remark.text});
   if (simulation.steps.empty()) return list;
+  if (!snapshot.status.is_configured && !snapshot.given.database &&
+      !simulation.world.spec.seed_connection_string.empty()) {
+    list.push_back({"seed-assumed",
+                    "the database that seedConnectionString names is available, and its "
+                    "configuration and coordinators need no change (no --status was given)"});
+  }
   list.push_back({"optimistic-world",
-                  "new pods run and report before the next pass; data has moved before the next "
-                  "pass where there is room; times are lower bounds"});
+                  "new pods start and data moves without delay, so all times are lower bounds"});
   if (!snapshot.groups.empty()) {
     if (!snapshot.given.pods)
-      list.push_back(
-          {"pods-assumed",
-           "no pods given: one healthy pod for each group, made from the snapshot's spec"});
+      list.push_back({"pods-assumed",
+                      "every process group has a healthy pod that matches the current spec (no "
+                      "pods were given)"});
     if (!snapshot.given.volumes)
       list.push_back(
-          {"volumes-assumed",
-           "no volume claims given: one for each stateful group, made from the snapshot's spec"});
+          {"volumes-assumed", "every PVC matches the current spec (no PVCs were given)"});
     if (!snapshot.given.database)
-      list.push_back({"database-assumed",
-                      "no status json given: the database is healthy and all groups without a "
-                      "condition report"});
+      list.push_back({"database-assumed", "the database is healthy (no --status was given)"});
   }
   if (std::ranges::any_of(snapshot.database.foreign, &ForeignProcess::is_assumed)) {
     list.push_back(
-        {"foreign-assumed", "coordinators of other objects are taken as healthy and well spread"});
+        {"foreign-assumed",
+         "the coordinators of other FoundationDBClusters are healthy and evenly spread"});
   }
   if (simulation.world.has_estimated_sizes) {
     list.push_back({"bytes-estimated",
-                    "some storage servers tell no size: each stands for an even share of what the "
-                    "database tells for all"});
+                    "storage processes that report no size hold an equal share of the data"});
   }
   const bool adds = std::any_of(simulation.steps.begin(), simulation.steps.end(),
                                 [](const TraceStep& s) { return s.action == Action::CreatePod; });
   if (adds && !options.existing_zones)
-    list.push_back(
-        {"new-zones", "each new pod lands in a zone of its own unless bin packing names one"});
+    list.push_back({"new-zones", "each new pod lands in a zone of its own"});
   return list;
 }
 

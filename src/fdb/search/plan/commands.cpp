@@ -4,12 +4,35 @@
 
 namespace ballast::fdb {
 
+namespace {
+
+/// fdbcli removes plain double quotes from a command, which would break the JSON of regions.
+std::string with_escaped_quotes(std::string_view command) {
+  std::string text;
+  for (const char c : command) {
+    if (c == '"') text += '\\';
+    text += c;
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string label_selector(const Cluster& snapshot) {
+  std::string selector;
+  for (const auto& [key, value] : snapshot.spec.match_labels)
+    selector += (selector.empty() ? "" : ",") + shell_word(key) + "=" + shell_word(value);
+  return selector.empty() ? "foundationdb.org/fdb-cluster-name=" + shell_word(snapshot.name)
+                          : selector;
+}
+
 void add_commands(const Cluster& snapshot, const TraceStep& step, plan::Step& out) {
   const std::string kubectl = "kubectl -n " + shell_word(snapshot.name_space) + " ";
-  const std::string selector = "foundationdb.org/fdb-cluster-name=" + shell_word(snapshot.name);
+  const std::string selector = label_selector(snapshot);
   for (const std::string& command : step.commands) {
-    const std::string text =
-        step.action == Action::ConfigureDatabase ? "configure " + command : command;
+    const std::string text = step.action == Action::ConfigureDatabase
+                                 ? "configure " + with_escaped_quotes(command)
+                                 : command;
     out.commands.push_back({plan::CommandUse::Hand, "fdbcli --exec " + shell_quoted(text)});
   }
   switch (step.action) {

@@ -2,6 +2,7 @@
 // What shows that the operator has made a step. IDs of new process groups are guesses (the operator
 // draws them), so what is new is told by its class and number.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -9,17 +10,21 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/fdb/model/spec_changes.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/plan/gate.hpp"
 #include "parts.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-constexpr std::string_view kClusterLabel = "foundationdb.org/fdb-cluster-name";
-constexpr std::string_view kGroupLabel = "foundationdb.org/fdb-process-group-id";
+/// The operator has reconciled the stored spec, and nothing has gone wrong since.
+constexpr std::string_view kReconciled =
+    R"((.status.generations | del(.hasPendingRemoval)) == {"reconciled": .metadata.generation})";
 
 /// Groups of the snapshot by their IDs, others by their classes.
 struct Targets {
@@ -29,13 +34,17 @@ struct Targets {
 
 class GateWriter {
  public:
-  GateWriter(const Cluster& snapshot, GroupClasses& classes)
+  GateWriter(const Cluster& snapshot, GroupClasses& classes, const std::vector<TraceStep>& steps)
       : snapshot_(snapshot),
         classes_(classes),
         kubectl_("kubectl -n " + shell_word(snapshot.name_space)),
         object_(kubectl_ + " get foundationdbcluster " + shell_word(snapshot.name) + " -o json") {
     for (const ProcessGroup& group : snapshot.groups) {
       if (!group.is_marked()) ++staying_[std::string(name(group.process_class))];
+    }
+    for (const TraceStep& step : steps) {
+      if (step.action == Action::MarkForRemoval || step.action == Action::DeleteResources)
+        removed_.insert(step.targets.begin(), step.targets.end());
     }
   }
 
@@ -44,29 +53,39 @@ class GateWriter {
     switch (step.action) {
       case Action::CreateConfigMap:
       case Action::UpdateConfigMap:
-        return config_map_keys(step);
+        return config_map(step);
+      case Action::SetStatus:
+        return status_fields(step);
+      case Action::ConfigureDatabase:
+        return configured();
+      case Action::CreateService:
+      case Action::DeleteService:
+        return services(step);
+      case Action::UpdatePvcMetadata:
+        return free_of({"MissingPVC"}, "has the new PVC labels");
       case Action::MarkForRemoval:
         return marked();
       case Action::AddProcessGroup:
         return added(step);
       case Action::CreatePvc:
-        return free_of({"MissingPVC"}, "has its volume claim");
+        return free_of({"MissingPVC"}, "has its PVC");
       case Action::CreatePod:
-        return free_of({"MissingPod", "PodPending", "MissingProcesses"}, "runs and reports");
+        return both(new_pods_run(),
+                    free_of({"MissingPod", "PodPending", "MissingProcesses"}, "runs and reports"));
       case Action::DeletePod:
-        return free_of({"IncorrectPodSpec", "MissingPod", "PodPending"}, "runs with its new pod");
+        return old_pods_are_gone();
       case Action::SyncPodConfig:
-        return free_of({"IncorrectConfigMap"}, "has the new configuration");
+        return both(files_differ(), free_of({"IncorrectConfigMap"}, "has the new configuration"));
       case Action::UpdatePodMetadata:
         return free_of({"IncorrectPodMetadata"}, "has the new labels");
       case Action::UpdateSidecarImage:
         return free_of({"IncorrectSidecarImage"}, "has the new sidecar");
       case Action::KillProcesses:
-        return free_of({"IncorrectCommandLine"}, "runs its new command line");
+        return both(restarted(), free_of({"IncorrectCommandLine"}, "runs its new command line"));
       case Action::Exclude:
         return excludes_servers(step) ? excluded() : std::vector<plan::Gate>{};
       case Action::ChangeCoordinators:
-        return coordinators_are_well();
+        return both(new_connection_string(), coordinators_are_well());
       case Action::DeleteResources:
         return resources_are_gone();
       case Action::Include:
@@ -79,8 +98,34 @@ class GateWriter {
   }
 
   [[nodiscard]] plan::Gate reconciled() const {
-    return plan::json_gate("the operator says that it is done with this generation", object_,
-                           ".status.generations.reconciled == .metadata.generation");
+    return plan::json_gate("the operator has reconciled the cluster", object_, kReconciled);
+  }
+
+  /// Until the operator has seen the edit, the status shows no work, and most later conditions
+  /// would be true already.
+  [[nodiscard]] std::vector<plan::Gate> edit_is_seen(const ClusterSpec& desired) const {
+    constexpr std::size_t kMostFields = 20;
+    std::vector<std::string> filters;
+    for (const FieldChange& change : changed_fields(snapshot_.spec, desired)) {
+      // An object of the old API version stores its fields under other names.
+      if (snapshot_.is_v1beta1 || filters.size() == kMostFields) break;
+      const SpecField& field = change.after != nullptr ? *change.after : *change.before;
+      filters.push_back(fmt::format("{} {} {}", field.jq_path,
+                                    change.after != nullptr ? "==" : "!=", field.json));
+    }
+    // A drain adds groups to the list without a document.
+    if (filters.empty() && desired.groups_to_remove != snapshot_.spec.groups_to_remove)
+      filters.push_back(fmt::format("({} - (.spec.processGroupsToRemove // [])) == []",
+                                    plan::jq_list(desired.groups_to_remove)));
+    if (snapshot_.generation > 0 && (!filters.empty() || desired != snapshot_.spec))
+      filters.push_back(fmt::format(".metadata.generation > {}", snapshot_.generation));
+    std::vector<plan::Gate> gates;
+    if (!filters.empty())
+      gates.push_back(plan::json_gate("the edit is applied", object_,
+                                      fmt::format("{}", fmt::join(filters, " and "))));
+    gates.push_back(plan::json_gate("the operator has seen the spec", object_,
+                                    "([.status.generations[]?] | max) == .metadata.generation"));
+    return gates;
   }
 
  private:
@@ -98,18 +143,143 @@ class GateWriter {
   [[nodiscard]] std::string names() const { return listed(targets_.ids, 3); }
   [[nodiscard]] static std::string database() { return "fdbcli --exec 'status json'"; }
 
-  std::vector<plan::Gate> config_map_keys(const TraceStep& step) const {
-    // What only changes cannot be told from outside.
+  static std::vector<plan::Gate> both(std::vector<plan::Gate> first,
+                                      const std::vector<plan::Gate>& second) {
+    first.insert(first.end(), second.begin(), second.end());
+    return first;
+  }
+
+  [[nodiscard]] std::string list_of(std::string_view kinds) const {
+    return fmt::format("{} get {} -l {} -o json", kubectl_, kinds, label_selector(snapshot_));
+  }
+
+  [[nodiscard]] std::string id_label() const {
+    const auto& labels = snapshot_.spec.id_labels;
+    return fmt::format(
+        ".metadata.labels[{}]",
+        plan::jq_text(labels.empty() ? "foundationdb.org/fdb-process-group-id" : labels.front()));
+  }
+
+  /// A jq list of the listed objects that belong to the step's known groups.
+  [[nodiscard]] std::string own_items() const {
+    return fmt::format("[.items[] | select({} as $i | {} | index($i))]", id_label(),
+                       plan::jq_list(targets_.ids));
+  }
+
+  /// A jq condition on a pod: it was created after the step's pods in the snapshot.
+  [[nodiscard]] std::string is_new_pod() const {
+    Time newest = 0;
+    for (const std::string& id : targets_.ids) {
+      const auto& pod = snapshot_.find(id)->pod;
+      if (pod) newest = std::max(newest, pod->created.value_or(snapshot_.now - 1));
+    }
+    return ".metadata.creationTimestamp > " + plan::jq_text(kube::format_time(newest));
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> old_pods_are_gone() const {
+    if (targets_.ids.empty()) return {};
+    return {plan::json_gate("the old pods of " + names() + " are gone", list_of("pod"),
+                            fmt::format("{} | all({})", own_items(), is_new_pod()))};
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> new_pods_run() const {
+    // A script that starts late would never see the pod of a group that is removed afterwards.
+    const auto staying = std::ranges::count_if(
+        targets_.ids, [&](const std::string& id) { return !removed_.contains(id); });
+    if (staying == 0) return {};
+    return {plan::json_gate(
+        "the new pods of " + names() + " run", list_of("pod"),
+        fmt::format(R"({} | map(select({} and .status.phase == "Running")) | length >= {})",
+                    own_items(), is_new_pod(), staying))};
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> files_differ() const {
+    std::set<std::string> hashes;
+    for (const std::string& id : targets_.ids) {
+      const auto& pod = snapshot_.find(id)->pod;
+      if (pod && !pod->config_hash.empty() && !pod->outdated_seen) hashes.insert(pod->config_hash);
+    }
+    if (hashes.empty() || !has_new_files_) return {};
+    return {plan::json_gate(
+        "the pods of " + names() + " have new files", list_of("pod"),
+        fmt::format(
+            R"({} | all(.metadata.annotations["foundationdb.org/last-applied-config-map"] as $h | {} | index($h) | not))",
+            own_items(), plan::jq_list({hashes.begin(), hashes.end()})))};
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> restarted() const {
+    // The status has a clock of its own. Without it, the time of the snapshot may be made up.
+    if (targets_.ids.empty() || !snapshot_.database.timestamp) return {};
+    return {plan::json_gate(
+        "the processes of " + names() + " have restarted", database(),
+        fmt::format(
+            ".client.database_status.available and (.client.timestamp as $now | "
+            "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
+            "$now - .uptime_seconds >= {}] | all)",
+            plan::jq_list(targets_.ids), *snapshot_.database.timestamp))};
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> configured() const {
+    return {plan::json_gate(
+        "the database has the desired configuration", object_,
+        ".status.configured == true and .status.generations.needsConfigurationChange == null")};
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> new_connection_string() const {
+    return {plan::json_gate("the connection string has changed", object_,
+                            fmt::format("(.status.connectionString // \"\") != {}",
+                                        plan::jq_text(snapshot_.status.connection_string)))};
+  }
+
+  [[nodiscard]] std::vector<plan::Gate> services(const TraceStep& step) const {
+    if (step.classes != 0) return free_of({"MissingService"}, "has its service");
+    const bool exists = step.action == Action::CreateService;
+    return {plan::json_gate(fmt::format("the headless service {}", exists ? "exists" : "is gone"),
+                            list_of("service"),
+                            fmt::format("any(.items[]; .metadata.name == {}){}",
+                                        plan::jq_text(snapshot_.name), exists ? "" : " | not"))};
+  }
+
+  /// Some values last only while the operation runs, so its end counts, too.
+  [[nodiscard]] std::vector<plan::Gate> status_fields(const TraceStep& step) const {
+    if (step.changes.empty()) return new_connection_string();
+    const plan::Change& change = step.changes.front();
+    const auto* text = change.to.get<std::string>();
+    if (text == nullptr) return {};
+    const std::string_view words =
+        change.path == "status.requiredAddresses" ? "keys" : "map(tostring)";
+    return {
+        plan::json_gate(fmt::format("{} is {}", change.path, *text), object_,
+                        fmt::format("((.{} // []) | {} | sort) == ({} | split(\",\") | sort) or {}",
+                                    change.path, words, plan::jq_text(*text), kReconciled))};
+  }
+
+  std::vector<plan::Gate> config_map(const TraceStep& step) {
     std::vector<std::string> filters;
     for (const std::string& key : step.keys_added)
       filters.push_back(fmt::format("(.data | has({}))", plan::jq_text(key)));
     for (const std::string& key : step.keys_removed)
       filters.push_back(fmt::format("(.data | has({}) | not)", plan::jq_text(key)));
-    const std::string filter = fmt::format("{}", fmt::join(filters, " and "));
-    if (filter.empty()) return {};
+    for (const plan::Change& change : step.changes) {
+      const auto* before = change.from.get<std::string>();
+      const bool is_verbatim =
+          change.path == "data.cluster-file" || change.path == "data.running-version";
+      if (before == nullptr || !is_verbatim) continue;
+      filters.push_back(fmt::format(".data[{}] != {}",
+                                    plan::jq_text(change.path.substr(change.path.find('.') + 1)),
+                                    plan::jq_text(*before)));
+      has_new_files_ = true;
+    }
     const std::string& map = step.targets.front();
-    return {plan::json_gate(fmt::format("{} has the keys of {}", map, step.detail),
-                            kubectl_ + " get configmap " + shell_word(map) + " -o json", filter)};
+    std::vector<plan::Gate> gates;
+    if (!filters.empty()) {
+      gates.push_back(plan::json_gate(fmt::format("ConfigMap {} has changed: {}", map, step.detail),
+                                      kubectl_ + " get configmap " + shell_word(map) + " -o json",
+                                      fmt::format("{}", fmt::join(filters, " and "))));
+    }
+    gates.push_back(plan::json_gate("ConfigMap " + map + " is up to date", object_,
+                                    ".status.hasIncorrectConfigMap != true"));
+    return gates;
   }
 
   std::vector<plan::Gate> marked() {
@@ -171,7 +341,7 @@ class GateWriter {
 
   static std::vector<plan::Gate> coordinators_are_well() {
     return {plan::json_gate(
-        "a quorum of coordinators is there, and none of them is excluded", database(),
+        "a quorum of coordinators is reachable, and none of them is excluded", database(),
         ".client.coordinators.quorum_reachable == true and ([.cluster.processes[] | "
         "select(.excluded == true) | .roles[]? | select(.role == \"coordinator\")] | length == "
         "0)")};
@@ -179,13 +349,8 @@ class GateWriter {
 
   std::vector<plan::Gate> resources_are_gone() const {
     if (targets_.ids.empty()) return {};
-    return {plan::json_gate(
-        "pods and claims of " + names() + " are gone",
-        fmt::format("{} get pod,pvc -l {}={} -o json", kubectl_, kClusterLabel,
-                    shell_word(snapshot_.name)),
-        fmt::format(
-            "[.items[].metadata.labels[{}] | select(. as $i | {} | index($i))] | length == 0",
-            plan::jq_text(kGroupLabel), plan::jq_list(targets_.ids)))};
+    return {plan::json_gate("the pods and PVCs of " + names() + " are gone", list_of("pod,pvc"),
+                            own_items() + " | length == 0")};
   }
 
   /// The command is "include A B ...".
@@ -221,20 +386,30 @@ class GateWriter {
   std::string object_;                  ///< prints the cluster's object
   std::map<std::string, int> staying_;  ///< groups that are not marked, by class
   Targets targets_;                     ///< of the step at hand
+  std::set<std::string> removed_;       ///< by any step of the plan
+  bool has_new_files_ = false;          ///< an earlier step changed a file that every pod has
 };
 
 }  // namespace
 
-void add_gates(const Cluster& snapshot, const Simulation& simulation, plan::Plan& plan) {
+void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,
+               plan::Plan& plan) {
+  if (plan.steps.empty()) return;
   GroupClasses classes(snapshot);
-  GateWriter writer(snapshot, classes);
+  GateWriter writer(snapshot, classes, simulation.steps);
   std::size_t n = 0;
   for (const TraceStep& step : simulation.steps) {
-    if (step.action == Action::Blocked) continue;
-    plan.steps[n++].done_when = writer.gates_of(step);
+    if (step.action != Action::Blocked) plan.steps[n++].done_when = writer.gates_of(step);
   }
-  if (simulation.ending == Ending::Reconciled && !plan.steps.empty())
+  if (simulation.ending == Ending::Reconciled)
     plan.steps.back().done_when.push_back(writer.reconciled());
+  // A wait leaves no trace of its own. It is over once the next step shows.
+  for (std::size_t i = plan.steps.size() - 1; i-- > 0;) {
+    if (plan.steps[i].done_when.empty()) plan.steps[i].done_when = plan.steps[i + 1].done_when;
+  }
+  const std::vector<plan::Gate> start = writer.edit_is_seen(desired);
+  auto& first = plan.steps.front().done_when;
+  first.insert(first.begin(), start.begin(), start.end());
 }
 
 }  // namespace ballast::fdb

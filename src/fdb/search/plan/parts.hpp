@@ -34,10 +34,14 @@ class GroupClasses {
 /// Step `i` of the trace, without number and phase; `wave` is the one it belongs to.
 plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,
                      const std::vector<TraceStep>& steps, std::size_t i, int wave);
+/// The argument of `kubectl -l` that selects the cluster's pods and PVCs, quoted for the shell.
+std::string label_selector(const Cluster& snapshot);
+
 /// What a person runs or watches for the step.
 void add_commands(const Cluster& snapshot, const TraceStep& step, plan::Step& out);
 /// What shows that each step is made. Precondition: the plan has the steps of the simulation.
-void add_gates(const Cluster& snapshot, const Simulation& simulation, plan::Plan& plan);
+void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,
+               plan::Plan& plan);
 /// What stands behind fewer copies once a step has taken pods away, and what may come of it.
 void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan& plan);
 void add_dead_end(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
@@ -48,6 +52,13 @@ plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
 /// A note that says why total and steps differ, where they do; needs the totals.
 void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
                     const Simulation& simulation, plan::Plan& plan);
+/// Marks the plan as incomplete if the edit changes a field that the simulation ignores although
+/// the operator does not. The result and the headline must be final.
+void flag_unmodelled(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan);
+
+/// Says so if the plan relies on a field that the released CRD lacks.
+void flag_proposal(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan);
+
 void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::Plan& plan);
 
 /// Pods and processes per class, coordinators, densities, addresses, versions and configuration,

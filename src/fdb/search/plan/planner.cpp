@@ -84,7 +84,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
       }
     }
   }
-  add_gates(snapshot, simulation, plan);
+  add_gates(snapshot, desired, simulation, plan);
   plan.assumptions = list_assumptions(snapshot, options, simulation);
   if (desired.automation.is_global && !plan.steps.empty()) {
     plan.notes.push_back(
@@ -113,6 +113,8 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   plan.result =
       simulation.ending == Ending::Skipped ? plan::Outcome::Skipped : plan::outcome_of(plan);
   plan.headline = headline(snapshot, desired, simulation, plan);
+  flag_unmodelled(snapshot, desired, plan);
+  flag_proposal(snapshot, desired, plan);
   return plan;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
@@ -56,6 +57,28 @@ std::optional<std::int64_t> seconds_waited(const std::vector<TraceStep>& steps, 
     if (steps[k].pass != steps[i].pass) return steps[k].at - steps[i].at;
   }
   return std::nullopt;
+}
+
+/// What the operator waits for, as a clause.
+std::string wait_reason(const TraceStep& step) {
+  constexpr auto kReasons = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"recovery-age", "{} s must pass after the last recovery"},
+      {"uptime", "every process must have run for {} s"},
+      {"between-removals", "{} s must pass after the previous removal"},
+      {"failure-detection", "the operator replaces a failed process group only after {} s"},
+      {"all-processes-ready", "all {} processes must be ready for the new version"},
+      {"exclude-budget", "enough other processes must be running before these are excluded"},
+      {"exclusion-complete", "their data and roles must move to other processes"},
+      {"fault-tolerance", "the database must regain its full fault tolerance"},
+      {"terminating", "their pods and PVCs must finish terminating"},
+      {"maintenance", "the maintenance of another zone must end"},
+      {"lock", "another operator must release the lock"},
+      {"other-objects", "the other operators must copy the new binaries"},
+  });
+  for (const auto& [gate, text] : kReasons) {
+    if (gate == step.gate) return fmt::format(fmt::runtime(text), step.required);
+  }
+  return "the operator waits for " + step.detail;
 }
 
 plan::Wait gate_of(const TraceStep& step, std::optional<std::int64_t> seconds) {
@@ -112,7 +135,7 @@ plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,
   if (step.action == Action::Wait) {
     out.waits_for.push_back(gate_of(step, seconds_waited(steps, i)));
     out.reason.code = step.gate;
-    out.reason.text = "the gate " + step.detail + " is not open yet";
+    out.reason.text = wait_reason(step);
   }
   if (step.needs_lock) {
     plan::Wait lock;
@@ -143,9 +166,8 @@ void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan
     if (!is_storage || !exposure.until || !step.risks.empty()) continue;
     step.risks.push_back(
         {"re-replication",
-         "if the pods stay away for longer than the database's failure detection, it "
-         "copies their data elsewhere; maintenanceModeOptions.UseMaintenanceModeChecker "
-         "keeps it from that"});
+         "if the pods are down for too long, the database re-replicates their data; set "
+         "maintenanceModeOptions.UseMaintenanceModeChecker to prevent that"});
   }
 }
 

@@ -17,6 +17,7 @@
 #include "ballast/fdb/search/simulate/together.hpp"
 #include "ballast/fdb/search/simulate/waves.hpp"
 #include "ballast/plan/outcome.hpp"
+#include "ballast/plan/unplanned.hpp"
 #include "parts.hpp"
 
 namespace ballast::fdb {
@@ -58,6 +59,7 @@ class Merger {
                         : fmt::format("blocked, after {}", counted(merged_.steps.size(), "step")));
     if (merged_.steps.empty() && merged_.blocked.empty())
       merged_.headline += ", each is as its spec wants it";
+    plan::flag_unplanned_changes(merged_);
     return std::move(merged_);
   }
 

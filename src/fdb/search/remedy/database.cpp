@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "ballast/core/units.hpp"
+#include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
 
 namespace ballast::fdb {
@@ -97,6 +98,28 @@ std::vector<RemedyEdit> tls_before_names(const RemedyContext& context) {
   return {std::move(edit)};
 }
 
+RemedyEdit rename_engine(const RemedyContext& context) {
+  const std::string engine = reported_engine(context.desired.database.storage_engine,
+                                             context.simulation.world.status.running_version);
+  RemedyEdit edit;
+  edit.loss = Loss::None;
+  edit.text = "use the name that the database reports; it is the same storage engine";
+  edit.set = {"databaseConfiguration.storage_engine=" + engine};
+  edit.apply = [engine](Trial& trial, int) { trial.spec.database.storage_engine = engine; };
+  return edit;
+}
+
+RemedyEdit restore_quorum() {
+  RemedyEdit edit;
+  edit.loss = Loss::None;
+  edit.text =
+      "restore the quorum first: bring the coordinator pods back and keep their volumes. If they "
+      "have new IP addresses, run "
+      "hfdb fix-addresses with the same inputs; it prints the commands that set a new connection "
+      "string";
+  return edit;
+}
+
 RemedyEdit configure_by_hand(const RemedyContext& context) {
   const std::string& mode = context.desired.database.redundancy_mode;
   RemedyEdit edit;
@@ -107,8 +130,16 @@ RemedyEdit configure_by_hand(const RemedyContext& context) {
 
 }  // namespace
 
+bool needs_quorum(const RemedyContext& context) {
+  const std::string& gate = context.dead_end.gate;
+  return !context.simulation.world.db.quorum_reachable &&
+         (gate == "coordinators" || gate == "unavailable" || gate == "fault-tolerance");
+}
+
 std::vector<RemedyEdit> database_remedies(const RemedyContext& context) {
   const std::string& gate = context.dead_end.gate;
+  if (needs_quorum(context)) return {restore_quorum()};
+  if (gate == "engine-name") return {rename_engine(context)};
   if (gate == "storage-migration") return migrations(context);
   if (gate == "no-address") return by_locality(context);
   if (gate == "wrong-address") return right_addresses(context);

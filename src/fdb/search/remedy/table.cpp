@@ -394,6 +394,7 @@ class Table {
 }  // namespace
 
 std::vector<RemedyEdit> remedy_edits(const RemedyContext& context) {
+  if (needs_quorum(context)) return database_remedies(context);
   std::vector<RemedyEdit> edits = Table(context).edits();
   std::ranges::stable_sort(edits, {}, &RemedyEdit::loss);
   return edits;

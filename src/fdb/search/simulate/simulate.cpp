@@ -66,6 +66,10 @@ void finish(Simulation& result) {
     step.detail = step.gate;
     dead_ends.push_back(std::move(step));
   }
+  if (dead_ends.empty() && !world.db.is_available && !world.ignores_health()) {
+    world.block(Reconciler::UpdateStatus, "unavailable", {}, unavailable_text(world.db));
+    dead_ends = world.pass.blocks;
+  }
   // What hangs in deletion is gone for the operator.
   const bool has_marked = std::ranges::any_of(world.groups, [](const Member& g) {
     return g.is_marked() && !(g.pod && g.pod->is_held && g.pod->terminating_since);

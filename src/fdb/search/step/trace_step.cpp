@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/search/step/trace_step.hpp"
+#include "ballast/core/visible.hpp"
 
 #include <array>
 #include <cstddef>
@@ -88,12 +89,12 @@ std::string to_brief(const std::vector<TraceStep>& steps) {
     text += std::to_string(++number) + "\t" + class_names(step.classes) + "\t";
     for (std::size_t i = 0; i < step.targets.size(); ++i) {
       if (i > 0) text += ',';
-      text += step.targets[i];
+      text += visible(step.targets[i]);
     }
     if (step.targets.empty()) text += '-';
     text += "\t";
     text += name(step.action);
-    text += "\t" + (step.detail.empty() ? std::string("-") : step.detail) + "\n";
+    text += "\t" + (step.detail.empty() ? std::string("-") : visible(step.detail)) + "\n";
   }
   return text;
 }

@@ -7,6 +7,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
 namespace ballast::fdb {
@@ -41,8 +42,15 @@ void tell_buggified(WarningList& list) {
 void warn_of_configuration(WarningList& list) {
   const auto& live = list.snapshot.database.configuration;
   const DatabaseConfiguration wanted = normalised_configuration(list.desired);
-  if (live && live->storage_engine != wanted.storage_engine && live->storage_engine != "ssd" &&
-      live->storage_engine != "memory") {
+  if (const std::string reported = reported_engine(wanted.storage_engine, list.desired.version);
+      wanted.storage_engine.starts_with("memory") && reported != wanted.storage_engine) {
+    list.add("engine-name", plan::Severity::Warning,
+             fmt::format(
+                 "FoundationDB {} reports the storage engine as {}, but the operator expects {}. "
+                 "The database works, but the operator may never report the cluster as reconciled.",
+                 to_string(list.desired.version), reported, wanted.storage_engine));
+  }
+  if (live && !is_same_engine(live->storage_engine, wanted.storage_engine)) {
     const std::string type = migration_type(*live, wanted);
     list.add("engine-change", plan::Severity::Warning,
              type == "gradual"
@@ -61,24 +69,27 @@ void warn_of_configuration(WarningList& list) {
   }
   for (const TraceStep& step : list.simulation.steps) {
     if (step.unserved.empty() || step.action != Action::ConfigureDatabase) continue;
-    list.add(
-        "redundancy-unserved", plan::Severity::Danger,
-        step.unserved +
-            ": the database becomes unavailable until they do. First make the edit that brings "
-            "the places (dataHall, customParameters with locality_data_hall, more zones) and "
-            "wait until all processes report them, then change redundancy_mode in an edit of "
-            "its own",
-        list.steps_with([&](const TraceStep& other) { return &other == &step; }));
+    list.add("redundancy-unserved", plan::Severity::Danger,
+             step.unserved +
+                 ". The database becomes unavailable. First add the zones or data halls (dataHall, "
+                 "or locality_data_hall in customParameters) and wait until all processes report "
+                 "them. Then change redundancy_mode in a second edit.",
+             list.steps_with([&](const TraceStep& other) { return &other == &step; }));
   }
   if (!list.desired.automation.configure_database || !list.desired.automation.kill_processes) {
     list.add("config-disabled", plan::Severity::Warning,
              "configureDatabase or killProcesses is false: those steps are left out");
   }
-  if (list.desired.automation.replacements.is_default &&
-      list.desired.automation.replacements.enabled) {
+  // The default matters only if the plan relies on it.
+  const bool replaces_failed =
+      !list.steps_with([](const TraceStep& step) {
+             return step.reconciler == Reconciler::ReplaceFailedProcessGroups;
+           })
+           .empty();
+  if (list.desired.automation.replacements.is_default && replaces_failed) {
     list.add("auto-replace-default", plan::Severity::Note,
-             "replacements.enabled is not set: on in this release, off in older ones and in the "
-             "manual");
+             "automationOptions.replacements.enabled is not set. Operator 2.33 then replaces "
+             "failed process groups; older releases do not.");
   }
   if (!list.desired.buggify.block_removal.empty())
     list.add("block-removal", plan::Severity::Warning,

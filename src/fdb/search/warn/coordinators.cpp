@@ -97,16 +97,14 @@ void warn_of_churn(WarningList& list, const std::vector<int>& changes) {
   const auto churned = churned_groups(list);
   if (churned.empty()) return;
   const auto better = better_selection(list, changes.size());
-  list.add(
-      "coordinator-churn", plan::Severity::Warning,
-      fmt::format(
-          "{} coordinator changes; {} become coordinators and are replaced or made anew later; "
-          "better: prefer a class that is not being replaced until it is done, then "
-          "change it back: {}",
-          changes.size(), fmt::join(churned, ", "),
-          better.value_or("coordinatorSelection (no selection of the present "
-                          "classes saves a change)")),
-      changes);
+  list.add("coordinator-churn", plan::Severity::Warning,
+           fmt::format("The coordinators change {} times, because {} become coordinators and are "
+                       "replaced or recreated later. To avoid that, prefer a class that is not "
+                       "being replaced until the change is done: {}",
+                       changes.size(), fmt::join(churned, ", "),
+                       better.value_or("coordinatorSelection (no selection of the present "
+                                       "classes saves a change)")),
+           changes);
 }
 
 void warn_of_move(WarningList& list, const std::vector<int>& changes) {
@@ -119,8 +117,8 @@ void warn_of_move(WarningList& list, const std::vector<int>& changes) {
   }
   if (!had_any) return;
   list.add("coordinator-move", plan::Severity::Warning,
-           "all coordinators change: clients with a static cluster file need at least one old "
-           "address reachable meanwhile, or DNS names",
+           "All coordinators change. Clients that cannot update their cluster file need the new "
+           "connection string before the old coordinators are removed.",
            changes);
 }
 

@@ -113,8 +113,8 @@ void warn_of_lost_data(WarningList& list) {
   const int tolerance = list.desired.redundancy().fault_tolerance;
   if (static_cast<int>(zones.size()) <= tolerance) return;
   list.add("data-loss", plan::Severity::Danger,
-           fmt::format("{} in {} are deleted before their data lies elsewhere, {} may fail: data "
-                       "of which all copies are there is lost",
+           fmt::format("{} in {} are deleted before their data has moved, but the fault tolerance "
+                       "is {}. Data that has no replica elsewhere is lost.",
                        fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance),
            list.steps_of(Action::DeleteResources));
 }
@@ -128,8 +128,8 @@ void warn_of_stopped_servers(WarningList& list) {
   }
   if (contains(buggify.crash_loop, "*")) {
     list.add("servers-stop", plan::Severity::Danger,
-             "buggify.crashLoop names all pods: each that is made anew crashes again and again; "
-             "the plan takes them as running");
+             "buggify.crashLoop names all pods, so every recreated pod crashes. The plan treats "
+             "them as running.");
   }
 }
 

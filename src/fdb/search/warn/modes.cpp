@@ -15,7 +15,7 @@ void warn_of_modes(WarningList& list) {
   if ((rules.removal_mode == Mode::All && !removes.empty()) ||
       (rules.deletion_mode == Mode::All && !recreates.empty())) {
     list.add("mode-all", plan::Severity::Danger,
-             "all targets go at once, without a wait between zones",
+             "All affected pods are deleted at once, with no wait between zones.",
              removes.empty() ? recreates : removes);
   }
   const bool blocked_mode = std::any_of(
@@ -26,7 +26,7 @@ void warn_of_modes(WarningList& list) {
              "removalMode or deletionMode is None: the change never finishes");
   if (list.desired.redundancy().fault_tolerance == 0 && !(removes.empty() && recreates.empty())) {
     list.add("low-tolerance", plan::Severity::Danger,
-             "redundancy mode single: there is no second copy of anything");
+             "Redundancy mode single keeps only one replica of the data.");
   }
   for (const TraceStep& step : list.simulation.steps) {
     if (step.action == Action::Blocked && step.gate == "fault-tolerance") {
@@ -40,7 +40,7 @@ void warn_of_modes(WarningList& list) {
   }
   if (!list.steps_of(Action::MarkForRemoval).empty()) {
     list.add("mark-is-permanent", plan::Severity::Warning,
-             "a mark is not taken back when the spec is put back",
+             "Reverting the spec does not cancel these removals.",
              list.steps_of(Action::MarkForRemoval));
   }
 }

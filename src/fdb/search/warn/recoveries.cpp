@@ -22,7 +22,8 @@ bool causes_recovery(const TraceStep& step) {
 
 void warn_of_pauses(WarningList& list) {
   if (const auto kills = list.steps_of(Action::KillProcesses); !kills.empty())
-    list.add("bounce-all", plan::Severity::Warning, "all listed servers restart at once", kills);
+    list.add("bounce-all", plan::Severity::Warning, "All affected processes restart at once.",
+             kills);
   const auto recoveries = list.steps_with(causes_recovery);
   if (!recoveries.empty()) {
     list.add("recovery", plan::Severity::Note,
@@ -34,7 +35,7 @@ void warn_of_pauses(WarningList& list) {
   const std::int64_t total = list.simulation.world.now - list.snapshot.now;
   if (total > kLongWait) {
     list.add("long-wait", plan::Severity::Note,
-             fmt::format("the operator's own gates alone take at least {}", duration_text(total)));
+             fmt::format("The operator's own waits take at least {}.", duration_text(total)));
   }
 }
 
@@ -67,8 +68,8 @@ void warn_of_tls(WarningList& list) {
   if (now == wished) return;
   bool shapes_differ = false;
   for (std::size_t i = 0; i < kClassCount; ++i) {
-    shapes_differ = shapes_differ || pod_shape(list.snapshot.spec, class_at(i)) !=
-                                         pod_shape(list.desired, class_at(i));
+    shapes_differ = shapes_differ || effective_pod_shape(list.snapshot.spec, class_at(i)) !=
+                                         effective_pod_shape(list.desired, class_at(i));
   }
   if (shapes_differ) {
     list.add("tls-and-pods", plan::Severity::Danger,

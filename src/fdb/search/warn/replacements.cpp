@@ -65,12 +65,12 @@ void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
     const ProcessSettings& settings = list.desired.processes[index(group->process_class)];
     const ProcessSettings& old = list.snapshot.spec.processes[index(group->process_class)];
     const bool by_volume = settings.volume_is_general && settings.volume.hash != old.volume.hash;
-    const bool by_pod = settings.pod_is_general && settings.pod.canonical != old.pod.canonical;
+    const bool by_pod = settings.pod_is_general && settings.pod.effective != old.pod.effective;
     if (by_volume || by_pod) hit.insert(name(group->process_class));
   }
   if (hit.size() <= 1) return;
   list.add("general-scope", plan::Severity::Warning,
-           fmt::format("classes {} are hit because the setting sits in processes.general",
+           fmt::format("The setting is in processes.general, so it affects the classes {}.",
                        fmt::join(hit, ", ")),
            misfits.steps);
 }
@@ -78,8 +78,10 @@ void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
 void warn_of_new_ids(WarningList& list) {
   const auto adds = list.steps_of(Action::AddProcessGroup);
   if (adds.empty()) return;
-  list.add("random-ids", plan::Severity::Note,
-           "the operator picks random numbers; IDs of new groups are placeholders", adds);
+  list.add(
+      "random-ids", plan::Severity::Note,
+      "The IDs of new process groups are placeholders, because the operator picks random numbers.",
+      adds);
 }
 
 void warn_of_named(WarningList& list) {
@@ -126,7 +128,7 @@ void warn_of_pod_and_knob(WarningList& list) {
     const ProcessSettings& old = list.snapshot.spec.processes[i];
     const ProcessSettings& wished = list.desired.processes[i];
     if (old.custom_parameters != wished.custom_parameters &&
-        old.pod.canonical != wished.pod.canonical)
+        old.pod.effective != wished.pod.effective)
       both.insert(name(group.process_class));
   }
   if (both.empty()) return;
@@ -164,7 +166,7 @@ void warn_of_replacements(WarningList& list) {
   warn_of_general_scope(list, misfits);
   if (misfits.for_volumes) {
     list.add("pvc-immutable", plan::Severity::Note,
-             "a volume change always means replacement; existing claims are not grown",
+             "The operator never resizes a PVC, so a volume change replaces the process groups.",
              misfits.steps);
   }
   warn_of_new_ids(list);

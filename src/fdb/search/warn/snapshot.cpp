@@ -49,7 +49,7 @@ void warn_of_age(WarningList& list) {
   const auto& time = list.snapshot.database.timestamp;
   if (time && std::abs(*time - list.snapshot.now) > kStale) {
     list.add("stale-snapshot", plan::Severity::Warning,
-             "the status of the database is more than 10 minutes away from --now");
+             "The time of the status differs from --now by more than 10 minutes.");
   }
   const auto& work = list.snapshot.status.work_under_way;
   if (!work.empty()) {
@@ -63,7 +63,7 @@ void warn_of_unchecked(WarningList& list) {
   std::vector<std::string> unchecked;
   const Database& db = list.snapshot.database;
   if (!db.is_given) {
-    unchecked.emplace_back("all gates of the database (no status json)");
+    unchecked.emplace_back("the health of the database (no --status was given)");
   } else {
     if (!db.replicas_remaining) unchecked.emplace_back("replicas (cluster.data)");
     if (!db.logs) unchecked.emplace_back("logs (cluster.logs)");
@@ -76,7 +76,7 @@ void warn_of_unchecked(WarningList& list) {
   if (!blind.empty()) unchecked.emplace_back("free space");
   if (unchecked.empty()) return;
   list.add("not-checked", plan::Severity::Warning,
-           fmt::format("taken as passed: {}", fmt::join(unchecked, ", ")));
+           fmt::format("Not checked: {}.", fmt::join(unchecked, ", ")));
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ void warn_of_snapshot(WarningList& list) {
   tell_frozen_and_tainted(list);
   warn_of_age(list);
   for (const Remark& remark : list.snapshot.disagreements)
-    list.add("status-disagrees", plan::Severity::Warning, remark.text);
+    list.add(remark.code, plan::Severity::Warning, remark.text);
   warn_of_unchecked(list);
 }
 

@@ -35,26 +35,58 @@ CommandEnvironment environment_of(const CommandInputs& inputs, const Member& gro
   return env;
 }
 
-std::string arguments_text(const CommandInputs& inputs, const Member& group,
-                           const Process& process) {
+std::vector<std::string> process_arguments(const CommandInputs& inputs, const Member& group,
+                                           const Process& process) {
   const ImageType image = group.pod ? group.pod->image_type : inputs.spec->image_type;
   const int density = group.pod ? group.pod->servers : 1;
+  return start_arguments(inputs, group.process_class, image, density,
+                         environment_of(inputs, group, process));
+}
+
+/// Where the value starts if the argument is `--name=$VARIABLE`; npos otherwise.
+std::size_t variable_position(const std::string& argument) {
+  const auto equals = argument.find('=');
+  return equals != std::string::npos && argument[equals + 1] == '$' ? equals + 1
+                                                                    : std::string::npos;
+}
+
+/// A real process reports the values of variables. Those that are not known get a placeholder.
+std::string arguments_text(const CommandInputs& inputs, const Member& group,
+                           const Process& process) {
   std::string text;
-  for (const auto& argument : start_arguments(inputs, group.process_class, image, density,
-                                              environment_of(inputs, group, process)))
+  for (std::string& argument : process_arguments(inputs, group, process)) {
+    if (const auto at = variable_position(argument); at != std::string::npos) {
+      const bool is_hall =
+          argument.starts_with("--locality_data_hall=") && !process.data_hall.empty();
+      argument = argument.substr(0, at) +
+                 (is_hall ? process.data_hall : "value-of-" + argument.substr(at + 1));
+    }
     text += " " + argument;
+  }
   return text;
 }
 
 }  // namespace
 
 bool runs_command(const CommandInputs& inputs, const Member& group, const Process& process) {
-  const std::string expected = arguments_text(inputs, group, process);
-  // Values of environment variables cannot be known.
-  if (expected.find("=$") != std::string::npos) return true;
-  const auto blank = process.command_line.find(' ');
-  return blank != std::string::npos &&
-         process.command_line.compare(blank, std::string::npos, expected) == 0;
+  std::string_view rest = process.command_line;
+  rest.remove_prefix(std::min(rest.size(), rest.find(' ')));
+  bool has_variable = false;
+  for (const std::string& argument : process_arguments(inputs, group, process)) {
+    // The value of an environment variable is not known, so only the name is compared.
+    const auto variable = variable_position(argument);
+    const std::string_view known = std::string_view(argument).substr(0, variable);
+    if (!rest.starts_with(' ') || !rest.substr(1).starts_with(known)) return false;
+    rest.remove_prefix(1 + known.size());
+    if (variable == std::string::npos) continue;
+    has_variable = true;
+    rest.remove_prefix(std::min(rest.size(), rest.find(" --")));
+  }
+  // The operator does know the values. Believe it, unless the process has restarted since.
+  constexpr Condition kIncorrect = Condition::IncorrectCommandLine;
+  const bool is_flagged = group.carried.has(kIncorrect) &&
+                          process.started.value_or(0) < group.carried.since(kIncorrect);
+  return rest.empty() && !(has_variable && is_flagged);
 }
 
 std::string reported_command(const World& world, const Member& group, const Process& process) {

@@ -30,12 +30,18 @@ std::string wanted_image(const ClusterSpec& spec, const Container& templated) {
 /// thing: upgrades change it in place.
 bool contradicts(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
   const PodTemplate& wanted = spec.processes[index(c)].pod;
-  if (pod.node_selector != wanted.node_selector || pod.image_type != spec.image_type) return true;
+  // Kubernetes may add selectors and requests, so only those that the template sets are compared.
+  if (!std::ranges::includes(pod.node_selector, wanted.node_selector) ||
+      pod.image_type != spec.image_type)
+    return true;
+  const auto is_other = [](std::int64_t has, std::int64_t asked) {
+    return asked != 0 && has != asked;
+  };
   return std::ranges::any_of(pod.containers, [&](const Container& now) {
     const Container* other = named(wanted.containers, now.name);
     if (other == nullptr) return false;
-    if (now.has_resources &&
-        (now.cpu_milli != other->cpu_milli || now.memory_bytes != other->memory_bytes))
+    if (now.has_resources && (is_other(now.cpu_milli, other->cpu_milli) ||
+                              is_other(now.memory_bytes, other->memory_bytes)))
       return true;
     const bool is_default = other->image.empty() && !now.image.empty();
     return is_default && now.name == kMain && now.image != spec.main_image;
@@ -192,6 +198,9 @@ bool differs(const World& world, const Member& group, bool shape_differs) {
   if (pod.servers != world.spec.density(group.process_class)) return true;
   const bool is_carried = is_noted(group, Condition::IncorrectPodSpec);
   if (pod.is_assumed) return pod.spec_differs || shape_differs || is_carried;
+  // Admission webhooks may rewrite any field. If the operator has reconciled this spec, its
+  // verdict counts, because it compares only the hash that it wrote.
+  if (!shape_differs && world.snapshot->status.is_reconciled) return is_carried;
   if (contradicts(pod, world.spec, group.process_class)) return true;
   if (!shape_differs) return is_carried;
   return !is_as_wished(group, old, world.spec);
@@ -238,7 +247,8 @@ void compare_specs(World& world) {
   PerClass<bool> shape_differs{};
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const ProcessClass c = class_at(i);
-    shape_differs[i] = pod_shape(world.snapshot->spec, c) != pod_shape(world.spec, c);
+    shape_differs[i] =
+        effective_pod_shape(world.snapshot->spec, c) != effective_pod_shape(world.spec, c);
   }
   const bool has_annotations = std::ranges::any_of(
       world.groups, [](const Member& group) { return group.pod && group.pod->has_node_note; });

@@ -149,10 +149,16 @@ void World::end_pass(std::int64_t delay) {
 
 void World::delay_pass(std::int64_t delay) { pass.delay = std::max(pass.delay, delay); }
 
+std::string unavailable_text(const Database& db) {
+  const std::string text = "the database is not available";
+  if (!db.quorum_reachable) return text + ": a majority of the coordinators is unreachable";
+  return db.client_message.empty() ? text : text + ": fdbcli reports " + db.client_message;
+}
+
 bool passes(World& world, const DatabaseGate& gate) {
-  if (gate.checks_state && !world.options.assume_healthy) {
+  if (gate.checks_state && !world.ignores_health()) {
     if (!world.db.is_available) {
-      world.block(gate.reconciler, "unavailable", gate.targets, "the database is not available");
+      world.block(gate.reconciler, "unavailable", gate.targets, unavailable_text(world.db));
       return false;
     }
     if (world.db.active_generations.value_or(1) > 10) {
@@ -172,13 +178,15 @@ bool passes(World& world, const DatabaseGate& gate) {
 
 bool is_tolerant(World& world, const DatabaseGate& gate) {
   const auto& lack = world.pass.tolerance_lack;
-  if (!lack || world.options.assume_healthy || world.is_seed()) return true;
+  if (!lack || world.is_seed()) return true;
   const bool is_lost =
       std::ranges::any_of(world.db.coordinators,
                           [](const CoordinatorState& coordinator) { return coordinator.is_lost; });
   // Coordinators that the plan's own steps took away come back, or others are chosen.
   if (is_lost || !lacks_fault_tolerance(world)) {
     world.wait(gate.reconciler, "fault-tolerance", 1, gate.targets, std::nullopt, *lack);
+  } else if (world.ignores_health()) {
+    return true;
   } else {
     world.block(gate.reconciler, "fault-tolerance", gate.targets, *lack);
   }

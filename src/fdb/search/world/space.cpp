@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "ballast/core/units.hpp"
+#include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/world/space.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
@@ -46,6 +48,7 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
   SpaceCheck check;
   double smallest = 1;
   double used_all = 0;
+  double reusable = 0;
   double used_kept = 0;
   double free_kept = 0;
   bool is_known = true;
@@ -64,6 +67,8 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
     is_known = is_known && used && disk.free && disk.total && *disk.total > 0;
     if (!is_known) continue;
     used_all += static_cast<double>(*used);
+    for (const Process& process : group.processes)
+      reusable += static_cast<double>(process.reusable_bytes);
     if (leaves) continue;
     used_kept += static_cast<double>(*used);
     free_kept += static_cast<double>(*disk.free);
@@ -81,13 +86,24 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
   check.is_checked = true;
   check.ratio_a = (1 - smallest) * check.processes / kept;
   check.room = used_kept + free_kept;
-  check.utilisation = used_all / check.room;
+  const SpaceRule rule = release_of(world.status.running_version).space_rule;
+  if (rule == SpaceRule::TotalsReusable) used_all = std::max(0.0, used_all - reusable);
+  check.utilisation = used_all / std::max(1.0, check.room);
   check.ratio_b = 1 - check.utilisation;
-  check.is_refused = check.ratio_a > 0.9 || check.ratio_b <= 0.1;
-  check.numbers = {fmt::format("check A: (1 - {:.3f}) x {} / {} = {:.3f}, refused above 0.9",
-                               smallest, check.processes, kept, check.ratio_a),
-                   fmt::format("check B: 1 - {:.0f} / {:.0f} = {:.4f}, refused at or below 0.1",
-                               used_all, used_kept + free_kept, check.ratio_b)};
+  // Every release intends this limit, and beyond it the data may not fit, so it always applies.
+  check.is_refused = check.ratio_b <= 0.1;
+  check.numbers = {fmt::format(
+      "the remaining storage disks would be {:.1f} % full ({} of {}; the limit is 90 %)",
+      100 * check.utilisation, size_text(static_cast<std::int64_t>(used_all)),
+      size_text(static_cast<std::int64_t>(check.room)))};
+  if (rule == SpaceRule::FullestDisk) {
+    check.is_refused = check.is_refused || check.ratio_a > 0.9;
+    check.numbers.push_back(
+        fmt::format("FoundationDB {} estimates that the fullest disk would be {:.1f} % full "
+                    "({:.1f} % now, {} storage processes instead of {}; the limit is 90 %)",
+                    to_string(world.status.running_version), 100 * check.ratio_a,
+                    100 * (1 - smallest), kept, check.processes));
+  }
   return check;
 }
 
@@ -107,6 +123,7 @@ void empty_group(Member& group) {
     freed += process.used_bytes.value_or(0);
     process.stored_bytes = 0;
     process.used_bytes = 0;
+    process.reusable_bytes = 0;
     process.has_role = false;
   }
   change_free(group, freed);

@@ -45,6 +45,9 @@ struct RemedyContext {
   const TraceStep& dead_end;
 };
 
+/// Whether the plan is blocked because the coordinators have no quorum. No edit helps then.
+bool needs_quorum(const RemedyContext& context);
+
 /// The part of the table that is about the database itself.
 std::vector<RemedyEdit> database_remedies(const RemedyContext& context);
 /// The hosts of stateful groups that stay; a group of which none is known counts as a host.

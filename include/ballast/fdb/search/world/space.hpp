@@ -13,7 +13,7 @@ namespace ballast::fdb {
 struct SpaceCheck {
   bool is_refused = false;
   bool is_checked = false;
-  double ratio_a = 0;  ///< refused above 0.9
+  double ratio_a = 0;  ///< the fullest disk, scaled; rejected above 0.9 before FoundationDB 7.1.24
   double ratio_b = 0;  ///< refused at or below 0.1
   double utilisation = 0;
   double room = 0;  ///< bytes of the disks that keep data: in use and free

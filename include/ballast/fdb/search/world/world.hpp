@@ -137,6 +137,9 @@ struct World {
     return {&spec, &status, &snapshot->name, &snapshot->name_space};
   }
   [[nodiscard]] bool is_seed() const { return options.profile == Profile::Seed; }
+  /// --assume-healthy waives the problems of the snapshot, but never an outage that the plan
+  /// causes.
+  [[nodiscard]] bool ignores_health() const { return options.assume_healthy && !has_lost_quorum; }
   [[nodiscard]] bool by_locality() const {
     return !is_seed() && spec.excludes_by_locality(status.running_version);
   }
@@ -238,6 +241,14 @@ inline bool is_maintained(const Database& db, const ProcessGroup& group) {
   return !db.maintenance_zone.empty() && group.process_class == ProcessClass::Storage &&
          group.fault_domain == db.maintenance_zone;
 }
+
+/// The group's fault domain. A group whose zone is not known counts as a zone of its own.
+inline std::string zone_or_own(const ProcessGroup& group) {
+  return group.fault_domain.empty() ? "<zone of " + group.id + ">" : group.fault_domain;
+}
+
+/// "the database is not available", with the cause that the client reported.
+std::string unavailable_text(const Database& db);
 
 /// The start of a simulation: snapshot and wish joined, nothing done yet.
 World make_world(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options);

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The fields that an edit changes, as they were written.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ballast/fdb/model/spec.hpp"
+
+namespace ballast::fdb {
+
+/// The pointers refer to the compared specs. One is null if the field was added or removed.
+struct FieldChange {
+  std::string path;
+  const SpecField* before = nullptr;
+  const SpecField* after = nullptr;
+};
+
+/// Sorted by path. Empty if either spec was not read from a document.
+std::vector<FieldChange> changed_fields(const ClusterSpec& before, const ClusterSpec& after);
+
+}  // namespace ballast::fdb

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "assume_running.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/fdb/backend/readers.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/identity.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+std::vector<std::string> assumed_ids(const ClusterSpec& spec, const ClusterSpec& desired,
+                                     ProcessClass c) {
+  const auto count = static_cast<std::size_t>(wanted_pods(spec)[index(c)]);
+  std::vector<std::string> ids;
+  const auto add = [&](const std::string& id) {
+    const bool is_removed = contains(spec.groups_to_remove, id) ||
+                            contains(spec.groups_to_remove_without_exclusion, id);
+    if (ids.size() < count && !is_removed && !contains(ids, id)) ids.push_back(id);
+  };
+  for (const auto* list :
+       {&desired.groups_to_remove, &desired.groups_to_remove_without_exclusion}) {
+    for (const std::string& id : *list) {
+      const auto parsed = parse_group_id(id);
+      if (parsed && id == group_id(spec.group_prefix, c, parsed->number)) add(id);
+    }
+  }
+  for (int number = 1; ids.size() < count; ++number) add(group_id(spec.group_prefix, c, number));
+  return ids;
+}
+
+/// Leaves the coordinators unknown if the cluster's own groups cannot hold all of them.
+void assume_connection_string(Cluster& cluster) {
+  const ClusterSpec& spec = cluster.spec;
+  std::vector<const ProcessGroup*> candidates;
+  for (const ProcessGroup& group : cluster.groups) {
+    if (spec.is_eligible_coordinator(group.process_class)) candidates.push_back(&group);
+  }
+  std::ranges::stable_sort(candidates, std::greater<>(), [&](const ProcessGroup* group) {
+    return spec.coordinator_priority(group->process_class);
+  });
+  const auto count =
+      static_cast<std::size_t>(coordinator_count(spec.redundancy(), spec.database.usable_regions));
+  if (spec.shares_database() || spec.redundancy().is_three_data_hall || spec.uses_distribution() ||
+      candidates.size() < count)
+    return;
+  candidates.resize(count);
+  ConnectionString connection{cluster.name, "assumed", {}};
+  std::ranges::replace(connection.name, '-', '_');
+  for (const ProcessGroup* group : candidates) {
+    const std::string dns =
+        fmt::format("{}.{}.{}.svc.{}", pod_name(cluster.name, group->process_class, group->number),
+                    cluster.name, cluster.name_space, spec.routing.dns_domain);
+    connection.coordinators.push_back(
+        {spec.routing.dns_in_cluster_file ? dns : group->addresses.front(),
+         spec.enable_tls ? tls_port(1) : plain_port(1), spec.enable_tls});
+  }
+  cluster.status.connection_string = to_string(connection);
+}
+
+}  // namespace
+
+void assume_running(Cluster& cluster, const ClusterSpec& desired) {
+  const Distribution& packing = cluster.spec.fault_domain.distribution;
+  int host = 0;
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    int position = 0;
+    for (const std::string& id : assumed_ids(cluster.spec, desired, class_at(i))) {
+      ProcessGroup& group = group_for(cluster, id, class_at(i));
+      ++host;
+      // 198.18.0.0/15 is reserved for benchmarks, so nobody mistakes these for real addresses.
+      group.addresses = {
+          fmt::format("198.{}.{}.{}", 18 + host / 65536, host / 256 % 256, host % 256)};
+      // The operator removes all groups without a zone at once, so each needs a placeholder.
+      group.fault_domain = "<zone of " + id + ">";
+      if (packing.enabled)
+        group.fault_domain =
+            fmt::format("{}-{}", name(class_at(i)), position++ % std::max(1, packing.domains));
+    }
+  }
+  cluster.status.is_configured = true;
+  assume_connection_string(cluster);
+  cluster.assumptions.push_back(
+      {"cluster-assumed",
+       "a healthy cluster runs with the spec in --current, which has no status; process group IDs, "
+       "addresses, zones and coordinators are placeholders"});
+}
+
+}  // namespace ballast::fdb

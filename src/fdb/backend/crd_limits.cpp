@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <functional>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/words.hpp"
+#include "crd.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+using doc::Tree;
+
+bool is_alphanumeric(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
+
+bool consists_of(std::string_view text, std::string_view punctuation) {
+  return std::ranges::all_of(
+      text, [&](char c) { return is_alphanumeric(c) || contains(punctuation, c); });
+}
+
+// Each of these returns what the CRD expects, or an empty string if it accepts the text.
+
+std::string one_of_words(std::string_view text, const std::vector<std::string_view>& words) {
+  if (contains(words, text)) return {};
+  return fmt::format("one of {}{}", fmt::join(words, ", "), did_you_mean(text, words));
+}
+
+std::string expect_engine(std::string_view text) {
+  return one_of_words(text,
+                      {"ssd", "ssd-1", "ssd-2", "memory", "memory-1", "memory-2",
+                       "ssd-redwood-1-experimental", "ssd-redwood-1", "ssd-rocksdb-experimental",
+                       "ssd-rocksdb-v1", "ssd-sharded-rocksdb", "memory-radixtree-beta", "custom"});
+}
+
+std::string expect_wiggle_engine(std::string_view text) {
+  return text.empty() || text == "none" ? std::string() : expect_engine(text);
+}
+
+std::string expect_migration_type(std::string_view text) {
+  return text.empty() ? std::string() : one_of_words(text, {"disabled", "aggressive", "gradual"});
+}
+
+std::string expect_locality(std::string_view text) {
+  const auto colon = text.find(':');
+  const bool is_pair = colon != std::string_view::npos && colon > 0 && colon + 1 < text.size() &&
+                       consists_of(text.substr(0, colon), "_.-") &&
+                       consists_of(text.substr(colon + 1), "_.-");
+  return is_pair || text == "0" ? "" : "KEY:VALUE or \"0\"";
+}
+
+std::string expect_prefix(std::string_view text) {
+  const bool is_valid = text.size() >= 2 && consists_of(text, "-._") &&
+                        is_alphanumeric(text.front()) && is_alphanumeric(text.back());
+  return is_valid ? ""
+                  : "at least 2 characters of a-z, A-Z, 0-9 and -._, with a letter or digit at "
+                    "both ends";
+}
+
+std::string expect_group_id(std::string_view text) {
+  const auto last = text.find_last_not_of("0123456789");
+  const bool is_id = last != std::string_view::npos && last > 0 && last + 1 < text.size() &&
+                     text[last] == '-' && consists_of(text, "_-");
+  return is_id || text == "*" ? "" : "a process group ID such as storage-1";
+}
+
+std::string expect_taint_key(std::string_view text) {
+  return consists_of(text, "-._/*") ? "" : "a taint key or *";
+}
+
+std::string expect_text(std::string_view text) {
+  return text.empty() ? "at least 1 character" : "";
+}
+
+std::string expect_positive(std::string_view text) {
+  return whole_number(text).value_or(1) < 1 ? "at least 1" : "";
+}
+
+std::string expect_flag(std::string_view text) {
+  return text == "0" || text == "1" ? "" : "0 or 1";
+}
+
+std::string expect_number(std::string_view text) {
+  return whole_number(text) ? "" : "a whole number";
+}
+
+struct FieldLimit {
+  std::string_view path;  ///< below spec; * is any key, and a list stands for each of its items
+  std::size_t most_items = 0;   ///< 0: no limit
+  std::size_t most_length = 0;  ///< 0: no limit
+  std::string (*expect)(std::string_view) = nullptr;
+};
+
+// Enumerations and ranges that read_spec checks are not repeated here.
+constexpr auto kCrdLimits = std::to_array<FieldLimit>({
+    {"automationOptions.ignoreLogGroupsForUpgrade", 10, 256},
+    {"automationOptions.ignorePendingPodsDuration", 0, 0, expect_number},
+    {"automationOptions.replacements.taintReplacementOptions", 32},
+    {"automationOptions.replacements.taintReplacementOptions.key", 0, 256, expect_taint_key},
+    {"buggify.blockRemoval", 1000, 63, expect_group_id},
+    {"buggify.crashLoop", 0, 63, expect_group_id},
+    {"buggify.crashLoopContainers", 8},
+    {"buggify.crashLoopContainers.containerName", 0, 253, expect_text},
+    {"buggify.crashLoopContainers.targets", 10000, 63, expect_group_id},
+    {"buggify.ignoreDuringRestart", 1000, 63, expect_group_id},
+    {"buggify.noSchedule", 0, 63, expect_group_id},
+    {"databaseConfiguration.excluded_servers", 1024},
+    {"databaseConfiguration.excluded_servers.address", 0, 48},
+    {"databaseConfiguration.excluded_servers.locality", 0, 200},
+    {"databaseConfiguration.log_spill", 0, 0, expect_number},
+    {"databaseConfiguration.log_version", 0, 0, expect_number},
+    {"databaseConfiguration.perpetual_storage_wiggle", 0, 0, expect_flag},
+    {"databaseConfiguration.perpetual_storage_wiggle_engine", 0, 0, expect_wiggle_engine},
+    {"databaseConfiguration.perpetual_storage_wiggle_locality", 0, 0, expect_locality},
+    {"databaseConfiguration.redundancy_mode", 0, 0, expect_text},
+    {"databaseConfiguration.regions.datacenters.satellite", 0, 0, expect_flag},
+    {"databaseConfiguration.regions.satellite_redundancy_mode", 0, 100},
+    {"databaseConfiguration.storage_engine", 0, 0, expect_engine},
+    {"databaseConfiguration.storage_migration_type", 0, 0, expect_migration_type},
+    {"labels.processClassLabels", 100},
+    {"labels.processGroupIDLabels", 100},
+    {"*.imageConfigs", 100},
+    {"*.imageConfigs.baseImage", 0, 200},
+    {"*.imageConfigs.tag", 0, 100},
+    {"*.imageConfigs.tagSuffix", 0, 50},
+    {"*.imageConfigs.version", 0, 20},
+    {"*.peerVerificationRules", 0, 10000},
+    {"minimumUptimeSecondsForBounce", 0, 0, expect_positive},
+    {"processGroupIDPrefix", 0, 43, expect_prefix},
+    {"processGroupsToRemove", 500, 63, expect_group_id},
+    {"processGroupsToRemoveWithoutExclusion", 500, 63, expect_group_id},
+    {"processes.*.customParameters", 100, 100},
+    {"routing.dnsDomain", 0, 253, expect_text},
+});
+
+using FieldVisitor = std::function<void(const Tree& value, const std::string& path)>;
+
+/// Visits the values that `pattern` selects below `node`. A list at the end is visited whole.
+void visit_fields(const Tree& node, std::string_view pattern, const std::string& path,
+                  const FieldVisitor& visit) {
+  if (node.is_null()) return;
+  if (pattern.empty()) return visit(node, path);
+  for (const Tree& item : node.items()) visit_fields(item, pattern, path, visit);
+  const std::string_view step = pattern.substr(0, pattern.find('.'));
+  pattern.remove_prefix(std::min(pattern.size(), step.size() + 1));
+  for (const auto& [key, value] : node.entries()) {
+    if (step == "*" || step == key) visit_fields(value, pattern, path + "." + key, visit);
+  }
+}
+
+void check_limit(const FieldLimit& limit, const Tree& value, const std::string& path,
+                 operators::Diagnostics& errors) {
+  if (limit.most_items > 0 && value.items().size() > limit.most_items) {
+    errors.add(
+        "F013", path,
+        fmt::format("{} items: the CRD allows at most {}", value.items().size(), limit.most_items),
+        value.place());
+  }
+  for (const Tree& item : value.items()) check_limit(limit, item, path, errors);
+  if (!value.is_scalar()) return;
+  if (limit.most_length > 0 && value.text().size() > limit.most_length) {
+    errors.add("F013", path,
+               fmt::format("{} characters: the CRD allows at most {}", value.text().size(),
+                           limit.most_length),
+               value.place());
+  } else if (const std::string expected = limit.expect != nullptr ? limit.expect(value.text()) : "";
+             !expected.empty()) {
+    errors.add("F009", path, fmt::format("{}: expected {}", quoted(value.text()), expected),
+               value.place());
+  }
+}
+
+void check_parameter(const Tree& parameter, const std::string& path,
+                     operators::Diagnostics& errors) {
+  const std::string& text = parameter.text();
+  const auto reject = [&](std::string_view why) {
+    errors.add("F010", path, fmt::format("{}: {}", quoted(text), why), parameter.place());
+  };
+  const auto equals = std::ranges::count(text, '=');
+  if (equals == 0)
+    return reject("expected NAME=VALUE; a parameter without a value crashes the operator");
+  // The operator rejects these names with hyphens, but fdbmonitor also takes them with underscores.
+  std::string name = parameter_name(text);
+  if (is_monitor_option(name)) return;
+  std::ranges::replace(name, '_', '-');
+  if (is_monitor_option(name)) {
+    reject(
+        "this is an fdbmonitor option; it never reaches the fdbserver command line, so the "
+        "operator would restart the processes forever");
+  }
+}
+
+}  // namespace
+
+void check_crd_limits(const doc::Tree& spec, const doc::Tree* stored, const ReadContext& context) {
+  for (const FieldLimit& limit : kCrdLimits) {
+    std::vector<const Tree*> unchanged;
+    if (stored != nullptr) {
+      visit_fields(*stored, limit.path, "spec",
+                   [&](const Tree& value, const std::string&) { unchanged.push_back(&value); });
+    }
+    visit_fields(spec, limit.path, "spec", [&](const Tree& value, const std::string& path) {
+      if (std::ranges::none_of(unchanged, [&](const Tree* old) { return *old == value; }))
+        check_limit(limit, value, path, *context.errors);
+    });
+  }
+}
+
+void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
+  operators::Diagnostics& errors = *context.errors;
+  visit_fields(spec, "processes.*.customParameters", "spec",
+               [&](const Tree& list, const std::string& path) {
+                 for (const Tree& parameter : list.items())
+                   check_parameter(parameter, path, errors);
+               });
+  const auto count = [&](std::string_view key) {
+    return whole_number(text_at(spec, {"databaseConfiguration", key})).value_or(0);
+  };
+  if (count("proxies") == 1 && count("commit_proxies") <= 0 && count("grv_proxies") <= 0 &&
+      parse_version(text_at(spec, {"version"})) >= Version{7, 0, 0}) {
+    errors.add(
+        "F005", "spec.databaseConfiguration.proxies",
+        "\"1\": expected at least 2, because FoundationDB needs a commit proxy and a GRV proxy",
+        spec.at({"databaseConfiguration", "proxies"})->place());
+  }
+  visit_fields(
+      spec, "processes.*.podTemplate.spec.containers", "spec",
+      [&](const Tree& list, const std::string& path) {
+        for (const Tree& container : list.items()) {
+          const std::string name = text_at(container, {"name"});
+          const std::string image = text_at(container, {"image"});
+          const bool has_port = image.find('/', image.find(':')) != std::string::npos;
+          if (!has_port || (name != "foundationdb" && name != "foundationdb-kubernetes-sidecar"))
+            continue;
+          errors.add("F011", path + ".image",
+                     quoted(image) +
+                         ": the operator mistakes the registry port for a tag; set this image as "
+                         "baseImage in imageConfigs instead",
+                     container.find("image")->place());
+        }
+      });
+}
+
+std::vector<std::pair<std::string, Place>> pod_specs_without_containers(const doc::Tree& spec) {
+  std::vector<std::pair<std::string, Place>> found;
+  visit_fields(spec, "processes.*.podTemplate.spec", "spec",
+               [&](const Tree& pod, const std::string& path) {
+                 const Tree* containers = pod.find("containers");
+                 if (containers == nullptr || containers->is_null())
+                   found.emplace_back(path, pod.place());
+               });
+  return found;
+}
+
+}  // namespace ballast::fdb

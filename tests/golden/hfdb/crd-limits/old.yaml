@@ -1,0 +1,5 @@
+apiVersion: apps.foundationdb.org/v1beta2
+kind: FoundationDBCluster
+metadata: {name: shop}
+spec:
+  version: 7.3.63

@@ -1,0 +1,6 @@
+apiVersion: apps.foundationdb.org/v1beta2
+kind: FoundationDBCluster
+metadata: {name: shop}
+spec:
+  version: 7.3.63
+  processGroupsToRemove: [storage-48213]
