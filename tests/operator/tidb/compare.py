@@ -12,38 +12,13 @@ operator itself gives no order:
 A plan ends where the cluster would begin to recover from a failure that the plan itself replaces: what comes then is said under
 "later", for it needs the failed one well again. Where the operator clears such a record the account ends, and the plan must have
 said so; until there the events must be equal."""
-import dataclasses
+import itertools
 import json
 import pathlib
 import subprocess
 import tempfile
 
 import events
-
-
-@dataclasses.dataclass
-class Result:
-    difference: str | None
-    operator: list
-    plan: list
-    output: dict
-
-    def account(self):
-        """Both lists side by side."""
-        lines = []
-        for c in events.COMPONENTS:
-            left = [f"{verb} {target}" for component, verb, target, _ in self.operator if component == c]
-            right = [f"{verb} {target}" for component, verb, target in self.plan if component == c]
-            lines.append(f"  {c}")
-            for i in range(max(len(left), len(right))):
-                a = left[i] if i < len(left) else "-"
-                b = right[i] if i < len(right) else "-"
-                lines.append(f"   {'  ' if a == b else '! '} {a:45} {b}")
-        ends = [f"{b['code']} {b['subject']['name']} ({b.get('observed', '')})" for b in self.output.get("blocked", [])]
-        lines.append(f"  operator ends: {self.end}; plan ends: {ends}")
-        return "\n".join(lines)
-
-    end: dict = dataclasses.field(default_factory=dict)
 
 
 def written(folder, record):
@@ -90,11 +65,11 @@ ENDS = {
 }
 
 
-def end_difference(record, plan):
+def end_difference(record, plan, blocked):
     how, said = record["end"]["how"], record["end"]["error"]
     if how != "quiet":
         return f"end: the operator does not come to rest ({how}, {said})"
-    codes = [b["code"] for b in plan["blocked"]]
+    codes = [b["code"] for b in blocked]
     stops = [code for code in codes if code not in ("B-PD-IN-USE", "B-GATE")]
     if said not in ENDS:
         return f"end: the operator ends with '{said}', the plan with {codes}"
@@ -262,22 +237,37 @@ def prefix_difference(record, operator, ours):
     return None
 
 
-def compare(program, record):
-    operator = without_marks_again(events.operator_events(record))
-    plan = plan_of(program, record)
-    if "error" in plan:
-        return Result(f"refused: {plan['error'][:200]}", operator, [], plan, record["end"])
-    ours = without_idle_ends(operator, list(events.plan_events(plan)))
-    operator, recovers = until_recovery(record, operator, ours)
-    if circle_of_a_batch(record, plan):
-        return Result(None, operator, ours, plan, record["end"])
-    if recovers:
-        difference = prefix_difference(record, operator, ours)
-        if difference is None and not plan["later"]:
-            difference = f"{recovers}: the operator recovers, the plan has nothing under later"
-        return Result(difference, operator, ours, plan, record["end"])
-    differences = [component_difference(record, c, operator, ours) for c in events.COMPONENTS]
-    difference = next((d for d in differences if d), None) or end_difference(record, plan)
-    if difference is None and rollout_order(record, operator) != rollout_order(record, ours):
-        difference = f"order: roll-outs {rollout_order(record, operator)} against {rollout_order(record, ours)}"
-    return Result(difference, operator, ours, plan, record["end"])
+class Case:
+    """The events of both sides of one scenario. The entries of known.py edit `operator`, `ours` and `blocked`."""
+
+    def __init__(self, record, plan):
+        self.record, self.plan = record, plan
+        self.blocked = list(plan["blocked"])
+        operator = without_marks_again(events.operator_events(record))
+        self.ours = without_idle_ends(operator, list(events.plan_events(plan)))
+        self.operator, self.recovers = until_recovery(record, operator, self.ours)
+
+    def difference(self):
+        """The first difference, or None."""
+        record, operator, ours = self.record, self.operator, self.ours
+        if circle_of_a_batch(record, self.plan):
+            # The operator repeats its TiKV events forever, and the plan stops before them. PD comes earlier and must still agree.
+            return component_difference(record, "pd", operator, ours)
+        if self.recovers:
+            unsaid = None if self.plan["later"] else f"{self.recovers}: the operator recovers, the plan has nothing under later"
+            return prefix_difference(record, operator, ours) or unsaid
+        differences = (component_difference(record, c, operator, ours) for c in events.COMPONENTS)
+        difference = next((d for d in differences if d), None) or end_difference(record, self.plan, self.blocked)
+        if difference is None and rollout_order(record, operator) != rollout_order(record, ours):
+            return f"order: roll-outs {rollout_order(record, operator)} against {rollout_order(record, ours)}"
+        return difference
+
+    def account(self):
+        """Both lists side by side."""
+        lines = []
+        for c in events.COMPONENTS:
+            left, right = ([f"{e[1]} {e[2]}" for e in side if e[0] == c] for side in (self.operator, self.ours))
+            lines.append(f"  {c}")
+            lines += [f"   {'  ' if a == b else '! '} {a:45} {b}" for a, b in itertools.zip_longest(left, right, fillvalue="-")]
+        lines.append(f"  operator ends: {self.record['end']}; plan ends: {[b['code'] for b in self.blocked]}")
+        return "\n".join(lines)

@@ -3,7 +3,9 @@
 """Plans of htidb against what TiDB Operator was seen to do, scenario by scenario.
 
 The scenarios (recorded/*.jsonl, one a line) hold a cluster as htidb reads it, an edit, and the actions of the operator until it
-came to rest, pass by pass. How the two are compared is written in compare.py, what may differ in known.py."""
+came to rest, pass by pass. How the two are compared is written in compare.py, what may differ in known.py.
+
+The comparison is tested too: each plan must fail it once the restart and scale steps of one component are removed."""
 import argparse
 import collections
 import concurrent.futures
@@ -13,6 +15,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import compare  # noqa: E402
+import events  # noqa: E402
 import known  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -28,6 +31,15 @@ def records(paths, only):
                     yield record
 
 
+def mutants(case):
+    """The plan without the restart and scale steps of one component, for each component that the recording shows such steps of."""
+    for c in events.COMPONENTS:
+        steps = [s for s in case.plan["steps"] if s["tidb"]["component"] != c or s["action"] not in ("restart-pod", "scale-in", "scale-out")]
+        is_recorded = any(e[0] == c and e[1] in ("partition", "in", "out", "evict-begin") for e in case.operator)
+        if is_recorded and len(steps) < len(case.plan["steps"]):
+            yield c, compare.Case(case.record, case.plan | {"steps": [step | {"n": n} for n, step in enumerate(steps, 1)]})
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, help="folder of htidb")
@@ -37,28 +49,32 @@ def main():
     parser.add_argument("files", nargs="*")
     args = parser.parse_args()
     files = args.files or sorted(HERE.glob("recorded/*.jsonl"))
-    excused, bad, total = collections.Counter(), collections.Counter(), 0
     program = pathlib.Path(args.bin) / "htidb"
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
-        results = list(pool.map(lambda r: (r, compare.compare(program, r)), records(files, args.seed)))
-    for record, result in results:
-        total += 1
-        if result.difference is None:
+        plans = list(pool.map(lambda r: (r, compare.plan_of(program, r)), records(files, args.seed)))
+    needed, caught, problems, excused = collections.Counter(), collections.Counter(), [], 0
+    for record, plan in plans:
+        where = f"{record['file']} seed {record['seed']} ({record['kind']})"
+        if "error" in plan:
+            problems.append(f"{where}: rejected: {plan['error'][:200]}")
             continue
-        reason = None if args.strict else known.reason(record, result)
-        if reason is not None:
-            excused[reason] += 1
-            continue
-        bad[result.difference.split(":")[0]] += 1
-        print(f"{record['file']} seed {record['seed']} ({record['kind']}): {result.difference}")
-        if args.show:
-            print(result.account())
-    for name, count in sorted(excused.items()):
-        print(f"known: {name}: {count}")
-    for name, count in bad.most_common():
-        print(f"DIFFERENT: {name}: {count}")
-    print(f"{total} scenarios, {sum(excused.values())} with a known difference, {sum(bad.values())} different")
-    return 1 if bad or not total else 0
+        case = compare.Case(record, plan)
+        for c, mutant in mutants(case):
+            if known.remaining_difference(mutant)[0] is None:
+                problems.append(f"{where}: the comparison still passes without the {c} steps")
+            else:
+                caught[c] += 1
+        difference, entries = (case.difference(), []) if args.strict else known.remaining_difference(case)
+        if difference is None:
+            needed.update(entries)
+            excused += bool(entries)
+        else:
+            problems.append(f"{where}: {difference}" + ("\n" + case.account() if args.show else ""))
+    if not (args.files or args.seed or args.strict):
+        problems += [f"known.py: no recording needs {entry.__name__}" for entry in known.KNOWN if entry.__name__ not in needed]
+    print("\n".join(problems + [f"known: {name}: {count}" for name, count in sorted(needed.items())]))
+    print(f"{len(plans)} scenarios, {excused} with a known difference, {len(problems)} problems; mutants caught: {dict(caught)}")
+    return 1 if problems or not plans else 0
 
 
 if __name__ == "__main__":
