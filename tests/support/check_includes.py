@@ -3,6 +3,7 @@
 """Holds every #include against the allowed direction of dependencies (the table of src/CMakeLists.txt, which is also the linker's), and
 finds headers under include/ that only their own folder uses: such ones stand in src. The folders are those of ARCHITECTURE.md."""
 import pathlib
+import posixpath
 import re
 import sys
 
@@ -58,6 +59,10 @@ def problems_of(path, folder):
         if target.startswith("ballast/"):
             used = folder_of(target.removeprefix("ballast/"))
             if used != folder and used not in ALLOWED[folder]:
+                yield f"{where}: {folder} may not include {used} ({target})"
+        elif target.startswith("../"):  # a header that neighboring folders share but that is not installed
+            used = posixpath.dirname(posixpath.normpath(f"{folder}/{target}"))
+            if used not in ALLOWED[folder] or posixpath.dirname(used) != posixpath.dirname(folder):
                 yield f"{where}: {folder} may not include {used} ({target})"
         elif '"' in line and "/" in target:
             yield f"{where}: {target} is private to its folder"

@@ -172,7 +172,7 @@ class GateWriter {
   /// Ready, and PD says the same of its store or member.
   [[nodiscard]] Gates is_well(const Line& step) const {
     Gates gates = {kube_.pod_is_ready(step.object)};
-    if (step.component == Component::Tikv) {
+    if (row_of(*step.component).is_store()) {
       gates.push_back(plan::json_gate(
           fmt::format("the store of {} is Up", step.object), pdctl_ + "store",
           fmt::format("any(.stores[].store; (.address | startswith({})) and .state_name == \"Up\")",
@@ -191,7 +191,7 @@ class GateWriter {
   [[nodiscard]] Gates is_gone(const Line& step) const {
     if (has_drawn_name(step.object)) return group_has_at_most(step, step.replicas_after);
     Gates gates;
-    const Store* store = step.component == Component::Tikv ? live_.store_of(step.object) : nullptr;
+    const Store* store = live_.store_of(*step.component, step.object);
     if (store != nullptr && store->id != 0) {
       gates.push_back(plan::json_gate(
           fmt::format("store {} is Tombstone", store->id), pdctl_ + "store",

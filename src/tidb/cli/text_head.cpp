@@ -19,14 +19,14 @@ bool has_command_by_hand(const plan::Step& step) {
 }  // namespace
 
 std::string text_head(const std::vector<SetSummary>& sets, const plan::Plan& plan) {
-  std::array<std::string, kComponentCount> lines;
+  PerComponent<std::string> lines;
   for (const SetSummary& set : sets) {
     std::string& line = lines[index_of(set.component)];
     line += fmt::format("{}{} {}", line.empty() ? "" : ", ", set.set, set.now);
     if (set.wished != set.now) line += fmt::format(" -> {}", set.wished);
   }
   std::string text;
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     const std::string& line = lines[index_of(c)];
     if (!line.empty()) text += fmt::format("{:4}  {}\n", name_of(c), line);
   }

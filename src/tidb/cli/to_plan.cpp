@@ -117,11 +117,14 @@ operators::Block block_of(const Line& step) {
 
 /// What has no spare while the step runs.
 std::optional<plan::Unprotected> unprotected_by(const Line& step, int n) {
-  if (!step.component || *step.component == Component::Tidb) return std::nullopt;
+  const Membership membership =
+      step.component ? row_of(*step.component).membership : Membership::None;
+  if (membership != Membership::PdMember && membership != Membership::TikvStore)
+    return std::nullopt;
   const bool restarts = step.action == Action::RestartPod || step.action == Action::FailoverReplace;
   if (!restarts) return std::nullopt;
   return plan::Unprotected{
-      *step.component == Component::Pd ? "PD member" : "one copy of its regions", step.object, n};
+      membership == Membership::PdMember ? "PD member" : "one copy of its regions", step.object, n};
 }
 
 /// Numbers of the lines as steps of the plan: those that are blocked or deferred are none (0).
@@ -146,7 +149,7 @@ Value sets_value(const Outcome& outcome, bool wished) {
 /// What runs: pods with their set and node, stores with their pod and capacity.
 Value objects_value(const Live& live) {
   Value pods = Value::map();
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const LiveSet& set : live.of(c)) {
       for (const LivePod& pod : set.pods) {
         Value figures = Value::map().set("set", fmt::format("{}/{}", name_of(c), set.name));

@@ -3,6 +3,7 @@
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
+#include <cassert>
 
 namespace ballast::tidb {
 
@@ -19,10 +20,12 @@ auto* find_or_null(Range& range, const Value& value, Projection projection) {
 
 /// The store that counts for a pod: a live one before a tombstone of its predecessor.
 template <class Stores>
-auto* best_store(Stores& stores, std::string_view pod) {
+auto* best_store(Stores& stores, std::string_view pod, Membership kind = Membership::TikvStore) {
   decltype(&*stores.begin()) best = nullptr;
   for (auto& store : stores) {
-    if (store.pod != pod || store.tiflash) continue;
+    if (kind != (store.tiflash ? Membership::TiflashStore : Membership::TikvStore) ||
+        store.pod != pod)
+      continue;
     if (best == nullptr || best->state == StoreState::Tombstone) best = &store;
   }
   return best;
@@ -51,6 +54,11 @@ std::optional<StoreState> store_state_named(std::string_view name) {
     if (name_of(state) == name) return state;
   }
   return std::nullopt;
+}
+
+bool adds_pod(const Failure& failure, Component component, Profile profile) {
+  return row_of(component).membership != Membership::PdMember || profile != Profile::V16 ||
+         failure.member_deleted;
 }
 
 LivePod* LiveSet::pod(std::int64_t ordinal) {
@@ -83,6 +91,25 @@ const LiveSet* Live::find(Component component, std::string_view set) const {
 }
 Store* Live::store_of(std::string_view pod) { return best_store(stores, pod); }
 const Store* Live::store_of(std::string_view pod) const { return best_store(stores, pod); }
+Store* Live::store_of(Component component, std::string_view pod) {
+  return best_store(stores, pod, row_of(component).membership);
+}
+
+const Store* Live::store_of(Component component, std::string_view pod) const {
+  return best_store(stores, pod, row_of(component).membership);
+}
+
+Store& Live::add_store(Component component, const std::string& pod) {
+  assert(row_of(component).is_store());
+  std::erase_if(stores, [&](const Store& old) {
+    return old.pod == pod && old.state == StoreState::Tombstone;
+  });
+  Store& store = stores.emplace_back();
+  store.pod = pod;
+  store.tiflash = row_of(component).membership == Membership::TiflashStore;
+  return store;
+}
+
 Member* Live::member_of(std::string_view pod) { return find_or_null(members, pod, &Member::name); }
 const Member* Live::member_of(std::string_view pod) const {
   return find_or_null(members, pod, &Member::name);

@@ -6,17 +6,7 @@
 
 namespace ballast::tidb {
 
-std::string_view name_of(Component component) {
-  switch (component) {
-    case Component::Pd:
-      return "pd";
-    case Component::Tikv:
-      return "tikv";
-    case Component::Tidb:
-      return "tidb";
-  }
-  return "";
-}
+std::string_view name_of(Component component) { return row_of(component).name; }
 
 std::optional<Component> component_named(std::string_view name) {
   for (const Component component : kComponents) {

@@ -68,6 +68,9 @@ struct Failure {
   bool store_deleted = false;
 };
 
+/// Whether operator v1 adds a pod for the record. For PD, v1.6 first deletes the failed member.
+bool adds_pod(const Failure& failure, Component component, Profile profile);
+
 struct Claim {
   std::string name;
   std::string uid;
@@ -199,12 +202,36 @@ struct Live {
   bool placement_rules_enabled = false;  // PD's configuration says so
   bool store_labels_known = false;       // the stores come from pd-ctl, not from a status
 
-  const std::vector<LiveSet>& of(Component component) const { return sets[index_of(component)]; }
-  std::vector<LiveSet>& of(Component component) { return sets[index_of(component)]; }
+  std::string tiflash_failover_uid;
+
+  // The arrays above cover kComponents and these cover the rest. Use the accessors below for any
+  // component.
+  PerOptionalComponent<std::vector<LiveSet>> optional_sets{};
+  PerOptionalComponent<std::string> optional_phase{};
+  PerOptionalComponent<std::optional<bool>> optional_synced{};
+  PerOptionalComponent<bool> optional_suspended{};
+
+  const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
+  std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }
+  const std::string& phase_of(Component c) const { return element_for(c, phase, optional_phase); }
+  std::string& phase_of(Component c) { return element_for(c, phase, optional_phase); }
+  const std::optional<bool>& synced_of(Component c) const {
+    return element_for(c, synced, optional_synced);
+  }
+  std::optional<bool>& synced_of(Component c) { return element_for(c, synced, optional_synced); }
+  const bool& suspended_of(Component c) const {
+    return element_for(c, suspended, optional_suspended);
+  }
+  bool& suspended_of(Component c) { return element_for(c, suspended, optional_suspended); }
   LiveSet* find(Component component, std::string_view set);
   const LiveSet* find(Component component, std::string_view set) const;
   Store* store_of(std::string_view pod);
   const Store* store_of(std::string_view pod) const;
+  /// The TiKV or TiFlash store of the pod; null if the component has no stores.
+  Store* store_of(Component component, std::string_view pod);
+  const Store* store_of(Component component, std::string_view pod) const;
+  /// Adds an Up store for a new pod, and forgets the Tombstones of its predecessors.
+  Store& add_store(Component component, const std::string& pod);
   Member* member_of(std::string_view pod);
   const Member* member_of(std::string_view pod) const;
   /// Of TiKV alone.

@@ -11,17 +11,13 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/tidb/components/table.hpp"
+
 namespace ballast::tidb {
 
-/// The three components that are planned, in the order in which the operator handles them.
-enum class Component : std::uint8_t { Pd, Tikv, Tidb };
-inline constexpr std::array kComponents{Component::Pd, Component::Tikv, Component::Tidb};
-inline constexpr std::size_t kComponentCount = kComponents.size();
-
-/// "pd", "tikv", "tidb".
+/// The name in manifests, such as "tikv".
 std::string_view name_of(Component component);
 std::optional<Component> component_named(std::string_view name);
-constexpr std::size_t index_of(Component component) { return static_cast<std::size_t>(component); }
 
 /// The rule set of an operator line.
 enum class Profile : std::uint8_t { V10, V16, V2 };
@@ -179,8 +175,22 @@ struct ClusterSpec {
   std::vector<Edit> edits;
   std::vector<AppliedValue> applied;
 
-  const std::vector<SetSpec>& of(Component component) const { return sets[index_of(component)]; }
-  std::vector<SetSpec>& of(Component component) { return sets[index_of(component)]; }
+  // The arrays above cover kComponents and these cover the rest. Use the accessors below for any
+  // component.
+  PerOptionalComponent<std::vector<SetSpec>> optional_sets{};
+  PerOptionalComponent<bool> optional_given{};
+  PerOptionalComponent<std::int64_t> optional_min_ready_s{};
+
+  const std::vector<SetSpec>& of(Component c) const { return element_for(c, sets, optional_sets); }
+  std::vector<SetSpec>& of(Component c) { return element_for(c, sets, optional_sets); }
+  const bool& given_of(Component c) const { return element_for(c, given, optional_given); }
+  bool& given_of(Component c) { return element_for(c, given, optional_given); }
+  const std::int64_t& min_ready_of(Component c) const {
+    return element_for(c, min_ready_s, optional_min_ready_s);
+  }
+  std::int64_t& min_ready_of(Component c) {
+    return element_for(c, min_ready_s, optional_min_ready_s);
+  }
   const SetSpec* find(Component component, std::string_view set) const;
 };
 

@@ -43,7 +43,7 @@ void warn_totals(const Input& input, Outcome& outcome) {
   const auto changes_total = [&](Component c) {
     std::int64_t now = 0;
     for (const LiveSet& set : input.live.of(c)) now += set.replicas;
-    return input.desired.given[index_of(c)] && now != total_replicas(input.desired.of(c));
+    return input.desired.given_of(c) && now != total_replicas(input.desired.of(c));
   };
   const std::int64_t pd = total_replicas(input.desired.of(Component::Pd));
   if (changes_total(Component::Pd) && pd > 0) {
@@ -66,7 +66,7 @@ void warn_totals(const Input& input, Outcome& outcome) {
 }
 
 void warn_downgrades(const Input& input, Outcome& outcome) {
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const SetSpec& spec : input.desired.of(c)) {
       const LiveSet* live = input.live.find(c, spec.name);
       if (live == nullptr || live->pods.empty()) continue;

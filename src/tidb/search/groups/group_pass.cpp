@@ -1,191 +1,218 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // One pass of the operator over a group: everything that it does before it waits.
-#include "ballast/core/strings.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
-#include "group_planner.hpp"
-
-#include <fmt/format.h>
-
+#include "group_updater.hpp"
 #include <algorithm>
+#include <cassert>
 
 namespace ballast::tidb {
+namespace {
 
-/// What a pass may not do is found before its first step: the operator does all of it at once.
-GroupPlanner::Going GroupPlanner::pass(GroupState& group) {
-  const GroupState before = group;
+bool is_leaving(const Instance& instance) { return instance.marked || instance.offline; }
+
+}  // namespace
+
+GroupUpdater::GroupUpdater(Simulation& simulation, ComponentRules& rules, const SetSpec* spec,
+                           const LiveSet* live)
+    : ComponentView(simulation, rules.row().component), rules_(rules) {
+  assert(spec != nullptr || live != nullptr);
+  group_.component = component_;
+  group_.desired = spec;
+  group_.live = live;
+  if (live == nullptr) return;
+  if (spec != nullptr) group_.fields = restart_fields(live->spec, *spec);
+  for (const LivePod& pod : live->pods) {
+    Instance instance{pod, fmt::format("{}#{}", pod.name, group_.instances.size() + 1),
+                      std::nullopt};
+    if (!group_.fields.empty()) instance.pod.updated = pod.has_wished;
+    // An instance whose store is gone is deleted at the end, like a marked one.
+    const Store* store = input_.live.store_of(component_, pod.name);
+    instance.marked = pod.marked || (store != nullptr && store->state == StoreState::Tombstone);
+    instance.offline = store != nullptr && store->state == StoreState::Offline;
+    group_.instances.push_back(std::move(instance));
+  }
+}
+
+bool GroupUpdater::has_work() const {
+  return group_.desired == nullptr || group_.live == nullptr || !group_.fields.empty() ||
+         next_move(counts_of(group_)) != Move::Finish ||
+         std::ranges::any_of(group_.instances, is_leaving) ||
+         group_.desired->storage_bytes != group_.live->spec.storage_bytes ||
+         group_.desired->config != group_.live->spec.config;
+}
+
+bool GroupUpdater::take_turn() {
+  const std::size_t before = journal_.steps().size();
+  if (!std::exchange(group_.begun, true) && !begin()) return false;
+  do {
+    if (!group_.done && !pass()) return false;
+  } while (!group_.done && journal_.steps().size() == before);
+  return true;
+}
+
+/// Writes the objects that change once, before the first instance moves.
+bool GroupUpdater::begin() {
+  if (group_.live == nullptr) {
+    if (!place(group_.target())) return false;
+    create();
+    return true;
+  }
+  if (group_.desired == nullptr) return true;
+  if (!group_.fields.empty()) {
+    std::vector<std::string> pods;
+    for (const Instance& instance : group_.instances) pods.push_back(instance.pod.name);
+    const auto refusal = simulation_.capacity.restart(*group_.desired, pods, group_.target());
+    if (refusal &&
+        !journal_.reject(on(refusal->pod),
+                         {"U-CAPACITY", "every restarted instance needs a node", refusal->text}))
+      return false;
+  }
+  update_config();
+  expand();
+  if (!group_.fields.empty()) update_template();
+  const std::int64_t missing = group_.target() - counts_of(group_).actual();
+  return missing <= 0 || place(missing);
+}
+
+/// The operator performs a whole pass at once, so a block anywhere in it rejects all of its steps.
+bool GroupUpdater::pass() {
   const Live live = live_;
-  const Capacity capacity = capacity_;
-  const std::size_t steps = out_.steps.size();
-  const std::int64_t away = members_away_;
-  if (run_pass(group)) return true;
-  Line block = std::move(out_.steps.back());
-  out_.steps.resize(steps);
-  out_.steps.push_back(std::move(block));
-  group = before;
+  const Capacity capacity = simulation_.capacity;
+  std::vector<Line>& steps = journal_.outcome.steps;
+  const auto first = std::ssize(steps);
+  if (run_pass()) return true;
+  assert(steps.back().action == Action::Blocked);
+  steps.erase(steps.begin() + first, steps.end() - 1);
   live_ = live;
-  capacity_ = capacity;
-  members_away_ = away;
+  simulation_.capacity = capacity;
   return false;
 }
 
-GroupPlanner::Going GroupPlanner::run_pass(GroupState& group) {
-  settle(group);
-  group.restarts = group.component == Component::Tidb && counts_of(group).outdated > 0;
-  if (wait_until_available(group)) return true;
-  const std::size_t first = out_.steps.size();
+bool GroupUpdater::run_pass() {
+  settle();
+  group_.surges = row_.surges && counts_of(group_).outdated > 0;
+  if (wait_until_available()) return true;
+  const std::size_t first = journal_.steps().size();
   for (;;) {
-    const Move move = next_move(counts_of(group));
-    if (move == Move::Wait) return wait_for_broken(group, first);
-    if (move == Move::Finish) return finish(group, first);
-    if (!take(group, move)) return false;
+    const Move move = next_move(counts_of(group_));
+    if (move == Move::Wait) return wait_for_broken(first);
+    if (move == Move::Finish) return finish(first);
+    if (!take(move)) return false;
     const bool removes = move == Move::RemoveUpdated || move == Move::MarkOutdated;
-    // The pass ends here; whether anything is left to wait for shows in the next one.
-    if (removes && took_available_ && over_maximum_ && is_short_after_removal(counts_of(group)))
-      return wait_for_broken(group, first);
+    if (removes && took_available_ && over_maximum_ && is_short_after_removal(counts_of(group_)))
+      return wait_for_broken(first);
   }
 }
 
-GroupPlanner::Going GroupPlanner::take(GroupState& group, Move move) {
-  const GroupCounts counts = counts_of(group);
+bool GroupUpdater::take(Move move) {
+  const GroupCounts counts = counts_of(group_);
   over_maximum_ = counts.actual() > counts.maximum();
-  switch (move) {
-    case Move::Add:
-      return add(group);
-    case Move::Update:
-    case Move::UpdateBroken:
-      return update(group, move == Move::UpdateBroken);
-    case Move::RemoveUpdated:
-      return remove(group, weakest_of(group, true, true));
-    default:
-      return mark(group, weakest_of(group, false, true));
-  }
+  if (move == Move::Add) return add();
+  if (move == Move::RemoveUpdated) return remove(weakest_of(true, true));
+  if (move == Move::MarkOutdated) return mark(weakest_of(false, true));
+  return update(move == Move::UpdateBroken);
 }
 
-/// What the last pass made is there by now, and so is what was coming up by itself meanwhile.
-void GroupPlanner::settle(GroupState& group) {
-  const bool has_waited = group.paused || std::ranges::any_of(group.instances, &Instance::fresh);
-  group.paused = false;
-  for (Instance& instance : group.instances) {
+/// The instances of the last pass are Ready by now, and so are those that were starting meanwhile.
+void GroupUpdater::settle() {
+  const bool has_waited = std::exchange(group_.paused, false) ||
+                          std::ranges::any_of(group_.instances, &Instance::fresh);
+  for (Instance& instance : group_.instances) {
     LivePod& pod = instance.pod;
-    const bool comes =
-        instance.fresh ||
-        (has_waited && stuck_because(pod, pod.not_ready_since, input_.options).empty());
-    instance.fresh = false;
-    if (!comes) continue;
-    pod.ready = true;
-    pod.running = true;
+    const bool has_started =
+        has_waited && stuck_because(pod, pod.not_ready_since, input_.options).empty();
+    if (std::exchange(instance.fresh, false) || has_started) pod.ready = pod.running = true;
   }
 }
 
-/// A Ready instance that is not so for long enough holds the whole group back. True: it was waited.
-bool GroupPlanner::wait_until_available(GroupState& group) {
-  if (group.waited || group.wished == nullptr || !changes(group)) return false;
-  group.waited = true;
-  const std::int64_t wanted = input_.desired.min_ready_s[index_of(group.component)];
-  const std::size_t before = out_.steps.size();
-  for (const Instance& instance : group.instances) {
+/// An instance that has not been Ready for minReadySeconds holds the whole group back. Returns true
+/// if that adds a wait.
+bool GroupUpdater::wait_until_available() {
+  if (group_.waited || group_.desired == nullptr || !has_work()) return false;
+  group_.waited = true;
+  const std::int64_t required = min_ready_s();
+  const std::size_t before = journal_.steps().size();
+  for (const Instance& instance : group_.instances) {
     const LivePod& pod = instance.pod;
     if (!pod.ready || !pod.ready_since || instance.marked) continue;
     const std::int64_t ready_for = input_.options.now - *pod.ready_since;
-    if (ready_for >= wanted) continue;
-    Line step = make(Action::Wait, group, pod.name, "ready", "ROLLING_CONTINUES",
-                     fmt::format("it is Ready for {} s; nothing is done to the group before {} s",
-                                 ready_for, wanted));
+    if (ready_for >= required) continue;
+    Line& step = emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
+                      fmt::format("it is Ready for {} s; nothing is done to the group before {} s",
+                                  ready_for, required),
+                      "ready");
     step.until_ready = true;
-    step.waits.push_back(wait_for(fmt::format("{} is Ready for {} s", pod.name, wanted),
-                                  fmt::format("{} s", wanted), fmt::format("{} s", ready_for),
-                                  wanted - ready_for));
-    emit(group, std::move(step));
+    step.waits = {wait_for(fmt::format("{} is Ready for {} s", pod.name, required),
+                           fmt::format("{} s", required), fmt::format("{} s", ready_for),
+                           required - ready_for)};
   }
-  return out_.steps.size() > before;
+  return journal_.steps().size() > before;
 }
 
-/// The pass ends here. What it made will come; an instance that was broken before holds the group.
-GroupPlanner::Going GroupPlanner::wait_for_broken(GroupState& group, std::size_t first) {
-  // Whether anything is left to wait for shows in the next pass.
-  if (out_.steps.size() > first) {
-    group.paused = true;
-    tell_dangers(group, first);
+/// Ends the pass, whose steps start at index `first`. A pass without steps waits for the instances
+/// that were already broken.
+bool GroupUpdater::wait_for_broken(std::size_t first) {
+  if (journal_.steps().size() > first) {
+    group_.paused = true;
+    warn_about_removals(first);
     return true;
   }
-  for (Instance& instance : group.instances) {
+  for (Instance& instance : group_.instances) {
     LivePod& pod = instance.pod;
-    if (pod.ready || !pod.updated || instance.marked || instance.offline) continue;
-    const std::string stuck = stuck_because(pod, pod.not_ready_since, input_.options);
-    if (!stuck.empty() && !input_.options.assume_healthy) {
-      const GroupCounts counts = counts_of(group);
-      return block(group, pod.name, "B-UPGRADED-NOT-WELL",
-                   counts.outdated == 0
-                       ? "every instance must be Ready before the group is done"
-                       : fmt::format("more than {} instances must be available before one is taken "
-                                     "away",
-                                     counts.minimum()),
-                   stuck);
+    if (pod.ready || !pod.updated || is_leaving(instance)) continue;
+    const std::string cause = stuck_because(pod, pod.not_ready_since, input_.options);
+    if (!cause.empty() && !input_.options.assume_healthy) {
+      const GroupCounts counts = counts_of(group_);
+      return journal_.block(
+          on(pod.name),
+          {"B-UPGRADED-NOT-WELL",
+           counts.outdated == 0
+               ? "every instance must be Ready before the group is done"
+               : fmt::format("more than {} instances must be available before one is taken away",
+                             counts.minimum()),
+           cause});
     }
-    Line step = make(Action::Wait, group, pod.name, "ready", "ROLLING_CONTINUES",
-                     stuck.empty() ? "it is not Ready yet, and nothing is taken away meanwhile"
-                                   : fmt::format("taken as passing by itself: {}", stuck));
+    Line& step = emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
+                      cause.empty() ? "it is not Ready yet, and nothing is taken away meanwhile"
+                                    : fmt::format("taken as passing by itself: {}", cause),
+                      "ready");
     step.until_ready = true;
-    step.waits.push_back(wait_for(fmt::format("{} is Ready", pod.name)));
-    step.commands.push_back({CommandUse::Watch, watch_of(group, pod.name)});
-    emit(group, std::move(step));
-    pod.ready = true;
-    pod.running = true;
-  }
-  tell_dangers(group, first);
-  return true;
-}
-
-/// All is as wished: what was marked goes, and a group that is no longer wished with it.
-GroupPlanner::Going GroupPlanner::finish(GroupState& group, std::size_t first) {
-  const auto leaves = [](const Instance& i) { return i.marked || i.offline; };
-  for (;;) {
-    const auto next = std::ranges::find_if(group.instances, leaves);
-    if (next == group.instances.end()) break;
-    if (!remove(group, static_cast<std::size_t>(next - group.instances.begin()))) return false;
-  }
-  tell_dangers(group, first);
-  group.done = true;
-  if (group.wished == nullptr) {
-    emit(group,
-         make(Action::DeleteStatefulSet, group, group.live->statefulset, "-", "SET_REMOVED",
-              "the group is no longer wished and has no instances; its services go with it"));
+    step.waits = {wait_for(fmt::format("{} is Ready", pod.name))};
+    step.commands = {watch(pod.name)};
+    pod.ready = pod.running = true;
   }
   return true;
 }
 
-/// Members or stores that leave in one pass, with what that leaves.
-void GroupPlanner::tell_dangers(const GroupState& group, std::size_t first) {
-  const Component c = group.component;
-  std::vector<int> leaving;
-  for (std::size_t i = first; i < out_.steps.size(); ++i) {
-    if (out_.steps[i].action == Action::ScaleIn && out_.steps[i].set == group.spec().name)
-      leaving.push_back(static_cast<int>(i) + 1);
+/// Deletes the marked instances, and then the group if it is no longer desired.
+bool GroupUpdater::finish(std::size_t first) {
+  for (std::size_t i = 0; i < group_.instances.size();) {
+    if (!is_leaving(group_.instances[i])) {
+      ++i;
+    } else if (!remove(i)) {
+      return false;
+    }
   }
-  const auto k = static_cast<std::int64_t>(leaving.size());
-  if (k < 2 || c == Component::Tidb) return;
-  std::string text;
-  if (c == Component::Pd) {
-    const auto after = static_cast<std::int64_t>(live_.members.size());
-    const std::int64_t before = after + k;
-    text = fmt::format(
-        "{} PD members leave in one pass, {} -> {}: {} of {} make the majority, and {} would stay "
-        "if all of them went before PD has let go of them; {}",
-        k, before, after, before / 2 + 1, before, after,
-        after < 3 ? "what stays survives no loss"
-                  : fmt::format("{} of {} are needed then", after / 2 + 1, after));
-  } else {
-    const std::int64_t up = live_.up_stores();
-    text = fmt::format(
-        "{} stores go offline in one pass, {} Up stores -> {}, with {} copies of each "
-        "region: up to {} copies of a region are on stores that leave at the same time",
-        k, up + k, up, input_.max_replicas, std::min(k, input_.max_replicas));
+  warn_about_removals(first);
+  group_.done = true;
+  if (group_.desired == nullptr)
+    emit(Action::DeleteStatefulSet, on(group_.live->statefulset), "SET_REMOVED",
+         "the group is no longer wished and has no instances; its services go with it");
+  return true;
+}
+
+void GroupUpdater::warn_about_removals(std::size_t first) {
+  std::vector<int> removals;
+  for (std::size_t i = first; i < journal_.steps().size(); ++i) {
+    if (journal_.steps()[i].action == Action::ScaleIn) removals.push_back(static_cast<int>(i) + 1);
   }
-  out_.warnings.push_back({"W-LEAVE-TOGETHER",
-                           severity_of("W-LEAVE-TOGETHER"),
-                           std::move(text),
-                           std::move(leaving),
-                           {"", group.spec().statefulset, ""}});
+  std::string danger = removals.size() < 2 ? "" : rules_.danger_of_removing(std::ssize(removals));
+  if (danger.empty()) return;
+  journal_.outcome.warnings.push_back({"W-LEAVE-TOGETHER",
+                                       Severity::Danger,
+                                       std::move(danger),
+                                       std::move(removals),
+                                       {"", group_.spec().statefulset, ""}});
 }
 
 }  // namespace ballast::tidb

@@ -34,8 +34,8 @@ GroupCounts counts_of(const GroupState& group) {
     }
   }
   result.desired = group.target();
-  if (group.restarts && group.wished != nullptr) {
-    result.surge = group.wished->max_surge;
+  if (group.surges && group.desired != nullptr) {
+    result.surge = std::max<std::int64_t>(1, group.desired->max_surge);
     result.most_unavailable = 0;
   }
   return result;

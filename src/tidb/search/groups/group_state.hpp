@@ -25,24 +25,23 @@ struct Instance {
 
 /// One group while the plan goes on.
 struct GroupState {
-  Component component = Component::Pd;
-  const SetSpec* wished = nullptr;  // nullptr: it is deleted
-  const LiveSet* live = nullptr;    // nullptr: it is new
+  Component component{};
+  const SetSpec* desired = nullptr;  // nullptr: it is deleted
+  const LiveSet* live = nullptr;     // nullptr: it is new
   std::vector<Instance> instances;
   std::vector<Capacity::Placed> placed;  // nodes of the additions to come, by key
   std::vector<std::size_t> turns;        // topologies of the additions to come
   std::vector<std::string> fields;       // that change and restart instances, sorted
   int start = 1;                         // phase in which its turn comes
-  int end = 0;                           // phase of its last step; 0: none yet
-  bool told = false;                     // its objects or its new template are written
+  bool begun = false;                    // its objects or its new template are written
   bool done = false;
-  bool gated = false;     // its turn never comes
-  bool paused = false;    // the last pass ended for want of available instances
-  bool waited = false;    // for instances that were Ready only since a moment
-  bool restarts = false;  // TiDB: a roll-out goes on, with surge instead of unavailability
+  bool gated = false;   // its turn never comes
+  bool paused = false;  // the last pass ended for want of available instances
+  bool waited = false;  // for instances that were Ready only since a moment
+  bool surges = false;  // the rollout adds an instance instead of making one unavailable
 
-  const SetSpec& spec() const { return wished != nullptr ? *wished : live->spec; }
-  std::int64_t target() const { return wished != nullptr ? wished->replicas : 0; }
+  const SetSpec& spec() const { return desired != nullptr ? *desired : live->spec; }
+  std::int64_t target() const { return desired != nullptr ? desired->replicas : 0; }
   /// Those that exist, those that are to leave among them.
   std::int64_t existing() const { return static_cast<std::int64_t>(instances.size()); }
 };

@@ -2,306 +2,223 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/search/basis/changes.hpp"
-#include "ballast/tidb/search/basis/end_state.hpp"
 #include "ballast/tidb/search/placement/group_spread.hpp"
-#include "group_planner.hpp"
-
-#include <fmt/format.h>
-
+#include "group_updater.hpp"
 #include <algorithm>
+#include <cassert>
 
 namespace ballast::tidb {
 
-Line GroupPlanner::make(Action action, const GroupState& group, std::string object,
-                        std::string detail, std::string code, std::string reason) {
-  Line step;
-  step.action = action;
-  step.component = group.component;
-  step.set = group.spec().name;
-  step.object = std::move(object);
-  step.detail = std::move(detail);
-  step.reason_code = std::move(code);
-  step.reason = std::move(reason);
-  step.bytes = 0;
-  return step;
+/// Watches the pod if its name is known, and otherwise all pods of the group.
+plan::Command GroupUpdater::watch(const std::string& pod) const {
+  if (!pod.ends_with('?')) return watch_pod(pod);
+  return kubectl(CommandUse::Watch,
+                 "get pod -l pingcap.com/group={},pingcap.com/component={} -o wide",
+                 group_.spec().name, row_.name);
 }
 
-void GroupPlanner::emit(GroupState& group, Line step) {
-  step.phase = phase_;
-  group.end = phase_;
-  out_.steps.push_back(std::move(step));
+InstanceRef GroupUpdater::refer_to(const Instance& instance) const {
+  InstanceRef ref{group_.spec(), instance.pod.name, {}};
+  for (const Instance& other : group_.instances) {
+    if (other.marked && !other.offline && &other != &instance) ref.marked.push_back(other.pod.name);
+  }
+  return ref;
 }
 
-void GroupPlanner::warn(std::string code, std::string subject, std::string text) {
-  add_warning(out_, std::move(code), std::move(subject), std::move(text));
-}
-
-/// The pod where its name is known, else all pods of the group.
-std::string GroupPlanner::watch_of(const GroupState& group, const std::string& pod) const {
-  if (!pod.ends_with('?')) return kubectl(fmt::format("get pod {} -o wide", pod));
-  return kubectl(fmt::format("get pod -l pingcap.com/group={},pingcap.com/component={} -o wide",
-                             group.spec().name, name_of(group.component)));
-}
-
-Instance GroupPlanner::fresh(GroupState& group) {
+Instance GroupUpdater::new_instance() {
   Instance instance;
-  instance.pod.name = fmt::format("{}-??????", group.spec().statefulset);
-  if (!group.placed.empty()) {
-    instance.key = group.placed.front().pod;
-    instance.pod.node = group.placed.front().node;
-    group.placed.erase(group.placed.begin());
+  instance.pod.name = fmt::format("{}-??????", group_.spec().statefulset);
+  if (!group_.placed.empty()) {
+    instance.key = group_.placed.front().pod;
+    instance.pod.node = group_.placed.front().node;
+    group_.placed.erase(group_.placed.begin());
   }
-  if (!group.turns.empty()) {
-    instance.topology = group.turns.front();
-    group.turns.erase(group.turns.begin());
+  if (!group_.turns.empty()) {
+    instance.topology = group_.turns.front();
+    group_.turns.erase(group_.turns.begin());
   }
-  if (group.component == Component::Tikv) {
-    Store store;
-    store.pod = instance.pod.name;
-    live_.stores.push_back(std::move(store));
-  }
-  if (group.component == Component::Pd) {
-    Member member;
-    member.name = instance.pod.name;
-    live_.members.push_back(std::move(member));
-  }
+  // All new instances share one placeholder name, so each adds an entry even if one exists.
+  if (row_.membership == Membership::PdMember)
+    live_.members.emplace_back().name = instance.pod.name;
+  if (row_.is_store()) live_.add_store(component_, instance.pod.name);
   return instance;
 }
 
-void GroupPlanner::create(GroupState& group) {
-  const SetSpec& spec = *group.wished;
+void GroupUpdater::create() {
+  const SetSpec& spec = *group_.desired;
   const std::string code = input_.live.exists ? "NEW_SET" : "NEW_CLUSTER";
-  if (group.component != Component::Tikv) {
-    emit(group, make(Action::CreateService, group, spec.statefulset, "-", code,
-                     "clients reach the group through it"));
-  }
-  emit(group, make(Action::CreateService, group, spec.statefulset + "-peer", "-", code,
-                   "headless, gives the instances their names"));
-  emit(group, make(Action::CreateConfigMap, group, spec.statefulset, "-", code,
-                   "one per instance, from the group's config"));
-  const bool first = group.component == Component::Pd && !spec.bootstrapped && !input_.live.exists;
-  Line step = make(Action::CreateStatefulSet, group, spec.statefulset,
-                   fmt::format("replicas {}", spec.replicas), code,
-                   first ? "starts a new PD cluster with its replicas as initial number"
-                         : "instances are created and join");
+  if (row_.group_has_client_service)
+    emit(Action::CreateService, on(spec.statefulset), code, "clients reach the group through it");
+  emit(Action::CreateService, on(spec.statefulset + "-peer"), code,
+       "headless, gives the instances their names");
+  emit(Action::CreateConfigMap, on(spec.statefulset), code,
+       "one per instance, from the group's config");
+  const bool bootstraps =
+      row_.membership == Membership::PdMember && !spec.bootstrapped && !input_.live.exists;
+  Line& step = emit(Action::CreateStatefulSet, on(spec.statefulset), code,
+                    bootstraps ? "starts a new PD cluster with its replicas as initial number"
+                               : "instances are created and join",
+                    fmt::format("replicas {}", spec.replicas));
   step.count = spec.replicas;
-  if (spec.replicas > 0)
-    step.waits.push_back(wait_for(fmt::format("every instance of {} is Ready", spec.statefulset)));
-  for (const Capacity::Placed& one : group.placed) {
-    step.placements.push_back(fmt::format("{}-?????? on {}{}", spec.statefulset, one.node,
-                                          one.volume.empty() ? "" : ", volume " + one.volume));
+  for (const Capacity::Placed& pod : group_.placed)
+    step.placements.push_back(fmt::format("{}-?????? on {}{}", spec.statefulset, pod.node,
+                                          pod.volume.empty() ? "" : ", volume " + pod.volume));
+  step.commands = {watch("?")};
+  for (std::int64_t i = 0; i < spec.replicas; ++i) group_.instances.push_back(new_instance());
+  if (spec.replicas > 0) {
+    step.waits = {wait_for(fmt::format("every instance of {} is Ready", spec.statefulset))};
+    if (!spec.spread.empty())
+      step.substeps = {fmt::format("spread by weight: {}", counts_text(spec.spread, spread_of()))};
   }
-  step.commands.push_back({CommandUse::Watch, watch_of(group, "?")});
-  const std::size_t at = out_.steps.size();
-  emit(group, std::move(step));
-  for (std::int64_t i = 0; i < spec.replicas; ++i) group.instances.push_back(fresh(group));
-  if (spec.replicas > 0 && !spec.spread.empty()) {
-    out_.steps[at].substeps.push_back(
-        fmt::format("spread by weight: {}", counts_text(spec.spread, spread_of(group))));
-  }
-  group.done = true;
+  group_.done = true;
 }
 
-void GroupPlanner::update_template(GroupState& group) {
-  Line step = make(Action::UpdateTemplate, group, group.spec().statefulset,
-                   fmt::format("fields {}", join(group.fields, ",")), "TEMPLATE_CHANGED",
-                   "a new revision of the group; instances follow one by one");
-  step.changes = template_changes(group.live->spec, group.spec(), Form::Groups);
-  if (group.start > 1) {
-    step.waits.push_back(
-        wait_for(group.component == Component::Tikv
-                     ? "PD and TiFlash are at the new version, healthy and up to date"
-                     : "PD, TiFlash and TiKV are at the new version, healthy and up to date"));
+void GroupUpdater::update_template() {
+  Line& step = emit(Action::UpdateTemplate, on(group_.spec().statefulset), "TEMPLATE_CHANGED",
+                    "a new revision of the group; instances follow one by one",
+                    fmt::format("fields {}", join(group_.fields, ",")));
+  step.changes = template_changes(group_.live->spec, group_.spec(), Form::Groups);
+  step.commands = {kubectl(CommandUse::Watch, "get {}group {}", row_.name, group_.spec().name)};
+  if (group_.start == 1) return;
+  std::vector<std::string> titles;
+  for (const ComponentRow& other : kComponentTable) {
+    const bool is_named =
+        other.membership != Membership::None || !input_.desired.of(other.component).empty();
+    if (is_named && row_.group_upgrades_after.contains(other.component))
+      titles.emplace_back(other.title);
   }
-  step.commands.push_back(
-      {CommandUse::Watch,
-       kubectl(fmt::format("get {}group {}", name_of(group.component), group.spec().name))});
-  emit(group, std::move(step));
+  assert(!titles.empty());
+  const std::string last = titles.back();
+  titles.pop_back();
+  const std::string subject =
+      titles.empty() ? last + " is" : fmt::format("{} and {} are", join(titles, ", "), last);
+  step.waits = {wait_for(subject + " at the new version, healthy and up to date")};
 }
 
-/// Content that is reloaded in place.
-void GroupPlanner::update_config(GroupState& group) {
-  if (group.wished->config_rollout || group.live->spec.config_rollout) return;
-  if (differing(group.live->spec.config, group.wished->config).empty()) return;
-  Line step = make(Action::UpdateConfigMap, group, group.spec().statefulset, "-",
-                   "TEMPLATE_CHANGED", "config is reloaded without a restart");
-  step.changes = config_changes(group.live->spec, *group.wished, Form::Groups);
-  emit(group, std::move(step));
-}
-
-void GroupPlanner::expand(GroupState& group) {
-  const auto& now = group.live->spec.storage_bytes;
-  const auto& then = group.wished->storage_bytes;
-  if (!now || !then || *now == *then) return;
-  const std::string change =
-      fmt::format("{}->{}", kube::format_bytes(*now), kube::format_bytes(*then));
-  if (*then < *now) {
-    warn("W-STORAGE-SHRINK", group.spec().statefulset,
-         fmt::format("storage {} is refused, nothing changes; the other way: a new group with the "
-                     "wished storage, then drain the old one",
-                     change));
+void GroupUpdater::update_config() {
+  const SetSpec& before = group_.live->spec;
+  if (group_.desired->config_rollout || before.config_rollout ||
+      before.config == group_.desired->config)
     return;
+  emit(Action::UpdateConfigMap, on(group_.spec().statefulset), "TEMPLATE_CHANGED",
+       "config is reloaded without a restart")
+      .changes = config_changes(before, *group_.desired, Form::Groups);
+}
+
+void GroupUpdater::expand() {
+  const auto& before = group_.live->spec.storage_bytes;
+  const auto& after = group_.desired->storage_bytes;
+  if (!before || !after || before == after) return;
+  const std::string change =
+      fmt::format("{}->{}", kube::format_bytes(*before), kube::format_bytes(*after));
+  if (after < before) {
+    return journal_.warn("W-STORAGE-SHRINK", group_.spec().statefulset,
+                         fmt::format("storage {} is refused, nothing changes; the other way: a new "
+                                     "group with the wished storage, then drain the old one",
+                                     change));
   }
-  for (const Instance& instance : group.instances) {
+  for (const Instance& instance : group_.instances) {
     const std::string claim = claim_name("data", instance.pod.name);
-    Line step = make(Action::ExpandVolume, group, claim, change, "STORAGE_RAISED",
-                     "the claim is enlarged in place, where its StorageClass allows it");
-    step.changes = {{claim + ".spec.resources.requests.storage", kube::format_bytes(*now),
-                     kube::format_bytes(*then)}};
-    if (!claim.ends_with('?'))
-      step.commands.push_back({CommandUse::Watch, kubectl("get pvc " + claim)});
-    emit(group, std::move(step));
+    Line& step = emit(Action::ExpandVolume, on(claim), "STORAGE_RAISED",
+                      "the claim is enlarged in place, where its StorageClass allows it", change);
+    step.changes = {{claim + ".spec.resources.requests.storage", kube::format_bytes(*before),
+                     kube::format_bytes(*after)}};
+    if (!claim.ends_with('?')) step.commands = {kubectl(CommandUse::Watch, "get pvc {}", claim)};
   }
 }
 
-GroupPlanner::Going GroupPlanner::add(GroupState& group) {
-  // A store on its way out comes back before a new one is made.
-  const auto leaving = std::ranges::find_if(group.instances, &Instance::offline);
-  if (leaving != group.instances.end()) {
+bool GroupUpdater::add() {
+  const std::int64_t count = group_.existing();
+  // The operator cancels the removal of a store before it creates a new instance.
+  if (const auto leaving = std::ranges::find_if(group_.instances, &Instance::offline);
+      leaving != group_.instances.end()) {
     leaving->offline = false;
-    leaving->pod.updated = true;
-    leaving->fresh = true;
-    Line step = make(Action::ScaleOut, group, leaving->pod.name, "offline taken back",
-                     "REPLICAS_RAISED", "its store has not left yet: the removal is taken back");
-    step.replicas_before = step.replicas_after = group.existing();
-    step.substeps.emplace_back("set spec.offline: false on the instance");
-    step.commands.push_back({CommandUse::Watch, watch_of(group, step.object)});
-    if (Store* store = store_of(group, *leaving)) store->state = StoreState::Up;
-    emit(group, std::move(step));
+    leaving->pod.updated = leaving->fresh = true;
+    Line& step =
+        emit(Action::ScaleOut, on(leaving->pod.name), "REPLICAS_RAISED",
+             "its store has not left yet: the removal is taken back", "offline taken back");
+    step.replicas_before = step.replicas_after = count;
+    step.substeps = {"set spec.offline: false on the instance"};
+    step.commands = {watch(step.object)};
+    live_.store_of(component_, step.object)->state = StoreState::Up;
     return true;
   }
-  if (group.placed.empty() && group.turns.empty() && !place(group, 1)) return false;
-  const std::int64_t count = group.existing();
-  const GroupCounts counts = counts_of(group);
-  const bool surges = counts.outdated > 0 && counts.actual() >= group.target();
-  Instance instance = fresh(group);
+  if (group_.placed.empty() && group_.turns.empty() && !place(1)) return false;
+  const GroupCounts counts = counts_of(group_);
+  const bool surges = counts.outdated > 0 && counts.actual() >= group_.target();
+  Instance& instance = group_.instances.emplace_back(new_instance());
   instance.fresh = true;
-  Line step = make(
-      Action::ScaleOut, group, instance.pod.name, fmt::format("replicas {}->{}", count, count + 1),
-      surges ? "TEMPLATE_CHANGED" : "REPLICAS_RAISED",
-      surges ? "the surge of the roll-out: one more instance until it is done"
-             : "one instance more, on the newest template; all new ones are created at once");
+  Line& step =
+      emit(Action::ScaleOut, on(instance.pod.name), surges ? "TEMPLATE_CHANGED" : "REPLICAS_RAISED",
+           surges ? "the surge of the roll-out: one more instance until it is done"
+                  : "one instance more, on the newest template; all new ones are created at once",
+           fmt::format("replicas {}->{}", count, count + 1));
   step.replicas_before = count;
   step.replicas_after = count + 1;
   if (instance.topology) {
-    std::vector<std::int64_t> spread = spread_of(group);
-    ++spread[*instance.topology];
-    step.substeps.push_back(fmt::format("comes to {}, then: {}",
-                                        name_of(group.spec().spread[*instance.topology]),
-                                        counts_text(group.spec().spread, spread)));
+    const std::vector<Topology>& spread = group_.spec().spread;
+    step.substeps = {fmt::format("comes to {}, then: {}", name_of(spread[*instance.topology]),
+                                 counts_text(spread, spread_of()))};
   }
-  step.waits.push_back(wait_for("the new instance is Ready", "", "",
-                                input_.desired.min_ready_s[index_of(group.component)]));
-  step.commands.push_back({CommandUse::Watch, watch_of(group, instance.pod.name)});
-  emit(group, std::move(step));
-  group.instances.push_back(std::move(instance));
+  step.waits = {ready_wait("the new instance is Ready")};
+  step.commands = {watch(step.object)};
   return true;
 }
 
-/// Outdated and one too many: it goes when the roll-out is done.
-GroupPlanner::Going GroupPlanner::mark(GroupState& group, std::size_t index) {
-  Instance& instance = group.instances[index];
-  const Component c = group.component;
-  if (c == Component::Tikv && !may_remove_store(group, instance)) return false;
-  if (c == Component::Pd && !may_remove_member(group, instance)) return false;
+/// An outdated surplus instance is deleted only when the rollout is done.
+bool GroupUpdater::mark(std::size_t index) {
+  Instance& instance = group_.instances[index];
+  if (!rules_.may_remove_instance(refer_to(instance))) return false;
   took_available_ = instance.pod.running;
   instance.marked = true;
-  Line step = make(Action::MarkInstance, group, instance.pod.name, "-",
-                   group.live->replicas <= group.target() ? "TEMPLATE_CHANGED" : "REPLICAS_LOWERED",
-                   "one too many and outdated: marked now, deleted when the roll-out is done");
-  step.substeps.emplace_back("annotate the instance with core.pingcap.com/defer-delete");
-  step.commands.push_back({CommandUse::Watch, watch_of(group, instance.pod.name)});
-  emit(group, std::move(step));
+  Line& step =
+      emit(Action::MarkInstance, on(instance.pod.name),
+           group_.live->replicas <= group_.target() ? "TEMPLATE_CHANGED" : "REPLICAS_LOWERED",
+           "one too many and outdated: marked now, deleted when the roll-out is done");
+  step.substeps = {"annotate the instance with core.pingcap.com/defer-delete"};
+  step.commands = {watch(step.object)};
   return true;
 }
 
-void GroupPlanner::drain(const GroupState& group, const Instance& instance, Line& step) {
-  const Store* known = live_.store_of(instance.pod.name);
-  if (known != nullptr && known->state == StoreState::Tombstone) {
-    step.substeps.emplace_back("delete the instance and its claims, for its store is gone");
-    return;
-  }
-  Store* store = store_of(group, instance);
-  const bool offline = store != nullptr && store->state == StoreState::Offline;
-  if (!offline) step.substeps.emplace_back("set spec.offline: true on the instance");
-  step.substeps.emplace_back(
-      "wait until its store is Removed (reversible until then by raising replicas)");
-  step.substeps.emplace_back("delete the instance and its claims");
-  step.bytes =
-      store != nullptr && store->pod == instance.pod.name ? store->used_bytes : std::nullopt;
-  if (store != nullptr) store->state = StoreState::Tombstone;
-}
-
-GroupPlanner::Going GroupPlanner::remove(GroupState& group, std::size_t index) {
-  const Component c = group.component;
-  const Instance instance = group.instances[index];
+bool GroupUpdater::remove(std::size_t index) {
+  const Instance& instance = group_.instances[index];
+  const InstanceRef ref = refer_to(instance);
   took_available_ = instance.pod.ready && !instance.fresh;
-  if (c == Component::Tikv && !may_remove_store(group, instance)) return false;
-  if (c == Component::Pd && !may_remove_member(group, instance)) return false;
-  const std::int64_t total = group.existing();
-  const bool surge =
-      group.wished != nullptr && instance.marked && group.live->replicas <= group.target();
-  Line step = make(Action::ScaleIn, group, instance.pod.name,
-                   fmt::format("replicas {}->{}", total, total - 1),
-                   group.wished == nullptr ? "SET_REMOVED"
-                   : surge                 ? "TEMPLATE_CHANGED"
-                                           : "REPLICAS_LOWERED",
-                   instance.marked    ? "marked before; the roll-out is done"
-                   : instance.offline ? "its store is offline already"
-                                      : "weakest instance first: fullest topology, not leader, not "
-                                        "running, not Ready; all that leave go at once");
-  step.replicas_before = total;
-  step.replicas_after = total - 1;
-  if (c == Component::Tikv) drain(group, instance, step);
-  if (c == Component::Pd) {
-    step.substeps = {"if it is leader: transfer to the peer healthy longest", "delete the member"};
-    if (const Member* member = member_of(group, instance)) {
-      if (live_.leader == member->name) live_.leader.clear();
-      live_.members.erase(live_.members.begin() + (member - live_.members.data()));
-    }
-  }
+  if (!rules_.may_remove_instance(ref)) return false;
+  const std::int64_t count = group_.existing();
+  const bool was_surge = instance.marked && group_.live->replicas <= group_.target();
+  Line& step = emit(Action::ScaleIn, on(instance.pod.name),
+                    group_.desired == nullptr ? "SET_REMOVED"
+                    : was_surge               ? "TEMPLATE_CHANGED"
+                                              : "REPLICAS_LOWERED",
+                    instance.marked    ? "marked before; the roll-out is done"
+                    : instance.offline ? "its store is offline already"
+                                       : "weakest instance first: fullest topology, not leader, "
+                                         "not running, not Ready; all that leave go at once",
+                    fmt::format("replicas {}->{}", count, count - 1));
+  step.replicas_before = count;
+  step.replicas_after = count - 1;
+  rules_.remove_instance(ref, step);
   step.waits.push_back(wait_for("the instance is gone"));
-  step.commands.push_back({CommandUse::Watch, watch_of(group, instance.pod.name)});
-  capacity_.remove(instance.pod.name);
-  capacity_.remove(instance.key);
-  emit(group, std::move(step));
-  group.instances.erase(group.instances.begin() + static_cast<std::ptrdiff_t>(index));
+  step.commands.push_back(watch(step.object));
+  simulation_.capacity.remove(instance.pod.name);
+  simulation_.capacity.remove(instance.key);
+  group_.instances.erase(group_.instances.begin() + static_cast<std::ptrdiff_t>(index));
   return true;
 }
 
-GroupPlanner::Going GroupPlanner::update(GroupState& group, bool broken) {
-  const Component c = group.component;
-  Instance& instance = group.instances[weakest_of(group, false, false)];
-  if (c == Component::Pd && !may_restart_member(group, instance)) return false;
-  Line step = make(Action::RestartPod, group, instance.pod.name, "-",
-                   group.fields.empty() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
-                   broken ? "outdated and not running: updated at once"
-                          : "outdated; updated in place, those that are not well first");
-  if (c == Component::Pd) {
-    step.substeps.emplace_back("if it is leader: transfer to the peer healthy longest");
-    if (Member* member = member_of(group, instance)) member->healthy = true;
-    if (live_.leader == instance.pod.name) live_.leader.clear();
-  }
-  if (c == Component::Tikv) {
-    step.substeps.emplace_back("wait until no other store is down");
-    step.substeps.emplace_back("evict its leaders");
-    for (const Store& store : live_.stores) {
-      if (store.tiflash || store.pod == instance.pod.name || store.state != StoreState::Down)
-        continue;
-      step.waits.push_back(wait_for("no store is down", "no store down",
-                                    fmt::format("store {} of {} is Down", store.id, store.pod)));
-    }
-    if (Store* store = store_of(group, instance);
-        store != nullptr && store->state != StoreState::Offline)
-      store->state = StoreState::Up;
-  }
-  step.waits.push_back(
-      wait_for("the instance is Ready", "", "", input_.desired.min_ready_s[index_of(c)]));
-  step.commands.push_back({CommandUse::Watch, watch_of(group, instance.pod.name)});
-  step.node = capacity_.node_of(instance.pod.name);
-  emit(group, std::move(step));
-  instance.pod.updated = true;
-  instance.fresh = true;
+bool GroupUpdater::update(bool broken) {
+  Instance& instance = group_.instances[weakest_of(false, false)];
+  Line step = make_step(Action::RestartPod, on(instance.pod.name),
+                        group_.fields.empty() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
+                        broken ? "outdated and not running: updated at once"
+                               : "outdated; updated in place, those that are not well first");
+  if (!rules_.restart_instance(refer_to(instance), step)) return false;
+  step.waits.push_back(ready_wait("the instance is Ready"));
+  step.commands.push_back(watch(step.object));
+  step.node = simulation_.capacity.node_of(step.object);
+  journal_.emit(std::move(step));
+  instance.pod.updated = instance.fresh = true;
   return true;
 }
 

@@ -72,7 +72,7 @@ Capacity::Capacity(const Input& input)
       if (pod->name_space == namespace_) given.emplace(pod->name, pod.get());
     }
   }
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const LiveSet& set : input.live.of(c)) {
       for (const LivePod& pod : set.pods) {
         const auto found = given.find(pod.name);
@@ -124,8 +124,10 @@ kube::PodRules Capacity::running_pod(const LiveSet& set, const LivePod& pod,
 
 kube::SchedulingPolicy Capacity::policy_for(const SetSpec& set, std::int64_t total) const {
   if (set.placement.scheduler != "tidb-scheduler") return {};
-  // tidb-scheduler has no rule for TiDB pods.
-  if (set.component == Component::Tidb) return {"", [](const auto&, const auto&, auto&) {}};
+  // tidb-scheduler has rules only for PD and TiKV pods.
+  if (const Membership kind = row_of(set.component).membership;
+      kind != Membership::PdMember && kind != Membership::TikvStore)
+    return {"", [](const auto&, const auto&, auto&) {}};
   return {"", HighAvailabilityRule{set.component, topology_key_, total, profile_ == Profile::V10},
           fmt::format("at the limit of {} pods per topology for {} in all", name_of(set.component),
                       total)};

@@ -41,7 +41,7 @@ void add_other_pods(const Live& live, const kube::SchedulingState& given,
   std::multimap<std::string_view, kube::PodPointer> details;
   for (const kube::PodPointer& pod : given.pods) details.emplace(pod->name, pod);
   // A cluster of the same name in another namespace has pods of the same names.
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const LiveSet& set : live.of(c)) {
       for (const LivePod& pod : set.pods) {
         const auto [first, last] = details.equal_range(pod.name);

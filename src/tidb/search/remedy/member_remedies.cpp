@@ -107,7 +107,10 @@ void member_remedies(Candidates& into, const Input& input, const Line& block) {
   if (code == "B-PD-CHECK") check(into, input);
   if (code == "B-NOT-SYNCED") {
     into.add("give fresh data of PD with --pd; else wait until the operator has synced", {}, {}, {},
-             [](Input& changed) { changed.live.synced = {}; });
+             [](Input& changed) {
+               changed.live.synced = {};
+               changed.live.optional_synced = {};
+             });
   }
 }
 

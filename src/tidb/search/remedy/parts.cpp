@@ -127,7 +127,7 @@ std::optional<std::int64_t> old_replicas(const Input& input, Component c, const 
     return std::max<std::int64_t>(0, live->replicas - records);
   }
   const SetSpec* before = input.current ? input.current->find(c, set) : nullptr;
-  if (before == nullptr || !input.live.suspended[index_of(c)]) return std::nullopt;
+  if (before == nullptr || !input.live.suspended_of(c)) return std::nullopt;
   return before->replicas;
 }
 

@@ -17,7 +17,7 @@ class Applier {
  public:
   explicit Applier(const Input& input)
       : result_(input), live_(result_.live), edit_(live_, input.options.profile != Profile::V2) {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (LiveSet& set : live_.of(c)) edit_.name_all(set);
     }
   }
@@ -99,14 +99,15 @@ class Applier {
 
   void services(const Line& step) {
     if (!result_.current) return;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (SetSpec& set : result_.current->of(c)) {
         const SetSpec* wished = result_.desired.find(c, set.name);
         const bool concerned = c == step.component && (step.set.empty() || step.set == set.name);
         if (wished != nullptr && concerned) set.service = wished->service;
       }
     }
-    if (step.component == Component::Pd) result_.current->services = result_.desired.services;
+    if (row_of(*step.component).membership == Membership::PdMember)
+      result_.current->services = result_.desired.services;
   }
 
   void create(const SetSpec& spec, const Line& step) {
@@ -123,22 +124,22 @@ class Applier {
       const std::string name =
           is_v2() ? set.statefulset + "-?" : pod_name(set.statefulset, ordinal);
       set.pods.push_back(edit_.fresh(set, name, ordinal));
-      if (live_.store_of(set.pods.back().name) == nullptr) edit_.join(c, set.pods.back().name);
+      if (live_.store_of(c, set.pods.back().name) == nullptr) edit_.join(c, set.pods.back().name);
     }
     set.replicas = step.count;
-    live_.suspended[index_of(c)] = false;
-    if (live_.phase[index_of(c)] == "Suspend") live_.phase[index_of(c)] = "Normal";
-    if (live_.synced[index_of(c)]) live_.synced[index_of(c)] = true;
+    live_.suspended_of(c) = false;
+    if (live_.phase_of(c) == "Suspend") live_.phase_of(c) = "Normal";
+    if (live_.synced_of(c)) live_.synced_of(c) = true;
     live_.of(c).push_back(std::move(set));
     // What was created is as wished.
     if (!result_.current) {
       result_.current = result_.desired;
-      for (auto& sets : result_.current->sets) sets.clear();
+      for (const Component other : kAllComponents) result_.current->of(other).clear();
     }
     auto& listed = result_.current->of(c);
     if (std::ranges::find(listed, spec.name, &SetSpec::name) == listed.end())
       listed.push_back(spec);
-    result_.current->given[index_of(c)] = true;
+    result_.current->given_of(c) = true;
   }
 
   void remove_set(LiveSet& set, const Line& step) {
@@ -152,15 +153,16 @@ class Applier {
     }
     all.erase(all.begin() + (&set - all.data()));
     if (step.reason_code == "SUSPENDED" && all.empty()) {
-      live_.suspended[index_of(c)] = true;
-      live_.phase[index_of(c)] = "Suspend";
+      live_.suspended_of(c) = true;
+      live_.phase_of(c) = "Suspend";
     }
   }
 
   void out(LiveSet& set, const SetSpec& wished, const Line& step) {
     if (is_v2()) {
       if (step.replicas_before == step.replicas_after) {  // an offline one taken back
-        if (Store* store = live_.store_of(step.object)) store->state = StoreState::Up;
+        if (Store* store = live_.store_of(set.component, step.object))
+          store->state = StoreState::Up;
         if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->updated = true;
         return;
       }
@@ -187,7 +189,8 @@ class Applier {
 
   /// A pass that scales writes the partition as it is without a roll-out.
   void hold_back(LiveSet& set) const {
-    if (result_.options.profile == Profile::V16 && set.partition)
+    if (result_.options.profile == Profile::V16 && set.partition &&
+        row_of(set.component).has_partition)
       set.partition = static_cast<std::int64_t>(set.pods.size() + set.spec.slots.size());
   }
 
@@ -195,7 +198,7 @@ class Applier {
     LivePod* pod = LiveEdit::instance(set, step.object, true);
     if (pod == nullptr) return;
     const std::string name = pod->name;
-    if (!is_v2()) {
+    if (!is_v2() && row_of(set.component).pvcs != PvcPolicy::Ignore) {
       for (const std::string& claim_template : set.spec.claim_templates)
         edit_.mark_claim(claim_name(claim_template, name), name);
     }
@@ -236,7 +239,7 @@ class Applier {
       if (pod.updated) pod.revision = set.update_revision;
       if (step.forced) edit_.make_well(set, pod);
     }
-    if (step.forced) live_.synced[index_of(Component::Pd)] = true;
+    if (step.forced) live_.synced_of(set.component) = true;
     current_as_running(set);
     LiveEdit::finish_rolling(set);
   }
@@ -261,7 +264,7 @@ class Applier {
     pod->evict_begin.reset();
     pod->evict_end.reset();
     pod->asked_eviction.clear();
-    if (set.component == Component::Pd) edit_.join(set.component, pod->name);
+    if (!row_of(set.component).is_store()) edit_.join(set.component, pod->name);
     edit_.make_well(set, *pod);
     if (step.partition) set.partition = step.partition;
     if (!step.leader.empty()) live_.leader = step.leader;
@@ -271,9 +274,9 @@ class Applier {
 
   void wait(const Line& step, LiveSet* set) {
     if (step.component) {
-      std::string& phase = live_.phase[index_of(*step.component)];
+      std::string& phase = live_.phase_of(*step.component);
       if (step.reason_code == "SUSPENDED") phase = "Normal";
-      auto& synced = live_.synced[index_of(*step.component)];
+      auto& synced = live_.synced_of(*step.component);
       if (synced) synced = true;
     }
     if (result_.options.assume_healthy) {
@@ -294,7 +297,7 @@ class Applier {
     if (came_to_be) edit_.make_well(*set, *pod);
     // Known for long enough by now not to have a store.
     if (!came_to_be) pod->created = result_.options.now - 1000;
-    Store* store = set->component == Component::Tikv ? live_.store_of(pod->name) : nullptr;
+    Store* store = live_.store_of(set->component, pod->name);
     if (store != nullptr && came_to_be) {
       store->leaders_before.reset();
       pod->evict_end.reset();
@@ -306,11 +309,11 @@ class Applier {
   void mark(LiveSet& set, const Line& step) {
     Failure failure;
     failure.pod = step.object;
-    const Member* member = set.component == Component::Pd ? live_.member_of(step.object) : nullptr;
+    const Member* member = live_.member_of(step.object);
     failure.id = member != nullptr ? member->id : step.store;
     failure.created = result_.options.now;
     set.failures.push_back(std::move(failure));
-    if (set.component == Component::Tikv && live_.failover_uid.empty())
+    if (row_of(set.component).membership == Membership::TikvStore && live_.failover_uid.empty())
       live_.failover_uid = "planned";
   }
 
@@ -354,7 +357,7 @@ Input after_steps(const Input& input, const Outcome& outcome, std::size_t count)
 
 std::string end_of(const Input& input) {
   std::string text;
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     std::vector<std::string> lines;
     for (const LiveSet& set : input.live.of(c)) {
       lines.push_back(

@@ -27,13 +27,13 @@ struct Tally {
 class GroupRules final : public Rules {
  public:
   GroupRules(const Input& input, const Outcome& outcome) : Rules(input, outcome) {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const LiveSet& live : input.live.of(c)) {
         Tally& group = groups_[{c, live.name}];
         const SetSpec* spec = input.desired.find(c, live.name);
         group.changes = spec != nullptr && !restart_fields(live.spec, *spec).empty();
         for (const LivePod& pod : live.pods) {
-          const Store* store = c == Component::Tikv ? input.live.store_of(pod.name) : nullptr;
+          const Store* store = input.live.store_of(c, pod.name);
           const bool offline = store != nullptr && store->state == StoreState::Offline;
           const bool updated = group.changes ? pod.has_wished : pod.updated;
           const bool marked =
@@ -95,8 +95,8 @@ class GroupRules final : public Rules {
   }
 
   void join(const Key& key, const std::string& name) {
-    if (key.first == Component::Pd) members_[name].push_back(true);
-    if (key.first == Component::Tikv) stores_[name].push_back(true);
+    if (is_member(key.first)) members_[name].push_back(true);
+    if (holds_regions(key.first)) stores_[name].push_back(true);
   }
 
   void out(const Key& key, Tally& group, const Line& step) {
@@ -111,7 +111,8 @@ class GroupRules final : public Rules {
       return join(key, step.object);
     }
     const std::int64_t total = group.updated + group.outdated;
-    const std::int64_t surge = key.first == Component::Tidb ? spec->max_surge : 0;
+    const std::int64_t surge =
+        row_of(key.first).surges ? std::max<std::int64_t>(1, spec->max_surge) : 0;
     if (total + 1 > spec->replicas + std::min(surge, group.outdated))
       return breaks("more instances than wished and surge");
     if (group.changes && !group.told) return breaks("the new template is not written yet");
@@ -173,13 +174,13 @@ class GroupRules final : public Rules {
       if (group.updated <= wished) return breaks("a wished instance leaves");
       --group.updated;
     }
-    if (key.first == Component::Pd) {
+    if (is_member(key.first)) {
       leave(members_, key, step.object);
       const std::int64_t left = all(members_);
       if (safe() && left > 0 && well(members_) - away_ < left / 2 + 1)
         breaks("PD loses its majority");
     }
-    if (key.first == Component::Tikv) {
+    if (holds_regions(key.first)) {
       const std::int64_t up = well(stores_);
       const bool was_up = leave(stores_, key, step.object);
       if (safe() && (up < input_.max_replicas || (up == input_.max_replicas && was_up)))
@@ -193,7 +194,7 @@ class GroupRules final : public Rules {
     if (!group.broken.contains(step.object)) {
       const SetSpec* spec = input_.desired.find(key.first, key.second);
       const std::int64_t least =
-          (spec == nullptr ? 0 : spec->replicas) - (key.first == Component::Tidb ? 0 : 1);
+          (spec == nullptr ? 0 : spec->replicas) - (row_of(key.first).surges ? 0 : 1);
       if (group.updated + group.outdated - group.away <= least)
         return breaks("too few instances stay available");
       ++group.away;
@@ -201,11 +202,11 @@ class GroupRules final : public Rules {
     group.broken.erase(step.object);
     --group.outdated;
     ++group.updated;
-    if (key.first == Component::Tikv) {
+    if (holds_regions(key.first)) {
       const auto store = stores_.find(step.object);
       if (store != stores_.end()) store->second.assign(store->second.size(), true);
     }
-    if (key.first != Component::Pd) return;
+    if (!is_member(key.first)) return;
     const bool was_well = leave(members_, key, step.object);
     if (safe() && was_well && all(members_) + 1 >= 3 &&
         well(members_) - away_ < (all(members_) + 1) / 2 + 1) {
@@ -216,8 +217,8 @@ class GroupRules final : public Rules {
   }
 
   [[nodiscard]] std::string end() const override {
-    for (const Component c : kComponents) {
-      if (!input_.desired.given[index_of(c)]) continue;
+    for (const Component c : kAllComponents) {
+      if (!input_.desired.given_of(c)) continue;
       for (const SetSpec& spec : input_.desired.of(c)) {
         const auto found = groups_.find({c, spec.name});
         if (found == groups_.end()) return fmt::format("{} is missing", spec.name);

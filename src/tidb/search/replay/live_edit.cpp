@@ -35,23 +35,18 @@ void LiveEdit::name_all(LiveSet& set) {
     const std::string unknown = pod.name;
     pod.name = fresh(set, unknown, 0).name;
     const auto store = std::ranges::find(live_.stores, unknown, &Store::pod);
-    if (set.component == Component::Tikv && store != live_.stores.end()) store->pod = pod.name;
+    if (store != live_.stores.end()) store->pod = pod.name;
     const auto member = std::ranges::find(live_.members, unknown, &Member::name);
-    if (set.component == Component::Pd && member != live_.members.end()) member->name = pod.name;
+    if (member != live_.members.end()) member->name = pod.name;
   }
 }
 
 void LiveEdit::join(Component component, const std::string& pod) {
-  if (component == Component::Tikv) {
-    std::erase_if(live_.stores, [&](const Store& s) {
-      return s.pod == pod && !s.tiflash && s.state == StoreState::Tombstone;
-    });
-    Store store;
-    store.pod = pod;
+  if (row_of(component).is_store()) {
+    Store& store = live_.add_store(component, pod);
     if (live_.stores_known) store.id = next_store_++;
-    live_.stores.push_back(std::move(store));
   }
-  if (component == Component::Pd && live_.member_of(pod) == nullptr) {
+  if (row_of(component).membership == Membership::PdMember && live_.member_of(pod) == nullptr) {
     Member member;
     member.name = pod;
     if (live_.members_known) member.id = next_member_++;
@@ -61,21 +56,16 @@ void LiveEdit::join(Component component, const std::string& pod) {
 }
 
 void LiveEdit::leave(Component component, const std::string& pod, bool forgotten) {
-  if (component == Component::Pd) {
-    std::erase_if(live_.members, [&](const Member& m) { return m.name == pod; });
-    if (live_.leader == pod) live_.leader.clear();
-  }
-  if (component != Component::Tikv) return;
-  if (Store* store = live_.store_of(pod)) store->state = StoreState::Tombstone;
+  std::erase_if(live_.members, [&](const Member& m) { return m.name == pod; });
+  if (live_.leader == pod) live_.leader.clear();
+  if (Store* store = live_.store_of(component, pod)) store->state = StoreState::Tombstone;
   if (forgotten) std::erase_if(live_.stores, [&](const Store& s) { return s.pod == pod; });
 }
 
 void LiveEdit::make_well(const LiveSet& set, LivePod& pod) {
   make_pod_well(pod);
-  if (set.component == Component::Pd) {
-    if (Member* member = live_.member_of(pod.name)) member->healthy = true;
-  }
-  Store* store = set.component == Component::Tikv ? live_.store_of(pod.name) : nullptr;
+  if (Member* member = live_.member_of(pod.name)) member->healthy = true;
+  Store* store = live_.store_of(set.component, pod.name);
   if (store == nullptr || store->state == StoreState::Tombstone ||
       store->state == StoreState::Offline)
     return;

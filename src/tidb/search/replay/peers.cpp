@@ -54,14 +54,21 @@ Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
   for (const Line& step : outcome.made()) {
     if (step.component && takes_away(step)) of(*step.component).is_touched = input.live.exists;
   }
-  for (const Member& member : input.live.members)
-    of(Component::Pd).add(member.name, member.healthy);
-  for (const Store& store : input.live.stores) {
-    if (!store.tiflash && store.state != StoreState::Tombstone)
-      of(Component::Tikv).add(store.pod, store.state == StoreState::Up);
-  }
-  for (const LiveSet& set : input.live.of(Component::Tidb)) {
-    for (const LivePod& pod : set.pods) of(Component::Tidb).add(pod.name, pod.ready && pod.healthy);
+  for (const ComponentRow& row : kComponentTable) {
+    Side& side = of(row.component);
+    if (row.membership == Membership::PdMember) {
+      for (const Member& member : input.live.members) side.add(member.name, member.healthy);
+    } else if (row.is_store()) {
+      for (const Store& store : input.live.stores) {
+        if (store.tiflash == (row.membership == Membership::TiflashStore) &&
+            store.state != StoreState::Tombstone)
+          side.add(store.pod, store.state == StoreState::Up);
+      }
+    } else {
+      for (const LiveSet& set : input.live.of(row.component)) {
+        for (const LivePod& pod : set.pods) side.add(pod.name, pod.ready && pod.healthy);
+      }
+    }
   }
 }
 
@@ -103,18 +110,19 @@ void Peers::create(Component c, const Line& step) {
 }
 
 std::int64_t Peers::required(Component c) const {
-  if (c == Component::Pd) return sides_[index_of(c)].total() / 2 + 1;
-  return c == Component::Tikv ? input_.max_replicas : 1;
+  const Membership membership = row_of(c).membership;
+  if (membership == Membership::PdMember) return sides_[index_of(c)].total() / 2 + 1;
+  return membership == Membership::TikvStore ? input_.max_replicas : 1;
 }
 
 std::vector<plan::Margin> Peers::margins() const {
   std::vector<plan::Margin> margins;
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     const Side& side = sides_[index_of(c)];
     const std::string where(name_of(c));
     if (side.is_touched)
-      margins.push_back(
-          {c == Component::Pd ? "quorum" : "replicas", where, side.left(), required(c), where});
+      margins.push_back({row_of(c).membership == Membership::PdMember ? "quorum" : "replicas",
+                         where, side.left(), required(c), where});
   }
   return margins;
 }

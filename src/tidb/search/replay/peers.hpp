@@ -47,7 +47,7 @@ class Peers {
   [[nodiscard]] std::int64_t required(Component c) const;
 
   const Input& input_;
-  std::array<Side, kComponentCount> sides_;
+  PerComponent<Side> sides_;
   const Line* before_ = nullptr;
 };
 

@@ -36,6 +36,9 @@ class Rules : public plan::StateOf<Line> {
     return !input_.options.allow_unsafe && !input_.options.assume_healthy;
   }
 
+  static bool is_member(Component c) { return row_of(c).membership == Membership::PdMember; }
+  static bool holds_regions(Component c) { return row_of(c).membership == Membership::TikvStore; }
+
   const Input& input_;
 
  private:

@@ -22,7 +22,7 @@ struct SetState {
 class SetRules final : public Rules {
  public:
   SetRules(const Input& input, const Outcome& outcome) : Rules(input, outcome) {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const LiveSet& live : input.live.of(c)) {
         SetState& state = sets_[{c, live.name}];
         state.statefulset = live.statefulset;
@@ -30,7 +30,8 @@ class SetRules final : public Rules {
           state.pods.insert(pod.ordinal);
           if (pod.updated) state.updated.insert(pod.ordinal);
         }
-        for (const Failure& failure : live.failures) state.records += adds(c, failure) ? 1 : 0;
+        for (const Failure& failure : live.failures)
+          state.records += adds_pod(failure, c, input.options.profile) ? 1 : 0;
       }
     }
     for (const Member& member : input.live.members) members_[member.name] = member.healthy;
@@ -43,10 +44,6 @@ class SetRules final : public Rules {
 
  private:
   bool v16() const { return input_.options.profile == Profile::V16; }
-  bool adds(Component c, const Failure& failure) const {
-    return c != Component::Pd || !v16() || failure.member_deleted;
-  }
-
   void take(const Line& step) override {
     if (!step.component || step.set.empty()) return;
     const std::pair key{*step.component, step.set};
@@ -94,8 +91,8 @@ class SetRules final : public Rules {
   }
 
   void join(const Key& key, const std::string& pod) {
-    if (key.first == Component::Pd) members_[pod] = true;
-    if (key.first == Component::Tikv) up_[pod] = true;
+    if (is_member(key.first)) members_[pod] = true;
+    if (holds_regions(key.first)) up_[pod] = true;
   }
 
   /// None is a breach: null then.
@@ -112,7 +109,7 @@ class SetRules final : public Rules {
     if (spec == nullptr) return breaks("the set is not wished");
     SetState& state = sets_[key];
     state.statefulset = spec->statefulset;
-    const bool resumed = input_.live.suspended[index_of(key.first)];
+    const bool resumed = input_.live.suspended_of(key.first);
     const std::int64_t replicas = input_.options.ramp && !resumed ? 0 : spec->replicas;
     for (const std::int64_t ordinal : ordinals(replicas, spec->slots)) {
       state.pods.insert(ordinal);
@@ -159,8 +156,8 @@ class SetRules final : public Rules {
     if (step.replicas_before != static_cast<std::int64_t>(state.pods.size()))
       return breaks("replicas do not fit");
     if (!state.pods.contains(step.ordinal)) return breaks("the pod does not exist");
-    if (key.first == Component::Pd && !step.forced) leave_pd(step.object);
-    if (key.first == Component::Tikv) leave_tikv(step.object);
+    if (is_member(key.first) && !step.forced) leave_pd(step.object);
+    if (holds_regions(key.first)) leave_tikv(step.object);
     state.pods.erase(step.ordinal);
     state.updated.erase(step.ordinal);
     const SetSpec* spec = input_.desired.find(key.first, key.second);
@@ -219,7 +216,7 @@ class SetRules final : public Rules {
         return breaks("a higher ordinal is still outdated");
       }
     }
-    if (key.first == Component::Pd && members_.size() >= 3 && safe() && members_[step.object] &&
+    if (is_member(key.first) && members_.size() >= 3 && safe() && members_[step.object] &&
         healthy() - 1 < static_cast<std::int64_t>(members_.size()) / 2 + 1) {
       return breaks("PD loses its majority");
     }
@@ -228,7 +225,7 @@ class SetRules final : public Rules {
   }
 
   void mark(const Key& key) {
-    if (key.first != Component::Pd || !v16()) ++sets_[key].records;
+    if (!is_member(key.first) || !v16()) ++sets_[key].records;
   }
 
   void replace(const Key& key, const Line& step) {
@@ -241,8 +238,8 @@ class SetRules final : public Rules {
   }
 
   [[nodiscard]] std::string end() const override {
-    for (const Component c : kComponents) {
-      if (!input_.desired.given[index_of(c)]) continue;
+    for (const Component c : kAllComponents) {
+      if (!input_.desired.given_of(c)) continue;
       if (std::ranges::any_of(input_.desired.of(c), &SetSpec::suspended)) {
         const bool left =
             std::ranges::any_of(sets_, [&](const auto& set) { return set.first.first == c; });
@@ -256,7 +253,7 @@ class SetRules final : public Rules {
         const auto wanted = ordinals(spec.replicas + state.records, spec.slots);
         if (!std::ranges::equal(wanted, state.pods))
           return fmt::format("{} has other pods than wished", spec.statefulset);
-        if (!(c == Component::Tidb && spec.replicas == 0) && state.updated != state.pods) {
+        if ((spec.replicas > 0 || row_of(c).upgrades_when_empty) && state.updated != state.pods) {
           const LiveSet* live = input_.live.find(c, spec.name);
           const bool wanted_update =
               live != nullptr && (!restart_fields(live->spec, spec).empty() || live->rolling());

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The components of a TiDB cluster, one row each. The facts come from the source of TiDB Operator
+// v1.6.6 and v2.0.0. Behavior that does not fit in a column is in src/tidb/search/components.
+#pragma once
+
+#include <array>
+#include <bit>
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <string_view>
+
+namespace ballast::tidb {
+
+/// The values are stable and say nothing about order. Use reconcile_rank() to compare them.
+enum class Component : std::uint8_t {
+  Pd,
+  Tikv,
+  Tidb,
+  Tiflash,
+  Ticdc,
+  Tiproxy,
+  Pump,
+  Tso,
+  Scheduling
+};
+
+constexpr std::size_t index_of(Component component) { return static_cast<std::size_t>(component); }
+
+class ComponentSet {
+ public:
+  constexpr ComponentSet() = default;
+  constexpr ComponentSet(std::initializer_list<Component> components) {
+    for (const Component component : components) bits_ |= 1U << index_of(component);
+  }
+  [[nodiscard]] constexpr bool contains(Component component) const {
+    return (bits_ >> index_of(component) & 1U) != 0;
+  }
+  [[nodiscard]] constexpr int size() const { return std::popcount(bits_); }
+
+ private:
+  std::uint32_t bits_ = 0;
+};
+
+/// How PD knows a pod of the component.
+enum class Membership : std::uint8_t { None, PdMember, TikvStore, TiflashStore };
+
+enum class ServiceLayout : std::uint8_t {
+  Peer,           ///< only the headless Service
+  PeerAndClient,  ///< also a Service for clients
+  PerSet,         ///< also one Service per set, if there are several sets
+};
+
+/// What operator v1 does with the PVCs of a pod that it scales in, and with a leftover PVC.
+enum class PvcPolicy : std::uint8_t {
+  BlockOnLeftover,  ///< marks them for deletion; an unmarked leftover blocks the scale-out
+  ReuseLeftover,    ///< marks them for deletion; an unmarked leftover is reused
+  Ignore,           ///< neither marks nor deletes them
+};
+
+struct ComponentRow {
+  Component component = Component::Pd;
+  std::string_view name{};   ///< in manifests, labels and object names
+  std::string_view title{};  ///< in prose
+  bool is_optional = true;
+  Membership membership = Membership::None;
+  std::string_view data_volume{};  ///< the PVC template that every v1 pod has; empty if none
+  ServiceLayout services = ServiceLayout::Peer;
+
+  // Operator v1.
+  ComponentSet depends_on{};      ///< must be available before this component is reconciled
+  ComponentSet upgrades_after{};  ///< must finish scaling and upgrading before this one upgrades
+  int suspend_rank = 0;           ///< lower ranks are suspended first
+  PvcPolicy pvcs = PvcPolicy::BlockOnLeftover;
+  bool has_scale_policy = false;     ///< scalePolicy can add or remove several pods at once
+  bool has_partition = true;         ///< false if Kubernetes alone rolls the pods
+  bool upgrades_when_empty = true;   ///< false if the upgrader does nothing at 0 desired replicas
+  bool drains_when_dropped = false;  ///< scaled to 0, not left running, once the spec omits it
+
+  // Operator v2.
+  std::string_view group_kind{};        ///< empty if v2 lacks the component
+  ComponentSet group_upgrades_after{};  ///< must reach a new version first; transitively closed
+  bool group_has_client_service = false;
+  bool surges = false;  ///< a rollout adds a new instance before it removes one
+
+  [[nodiscard]] constexpr bool is_store() const {
+    return membership == Membership::TikvStore || membership == Membership::TiflashStore;
+  }
+};
+
+/// In the order in which operator v1 reconciles them.
+inline constexpr auto kComponentTable = [] {
+  using enum Component;
+  // clang-format off
+  return std::to_array<ComponentRow>({
+      {.component = Tso, .name = "tso", .title = "TSO", .services = ServiceLayout::PeerAndClient,
+       .suspend_rank = 6, .pvcs = PvcPolicy::Ignore, .drains_when_dropped = true,
+       .group_kind = "TSOGroup", .group_upgrades_after = {Pd}},
+      {.component = Scheduling, .name = "scheduling", .title = "Scheduling",
+       .services = ServiceLayout::PeerAndClient,
+       .suspend_rank = 7, .pvcs = PvcPolicy::Ignore, .drains_when_dropped = true,
+       .group_kind = "SchedulingGroup", .group_upgrades_after = {Pd}},
+      {.component = Pd, .name = "pd", .title = "PD", .is_optional = false,
+       .membership = Membership::PdMember, .data_volume = "pd",
+       .services = ServiceLayout::PeerAndClient,
+       .suspend_rank = 5, .pvcs = PvcPolicy::ReuseLeftover,
+       .group_kind = "PDGroup", .group_has_client_service = true},
+      {.component = Tiproxy, .name = "tiproxy", .title = "TiProxy",
+       .services = ServiceLayout::PeerAndClient,
+       .suspend_rank = 8, .pvcs = PvcPolicy::Ignore,
+       .group_kind = "TiProxyGroup", .group_has_client_service = true, .surges = true},
+      {.component = Tiflash, .name = "tiflash", .title = "TiFlash",
+       .membership = Membership::TiflashStore, .data_volume = "data0",
+       .depends_on = {Pd}, .upgrades_after = {Pd},
+       .suspend_rank = 1, .pvcs = PvcPolicy::ReuseLeftover, .has_scale_policy = true,
+       .group_kind = "TiFlashGroup", .group_upgrades_after = {Pd, Tso, Scheduling}},
+      {.component = Tikv, .name = "tikv", .title = "TiKV", .is_optional = false,
+       .membership = Membership::TikvStore, .data_volume = "tikv",
+       .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash},
+       .suspend_rank = 3, .has_scale_policy = true,
+       .group_kind = "TiKVGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash}},
+      {.component = Pump, .name = "pump", .title = "Pump", .data_volume = "data",
+       .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash, Tikv},
+       .suspend_rank = 4, .has_partition = false},
+      {.component = Tidb, .name = "tidb", .title = "TiDB", .is_optional = false,
+       .services = ServiceLayout::PerSet,
+       .depends_on = {Pd, Tikv, Pump}, .upgrades_after = {Pd, Tiflash, Tikv, Pump},
+       .suspend_rank = 0, .has_scale_policy = true, .upgrades_when_empty = false,
+       .group_kind = "TiDBGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash, Tikv},
+       .group_has_client_service = true, .surges = true},
+      {.component = Ticdc, .name = "ticdc", .title = "TiCDC",
+       .depends_on = {Pd, Tikv}, .upgrades_after = {Pd, Tiflash, Tikv, Pump, Tidb},
+       .suspend_rank = 2, .upgrades_when_empty = false,
+       .group_kind = "TiCDCGroup", .surges = true},
+  });
+  // clang-format on
+}();
+
+/// One value per component, indexed by index_of().
+template <class T>
+using PerComponent = std::array<T, kComponentTable.size()>;
+
+/// Every component, in the order of the table.
+inline constexpr auto kAllComponents = [] {
+  PerComponent<Component> all{};
+  for (std::size_t i = 0; i < all.size(); ++i) all[i] = kComponentTable[i].component;
+  return all;
+}();
+
+/// The three components that every cluster has.
+inline constexpr std::array kComponents{Component::Pd, Component::Tikv, Component::Tidb};
+inline constexpr std::size_t kComponentCount = kComponents.size();
+
+/// Released structs have arrays with one element for each of kComponents, and their types must not
+/// change. They keep the values of the other components in a second array of this type.
+template <class T>
+using PerOptionalComponent = std::array<T, kAllComponents.size() - kComponentCount>;
+
+/// The element of such a pair of arrays that belongs to the component.
+template <class Core, class Optional>
+constexpr auto& element_for(Component component, Core& core, Optional& optional) {
+  const std::size_t index = index_of(component);
+  return index < kComponentCount ? core[index] : optional[index - kComponentCount];
+}
+
+/// The position of the component in the table.
+constexpr std::size_t reconcile_rank(Component component) {
+  std::size_t rank = 0;
+  while (kAllComponents[rank] != component) ++rank;
+  return rank;
+}
+
+constexpr const ComponentRow& row_of(Component component) {
+  return kComponentTable[reconcile_rank(component)];
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "pd.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/tidb/search/basis/wellness.hpp"
+#include "zones.hpp"
+#include <algorithm>
+#include <cassert>
+#include <set>
+
+namespace ballast::tidb {
+
+std::unique_ptr<ComponentRules> pd_rules(Simulation& simulation) {
+  return std::make_unique<PdRules>(simulation);
+}
+
+bool PdRules::is_healthy_member(const std::string& pod) const {
+  const Member* member = live_.member_of(pod);
+  return member != nullptr && member->healthy;
+}
+
+bool PdRules::is_healthy(const LivePod& pod) const {
+  const Member* member = live_.member_of(pod.name);
+  return pod.ready && (member == nullptr ? !live_.members_known : member->healthy);
+}
+
+bool PdRules::is_quorum_lost() const { return live_.members_known && has_lost_majority(live_); }
+
+bool PdRules::is_available() const {
+  if (is_v16() && !input_.options.assume_healthy && !live_.synced_of(component_).value_or(true))
+    return false;
+  const auto& own = live_.of(component_);
+  const std::int64_t peers = std::ranges::count_if(live_.members, [&](const Member& member) {
+    const auto split = split_pod_name(member.name);
+    return !split || std::ranges::find(own, split->first, &LiveSet::statefulset) == own.end();
+  });
+  std::int64_t ready = peers;
+  for (const LiveSet& set : own) ready += std::ranges::count_if(set.pods, &LivePod::ready);
+  const std::int64_t quorum = majority_of(total_replicas(input_.desired.of(component_)) + peers);
+  return live_.healthy_members() >= quorum && ready >= quorum;
+}
+
+std::vector<const LiveSet*> PdRules::running_sets(bool with_removed) const {
+  std::vector<const LiveSet*> result;
+  for (const SetSpec& spec : sets()) result.push_back(running(spec.name));
+  if (with_removed) {
+    for (const std::string& set : removed_sets()) result.push_back(running(set));
+  }
+  std::erase(result, nullptr);
+  return result;
+}
+
+/// A lost quorum is reported even if the spec has not changed.
+bool PdRules::require_quorum() {
+  if (!is_quorum_lost() || live_.of(component_).empty()) return true;
+  const auto first_unhealthy = [&] {
+    for (const LiveSet* set : running_sets(true)) {
+      for (const LivePod& pod : set->pods) {
+        const Member* member = live_.member_of(pod.name);
+        if (member != nullptr && !member->healthy) return at(set->name, pod.name);
+      }
+    }
+    return at("");
+  };
+  return journal_.block(
+      first_unhealthy(),
+      {"B-PD-NO-QUORUM", fmt::format("more than half of {} PD members must be healthy", members()),
+       fmt::format("{} of {} are healthy", live_.healthy_members(), members())});
+}
+
+/// The volumes of a suspended PD remember every member, including those that do not return.
+bool PdRules::before_resume(const SetSpec& spec) {
+  if (!input_.current) return true;
+  const std::int64_t before = total_replicas(input_.current->of(component_));
+  const std::int64_t after = total_replicas(input_.desired.of(component_));
+  if (before == 0 || after >= majority_of(before)) return true;
+  return journal_.reject(at(spec.name, pod_name(spec.statefulset, after)),
+                         {"U-PD-QUORUM",
+                          fmt::format("more than half of the {} members that were suspended must "
+                                      "come again, fewer replicas are for afterwards",
+                                      before),
+                          fmt::format("{} {}", after, of_count(after, "comes", "come"))});
+}
+
+bool PdRules::before_add(const LiveSet& live, Line& step) {
+  if (!require_synced(live.name, step.object)) return false;
+  step.commands.push_back(pdctl(CommandUse::Watch, "member"));
+  if (is_v16() || !live.failures.empty()) return true;
+  for (const LivePod& pod : live.pods) {
+    if (is_healthy_member(pod.name)) continue;
+    if (!journal_.block_or_wait(at(live.name, step.object),
+                                {"B-PD-UNHEALTHY", "all members of the set must be healthy",
+                                 fmt::format("{} is not", pod.name)}))
+      return false;
+    if (Member* member = live_.member_of(pod.name)) member->healthy = true;
+  }
+  return true;
+}
+
+bool PdRules::require_unused(const Target& target) {
+  if (!is_v16() || total_replicas(input_.desired.of(component_)) > 0) return true;
+  std::int64_t pods = 0;
+  for (const ComponentRow& other : kComponentTable) {
+    if (other.depends_on.contains(component_))
+      pods += ComponentView(simulation_, other.component).pod_count();
+  }
+  if (pods == 0 && !contains(input_.desired.others_running, true)) return true;
+  return journal_.block(
+      target,
+      {"B-PD-IN-USE", "PD can go to 0 only when TiKV, TiFlash, TiDB, TiCDC and Pump are gone",
+       fmt::format("{} of them still {}", counted(pods, "pod"), of_count(pods, "runs", "run"))});
+}
+
+bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int64_t remaining) {
+  if (remaining <= 0 || healthy >= majority_of(remaining)) return true;
+  return journal_.reject(target, {"U-PD-QUORUM",
+                                  fmt::format("after its removal {} of {} members must be healthy",
+                                              majority_of(remaining), remaining),
+                                  fmt::format("only {} would be", healthy)});
+}
+
+bool PdRules::check_restart(const Target& target, std::int64_t healthy, std::string_view cause) {
+  if (members() < 3 || healthy >= majority_of(members())) return true;
+  return journal_.reject(target, {"U-PD-QUORUM",
+                                  fmt::format("while it restarts {} of {} members must be healthy",
+                                              majority_of(members()), members()),
+                                  fmt::format("only {} would be{}", healthy, cause)});
+}
+
+bool PdRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
+  const Target target = at(live.name, pod.name);
+  if (!require_synced(live.name, pod.name) || !require_unused(target)) return false;
+  if (const Member* member = live_.member_of(pod.name)) {
+    const std::int64_t remaining = members() - 1;
+    const std::int64_t healthy = live_.healthy_members() - (member->healthy ? 1 : 0);
+    if (!check_removal(target, healthy, remaining)) return false;
+    // After an unsafe removal, the plan continues only if members recover or an upgrade is forced.
+    const bool is_forced = may_force() && std::ranges::any_of(sets(), [&](const SetSpec& spec) {
+                             return !changed_fields(spec.name).empty();
+                           });
+    step.awaits_majority = remaining > 0 && healthy < majority_of(remaining) && !is_forced;
+    if (step.awaits_majority) {
+      step.waits.push_back(wait_for(
+          "PD has a majority of healthy members: it answers nobody before",
+          fmt::format("{} of {}", majority_of(remaining), remaining), fmt::format("{}", healthy)));
+    }
+  }
+  if (is_v16() && (live_.leader == pod.name || live_.leader.empty()))
+    hand_over_before_removal(live, pod, step);
+  step.substeps.push_back(fmt::format("delete member {}", pod.name));
+  step.commands.push_back(pdctl(CommandUse::Watch, "member"));
+  step.commands.push_back(pdctl(CommandUse::Hand, "member delete name {}", pod.name));
+  if (live_.leader == pod.name) live_.leader.clear();
+  std::erase_if(live_.members, [&](const Member& member) { return member.name == pod.name; });
+  return true;
+}
+
+std::string PdRules::healthy_member_outside(const LiveSet& live, bool with_removed) const {
+  for (const LiveSet* other : running_sets(with_removed)) {
+    if (other == &live) continue;
+    for (const LivePod& pod : other->pods) {
+      if (is_healthy_member(pod.name)) return pod.name;
+    }
+  }
+  return "";
+}
+
+/// Within the set, the operator picks the new leader without checking its health.
+void PdRules::hand_over_before_removal(const LiveSet& live, const LivePod& pod, Line& step) {
+  const LivePod& in_set =
+      pod.ordinal > live.pods.front().ordinal ? live.pods.front() : live.pods.back();
+  const std::string to = live.pods.size() > 1 ? in_set.name : healthy_member_outside(live, true);
+  if (to.empty()) return;
+  const Member* successor = live_.member_of(to);
+  if (live_.leader == pod.name && live_.members_known && successor != nullptr &&
+      !successor->healthy) {
+    const std::vector<std::int64_t> leaving = removals(live.name);
+    const auto better = std::ranges::find_if(live.pods, [&](const LivePod& other) {
+      return !contains(leaving, other.ordinal) && is_healthy_member(other.name);
+    });
+    std::string text = fmt::format("leadership goes to {}, which is not healthy", to);
+    if (better != live.pods.end())
+      text += fmt::format("; transfer it by hand to {} before the edit is applied", better->name);
+    journal_.warn("W-TRANSFER-SICK", to, std::move(text));
+  }
+  transfer_leader(pod.name, to, step);
+}
+
+/// If the leader is unknown, the transfer is conditional.
+void PdRules::transfer_leader(const std::string& from, const std::string& to, Line& step) {
+  assert(live_.leader.empty() || live_.leader == from);
+  const bool is_known = live_.leader == from;
+  step.substeps.push_back(fmt::format("{}transfer leader to {}, wait until it is leader",
+                                      is_known ? "" : "if this member is leader: ", to));
+  step.commands.push_back(pdctl(CommandUse::Watch, "member leader show"));
+  step.commands.push_back(pdctl(CommandUse::Hand, "member leader transfer {}", to));
+  if (is_known) live_.leader = step.leader = to;
+}
+
+/// Returns an empty name if no other member can lead.
+std::string PdRules::successor_for_restart(const LiveSet& live, std::int64_t ordinal) const {
+  if (is_v16()) {
+    for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) {
+      if (pod->ordinal > ordinal && is_healthy_member(pod->name)) return pod->name;
+    }
+    for (const LivePod& pod : live.pods) {
+      if (pod.ordinal < ordinal && is_healthy_member(pod.name)) return pod.name;
+    }
+  } else if (live.pods.size() > 1) {
+    return ordinal == live.pods.back().ordinal ? live.pods.front().name : live.pods.back().name;
+  }
+  return healthy_member_outside(live, false);
+}
+
+bool PdRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) {
+  const Target target = at(spec.name, pod.name);
+  if (input_.desired.check_pd_quorum && live_.healthy_members() <= majority_of(members())) {
+    if (!journal_.block_or_wait(
+            target, {"B-PD-CHECK",
+                     fmt::format("more than {} healthy members before a restart (annotation)",
+                                 majority_of(members())),
+                     fmt::format("{} are healthy", live_.healthy_members())}))
+      return false;
+    for (Member& member : live_.members) member.healthy = true;
+  }
+  if (is_healthy_member(pod.name) && !check_restart(target, live_.healthy_members() - 1))
+    return false;
+  if (members() > 0 && members() < 3) {
+    journal_.warn("W-PD-SMALL", "pd",
+                  fmt::format("{} cannot do without one: PD is away while a pod restarts",
+                              counted(members(), "PD member")));
+  }
+  if (live_.leader == pod.name || (live_.leader.empty() && members() > 1)) {
+    if (const std::string to = successor_for_restart(live, pod.ordinal); !to.empty()) {
+      transfer_leader(pod.name, to, step);
+    } else if (live_.leader == pod.name) {
+      journal_.warn(
+          "W-NO-TRANSFER", pod.name,
+          "it is the leader and no other member can take over: PD is away while it restarts");
+    }
+  }
+  step.substeps.push_back(release_pod(live, pod.ordinal));
+  step.waits.push_back(ready_wait(fmt::format("pod {} is Ready, its member healthy{}", pod.name,
+                                              is_v16() ? ", its ready endpoint says ready" : "")));
+  register_pod(pod.name);
+  return true;
+}
+
+/// The operator replaces one member per reconcile.
+std::set<std::string> PdRules::fail_over() {
+  const std::int64_t period = input_.options.failover_period_s[index_of(component_)];
+  for (const SetSpec& spec : sets()) {
+    LiveSet* live = running(spec.name);
+    if (live == nullptr || spec.max_failover == 0) continue;
+    for (LivePod& pod : live->pods) {
+      const Member* member = live_.member_of(pod.name);
+      if (member == nullptr || member->healthy || !is_desired_pod(pod.name)) continue;
+      const auto record = std::ranges::find(live->failures, pod.name, &Failure::pod);
+      const bool is_recorded = record != live->failures.end();
+      const bool is_due = member->since && input_.options.now - *member->since > period;
+      if (is_recorded ? record->member_deleted
+                      : !is_due || is_failover_limit_reached(spec, pod.name))
+        continue;
+      if (!require_synced(spec.name, pod.name)) return {};
+      if (!is_recorded) {
+        Line& step =
+            record_failure(*live, pod.name, member->id,
+                           fmt::format("the member is unhealthy for longer than {} s", period),
+                           fmt::format("member {}", member->id));
+        step.substeps = {"record the member in status.pd.failureMembers, memberDeleted false"};
+        step.commands = {pdctl(CommandUse::Watch, "health")};
+      }
+      replace_member(*live, pod, is_recorded ? *record : live->failures.back());
+      return {spec.name};
+    }
+  }
+  return {};
+}
+
+void PdRules::replace_member(LiveSet& live, LivePod& pod, Failure& failure) {
+  Line& step = emit(Action::FailoverReplace, at(live.name, pod.name), "PEER_FAILED",
+                    "the member gets an empty claim and joins anew under the same ordinal",
+                    fmt::format("member {}", failure.id));
+  step.ordinal = pod.ordinal;
+  step.substeps = {fmt::format("delete member {}", failure.id),
+                   fmt::format("delete pod {}", pod.name)};
+  for (const std::string& claim_template : live.spec.claim_templates)
+    step.substeps.push_back(fmt::format("delete claim {}", claim_name(claim_template, pod.name)));
+  step.substeps.emplace_back("set memberDeleted: true");
+  step.waits = {wait_for(fmt::format("pod {} is there again and its member has joined", pod.name))};
+  step.commands = {pdctl(CommandUse::Watch, "member"),
+                   pdctl(CommandUse::Hand, "member delete id {}", failure.id),
+                   kubectl(CommandUse::Hand, "delete pod {}", pod.name)};
+  failure.member_deleted = true;
+  mark_healthy(pod);
+  if (live_.leader == pod.name) live_.leader.clear();
+}
+
+void PdRules::review_spec() {
+  if (sets().size() < 2 || (live_.exists && !input_.live.of(component_).empty())) return;
+  const auto first =
+      std::ranges::find_if(sets(), [](const SetSpec& spec) { return spec.replicas > 0; });
+  if (first != sets().end()) {
+    journal_.note("N-PD-BOOTSTRAP",
+                  fmt::format("{} forms the cluster alone, told to start by the last of its pods "
+                              "to contact discovery; other PD sets join",
+                              first->get().name));
+  }
+  if (const SetSpec* spec = desired(kDefaultSet); spec != nullptr && spec->replicas == 0) {
+    journal_.warn("W-PD-BOOTSTRAP-EXTRA", spec->statefulset,
+                  "the default PD set has 0 replicas in a new cluster: an extra set forms it");
+  }
+}
+
+void PdRules::review_plan() {
+  for (const Line& step : journal_.steps()) {
+    if (step.component == component_ && step.action == Action::CreateStatefulSet &&
+        step.reason_code == "NEW_SET" && step.count > 1) {
+      journal_.warn(
+          "W-PD-JOIN-MANY", step.object,
+          fmt::format("{} PD members join at once; --create-mode ramp adds them one by one",
+                      step.count));
+    }
+  }
+  review_pd_zones(simulation_);
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "store.hpp"
+#include "ballast/core/shell.hpp"
+#include "ballast/core/words.hpp"
+#include <algorithm>
+#include <cassert>
+#include <set>
+
+namespace ballast::tidb {
+
+std::string StoreRules::describe(const Store& store) {
+  return store.id == 0 ? fmt::format("the store of {}", store.pod)
+                       : fmt::format("store {}", store.id);
+}
+
+std::string StoreRules::id_argument(const Store& store) const {
+  if (store.id != 0) return fmt::format("{}", store.id);
+  const std::string filter =
+      fmt::format(".stores[].store | select(.address | startswith(\"{}.\")) | .id", store.pod);
+  return fmt::format("\"$({} | jq {})\"", tidb::pdctl(input_, "store"), shell_quoted(filter));
+}
+
+Store* StoreRules::active_store(const std::string& pod) const {
+  Store* store = live_.store_of(component_, pod);
+  return store != nullptr && store->state != StoreState::Tombstone ? store : nullptr;
+}
+
+Store* StoreRules::instance_store(const SetSpec& group, const std::string& pod) const {
+  if (Store* store = active_store(pod); store != nullptr || !pod.ends_with('?')) return store;
+  Store* best = nullptr;
+  for (Store& store : live_.stores) {
+    if (!owns(store) || store.state == StoreState::Tombstone ||
+        !store.pod.starts_with(group.statefulset + "-"))
+      continue;
+    if (best == nullptr || (best->state != StoreState::Up && store.state == StoreState::Up))
+      best = &store;
+  }
+  return best;
+}
+
+bool StoreRules::is_healthy(const LivePod& pod) const {
+  const Store* store = live_.store_of(component_, pod.name);
+  return pod.ready && (store == nullptr ? !live_.stores_known : store->state == StoreState::Up);
+}
+
+bool StoreRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
+  Store* store = live_.store_of(component_, pod.name);
+  if (store == nullptr) return remove_without_store(live, pod);
+  if (store->state != StoreState::Tombstone) {
+    step.store = store->id;
+    step.bytes = store->used_bytes;
+    if (store->id == 0) step.commands.push_back(pdctl(CommandUse::Check, "store"));
+    drain(*store, pod, step);
+    store->state = StoreState::Tombstone;
+  } else if (pod.store_label && store->id != 0 && *pod.store_label != store->id) {
+    return journal_.block(
+        at(live.name, pod.name),
+        {"B-STORE-UNKNOWN",
+         fmt::format("the pod's store id label must be that of {}", describe(*store)),
+         fmt::format("it is {}", *pod.store_label)});
+  }
+  return true;
+}
+
+bool StoreRules::remove_without_store(const LiveSet& live, const LivePod& pod) {
+  constexpr std::int64_t kGraceS = 150;  // five resync periods of 30 s
+  const auto is_past_grace = [&](std::optional<Time> since) {
+    return since && input_.options.now - *since > kGraceS;
+  };
+  if (is_v16() && !pod.ready) {
+    if (is_past_grace(pod.created)) return true;
+    Line& step =
+        emit(Action::Wait, at(live.name, pod.name), "REPLICAS_LOWERED",
+             "it has no store yet and is younger than 150 s: it may still get one", "ready");
+    step.waits = {wait_for("150 s since its creation have passed", "150", "", kGraceS)};
+    step.commands = {watch_pod(pod.name)};
+    return true;
+  }
+  if (is_v16() && is_past_grace(pod.no_store_since)) return true;
+  return journal_.block(
+      at(live.name, pod.name),
+      {"B-STORE-UNKNOWN", "PD must know a store of the pod, or the pod must not be Ready",
+       "the pod is Ready and PD knows no store of it"});
+}
+
+void StoreRules::drain(const Store& store, const LivePod& /*pod*/, Line& step) {
+  assert(store.state != StoreState::Tombstone);
+  const std::string id = id_argument(store);
+  if (store.state != StoreState::Offline) {
+    step.substeps.push_back(fmt::format("delete {} in PD", describe(store)));
+    step.commands.push_back(pdctl(CommandUse::Hand, "store delete {}", id));
+    step.commands.push_back(pdctl(CommandUse::Undo, "store cancel-delete {}", id));
+  }
+  step.substeps.push_back(fmt::format(
+      "wait until {} is Tombstone{}", describe(store),
+      store.regions ? fmt::format(" ({} to move)", counted(*store.regions, "region")) : ""));
+  step.waits.push_back(wait_for(fmt::format("{} is Tombstone", describe(store)), "Tombstone",
+                                std::string(name_of(store.state))));
+  step.commands.push_back(pdctl(CommandUse::Watch, "store {}", id));
+}
+
+/// The operator records all overdue stores in one reconcile.
+std::set<std::string> StoreRules::fail_over() {
+  std::set<std::string> failed;
+  for (const Store& store : live_.stores) {
+    if (!owns(store) || store.peer || store.state != StoreState::Down || !store.since) continue;
+    if (input_.options.now - *store.since <= failover_period_s() || !is_desired_pod(store.pod))
+      continue;
+    for (const SetSpec& spec : sets()) {
+      LiveSet* live = running(spec.name);
+      if (live == nullptr || live->statefulset != split_pod_name(store.pod)->first) continue;
+      const bool is_recorded =
+          std::ranges::find(live->failures, store.pod, &Failure::pod) != live->failures.end();
+      if (is_recorded || spec.max_failover == 0 || is_failover_limit_reached(spec, store.pod))
+        continue;
+      Line& step = record_failure(
+          *live, store.pod, store.id,
+          fmt::format("store {} is Down for longer than {} s", store.id, failover_period_s()),
+          fmt::format("store {}", store.id));
+      step.store = store.id;
+      step.substeps = {fmt::format("record the store in status.{}.failureStores of set {}",
+                                   row_.name, spec.name)};
+      step.commands = {
+          pdctl(CommandUse::Watch, "store {}", store.id),
+          kubectl(CommandUse::Check, "get tc {} -o jsonpath='{{.status.{}.failureStores}}'",
+                  input_.desired.name, row_.name)};
+      failed.insert(spec.name);
+    }
+  }
+  return failed;
+}
+
+/// Removing a failover pod moves data, so the operator does it only on request.
+std::vector<Failure> StoreRules::remaining_failures(const SetSpec& spec,
+                                                    const LiveSet& live) const {
+  if (!is_v16()) return live.failures;
+  if ((spec.recover_failover || is_recovery_requested(spec)) &&
+      are_desired_pods_healthy(spec, live))
+    return {};
+  std::vector<Failure> remaining = live.failures;
+  std::erase_if(remaining, [&](const Failure& failure) { return !is_desired_pod(failure.pod); });
+  return remaining;
+}
+
+void StoreRules::remove_instance(const InstanceRef& instance, Line& step) {
+  const Store* known = live_.store_of(component_, instance.pod);
+  if (known != nullptr && known->state == StoreState::Tombstone) {
+    step.substeps.emplace_back("delete the instance and its claims, for its store is gone");
+    return;
+  }
+  Store* store = instance_store(instance.group, instance.pod);
+  if (store == nullptr || store->state != StoreState::Offline)
+    step.substeps.emplace_back("set spec.offline: true on the instance");
+  step.substeps.emplace_back(
+      "wait until its store is Removed (reversible until then by raising replicas)");
+  step.substeps.emplace_back("delete the instance and its claims");
+  step.bytes = store != nullptr && store->pod == instance.pod ? store->used_bytes : std::nullopt;
+  if (store != nullptr) store->state = StoreState::Tombstone;
+}
+
+bool StoreRules::restart_instance(const InstanceRef& instance, Line& /*step*/) {
+  Store* store = instance_store(instance.group, instance.pod);
+  if (store != nullptr && store->state != StoreState::Offline) store->state = StoreState::Up;
+  return true;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// TiProxy holds the client connections, and it waits for no other component.
+#include "rules.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+class TiproxyRules final : public ComponentRules {
+ public:
+  explicit TiproxyRules(Simulation& simulation) : ComponentRules(simulation, Component::Tiproxy) {}
+
+  bool before_add(const LiveSet& live, Line& step) override {
+    return require_synced(live.name, step.object);
+  }
+
+  bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override {
+    step.risks.emplace_back(kRisk);
+    return require_synced(live.name, pod.name);
+  }
+
+  bool before_upgrade(const SetSpec& spec, const LiveSet& live) override {
+    return live.pods.empty() || require_synced(spec.name, live.pods.back().name);
+  }
+
+  bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override {
+    if (pod_count() < 2)
+      journal_.warn(
+          "W-TIPROXY-SINGLE", pod.name,
+          "this is the only TiProxy pod, so its clients cannot connect while it restarts");
+    step.risks.emplace_back(kRisk);
+    return ComponentRules::before_restart(spec, live, pod, step);
+  }
+
+  void remove_instance(const InstanceRef& /*instance*/, Line& step) override {
+    step.risks.emplace_back(kRisk);
+  }
+
+ private:
+  static constexpr std::string_view kRisk = "client connections through this pod are closed";
+};
+
+}  // namespace
+
+std::unique_ptr<ComponentRules> tiproxy_rules(Simulation& simulation) {
+  return std::make_unique<TiproxyRules>(simulation);
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "zones.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/tidb/search/placement/zone.hpp"
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace ballast::tidb {
+namespace {
+
+using ZoneCounts = std::map<std::string, std::int64_t>;
+
+std::string counts_text(const ZoneCounts& counts) {
+  std::vector<std::string> numbers;
+  for (const auto& [zone, count] : counts) numbers.push_back(fmt::format("{}", count));
+  return join(numbers, "/");
+}
+
+std::string zones_text(const ZoneCounts& counts) {
+  std::vector<std::string> names;
+  for (const auto& [zone, count] : counts) names.push_back(zone);
+  return join(names, "/");
+}
+
+std::int64_t occupied(const ZoneCounts& counts) {
+  return std::ranges::count_if(counts, [](const auto& entry) { return entry.second > 0; });
+}
+
+/// The most replicas of one Region that a zone holds if PD spreads them evenly.
+std::int64_t most_per_zone(std::int64_t replicas, std::int64_t zones) {
+  return zones == 0 ? replicas : (replicas + zones - 1) / zones;
+}
+
+/// The desired pods per zone; empty if any zone is unknown.
+ZoneCounts desired_counts(const Input& input, const ZoneFinder& zones, Component component) {
+  ZoneCounts counts;
+  for (const SetSpec& spec : input.desired.of(component)) {
+    for (const std::int64_t ordinal : ordinals(spec.replicas, spec.slots))
+      ++counts[zones.of_pod(pod_name(spec.statefulset, ordinal), spec)];
+  }
+  return counts.contains("") ? ZoneCounts{} : counts;
+}
+
+/// Suggests delete slots that keep the zones even: each is the highest ordinal of the fullest zone.
+std::string slots_advice(const Input& input, const std::map<std::string, std::string>& zone_of,
+                         ZoneCounts counts, std::size_t removals) {
+  const LiveSet* live = input.live.find(Component::Tikv, kDefaultSet);
+  const SetSpec* spec = input.desired.find(Component::Tikv, kDefaultSet);
+  if (live == nullptr || spec == nullptr || removals == 0 || spec->replicas == 0) return "";
+  std::vector<LivePod> pods = live->pods;
+  std::erase_if(pods, [&](const LivePod& pod) { return !zone_of.contains(pod.name); });
+  std::set<std::int64_t> slots;
+  while (slots.size() < removals && !pods.empty()) {
+    const auto best = std::ranges::max_element(pods, {}, [&](const LivePod& pod) {
+      return std::pair(counts[zone_of.at(pod.name)], pod.ordinal);
+    });
+    slots.insert(best->ordinal);
+    --counts[zone_of.at(best->name)];
+    pods.erase(best);
+  }
+  return fmt::format(
+      "; better: annotation tikv.tidb.pingcap.com/delete-slots: '[{}]' with replicas {}, which "
+      "leaves {}{}",
+      fmt::join(slots, ","), spec->replicas, counts_text(counts),
+      input.options.advanced_statefulset()
+          ? ""
+          : " (needs the feature AdvancedStatefulSet; without it, a set per zone)");
+}
+
+/// Follows the stores per zone through the steps, and reports the first zone that a step empties.
+void warn_emptied_zone(const Input& input, const ZoneFinder& zones, Journal& journal) {
+  std::map<std::string, std::string> zone_of;
+  ZoneCounts counts;
+  const auto add = [&](const std::string& pod, const std::string& zone) {
+    ++counts[zone_of[pod] = zone];
+  };
+  for (const Store& store : input.live.stores) {
+    if (!store.tiflash && store.state != StoreState::Tombstone)
+      add(store.pod, zones.of_store(store));
+  }
+  const ZoneCounts initial = counts;
+  const std::int64_t needed = std::min(input.max_replicas, occupied(counts));
+  std::vector<std::string> history{counts_text(counts)};
+  std::string emptied;
+  std::size_t emptied_at = 0;
+  std::size_t default_removals = 0;
+  for (std::size_t i = 0; i < journal.steps().size(); ++i) {
+    const Line& step = journal.steps()[i];
+    if (step.component != Component::Tikv) continue;
+    const SetSpec* spec = input.desired.find(Component::Tikv, step.set);
+    if (step.action == Action::ScaleOut) add(step.object, zones.of_pod(step.object, *spec));
+    if (step.action == Action::CreateStatefulSet) {
+      for (const std::int64_t ordinal : ordinals(spec->replicas, spec->slots)) {
+        const std::string pod = pod_name(spec->statefulset, ordinal);
+        add(pod, zones.of_pod(pod, *spec));
+      }
+    }
+    if (step.action != Action::ScaleIn || !zone_of.contains(step.object)) continue;
+    if (step.set == kDefaultSet) ++default_removals;
+    const std::string& zone = zone_of[step.object];
+    --counts[zone];
+    history.push_back(counts_text(counts));
+    if (emptied.empty() && (counts[zone] == 0 || occupied(counts) < needed)) {
+      emptied = zone;
+      emptied_at = i + 1;
+    }
+  }
+  const std::int64_t left = occupied(counts);
+  if (counts.contains("") || emptied.empty() || left == 0) return;
+  journal.warn(
+      "W-ZONE-EMPTIED", emptied,
+      fmt::format("after step {} {} is empty: {} copies over {}, a zone loss may take {} of {} "
+                  "copies; {}: {}{}",
+                  emptied_at, emptied, input.max_replicas, counted(left, "zone"),
+                  most_per_zone(input.max_replicas, left), input.max_replicas, zones_text(counts),
+                  join(history, ", "), slots_advice(input, zone_of, initial, default_removals)));
+}
+
+}  // namespace
+
+void review_tikv_zones(Simulation& simulation) {
+  const Input& input = simulation.input;
+  Journal& journal = simulation.journal;
+  if (!journal.has_steps(Component::Tikv)) return;
+  const ZoneFinder zones(input, simulation.capacity);
+  warn_emptied_zone(input, zones, journal);
+
+  const ZoneCounts counts = desired_counts(input, zones, Component::Tikv);
+  const std::int64_t replicas = input.max_replicas;
+  const std::int64_t most = most_per_zone(replicas, std::ssize(counts));
+  if (!counts.empty() && replicas - most < replicas / 2 + 1) {
+    journal.warn(
+        "W-ZONE-LOSS", "tikv",
+        fmt::format(
+            "{}, {} copies: one zone holds {}, its loss leaves {} of the {} needed ({}: {})",
+            counted(counts.size(), "zone"), replicas, most, replicas - most, replicas / 2 + 1,
+            zones_text(counts), counts_text(counts)));
+  }
+  const bool is_pinned =
+      std::ranges::any_of(input.desired.of(Component::Tikv),
+                          [&](const SetSpec& spec) { return !zones.pinned_to(spec).empty(); });
+  if (is_pinned && !zones.location_labels().empty() && zones.label_key().empty()) {
+    journal.warn("W-NO-LOCATION-LABEL", "tikv",
+                 fmt::format("sets are pinned to zones, but location-labels ({}) name no zone: PD "
+                             "does not spread copies over zones",
+                             join(zones.location_labels(), ",")));
+  }
+  for (const Machine& node : input.live.nodes) {
+    if (zones.label_key().empty() || node.labels.contains(zones.label_key())) continue;
+    journal.warn(
+        "W-NODE-UNLABELLED", node.name,
+        fmt::format("the node has no label {}, so stores on it get none", zones.label_key()));
+  }
+}
+
+void review_pd_zones(Simulation& simulation) {
+  if (!simulation.journal.has_steps(Component::Pd)) return;
+  const Input& input = simulation.input;
+  const ZoneCounts counts =
+      desired_counts(input, ZoneFinder(input, simulation.capacity), Component::Pd);
+  if (counts.empty()) return;
+  const std::int64_t all = total_replicas(input.desired.of(Component::Pd));
+  const auto& [zone, most] = *std::ranges::max_element(counts, {}, &ZoneCounts::value_type::second);
+  if (all - most >= all / 2 + 1) return;
+  simulation.journal.warn(
+      "W-PD-ZONE-LOSS", "pd",
+      fmt::format("{} holds {} of {} PD members: its loss leaves {}, {} are needed", zone, most,
+                  all, all - most, all / 2 + 1));
+}
+
+}  // namespace ballast::tidb

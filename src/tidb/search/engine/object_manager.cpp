@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "reconcilers.hpp"
+
+namespace ballast::tidb {
+
+void ObjectManager::service(Action action, const std::string& set, const std::string& name,
+                            std::string reason) {
+  const char* code = action == Action::CreateService   ? (live_.exists ? "NEW_SET" : "NEW_CLUSTER")
+                     : action == Action::DeleteService ? "SET_REMOVED"
+                                                       : "SERVICE_CHANGED";
+  emit(action, at(set, name), code, std::move(reason)).commands = {
+      kubectl(CommandUse::Watch, "get service {}", name)};
+}
+
+bool ObjectManager::has_set_services(std::size_t sets) const {
+  return row_.services == ServiceLayout::PerSet && sets > 1;
+}
+
+void ObjectManager::create_services() {
+  const std::string& cluster = input_.desired.name;
+  const auto& before = input_.live.of(component_);
+  if (before.empty()) {
+    if (sets().empty() || live_.suspended_of(component_)) return;
+    const std::string client = client_service(cluster, component_);
+    const std::string peer = peer_service(cluster, component_);
+    if (row_.services == ServiceLayout::PeerAndClient) {
+      service(Action::CreateService, "", client,
+              fmt::format("clients reach {} through it", row_.title));
+      service(Action::CreateService, "", peer,
+              fmt::format("headless, gives {} pods their names", row_.title));
+    } else {
+      service(Action::CreateService, "", peer, "headless, gives the pods their names");
+    }
+    if (row_.services == ServiceLayout::PerSet)
+      service(Action::CreateService, "", client,
+              fmt::format("the main service, over all {} pods", row_.title));
+  }
+  if (!has_set_services(sets().size()) || input_.desired.form == Form::Hetero) return;
+  if (before.size() == 1) label_default_set();
+  for (const SetSpec& spec : sets()) {
+    if (before.size() > 1 && running(spec.name) != nullptr) continue;
+    service(Action::CreateService, spec.name, set_service(cluster, spec.name),
+            fmt::format("one service per {} set, besides the main one", row_.title));
+  }
+}
+
+void ObjectManager::label_default_set() {
+  const LiveSet* live = running(kDefaultSet);
+  if (live == nullptr || live->pods.empty() || desired(kDefaultSet) == nullptr) return;
+  Line& step =
+      emit(Action::LabelPods, at(live->name, live->statefulset), "NEW_SET",
+           "the service of the default set must tell its pods from those of the new set; patched, "
+           "so nothing restarts",
+           fmt::format("pods {}-{}", live->pods.front().ordinal, live->pods.back().ordinal));
+  step.commands = {kubectl(
+      CommandUse::Watch,
+      "get pod -l app.kubernetes.io/instance={},app.kubernetes.io/component={} --show-labels",
+      input_.desired.name, row_.name)};
+  for (const LivePod& pod : live->pods)
+    step.commands.push_back(kubectl(
+        CommandUse::Hand, "label pod {} tidb.pingcap.com/statefulset-name=default", pod.name));
+}
+
+void ObjectManager::update_services() {
+  if (!input_.current || !input_.current->given_of(component_) ||
+      row_.services == ServiceLayout::Peer)
+    return;
+  const ClusterSpec& current = *input_.current;
+  const auto is_changed = [&](std::string_view set) {
+    const SetSpec* before = current.find(component_, set);
+    return before != nullptr && desired(set) != nullptr && before->service != desired(set)->service;
+  };
+  // The cluster-level field `services` configures the Service of PD.
+  if (is_changed(kDefaultSet) ||
+      (row_.membership == Membership::PdMember && current.services != input_.desired.services)) {
+    service(Action::UpdateService, "", client_service(input_.desired.name, component_),
+            "its settings change");
+  }
+  if (!has_set_services(current.of(component_).size()) || !has_set_services(sets().size())) return;
+  for (const SetSpec& spec : sets()) {
+    if (is_changed(spec.name))
+      service(Action::UpdateService, spec.name, set_service(input_.desired.name, spec.name),
+              "its settings change");
+  }
+}
+
+void ObjectManager::create_for_set(const SetSpec& spec) {
+  if (input_.desired.form == Form::Hetero && spec.name != kDefaultSet) {
+    // A separate TidbCluster has its own Services.
+    service(Action::CreateService, spec.name, spec.statefulset + "-peer",
+            "headless, gives the pods their names");
+    if (row_.services != ServiceLayout::Peer)
+      service(Action::CreateService, spec.name, spec.statefulset,
+              "clients reach its pods through it");
+  }
+  Line& step =
+      emit(Action::CreateConfigMap, at(spec.name, spec.config_map),
+           live_.exists ? "NEW_SET" : "NEW_CLUSTER",
+           spec.config_rollout
+               ? "one ConfigMap per set; the real name gets a digest of its content (+digest)"
+               : "one ConfigMap per set");
+  step.commands = {kubectl(CommandUse::Watch, "get configmap {}", spec.config_map)};
+}
+
+void ObjectManager::delete_for_set(const LiveSet& live) {
+  if (has_set_services(input_.live.of(component_).size()))
+    service(Action::DeleteService, live.name, set_service(input_.desired.name, live.name),
+            "its set is gone");
+  emit(Action::DeleteConfigMap, at(live.name, live.spec.config_map), "SET_REMOVED",
+       "its set is gone");
+}
+
+void ObjectManager::delete_last_set_service() {
+  if (removed_sets().empty() || sets().size() != 1 ||
+      !has_set_services(input_.live.of(component_).size()))
+    return;
+  const std::string& set = sets().front().get().name;
+  service(Action::DeleteService, set, set_service(input_.desired.name, set),
+          "one set is left: the main service is enough");
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/words.hpp"
+#include "ballast/tidb/search/basis/changes.hpp"
+#include "ballast/tidb/search/basis/wellness.hpp"
+#include "reconcilers.hpp"
+#include <algorithm>
+#include <cassert>
+#include <limits>
+
+namespace ballast::tidb {
+namespace {
+
+constexpr std::int64_t kUnlimited = std::numeric_limits<std::int32_t>::max();
+
+/// Completes "every pod is ...".
+std::string_view healthy_text(const ComponentRow& row) {
+  if (row.membership == Membership::PdMember) return "a healthy member";
+  return row.is_store() ? "Ready and its store Up" : "Ready and healthy";
+}
+
+}  // namespace
+
+/// The most pods that one reconcile adds or removes.
+std::int64_t Scaler::parallelism(const std::string& set, Action action) const {
+  if (!row_.has_scale_policy) return 1;
+  if (!is_v16()) return row_.is_store() ? 1 : kUnlimited;
+  const SetSpec* spec = desired(set);
+  if (spec == nullptr) return 1;
+  return action == Action::ScaleOut ? spec->scale_out_parallelism : spec->scale_in_parallelism;
+}
+
+std::string Scaler::pace(const std::string& set, Action action) const {
+  const std::int64_t pods = parallelism(set, action);
+  if (pods == 1) return "one pod at a time";
+  return pods == kUnlimited ? "all at once" : fmt::format("up to {} at a time", pods);
+}
+
+/// Consecutive steps of one set and direction share a batch, up to the parallelism.
+std::optional<std::int64_t> Scaler::batch_of(const Line& step) {
+  const std::int64_t size = parallelism(step.set, step.action);
+  if (size <= 1) return std::nullopt;
+  std::int64_t pods = 0;
+  for (auto earlier = journal_.steps().rbegin(); earlier != journal_.steps().rend(); ++earlier) {
+    if (earlier->action != Action::ScaleIn && earlier->action != Action::ScaleOut) continue;
+    if (earlier->batch != simulation_.batches || earlier->action != step.action ||
+        earlier->component != component_ || earlier->set != step.set)
+      break;
+    ++pods;
+  }
+  return pods > 0 && pods < size ? simulation_.batches : ++simulation_.batches;
+}
+
+bool Scaler::scale() {
+  if (!Upgrader(simulation_, rules_).write_templates_of_empty_sets()) return false;
+  for (const SetSpec& spec : sets()) {
+    if (running(spec.name) == nullptr && !create_set(spec)) return false;
+    if (!scale_out(spec) || (input_.options.set_order && !scale_in(spec.name))) return false;
+  }
+  return std::ranges::all_of(sets(), [&](const SetSpec& spec) { return scale_in(spec.name); }) &&
+         remove_sets();
+}
+
+bool Scaler::scale_once(const SetSpec& spec) {
+  std::vector<std::int64_t> pods = additions(spec.name);
+  const Action action = pods.empty() ? Action::ScaleIn : Action::ScaleOut;
+  if (pods.empty()) pods = removals(spec.name);
+  pods.resize(std::min(pods.size(), static_cast<std::size_t>(parallelism(spec.name, action))));
+  return std::ranges::all_of(pods, [&](std::int64_t ordinal) {
+    return action == Action::ScaleOut ? scale_out_pod(spec, ordinal)
+                                      : scale_in_pod(*running(spec.name), ordinal);
+  });
+}
+
+bool Scaler::create_set(const SetSpec& spec) {
+  const bool resumes = live_.suspended_of(component_);
+  const bool ramps = input_.options.ramp && !resumes;
+  if (resumes && !rules_.before_resume(spec)) return false;
+  const std::vector<std::int64_t> pods = ordinals(ramps ? 0 : spec.replicas, spec.slots);
+  const auto placed = schedule(spec, pods);
+  if (!placed) return false;
+  if (!resumes) {
+    if (initial(spec.name) == nullptr) ObjectManager(simulation_, rules_).create_for_set(spec);
+    PvcManager(simulation_, rules_).warn_reused(spec, pods);
+  }
+
+  Line& step = emit(Action::CreateStatefulSet, at(spec.name, spec.statefulset),
+                    resumes        ? "RESUMED"
+                    : live_.exists ? "NEW_SET"
+                                   : "NEW_CLUSTER",
+                    resumes ? "resumed: its pods start again on their volumes"
+                    : ramps ? "created empty, pods are added one by one"
+                            : "all pods start together, as the operator creates a set",
+                    fmt::format("replicas {}", pods.size()));
+  step.count = std::ssize(pods);
+  if (!resumes) {
+    step.changes = {{"image", {}, spec.image}};
+  } else if (const SetSpec* before =
+                 input_.current ? input_.current->find(component_, spec.name) : nullptr) {
+    step.changes = template_changes(*before, spec, input_.desired.form);
+  }
+  for (const Capacity::Placed& pod : *placed)
+    step.placements.push_back(fmt::format("{} on {}{}", pod.pod, pod.node,
+                                          pod.volume.empty() ? "" : ", volume " + pod.volume));
+  if (!pods.empty())
+    step.waits = {
+        ready_wait(fmt::format("every pod of {} is {}", spec.statefulset, healthy_text(row_)))};
+  step.commands = {watch_set(spec.statefulset)};
+  start_set(spec, pods);
+  return true;
+}
+
+void Scaler::start_set(const SetSpec& spec, const std::vector<std::int64_t>& ordinals) {
+  assert(running(spec.name) == nullptr);
+  std::optional<bool>& synced = live_.synced_of(component_);
+  if (live_.of(component_).empty() && synced) synced = true;
+  LiveSet& live = live_.of(component_).emplace_back();
+  live.component = component_;
+  live.name = spec.name;
+  live.statefulset = spec.statefulset;
+  live.spec = spec;
+  live.replicas = std::ssize(ordinals);
+  for (const std::int64_t ordinal : ordinals) {
+    LivePod& pod = live.pods.emplace_back();
+    pod.ordinal = ordinal;
+    pod.name = pod_name(spec.statefulset, ordinal);
+    // A pod that starts on an existing volume brings its old store back.
+    if (live_.store_of(component_, pod.name) == nullptr) register_pod(pod.name);
+    mark_healthy(pod);
+  }
+}
+
+bool Scaler::remove_sets() {
+  for (const std::string& set : removed_sets()) {
+    const LiveSet& live = *running(set);
+    if (live.pods.empty()) continue;
+    journal_.warn(
+        "W-REMOVE-UNDRAINED", live.statefulset,
+        fmt::format("{} still has {}: better lower it to 0 first and remove the entry afterwards",
+                    set, counted(live.pods.size(), "pod")));
+    if (!scale_in(set)) return false;
+  }
+  ObjectManager objects(simulation_, rules_);
+  for (const std::string& set : removed_sets()) {
+    const LiveSet& live = *running(set);
+    assert(live.pods.empty());
+    emit(Action::DeleteStatefulSet, at(set, live.statefulset), "SET_REMOVED",
+         fmt::format("{} is no longer wished and has no pods", set))
+        .commands = {watch_set(live.statefulset)};
+    objects.delete_for_set(live);
+    erase_set(live);
+  }
+  objects.delete_last_set_service();
+  return true;
+}
+
+bool Scaler::scale_out(const SetSpec& spec) {
+  const std::vector<std::int64_t> added = additions(spec.name);
+  if (added.empty()) return true;
+  const auto placed = schedule(spec, added);
+  if (!placed) return false;
+  const LiveSet& live = *running(spec.name);
+  const bool is_changed = !changed_fields(spec.name).empty();
+  if (is_v16() && !live.pods.empty() && (is_changed || live.gives_old_template())) {
+    journal_.warn("W-SCALE-OLD-TEMPLATE", spec.statefulset,
+                  is_changed ? "new pods start on the old template and are restarted afterwards; "
+                               "apply the upgrade first, then raise replicas"
+                             : "a roll-out goes on: new pods start on the old template and are "
+                               "restarted afterwards; let it end first, then raise replicas");
+  }
+  const auto size = static_cast<std::size_t>(parallelism(spec.name, Action::ScaleOut));
+  for (std::size_t i = 0; i < added.size(); ++i) {
+    // If delete slots only swap pods, the operator does not consider the set to be scaling.
+    if (i % size == 0 && live.replicas == target(spec.name) &&
+        !Upgrader(simulation_, rules_).write_template_early(spec.name))
+      return false;
+    if (!scale_out_pod(spec, added[i])) return false;
+    if (i < placed->size()) {
+      journal_.outcome.steps.back().node = (*placed)[i].node;
+      journal_.outcome.steps.back().volume = (*placed)[i].volume;
+    }
+  }
+  return true;
+}
+
+bool Scaler::scale_out_pod(const SetSpec& spec, std::int64_t ordinal) {
+  LiveSet& live = *running(spec.name);
+  Line step = scale_step(live, ordinal, 1);
+  if (!PvcManager(simulation_, rules_).delete_leftovers(spec, step)) return false;
+  step.commands.push_back(watch_pod(step.object));
+  if (!rules_.before_add(live, step)) return false;
+  explain_scale_out(spec, live, step);
+  step.substeps.push_back(
+      fmt::format("raise replicas of {} to {}", spec.statefulset, step.replicas_after));
+  step.waits.push_back(
+      ready_wait(row_.membership == Membership::PdMember
+                     ? fmt::format("member {} is healthy", step.object)
+                     : fmt::format("pod {} is {}", step.object, healthy_text(row_))));
+  step.batch = batch_of(step);
+  journal_.emit(std::move(step));
+  add_pod(spec, live, ordinal);
+  return true;
+}
+
+void Scaler::explain_scale_out(const SetSpec& spec, const LiveSet& live, Line& step) const {
+  const std::int64_t records = failover_pods(spec.name);
+  const std::vector<std::int64_t> all = ordinals(target(spec.name), spec.slots);
+  // The failover pods follow the desired ones, in the order of their records.
+  const std::int64_t record = std::ranges::find(all, step.ordinal) - all.begin() - spec.replicas;
+  if (record < 0) {
+    step.reason_code = initial(spec.name) == nullptr ? "NEW_SET" : "REPLICAS_RAISED";
+    step.reason = fmt::format("{} is raised to {}; lowest ordinal first, {}", spec.name, all.size(),
+                              pace(spec.name, Action::ScaleOut));
+    return;
+  }
+  step.reason_code = "FAILOVER_RECORDED";
+  step.reason = fmt::format("{} of {} {}", counted(records, "failure record"), spec.name,
+                            of_count(records, "adds a pod", "add a pod each"));
+  if (!row_.is_store() || record >= records) return;
+  const Store* lost =
+      live_.store_of(component_, live.failures[static_cast<std::size_t>(record)].pod);
+  step.bytes = lost == nullptr ? std::nullopt : lost->used_bytes;
+}
+
+bool Scaler::scale_in(const std::string& set) {
+  const std::vector<std::int64_t> removed = removals(set);
+  const auto size = static_cast<std::size_t>(parallelism(set, Action::ScaleIn));
+  for (std::size_t i = 0; i < removed.size(); ++i) {
+    LiveSet& live = *running(set);
+    if (i % size == 0 && !rules_.before_scale_in(live, std::span(removed).subspan(
+                                                           i, std::min(size, removed.size() - i))))
+      return false;
+    // A forced upgrade may have removed the pod already.
+    if (live.pod(removed[i]) != nullptr && !scale_in_pod(live, removed[i])) return false;
+  }
+  return true;
+}
+
+bool Scaler::scale_in_pod(LiveSet& live, std::int64_t ordinal) {
+  assert(live.pod(ordinal) != nullptr);
+  Line step = scale_step(live, ordinal, -1);
+  if (const SetSpec* spec = desired(live.name)) {
+    const LiveSet* before = initial(live.name);
+    const bool has_recovered = before != nullptr && !before->failures.empty() &&
+                               live.failures.empty() && before->spec.replicas == spec->replicas;
+    step.reason_code = has_recovered ? "FAILOVER_ENDED" : "REPLICAS_LOWERED";
+    step.reason = fmt::format("{} is lowered to {}; {}highest ordinal first, {}", live.name,
+                              target(live.name), spec->slots.empty() ? "" : "slots left out, ",
+                              pace(live.name, Action::ScaleIn));
+  } else {
+    step.reason_code = "SET_REMOVED";
+    step.reason = fmt::format("{} is no longer wished: drained first", live.name);
+  }
+  step.commands = {watch_pod(step.object)};
+  if (!rules_.before_remove(live, *live.pod(ordinal), step)) return false;
+  step.batch = batch_of(step);
+  PvcManager(simulation_, rules_).mark_for_deletion(live, step);
+  if (step.evicts) step.substeps.emplace_back("remove the eviction scheduler");
+  step.substeps.push_back(
+      fmt::format("lower replicas of {} to {}", live.statefulset, step.replicas_after));
+  step.waits.push_back(wait_for(fmt::format("pod {} is gone", step.object)));
+  remove_pod(live, ordinal);
+  reset_partition(live);
+  if (journal_.emit(std::move(step)).awaits_majority) regain_majority(live_);
+  return true;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/tidb/search/basis/changes.hpp"
+#include "reconcilers.hpp"
+#include <algorithm>
+#include <cassert>
+
+namespace ballast::tidb {
+
+/// The component that is still scaling or upgrading and so holds this upgrade back; empty if there
+/// is none.
+std::string_view Upgrader::busy_predecessor() const {
+  if (!is_v16()) return {};
+  for (const ComponentRow& other : kComponentTable) {
+    if (!row_.upgrades_after.contains(other.component)) continue;
+    if (journal_.block_in({other.component}) != nullptr) return other.name;
+    // The status reports work that the plan cannot explain, so its end cannot be predicted.
+    const auto phase = live_.other_phases.find(std::string(other.name));
+    const bool is_busy = phase != live_.other_phases.end() &&
+                         (phase->second == "Upgrade" || phase->second == "Scale");
+    const bool is_planned = std::ranges::any_of(journal_.steps(), [&](const Line& step) {
+      return step.component == other.component && is_step(step);
+    });
+    if (is_busy && !is_planned) return other.name;
+  }
+  return {};
+}
+
+bool Upgrader::is_manual(const SetSpec& spec, const LiveSet& live) const {
+  return spec.on_delete || (!live.rolling_update && row_.has_partition);
+}
+
+bool Upgrader::upgrade() {
+  for (const SetSpec& spec : sets()) {
+    if (LiveSet* live = running(spec.name)) update_config(spec, *live);
+  }
+  const std::string_view busy = busy_predecessor();
+  for (const SetSpec& spec : sets()) {
+    if (!needs_upgrade(spec)) continue;
+    if (!busy.empty()) {
+      // Only the upgrade waits. The rest of the component is still reconciled.
+      journal_.block(
+          at(spec.name),
+          {"B-GATE", fmt::format("{} must be done with scaling and upgrading first", busy),
+           "it is not"});
+    } else if (!roll_out(spec, *running(spec.name))) {
+      return false;
+    }
+  }
+  return true;
+}
+
+bool Upgrader::write_template_early(const std::string& set) {
+  if (!is_v16() || changed_fields(set).empty()) return true;
+  // The operator reconciles all components in each pass, so an earlier one is still changing.
+  if (!busy_predecessor().empty() || follows_earlier_change()) return true;
+  const SetSpec& spec = *desired(set);
+  LiveSet& live = *running(set);
+  return !rules_.can_upgrade_early(spec, live) ||
+         (rules_.before_upgrade(spec, live) && update_template(spec, live));
+}
+
+bool Upgrader::write_templates_of_empty_sets() {
+  if (row_.upgrades_when_empty || !is_v16()) return true;
+  for (const SetSpec& spec : sets()) {
+    if (spec.replicas > 0 || changed_fields(spec.name).empty()) continue;
+    LiveSet& live = *running(spec.name);
+    if (!update_template(spec, live)) return false;
+    for (LivePod& pod : live.pods) pod.updated = pod.ordinal >= *live.partition;
+  }
+  return true;
+}
+
+/// With configUpdateStrategy InPlace, the ConfigMap changes and no pod restarts.
+void Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
+  const std::vector<std::string> fields = differing(live.spec.config, spec.config);
+  if (live.spec.config_rollout || spec.config_rollout || fields.empty()) return;
+  Line& step = emit(Action::UpdateConfigMap, at(spec.name, spec.config_map), "TEMPLATE_CHANGED",
+                    fmt::format("{} changes in place", join(fields, ", ")));
+  step.changes = config_changes(live.spec, spec, input_.desired.form);
+  step.commands = {kubectl(CommandUse::Watch, "get configmap {}", spec.config_map)};
+  journal_.note(
+      "N-CONFIG-NEEDS-RESTART",
+      fmt::format("{}: the new content is read when a pod restarts, and no pod is restarted for it",
+                  spec.config_map));
+  live.spec.config = spec.config;
+}
+
+bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
+  const std::vector<std::string> fields = changed_fields(spec.name);
+  if (fields.empty()) return true;
+  if (!check_template(spec, live)) return false;
+  const bool manual = is_manual(spec, live);
+  const bool skips_upgrader = is_v16() && !row_.upgrades_when_empty && spec.replicas == 0;
+  const std::int64_t held = skips_upgrader ? target(spec.name) : std::ssize(live.pods);
+  const std::int64_t partition =
+      manual || !rules_.uses_partition() ? 0 : held + std::ssize(spec.slots);
+  const bool restarts_now = !live.pods.empty() && live.pods.back().ordinal >= partition;
+
+  Line& step = emit(Action::UpdateTemplate, at(spec.name, live.statefulset), "TEMPLATE_CHANGED",
+                    manual         ? "pods are not restarted; delete them by hand"
+                    : restarts_now ? "the partition holds nothing back: pods restart at once"
+                                   : "the partition holds all pods back, so nothing restarts yet",
+                    fmt::format("partition {} fields {}", partition, join(fields, ",")));
+  step.partition = partition;
+  if (contains(fields, "config"))
+    step.substeps.push_back(fmt::format("write ConfigMap {} (+digest)", spec.config_map));
+  step.substeps.push_back(
+      fmt::format("change {} in the template of {}", join(fields, ", "), live.statefulset));
+  step.commands = {watch_set(live.statefulset)};
+  step.changes = template_changes(live.spec, spec, input_.desired.form);
+
+  live.spec = spec;
+  live.partition = partition;
+  live.update_revision = fmt::format("{}-planned", live.statefulset);
+  for (LivePod& pod : live.pods) {
+    pod.updated = pod.has_wished;
+    if (pod.has_wished && !pod.revision.empty()) live.update_revision = pod.revision;
+  }
+  return true;
+}
+
+bool Upgrader::roll_out(const SetSpec& spec, LiveSet& live) {
+  if (!rules_.before_upgrade(spec, live) || !update_template(spec, live)) return false;
+  if (is_v16() && !live.rolling()) return rules_.end_rollout(live, live.pods, false);
+  if (is_manual(spec, live)) {
+    journal_.warn("W-ONDELETE", live.statefulset,
+                  "updateStrategy OnDelete: pods are not restarted; delete them by hand");
+    return true;
+  }
+  // A rollback to the current revision ends with the last outdated pod. The operator does not check
+  // the pods below it.
+  const bool is_rollback =
+      is_v16() && !live.update_revision.empty() && live.current_revision == live.update_revision;
+  for (std::span rest(live.pods); !rest.empty(); rest = rest.first(rest.size() - 1)) {
+    if (is_rollback && std::ranges::all_of(rest, &LivePod::updated)) {
+      if (!rules_.end_rollout(live, rest, true)) return false;
+      break;
+    }
+    LivePod& pod = rest.back();
+    if (!pod.updated) {
+      if (!restart(spec, live, pod)) return false;
+      continue;
+    }
+    if (rules_.is_healthy(pod)) {
+      rules_.await_min_ready(live, pod);
+    } else if (!rules_.await_healthy(live, pod)) {
+      return false;
+    }
+    rules_.after_restart(spec, pod);
+  }
+  live.current_revision = live.update_revision;
+  live.generation_pending = false;
+  return true;
+}
+
+bool Upgrader::restart(const SetSpec& spec, LiveSet& live, LivePod& pod) {
+  assert(!pod.updated);
+  const LiveSet* before = initial(spec.name);
+  Line step =
+      make_step(Action::RestartPod, at(spec.name, pod.name),
+                before != nullptr && before->rolling() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
+                "still on the old template; highest ordinal first, one pod at a time",
+                row_.has_partition ? fmt::format("partition {}", pod.ordinal) : "-");
+  step.ordinal = pod.ordinal;
+  step.partition = pod.ordinal;
+  if (!rules_.before_restart(spec, live, pod, step)) return false;
+  step.commands.push_back(watch_pod(pod.name));
+  step.commands.push_back(
+      kubectl(CommandUse::Watch,
+              "get pod -l app.kubernetes.io/instance={},app.kubernetes.io/component={} -L "
+              "controller-revision-hash",
+              input_.desired.name, row_.name));
+  step.commands.push_back(kubectl(CommandUse::Hand, "delete pod {}", pod.name));
+  step.node = simulation_.capacity.node_of(pod.name);
+  live.partition = journal_.emit(std::move(step)).partition;
+  pod.updated = true;
+  mark_healthy(pod);
+  return true;
+}
+
+}  // namespace ballast::tidb

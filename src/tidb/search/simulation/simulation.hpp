@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#pragma once
+
+#include "ballast/tidb/search/placement/capacity.hpp"
+#include "journal.hpp"
+#include <cstdint>
+#include <fmt/format.h>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace ballast::tidb {
+
+/// The state of a simulation. The operator's rules are applied to a copy of the live state, and
+/// every wait is assumed to end successfully.
+struct Simulation {
+  explicit Simulation(const Input& from)
+      : input(from), live(from.live), journal(from), capacity(from) {}
+
+  /// Adds the free capacity that is left and returns the result.
+  Outcome finish();
+
+  const Input& input;
+  Live live;
+  Journal journal;
+  Capacity capacity;
+  std::int64_t batches = 0;  ///< the number of batches so far
+};
+
+/// One component of a simulation: its desired and running sets, and the differences between them.
+/// The reconcilers and the component rules derive from it.
+class ComponentView {
+ public:
+  ComponentView(Simulation& simulation, Component component);
+
+  [[nodiscard]] const ComponentRow& row() const { return row_; }
+  /// The desired sets, in the order in which they are planned.
+  [[nodiscard]] const std::vector<std::reference_wrapper<const SetSpec>>& sets() const {
+    return sets_;
+  }
+  /// The names of the sets that run but are no longer desired.
+  [[nodiscard]] const std::vector<std::string>& removed_sets() const { return removed_; }
+  /// Each returns null if there is no such set.
+  [[nodiscard]] const SetSpec* desired(std::string_view set) const {
+    return input_.desired.find(component_, set);
+  }
+  [[nodiscard]] LiveSet* running(std::string_view set) const { return live_.find(component_, set); }
+  [[nodiscard]] const LiveSet* initial(std::string_view set) const {
+    return input_.live.find(component_, set);
+  }
+
+  [[nodiscard]] bool is_in_spec() const { return input_.desired.given_of(component_); }
+  [[nodiscard]] bool exists() const { return is_in_spec() || !live_.of(component_).empty(); }
+  [[nodiscard]] bool wants_suspension() const;
+  [[nodiscard]] std::int64_t pod_count() const;
+
+  /// The number of pods that failure records add to the set.
+  [[nodiscard]] std::int64_t failover_pods(std::string_view set) const;
+  /// Desired replicas plus failover pods; 0 for a removed set.
+  [[nodiscard]] std::int64_t target(std::string_view set) const;
+  /// The ordinals to add, lowest first.
+  [[nodiscard]] std::vector<std::int64_t> additions(std::string_view set) const;
+  /// The ordinals to remove, highest first.
+  [[nodiscard]] std::vector<std::int64_t> removals(std::string_view set) const;
+  /// The top-level fields whose change restarts the pods.
+  [[nodiscard]] std::vector<std::string> changed_fields(std::string_view set) const;
+  [[nodiscard]] bool needs_upgrade(const SetSpec& spec) const;
+  [[nodiscard]] bool has_changes(const SetSpec& spec) const;
+  /// Whether a component that this one upgrades after has scaled or upgraded in this plan.
+  [[nodiscard]] bool follows_earlier_change() const;
+  /// Records that the operator does not reach the changes of this component.
+  void defer_changes(const std::string& code) const;
+
+ protected:
+  [[nodiscard]] bool is_v16() const { return input_.options.profile == Profile::V16; }
+  [[nodiscard]] std::int64_t min_ready_s() const { return input_.desired.min_ready_of(component_); }
+  [[nodiscard]] const std::string& phase() const { return live_.phase_of(component_); }
+  [[nodiscard]] Target at(std::string set, std::string object = "-") const {
+    return {component_, std::move(set), std::move(object)};
+  }
+  /// Records a step and returns it, so that the caller can add details.
+  Line& emit(Action action, Target target, std::string reason_code, std::string reason,
+             std::string detail = "-") const;
+  /// A wait that includes the component's minReadySeconds.
+  [[nodiscard]] plan::Wait ready_wait(std::string text) const {
+    return wait_for(std::move(text), "", "", min_ready_s());
+  }
+
+  template <class... Args>
+  [[nodiscard]] plan::Command kubectl(CommandUse use, fmt::format_string<Args...> format,
+                                      Args&&... args) const {
+    return {use, tidb::kubectl(input_, fmt::format(format, std::forward<Args>(args)...))};
+  }
+  template <class... Args>
+  [[nodiscard]] plan::Command pdctl(CommandUse use, fmt::format_string<Args...> format,
+                                    Args&&... args) const {
+    return {use, tidb::pdctl(input_, fmt::format(format, std::forward<Args>(args)...))};
+  }
+  [[nodiscard]] plan::Command watch_pod(std::string_view pod) const {
+    return kubectl(CommandUse::Watch, "get pod {} -o wide", pod);
+  }
+  [[nodiscard]] plan::Command watch_set(std::string_view name) const {
+    return kubectl(CommandUse::Watch, "get statefulset {} -o wide", name);
+  }
+
+  Simulation& simulation_;
+  const Input& input_;
+  Live& live_;
+  Journal& journal_;
+  const Component component_;
+  const ComponentRow& row_;
+
+ private:
+  std::vector<std::reference_wrapper<const SetSpec>> sets_;
+  std::vector<std::string> removed_;
+};
+
+}  // namespace ballast::tidb

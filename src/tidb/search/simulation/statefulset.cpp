@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "statefulset.hpp"
+#include "ballast/core/contains.hpp"
+#include <algorithm>
+#include <cassert>
+
+namespace ballast::tidb {
+
+std::int64_t StatefulSetControl::total_target() const {
+  std::int64_t total = 0;
+  for (const SetSpec& spec : sets()) total += target(spec.name);
+  return total;
+}
+
+std::optional<std::vector<Capacity::Placed>> StatefulSetControl::schedule(
+    const SetSpec& spec, const std::vector<std::int64_t>& ordinals) const {
+  std::vector<std::string> pods;
+  pods.reserve(ordinals.size());
+  for (const std::int64_t ordinal : ordinals) pods.push_back(pod_name(spec.statefulset, ordinal));
+  std::vector<Capacity::Placed> placed;
+  const auto refusal = simulation_.capacity.add(spec, pods, total_target(), placed);
+  if (refusal && !journal_.reject(at(spec.name, refusal->pod),
+                                  {"U-CAPACITY", "every new pod needs a node", refusal->text}))
+    return std::nullopt;
+  return placed;
+}
+
+bool StatefulSetControl::check_template(const SetSpec& spec, const LiveSet& live) const {
+  const std::vector<std::string> fields = changed_fields(spec.name);
+  if (contains(fields, "dataSubDir") &&
+      !journal_.reject(at(spec.name, live.pods.empty() ? "-" : live.pods.back().name),
+                       {"U-DATA-SUBDIR", "dataSubDir must stay as it is",
+                        "it changes, and the pods would start on an empty directory"})) {
+    return false;
+  }
+
+  std::vector<std::string> pods;
+  for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) pods.push_back(pod->name);
+  const auto refusal = simulation_.capacity.restart(spec, pods, total_target());
+  return !refusal ||
+         journal_.reject(at(spec.name, refusal->pod),
+                         {"U-CAPACITY", "every restarted pod needs a node", refusal->text});
+}
+
+Line StatefulSetControl::scale_step(const LiveSet& live, std::int64_t ordinal,
+                                    std::int64_t change) const {
+  assert(change == 1 || change == -1);
+  const std::int64_t count = std::ssize(live.pods);
+  const LivePod* pod = live.pod(ordinal);
+  Line step =
+      make_step(change > 0 ? Action::ScaleOut : Action::ScaleIn,
+                at(live.name, pod != nullptr ? pod->name : pod_name(live.statefulset, ordinal)), "",
+                "", fmt::format("replicas {}->{}", count, count + change));
+  step.ordinal = ordinal;
+  step.replicas_before = count;
+  step.replicas_after = count + change;
+  return step;
+}
+
+void StatefulSetControl::reset_partition(LiveSet& live) const {
+  if (is_v16() && live.partition && row_.has_partition)
+    live.partition = std::ssize(live.pods) + std::ssize(live.spec.slots);
+}
+
+void StatefulSetControl::add_pod(const SetSpec& spec, LiveSet& live, std::int64_t ordinal) const {
+  assert(live.pod(ordinal) == nullptr);
+  LivePod pod;
+  pod.ordinal = ordinal;
+  pod.name = pod_name(spec.statefulset, ordinal);
+  const bool gets_old_template =
+      is_v16() ? live.gives_old_template()
+               : live.rolling() && live.partition && ordinal < *live.partition;
+  pod.updated = changed_fields(spec.name).empty() && !gets_old_template;
+  register_pod(pod.name);
+  const auto place = std::ranges::lower_bound(live.pods, ordinal, {}, &LivePod::ordinal);
+  live.pods.insert(place, std::move(pod));
+  live.replicas = std::ssize(live.pods);
+  reset_partition(live);
+}
+
+void StatefulSetControl::remove_pod(LiveSet& live, std::int64_t ordinal) const {
+  assert(live.pod(ordinal) != nullptr);
+  simulation_.capacity.remove(live.pod(ordinal)->name);
+  std::erase_if(live.pods, [&](const LivePod& pod) { return pod.ordinal == ordinal; });
+  live.replicas = std::ssize(live.pods);
+}
+
+void StatefulSetControl::erase_set(const LiveSet& live) const {
+  for (const LivePod& pod : live.pods) simulation_.capacity.remove(pod.name);
+  auto& all = live_.of(component_);
+  all.erase(all.begin() + (&live - all.data()));
+}
+
+void StatefulSetControl::register_pod(const std::string& pod) const {
+  if (row_.membership == Membership::PdMember && live_.member_of(pod) == nullptr)
+    live_.members.emplace_back().name = pod;
+  if (row_.is_store()) live_.add_store(component_, pod);
+}
+
+void StatefulSetControl::mark_healthy(LivePod& pod) const {
+  pod.ready = true;
+  pod.healthy = true;
+  pod.scheduled = true;
+  pod.waiting_reason.clear();
+  if (Member* member = live_.member_of(pod.name)) member->healthy = true;
+  Store* store = live_.store_of(component_, pod.name);
+  if (store != nullptr && store->state != StoreState::Tombstone &&
+      store->state != StoreState::Offline)
+    store->state = StoreState::Up;
+}
+
+}  // namespace ballast::tidb
