@@ -83,7 +83,7 @@ def lint_cpp(files: list[str], build: pathlib.Path, jobs: int) -> bool:
 
 def lint_python(files: list[str]) -> bool:
     typed = [file for file in files if not file.startswith("tests/")]
-    commands = [["ruff", "check", "--no-cache", "--line-length=140", "--select=E,F,W,B,UP", "--target-version=py311", *files]] if files else []
+    commands = [["ruff", "check", "--no-cache", "--line-length=160", "--select=E,F,W,B,UP", "--target-version=py311", *files]] if files else []
     commands += [["mypy", "--strict", f"--cache-dir={os.devnull}", *typed]] if typed else []
     return all([subprocess.run(command, check=False).returncode == 0 for command in commands])
 

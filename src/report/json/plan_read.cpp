@@ -3,6 +3,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/version.hpp"
+#include "ballast/core/visible.hpp"
 #include "plan_fields.hpp"
 #include "plan_value.hpp"
 #include "text.hpp"
