@@ -2,4 +2,6 @@
 """Results of a release that were wrong and have been corrected. Each entry is a pattern for a line of run.py, and the reason."""
 
 CORRECTED = {
+    "*-d6f2659f: plan fdb-upgrade * fails its check: *7 of 28 steps*":
+        "That release ordered the exclusions and pod deletions of an upgrade differently from the operator's recordings.",
 }
