@@ -18,6 +18,8 @@ ballast_script_test(scripts/metrics scripts scripts/metrics.py --bin "${CMAKE_BI
 ballast_script_test(differential/sources differential differential/run.py --bin "${CMAKE_BINARY_DIR}/bin" --no-write
   --tool rapi --tool luxi --tool mond)
 ballast_script_test(sources/bad-servers sources sources/bad_servers.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(sources/execute sources sources/execute.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(sources/storage-from sources sources/storage_from.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/inputs-stay sources sources/inputs_stay.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/storage-jobs sources sources/storage_jobs.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Tables and models of their own; longer with BALLAST_LONG=1.

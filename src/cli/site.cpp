@@ -56,6 +56,15 @@ std::size_t most_slips(std::string_view name) {
   return letters < 4 ? 0 : letters < 7 ? 1 : 2;
 }
 
+/// A default must never turn a dry run into one that changes a cluster.
+Result<std::vector<Setting>> without_execution(std::vector<Setting> settings) {
+  for (const Setting& setting : settings) {
+    if (setting.name == "exec" && setting.values != std::vector<std::string>{"false"})
+      return fail(setting.origin + ": exec cannot be a default; pass -X on the command line");
+  }
+  return settings;
+}
+
 }  // namespace
 
 std::vector<std::string> misspelt_variables(const std::vector<Option>& table) {
@@ -88,13 +97,13 @@ Result<std::vector<Setting>> site_settings(std::string_view tool, const std::vec
     if (value != nullptr) settings.push_back({option.name, {value}, variable});
   }
   const auto file = site_file(config_file);
-  if (!file) return settings;
+  if (!file) return without_execution(std::move(settings));
   const auto text = read_input(*file);
   if (!text) return fail(text.error());
   auto from_file = read_site_settings(*text, *file, tool, own);
   if (!from_file) return fail(from_file.error());
   std::ranges::move(*from_file, std::back_inserter(settings));
-  return settings;
+  return without_execution(std::move(settings));
 }
 
 }  // namespace ballast::cli

@@ -7,10 +7,12 @@
 
 #include "ballast/core/file.hpp"
 #include "ballast/core/utf8.hpp"
+#include "ballast/ganeti/backend/storage/overlay.hpp"
 #include "ballast/ganeti/cli/allocate/allocation_report.hpp"
 #include "ballast/ganeti/cli/allocate/allocator_plan.hpp"
 #include "ballast/ganeti/cli/allocate/allocator_saving.hpp"
 #include "ballast/ganeti/cli/allocate/explanation_page.hpp"
+#include "ballast/ganeti/cli/allocate/request_cluster.hpp"
 #include "ballast/ganeti/cli/allocate/request_names.hpp"
 #include "ballast/ganeti/cli/allocate/settings.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
@@ -20,6 +22,7 @@
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/sources/monitoring.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
+#include "ballast/ganeti/cli/sources/storage_file.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 #include "ballast/ganeti/loading/request_tags.hpp"
 #include "ballast/ganeti/report/explain/evacuation_plan.hpp"
@@ -39,10 +42,10 @@ const Frame& frame() {
        "ignore-soft-errors", "no-capacity-checks", "restrict-allocation-to", "mond", "mond-xen",
        "static-kvm-node-memory",
        // ours
-       "ignore-storage", "corrected-n1", "default-storage", "reserve", "rules", "pin", "apart",
-       "together", "exclude-nodes", "forbid-unit", "explain", "always-answer", "evacuate-in-place",
-       "timeout", "answer-limit", "format@answer", "output", "report", "rate", "parallel",
-       "detailed-exit-code"},
+       "storage-from", "ignore-storage", "corrected-n1", "default-storage", "reserve", "rules",
+       "pin", "apart", "together", "exclude-nodes", "forbid-unit", "explain", "always-answer",
+       "evacuate-in-place", "timeout", "answer-limit", "format@answer", "output", "report", "rate",
+       "parallel", "detailed-exit-code"},
       "file 1 1"};
   return kFrame;
 }
@@ -62,10 +65,12 @@ OrExit<ganeti::Snapshot> choose_cluster(ganeti::IallocatorDocument& document,
     auto other = load_snapshot(settings, output, newcomers);
     if (!other) return other;
     ganeti::adopt_request_tags(*other, document.request, document.snapshot.cluster.symbols);
-    const Status resolved = document.resolve_disks(other->cluster, document.request);
+    Status resolved = rebind_request(document.request, document.snapshot.cluster, other->cluster);
+    if (resolved) resolved = document.resolve_disks(other->cluster, document.request);
     if (!resolved) return tl::unexpected(refuse_request(resolved.error().message, how, output));
     return other;
   }
+  ganeti::use_unlimited_units(document.snapshot.cluster, newcomers);
   if (const auto measured = apply_monitoring(document.snapshot, settings, output); !measured)
     return tl::unexpected(measured.error());
   if (const auto ruled = apply_rules(document.snapshot, settings.limits, output, newcomers); !ruled)
@@ -135,9 +140,24 @@ OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& re
       *settings.output.report_file, output);
 }
 
+/// Ganeti discards the standard error of its allocator, but shows the "info" of a failed request.
+void add_storage_info(ganeti::AllocatorAnswer& found, const ganeti::Snapshot& snapshot,
+                      const ganeti::Request& request, const std::string& staleness) {
+  std::string more = found.success ? "" : storage_shortage_text(snapshot, request);
+  if (!found.success && more.empty() && found.info.find("FailN1") != std::string::npos) {
+    more =
+        " FailN1: the instance fits, but then the other nodes would lack the memory or the space "
+        "in the same storage units to take over if a node failed. hail --no-capacity-checks skips "
+        "this check.";
+  }
+  if (!staleness.empty()) more += " Warning: " + staleness;
+  if (!more.empty()) found.info += "." + more;
+}
+
 /// The plan is made before the answer is printed: where it does not hold, nothing is.
 Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
-            const HailSettings& settings, const PlanWish& wish, Output& output) {
+            const HailSettings& settings, const PlanWish& wish, const std::string& staleness,
+            Output& output) {
   tell_input(snapshot, request, settings.output.verbosity, output);
   if (settings.output.node_fields) {
     output.note(node_listing(snapshot.cluster, snapshot.state, whole_part(snapshot.cluster).nodes,
@@ -149,8 +169,8 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
                      "before iallocator run", output);
     if (!saved) return saved.error();
   }
-  const ganeti::AllocatorAnswer found = ganeti::answer_request(
-      snapshot.cluster, snapshot.state, request, allocator_options(settings));
+  ganeti::AllocatorAnswer found = ganeti::answer_request(snapshot.cluster, snapshot.state, request,
+                                                         allocator_options(settings));
   if (found.dies_at_key && settings.tool.always_answer) {
     return print_answer(
         refusal_line(fmt::format("node or instance number {} is needed and does not exist",
@@ -166,6 +186,7 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
     return told.error();
   const auto planned = write_answer_plan(wish, settings, snapshot, request, found, output);
   if (!planned) return planned.error();
+  if (settings.source.storage_file) add_storage_info(found, snapshot, request, staleness);
   const Exit printed = print_answer(answer_line(snapshot.cluster, found), output);
   if (printed != ballast::cli::kDone) return printed;
   const Exit finished = finish(snapshot, settings, found, output);
@@ -183,8 +204,16 @@ int run_hail(const cli::Invocation& invocation, cli::Streams& streams) {
   if (started->arguments.empty()) return output.fail_with("This program needs an input file.");
   if (started->arguments.size() > 1)
     return output.fail_with("Only one argument is accepted (the input file)");
-  auto document =
-      read_request_file(started->arguments.front(), settings.load, reading_of(settings), output);
+  RequestReading how = reading_of(settings);
+  std::string staleness;
+  if (!how.is_replaced) {
+    how.prepare = [&](ganeti::Snapshot& current) {
+      return apply_storage_file(current, settings, true, output).map([&](std::string text) {
+        staleness = std::move(text);
+      });
+    };
+  }
+  auto document = read_request_file(started->arguments.front(), settings.load, how, output);
   if (!document) return document.error();
   auto snapshot = choose_cluster(*document, settings, output);
   if (!snapshot) return snapshot.error();
@@ -197,7 +226,7 @@ int run_hail(const cli::Invocation& invocation, cli::Streams& streams) {
   }
   const auto checked = check_plan_wish(wish, settings, document->request, output);
   if (!checked) return checked.error();
-  return answer(*snapshot, document->request, settings, wish, output);
+  return answer(*snapshot, document->request, settings, wish, staleness, output);
 }
 
 }  // namespace ballast::tools

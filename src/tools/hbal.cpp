@@ -7,6 +7,7 @@
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
+#include "ballast/ganeti/cli/execute/execute.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
@@ -24,7 +25,10 @@ using namespace ganeti::cli;  // NOLINT(google-build-using-namespace): the tool 
 
 const Frame& frame() {
   static const Frame kFrame{
-      {"hbal", "", "Proposes the moves that balance a Ganeti cluster. Nothing is executed.", {}},
+      {"hbal",
+       "",
+       "Plans the moves that balance a Ganeti cluster, and executes them with -L -X.",
+       {}},
       {"print-nodes", "print-instances", "print-commands", "text-data", "evac-mode",
        "restricted-migration", "master", "luxi", "ialloc-src", "exec", "first-job-group", "reason",
        "group", "max-length", "verbose", "quiet", "offline", "static-kvm-node-memory", "min-score",
@@ -33,11 +37,11 @@ const Frame& frame() {
        "exit-on-missing-mond-data", "mond-xen", "exclusion-tags", "exclude-instances", "save",
        "priority",
        // ours
-       "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "ignore-storage",
-       "state-of-record", "corrected-n1", "default-storage", "reserve", "worst-load", "add-node",
-       "rules", "pin", "apart", "together", "exclude-nodes", "forbid-unit", "json", "format",
-       "output", "save-plan", "metrics", "quiet-if-nothing", "report", "rate", "parallel",
-       "explain", "detailed-exit-code", "threads"},
+       "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "storage-from",
+       "ignore-storage", "state-of-record", "corrected-n1", "default-storage", "reserve",
+       "worst-load", "add-node", "rules", "pin", "apart", "together", "exclude-nodes",
+       "forbid-unit", "json", "format", "output", "save-plan", "metrics", "quiet-if-nothing",
+       "report", "rate", "parallel", "explain", "detailed-exit-code", "threads"},
       ""};
   return kFrame;
 }
@@ -163,10 +167,16 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
   report.add_findings(found->notes, found->blocked);
   if (auto printed = print_plan(snapshot, part, report, *found, settings, output); !printed)
     return printed.error();
-  if (settings.execute && !report.result().steps.empty()) {
+  const auto& steps = report.result().steps;
+  if (!settings.execute || steps.empty()) return deliver(snapshot, part, report, settings, output);
+  if (!settings.source.luxi_socket)
     return output.fail_with("hbal: Execution of commands possible only on LUXI");
-  }
-  return deliver(snapshot, part, report, settings, output);
+  // find_plan has replayed the steps. Files such as --save-plan are written before the first job.
+  const Exit planned = deliver(snapshot, part, report, settings, output);
+  if (planned == ballast::cli::kFailed) return planned;
+  const Exit executed =
+      execute_balancing(snapshot, steps, settings.tool.first_job_group, settings, output);
+  return executed == ballast::cli::kDone ? planned : executed;
 }
 
 /// Each of these is one question; a second one would be left without an answer.
@@ -191,11 +201,10 @@ int run_hbal(const cli::Invocation& invocation, cli::Streams& streams) {
   started->settings.load.counts_once = wish.is_wanted || wish.has_other_aim();
   const HbalSettings& settings = started->settings;
   Output& output = started->output;
-  const bool is_live = settings.source.luxi_socket || !settings.source.rapi_address.empty();
-  if (settings.execute && is_live) {
-    return output.fail(
-        "hbal: -X (--exec): this suite only plans; run the commands that -C prints\n");
-  }
+  if (settings.execute && !settings.limits.added_nodes.empty())
+    return output.wrong_usage("-X cannot move instances to the imaginary nodes of --add-node");
+  if (settings.execute && settings.tool.explained_instance)
+    return output.wrong_usage("-X: --explain makes no plan that could be executed");
   if (settings.tool.explained_instance && settings.output.format == cli::PlanFormat::Shell) {
     return output.wrong_usage(
         "--format shell: --explain makes no plan; expected one of text|brief|json|markdown|html");

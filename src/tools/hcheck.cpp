@@ -43,10 +43,10 @@ const Frame& frame() {
        "verbose",
        // ours
        "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "doctor", "what-if",
-       "ignore-storage", "state-of-record", "corrected-n1", "default-storage", "reserve",
-       "add-node", "rules", "pin", "apart", "together", "exclude-nodes", "forbid-unit", "threads",
-       "json", "format@health", "output", "save-plan", "metrics", "report@document", "rate",
-       "parallel", "detailed-exit-code", "quiet-if-nothing"},
+       "storage-from", "ignore-storage", "state-of-record", "corrected-n1", "default-storage",
+       "reserve", "add-node", "rules", "pin", "apart", "together", "exclude-nodes", "forbid-unit",
+       "threads", "json", "format@health", "output", "save-plan", "metrics", "report@document",
+       "rate", "parallel", "detailed-exit-code", "quiet-if-nothing"},
       ""};
   return kFrame;
 }

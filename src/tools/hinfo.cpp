@@ -52,6 +52,7 @@ const Frame& frame() {
                              "rapi-any-name",
                              "rapi-user-file",
                              "default-storage",
+                             "storage-from",
                              "ignore-storage",
                              "state-of-record",
                              "corrected-n1",

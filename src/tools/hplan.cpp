@@ -65,6 +65,7 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
                                                                      "offline",
                                                                      "max-cpu",
                                                                      "min-disk",
+                                                                     "storage-from",
                                                                      "ignore-storage",
                                                                      "state-of-record",
                                                                      "corrected-n1",

@@ -69,6 +69,7 @@ const Frame& frame() {
                              "rapi-ca",
                              "rapi-any-name",
                              "rapi-user-file",
+                             "storage-from",
                              "ignore-storage",
                              "state-of-record",
                              "corrected-n1",

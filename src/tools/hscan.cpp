@@ -96,7 +96,13 @@ class Scanner {
       if (!facts) return say_failure(name, facts.error());
       note_unknown(name, ganeti::apply_storage(*snapshot, *facts));
     }
-    // Written is what the cluster told, before anything is derived from it.
+    // A KVM node reports its guests' memory as its own. The text format has no hypervisor column,
+    // so the file must carry the corrected value. Everything else is written as the cluster
+    // reported it.
+    for (ganeti::Node& node : snapshot->cluster.nodes) {
+      if (node.hypervisor == "kvm" && settings_.load.static_kvm_memory > 0)
+        node.node_mem = settings_.load.static_kvm_memory;
+    }
     const std::string text = ganeti::write_text(snapshot->cluster, snapshot->state);
     ganeti::PipelineOptions options;
     options.static_kvm_memory = settings_.load.static_kvm_memory;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
+#include "ballast/ganeti/cli/execute/execute.hpp"
 #include "ballast/ganeti/cli/maintenance/settings.hpp"
 #include "ballast/ganeti/cli/maintenance/squeeze_report.hpp"
 #include "ballast/ganeti/cli/options/start.hpp"
@@ -53,6 +54,7 @@ const Frame& frame() {
        "forbid-unit",
        "timeout",
        "answer-limit",
+       "storage-from",
        "ignore-storage",
        "state-of-record",
        "corrected-n1",
@@ -95,7 +97,8 @@ OrExit<void> give_commands(const SqueezePlan& plan, const HsqueezeSettings& sett
 }
 
 SqueezeOptions squeeze_options(const HsqueezeSettings& settings, bool keeps_reserved) {
-  return {settings.tool.minimal_resources, settings.tool.target_resources, keeps_reserved};
+  return {settings.tool.minimal_resources, settings.tool.target_resources, keeps_reserved,
+          settings.execute && settings.source.luxi_socket};
 }
 
 std::string_view saved_when(SqueezeAction action) {
@@ -124,8 +127,12 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
                                                  "before hsqueeze run", output);
     if (!saved) return saved.error();
   }
-  const SqueezePlan plan =
+  const bool executes = settings.execute && settings.source.luxi_socket;
+  SqueezePlan plan =
       plan_squeeze(snapshot.cluster, snapshot.state, squeeze_options(settings, false));
+  // With -X, the printed plan has to be the one that is executed.
+  if (executes && takes_reserved_places(plan, snapshot.state))
+    plan = plan_squeeze(snapshot.cluster, snapshot.state, squeeze_options(settings, true));
   if (plan.reference_would_die) {
     say_before_death(snapshot.cluster, plan, settings, output);
     return output.fail_with("a drbd instance without a secondary node cannot be moved");
@@ -138,7 +145,7 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
   }
   say_plan(snapshot.cluster, plan, settings, output);
   if (const auto given = give_commands(plan, settings, output); !given) return given.error();
-  if (settings.execute && plan.action != SqueezeAction::Nothing) {
+  if (settings.execute && !executes && plan.action != SqueezeAction::Nothing) {
     return output.fail_with("hsqueeze: Execution of commands possible only on LUXI");
   }
   if (settings.output.save_file) {
@@ -152,7 +159,7 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
       takes_reserved_places(plan, snapshot.state)
           ? plan_squeeze(snapshot.cluster, snapshot.state, squeeze_options(settings, true))
           : plan;
-  return ganeti::cli::deliver_plan(
+  const int planned = ganeti::cli::deliver_plan(
       snapshot, whole_part(snapshot.cluster), settings, false,
       [&] {
         auto made = squeeze_plan(snapshot.cluster, snapshot.state, own);
@@ -160,6 +167,12 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
         return made;
       },
       output);
+  if (!executes || plan.action == SqueezeAction::Nothing || planned == ballast::cli::kFailed)
+    return planned;
+  const auto execute = plan.action == SqueezeAction::Squeeze ? ganeti::cli::execute_power_off
+                                                             : ganeti::cli::execute_power_on;
+  const int executed = execute(snapshot, plan.balance.steps, plan.nodes, settings, output);
+  return executed == ballast::cli::kDone ? planned : executed;
 }
 
 }  // namespace ballast::tools

@@ -23,6 +23,9 @@ SAVED = ROOT / "tests" / "golden" / "hscan" / "two-clusters" / "north"
 FILES = {"/2/groups?bulk=1": "groups", "/2/nodes?bulk=1": "nodes", "/2/instances?bulk=1": "instances", "/2/info": "info"}
 JSON = {"Content-Type": "application/json"}
 FAILED = "Error: failed to load data, aborting: "
+NO_USER = "CurlHttpReturnedError (HTTP status 401: the remote API requires a user; pass --rapi-user-file FILE)\n"
+WRONG_USER = ("CurlHttpReturnedError (HTTP status 401: the user or password was rejected; check --rapi-user-file and rapi/users on the "
+              "master)\n")
 
 
 def saved(path):
@@ -101,8 +104,10 @@ def check_remote_api(checks):
         checks.problems += done.stdout != same.stdout
     checks.curl("refused connection", "127.0.0.1:1", "CurlCouldntConnect\n")
     checks.curl("unknown scheme", "ftp://127.0.0.1:1", "CurlUnspportedProtocol\n")
-    for what, answer, name in [("half an answer", half, "CurlPartialFile\n"), ("401", with_user, "CurlHttpReturnedError\n"),
-                               ("another version", other_version, "CurlHttpReturnedError\n"),
+    for what, answer, name in [("half an answer", half, "CurlPartialFile\n"), ("401", with_user, NO_USER),
+                               ("another version", other_version, "CurlHttpReturnedError (HTTP status 404: check that the address..."),
+                               ("403", lambda _: (403, JSON, b"{}"),
+                                "CurlHttpReturnedError (HTTP status 403: the user lacks permission..."),
                                ("a server that hangs up", lambda _: None, "CurlGotNothing\n")]:
         with servers.web(answer) as address:
             checks.curl(what, "http://" + address, name)
@@ -121,7 +126,7 @@ def check_remote_api(checks):
                 "the environment", [], {"BALLAST_RAPI_USER": "me", "BALLAST_RAPI_PASSWORD": "secret"})]:
             checks.expect(f"user and password from {what}", checks.run("hinfo", "-m", f"http://{address}", "-q", *extra, **environment), 0,
                           unchecked(f"http://{address}"))
-        checks.curl("a wrong password, which is not shown", f"http://me:wrong@{address}", "CurlHttpReturnedError\n",
+        checks.curl("a wrong password, which is not shown", f"http://me:wrong@{address}", WRONG_USER,
                     shown=f"http://me:***@{address}")
     with servers.web(redirect) as address:
         checks.expect("a redirect is not followed", checks.run("hinfo", "-m", "http://" + address), 1,
@@ -156,10 +161,11 @@ def check_credentials(checks):
     variables = {"HOME": str(checks.work / "nobody"), "BALLAST_RAPI_USER": "me", "BALLAST_RAPI_PASSWORD": "secret"}
     with servers.web(with_user) as address:
         url = "http://" + address
-        refused = f"{FAILED}Curl error for '{url}/2/groups?bulk=1', error CurlHttpReturnedError\n"
-        checks.expect("no password", checks.run("hinfo", "-m", url, "-q", HOME=variables["HOME"]), 1, refused)
+        refused = f"{FAILED}Curl error for '{url}/2/groups?bulk=1', error "
+        checks.expect("no password", checks.run("hinfo", "-m", url, "-q", HOME=variables["HOME"]), 1, refused + NO_USER)
         wrong = ["-q", "--rapi-user-file", "wrong"]
-        checks.expect("the file goes before the environment", checks.run("hinfo", "-m", url, *wrong, **variables), 1, unchecked(url) + refused)
+        checks.expect("the file goes before the environment", checks.run("hinfo", "-m", url, *wrong, **variables), 1,
+                      unchecked(url) + refused + WRONG_USER)
         checks.expect("the address goes before the file", checks.run("hinfo", "-m", f"http://me:secret@{address}", *wrong, **variables), 0,
                       unchecked(f"http://me:***@{address}"))
 

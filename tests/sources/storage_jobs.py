@@ -181,7 +181,8 @@ def run(checks):
         checks.check(done.returncode == 0, "hscan --storage by the remote API", done.stdout + done.stderr)
         checks.check((checks.work / f"http:__admin@{address}.data").read_text() == text, "the same snapshot")
         done = checks.run("hscan", "--storage", f"http://{address}")
-        checks.check(done.returncode == 2 and "CurlHttpReturnedError" in done.stdout, "without a user", done.stdout)
+        checks.check(done.returncode == 2 and "HTTP status 401: the remote API requires a user; pass --rapi-user-file" in done.stdout,
+                     "without a user", done.stdout)
 
     done = checks.run("hinfo", "-t", "LOCAL.data")
     checks.check("drbd8/ssd" in done.stdout and done.returncode == 0, "hinfo reads it, with units", done.stdout + done.stderr)

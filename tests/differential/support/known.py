@@ -97,7 +97,47 @@ def utilization_error_has_a_position(case, reference, ours):
     return reference.status == ours.status == 1 and all(theirs.sub(b"ERROR", r) == mine.sub(b"ERROR", o) for r, o in streams)
 
 
+ADVICE = re.compile(rb" \((HTTP status \d+: |the node does not respond; )[^\n]*\)(?=\n)")
+
+
+def advice_after_an_error(case, reference, ours):
+    """Without the advice in parentheses, ours is the same, or differs only in how a long value is wrapped."""
+    plain = dataclasses.replace(ours, stdout=ADVICE.sub(b"", ours.stdout), stderr=ADVICE.sub(b"", ours.stderr))
+    return plain != ours and (plain == reference or wrapped_value(case, reference, plain))
+
+
+def without_node_memory(snapshot):
+    groups, nodes, rest = snapshot.split(b"\n\n", 2) if snapshot.count(b"\n\n") >= 2 else (snapshot, b"", b"")
+    return groups, re.sub(rb"(?m)^([^|]*\|[^|]*\|)[^|]*", rb"\1", nodes), rest
+
+
+def corrected_kvm_memory(case, reference, ours):
+    """Only the column of the nodes' own memory differs, and only on a KVM cluster."""
+    is_kvm = any(b'"default_hypervisor": "kvm"' in content for content in case.contents().values())
+    is_corrected = is_kvm and ["--static-kvm-node-memory=0"] not in case.words
+    if case.tool != "hscan" or not is_corrected or reference.written.keys() != ours.written.keys():
+        return False
+    files_agree = all(without_node_memory(reference.written[name]) == without_node_memory(ours.written[name]) for name in ours.written)
+    return files_agree and same_but_stderr(reference, ours) and reference.stderr == ours.stderr
+
+
+def request_names_are_matched(case, reference, ours):
+    """The two clusters of these cases are unrelated, so the request's instance is missing or has another position."""
+    is_replaced = any(option[0] in ("-t", "--simulate") for option in case.words if option)
+    request = case.contents().get("request.json", b"")
+    names_instances = any(kind in request for kind in (b'"relocate"', b'"node-evacuate"', b'"change-group"', b'"allocate-secondary"'))
+    return case.tool == "hail" and is_replaced and names_instances and ours.status == 1 \
+        and b"but the cluster of -t or --simulate has" in ours.stderr + ours.stdout
+
+
 DIFFERENCES = [
+    Difference("advice after an error", "ours adds the HTTP status and the option that helps, or how to mark a dead node offline",
+               advice_after_an_error),
+    Difference("hscan writes the corrected memory of KVM nodes",
+               "3.0.2 writes the reported value, which counts guests twice; Ganeti 3.1.0 fixed this too", corrected_kvm_memory),
+    Difference("hail -t matches the request by name",
+               "htools looks the request's positions up in the other cluster, and answers about other instances",
+               request_names_are_matched),
     Difference("an error in a utilization file names the file and line", "htools names neither", utilization_error_has_a_position),
     Difference("the reference does not end within the time limit",
                "tiers of a size that shrinks in thousands of steps; nothing is compared", reference_takes_too_long),

@@ -165,6 +165,10 @@ Result<IallocatorDocument> read_iallocator(std::string text, const IallocatorOpt
   if (const auto status = reader.read(); !status) return fail(status.error());
   IallocatorDocument result;
   result.snapshot = std::move(reader.snapshot());
+  if (options.prepare) {
+    if (const Status status = options.prepare(result.snapshot); !status)
+      return fail(status.error());
+  }
   note_tags(reader.request(), result.snapshot.cluster.symbols);
   PipelineOptions pipeline;
   pipeline.static_kvm_memory = options.static_kvm_memory;

@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include "ballast/ganeti/backend/objects/silent_node.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 
@@ -170,8 +171,12 @@ MaybeError LuxiReader::read_node_into(Node& node, const LuxiFields& fields) {
   node.is_offline = !is_live || is_drained;
   node.is_drained = is_live && is_drained;
   node.os_cpus = 0;
-  if (auto e = read_spindles(node, fields, is_live)) return e;
-  return is_live ? read_live_figures(node, fields) : std::nullopt;
+  auto e = read_spindles(node, fields, is_live);
+  if (!e && is_live) e = read_live_figures(node, fields);
+  const auto memory = fields.bare(node_at::TotalMem, to_itself);
+  if (e && is_live && !memory && memory.error().message.ends_with("No data for a field"))
+    return with_offline_advice(std::move(*e), node.name);
+  return e;
 }
 
 MaybeError LuxiReader::read_spindles(Node& node, const LuxiFields& fields, bool is_live) {

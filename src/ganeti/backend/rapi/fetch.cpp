@@ -36,6 +36,25 @@ namespace {
 
 constexpr int kWriteError = 23;  ///< of libcurl: the answer was not taken
 
+/// Empty if the server sent no status.
+std::string status_text(const std::string& url, const HttpOptions& options, int status) {
+  if (status == 0) return "";
+  std::string_view advice = "see rapi-daemon.log on the master";
+  if (status == 401) {
+    advice = sends_password(url, options)
+                 ? "the user or password was rejected; check --rapi-user-file and rapi/users on "
+                   "the master"
+                 : "the remote API requires a user; pass --rapi-user-file FILE";
+  } else if (status == 403) {
+    advice =
+        "the user lacks permission; reading needs read access and --storage needs write access, "
+        "see --rapi-user-file";
+  } else if (status == 404) {
+    advice = "check that the address is that of the master's remote API, by default on port 5080";
+  }
+  return fmt::format(" (HTTP status {}: {})", status, advice);
+}
+
 Error worded(const std::string& url, const HttpOptions& options, const HttpError& error) {
   if (error.code == kWriteError) {
     return Error{fmt::format("the answer of '{}' is longer than {} bytes (--answer-limit)",
@@ -45,10 +64,13 @@ Error worded(const std::string& url, const HttpOptions& options, const HttpError
   }
   // What is wrong with a certificate is worth a word; the reference never looks at one.
   const bool is_untrusted = !options.ca_file.empty() && (error.code == 60 || error.code == 77);
-  return Error{fmt::format("Curl error for '{}', error {}{}", without_password(url), error.name,
-                           is_untrusted ? ": " + error.detail : ""),
-               {},
-               Fault::Input};
+  std::string more = is_untrusted ? ": " + error.detail : status_text(url, options, error.status);
+  if (is_untrusted && !options.any_host_name && error.detail.find("host name") != std::string::npos)
+    more += " (Ganeti's own certificates need --rapi-any-name)";
+  return Error{
+      fmt::format("Curl error for '{}', error {}{}", without_password(url), error.name, more),
+      {},
+      Fault::Input};
 }
 
 }  // namespace

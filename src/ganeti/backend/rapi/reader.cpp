@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "reader.hpp"
 
+#include "ballast/ganeti/backend/objects/silent_node.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 
@@ -93,8 +94,12 @@ MaybeError RapiReader::read_node_into(Node& node, const Owned& data) {
   node.is_offline = !is_live || is_drained;
   node.is_drained = is_live && is_drained;
   node.os_cpus = 0;
-  if (auto e = read_spindles(node, data, owned_params, is_live)) return e;
-  if (auto e = is_live ? read_live_figures(node, data) : std::nullopt) return e;
+  auto error = read_spindles(node, data, owned_params, is_live);
+  if (!error && is_live) error = read_live_figures(node, data);
+  const Value memory = data.object.member("mtotal");
+  if (error && is_live && !memory.is_missing() && memory.is(Kind::Null))
+    return with_offline_advice(std::move(*error), node.name);
+  if (error) return error;
   return read_into(node.tags, data, "tags", json::to_strings);
 }
 

@@ -57,9 +57,11 @@ std::optional<std::string> text_at(Value list, std::uint32_t index) {
   return element.is(Kind::String) ? std::optional(element.text()) : std::nullopt;
 }
 
+}  // namespace
+
 /// plain: [volume group, volume]; file and the like: [driver, path]; ext: [provider, name]; drbd:
 /// in its two children, data and metadata.
-std::optional<DiskPlace> place_of(Value disk) {
+std::optional<DiskPlace> disk_place(Value disk) {
   const Value type = disk.member("dev_type");
   const Value id = disk.member("logical_id");
   if (type.is_missing()) return std::nullopt;
@@ -79,8 +81,6 @@ std::optional<DiskPlace> place_of(Value disk) {
   const auto key = text_at(id, is_first ? 0 : 1);
   return key ? std::optional(DiskPlace{*key, {}}) : std::nullopt;
 }
-
-}  // namespace
 
 std::vector<std::string> queried_types(const StorageFacts& facts) {
   std::vector<std::string> types;
@@ -137,7 +137,7 @@ Status read_details(StorageFacts& facts, Value details) {
     Value disk = disks->first();
     for (std::uint32_t d = disks->size(); d > 0; --d, disk = disk.after()) {
       if (!disk.is(Kind::Object)) return unexpected_value(where, disk, "a disk");
-      const auto place = place_of(disk);
+      const auto place = disk_place(disk);
       if (!place) return unexpected_value(where, disk, "a disk with dev_type and logical_id");
       places.push_back(*place);
     }

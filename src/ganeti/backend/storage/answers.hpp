@@ -15,6 +15,9 @@ namespace ballast::ganeti {
 /// Ganeti's storage types that the enabled templates use and that its query jobs know.
 std::vector<std::string> queried_types(const StorageFacts& facts);
 
+/// The place of a disk object with "dev_type" and "logical_id"; none if it has another shape.
+std::optional<DiskPlace> disk_place(json::Value disk);
+
 /// The cluster's "enabled_disk_templates".
 Status read_templates(StorageFacts& facts, json::Value cluster_info);
 /// Rows [node, name, size, free]; where `node` is given, rows [name, size, free] of that node.

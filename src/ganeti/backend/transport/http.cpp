@@ -151,6 +151,11 @@ tl::expected<std::string, HttpError> http_get(const std::string& address,
     curl_easy_setopt(curl, CURLOPT_PASSWORD, options.password.c_str());
   }
   const CURLcode code = curl_easy_perform(curl);
+  if (code == CURLE_HTTP_RETURNED_ERROR) {
+    long status = 0;
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    return tl::unexpected(HttpError{code, name_of(code), detail.data(), static_cast<int>(status)});
+  }
   if (code != CURLE_OK) return failed(code, detail.data());
   return std::move(body.text);
 }

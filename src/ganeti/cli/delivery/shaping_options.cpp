@@ -48,6 +48,7 @@ std::string text_of(const RuleSpec& rule) {
 
 void set_storage(Value& options, const Settings& settings) {
   set_flag(options, "ignore-storage", settings.load.ignore_storage);
+  if (settings.source.storage_file) options.set("storage-from", *settings.source.storage_file);
   std::vector<std::string> defaults;
   for (const StorageKey& key : settings.load.default_storage)
     defaults.push_back(key.type + "=" + key.key);

@@ -207,6 +207,8 @@ const auto kInput = std::to_array<CatalogueRow>({
      [](Settings& s, MaybeText) -> Status { s.source.rapi_any_host_name = true; return {}; }},
     {0, "storage", Takes::Nothing, "", "none", "ask for storage units, too: submits query jobs to the master", kOurs,
      [](Settings& s, MaybeText) -> Status { s.source.query_storage = true; return {}; }},
+    {0, "storage-from", Takes::Value, "FILE", "file", "take storage units from FILE, a snapshot written by hscan --storage", kOurs,
+     [](Settings& s, MaybeText v) -> Status { s.source.storage_file = text_of_value(v); return {}; }},
     {0, "ignore-storage", Takes::Nothing, "", "none", "ignore storage units: only the nodes' total disk counts", kOurs,
      [](Settings& s, MaybeText) -> Status { s.load.ignore_storage = true; return {}; }},
     {0, "state-of-record", Takes::Nothing, "", "none",

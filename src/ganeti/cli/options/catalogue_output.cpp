@@ -12,10 +12,13 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-Status check_priority(Settings& /*settings*/, MaybeText value) {
+Status set_priority(Settings& settings, MaybeText value) {
   const std::string text = text_of_value(value);
   if (text != "low" && text != "normal" && text != "high")
     return fail(fmt::format("Unknown priority '{}'", text));
+  if (text == "normal") settings.job_priority = 0;
+  if (text == "low") settings.job_priority = 10;
+  if (text == "high") settings.job_priority = -10;
   return {};
 }
 
@@ -64,12 +67,12 @@ const auto kOutput = std::to_array<CatalogueRow>({
      kReference, [](Settings& s, MaybeText v) { return set_choice(s.output.machine_readable, v); }},
     {0, "no-headers", Takes::Nothing, "", "none", "print no header line", kReference,
      [](Settings& s, MaybeText) -> Status { s.output.no_headers = true; return {}; }},
-    {'X', "exec", Takes::Nothing, "", "none", "refused with -L and -m: this suite plans only", kReference,
+    {'X', "exec", Takes::Nothing, "", "none", "execute the plan by submitting jobs to the master (needs -L)", kReference,
      [](Settings& s, MaybeText) -> Status { s.execute = true; return {}; }},
-    {0, "reason", Takes::Value, "REASON", "none", "reason text of submitted jobs; without effect here", kReference,
-     [](Settings&, MaybeText) -> Status { return {}; }},
-    {0, "priority", Takes::Value, "PRIO", "choices=low,normal,high", "priority of submitted jobs; without effect here",
-     kReference, check_priority},
+    {0, "reason", Takes::Value, "REASON", "none", "with -X: the text for the reason trail of the jobs", kReference,
+     [](Settings& s, MaybeText v) -> Status { s.job_reason = text_of_value(v); return {}; }},
+    {0, "priority", Takes::Value, "PRIO", "choices=low,normal,high", "with -X: the priority of the jobs (low, normal or high)",
+     kReference, set_priority},
     {'G', "group", Takes::Value, "ID", "onegroup", "work on this node group (name or UUID)", kReference,
      [](Settings& s, MaybeText v) -> Status { s.group = text_of_value(v); return {}; }},
     {0, "json", Takes::Nothing, "", "none", "print one JSON document in place of the text", kOurs,

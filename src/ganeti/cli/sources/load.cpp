@@ -9,6 +9,7 @@
 #include "ballast/ganeti/backend/rules/file.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/sources/monitoring.hpp"
+#include "ballast/ganeti/cli/sources/storage_file.hpp"
 #include "ballast/ganeti/model/duplicates.hpp"
 #include "ballast/ganeti/model/group_name.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
@@ -170,6 +171,8 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
   if (!utilisation) return tl::unexpected(utilisation.error());
   auto snapshot = read_source(settings, output);
   if (!snapshot) return tl::unexpected(snapshot.error());
+  if (const auto stored = apply_storage_file(*snapshot, settings, false, output); !stored)
+    return tl::unexpected(output.fail_at(stored.error()));
   if (is_own_answer_to_document(settings)) detach_instances(*snapshot);
   if (const Status added = add_nodes(*snapshot, settings.limits.added_nodes); !added)
     return tl::unexpected(output.fail_at(added.error()));

@@ -34,8 +34,9 @@ Instance reference_instance(const InstanceSpec& standard, double factor) {
 
 /// The first node, offline ones included, that does not take the instance.
 std::optional<SqueezeObstacle> find_full_node(const Cluster& cluster, const State& state,
-                                              const Instance& instance) {
+                                              const Instance& instance, bool ignores_powered_off) {
   for (const NodeId id : node_ids(cluster)) {
+    if (ignores_powered_off && cluster[id].is_offline && cluster[id].total_mem == 0) continue;
     NodeState node = state[id];
     const MaybeRefusal no = add_primary(
         cluster, id, node, {InstanceId(), &instance, Placement{id, NodeId(), 0}}, false);
@@ -49,7 +50,8 @@ std::optional<SqueezeObstacle> find_full_node(const Cluster& cluster, const Stat
 std::optional<double> largest_factor(const Cluster& cluster, const State& state, double too_much) {
   const auto fits = [&](std::int64_t hundredths) {
     const double factor = static_cast<double>(hundredths) / 100;
-    return !find_full_node(cluster, state, reference_instance(cluster.policy.standard, factor));
+    return !find_full_node(cluster, state, reference_instance(cluster.policy.standard, factor),
+                           false);
   };
   std::int64_t low = 1;
   auto high = truncated(std::ceil(too_much * 100));
@@ -95,8 +97,8 @@ struct Attempt {
 
 class Squeezer {
  public:
-  Squeezer(const Cluster& cluster, const State& state, bool keeps_reserved)
-      : cluster_(cluster), state_(state), keeps_reserved_(keeps_reserved) {}
+  Squeezer(const Cluster& cluster, const State& state, const SqueezeOptions& options)
+      : cluster_(cluster), state_(state), options_(options) {}
 
   [[nodiscard]] Attempt attempt(bool offline, const std::vector<NodeId>& nodes,
                                 const Instance& instance) const {
@@ -106,7 +108,8 @@ class Squeezer {
         balance(result.cluster, state_, whole_part(result.cluster), until_nothing_improves());
     result.obstacle = find_stranded(result.cluster, result.balance.state);
     if (!result.obstacle)
-      result.obstacle = find_full_node(result.cluster, result.balance.state, instance);
+      result.obstacle = find_full_node(result.cluster, result.balance.state, instance,
+                                       options_.ignores_powered_off);
     return result;
   }
 
@@ -119,7 +122,7 @@ class Squeezer {
         return uses_local_disk(cluster_[i].disk_template);
       });
       if (node.is_offline || node.is_master || !state.secondaries.empty() || !is_movable) continue;
-      if (keeps_reserved_ && reserved_by(state)) continue;
+      if (options_.keeps_reserved && reserved_by(state)) continue;
       candidates.push_back(id);
     }
     std::ranges::stable_sort(candidates, std::greater<>{},
@@ -141,7 +144,7 @@ class Squeezer {
  private:
   const Cluster& cluster_;
   const State& state_;
-  bool keeps_reserved_;
+  SqueezeOptions options_;
 };
 
 void take(SqueezePlan& plan, std::vector<NodeId> nodes, Attempt attempt) {
@@ -194,7 +197,7 @@ bool takes_reserved_places(const SqueezePlan& plan, const State& state) {
 
 SqueezePlan plan_squeeze(const Cluster& cluster, const State& state,
                          const SqueezeOptions& options) {
-  const Squeezer squeezer(cluster, state, options.keeps_reserved);
+  const Squeezer squeezer(cluster, state, options);
   SqueezePlan plan;
   for (std::size_t n = 0; options.keeps_reserved && n < state.nodes.size(); ++n) {
     const auto instance = reserved_by(state.nodes[n]);
@@ -205,7 +208,7 @@ SqueezePlan plan_squeeze(const Cluster& cluster, const State& state,
   plan.cluster = cluster;
   plan.balance.state = state;
   const Instance minimum = reference_instance(cluster.policy.standard, options.minimal_resources);
-  plan.cause = find_full_node(cluster, state, minimum);
+  plan.cause = find_full_node(cluster, state, minimum, options.ignores_powered_off);
   if (plan.cause) {
     expand(plan, squeezer, minimum);
     if (!plan.is_enough && !find_stranded(plan.cluster, plan.balance.state))

@@ -20,6 +20,8 @@ struct IallocatorOptions {
   /// Another cluster will take the place of the document's: the request's disks get no units here.
   bool is_replaced = false;
   bool tells_near_names = false;  ///< errors about names end with the one that may be meant
+  /// Called, if set, when the cluster has been read and before the pipeline runs.
+  std::function<Status(Snapshot&)> prepare{};
 };
 
 struct IallocatorDocument {

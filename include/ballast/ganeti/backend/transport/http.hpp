@@ -29,6 +29,7 @@ struct HttpError {
   int code = 0;        ///< libcurl's number
   std::string name;    ///< the reference's name for it: "CurlCouldntConnect"
   std::string detail;  ///< libcurl's own words
+  int status = 0;      ///< the HTTP status, if the server answered with an error
 };
 
 /// The body, whatever it holds. A status of 400 or more is an error, a redirect is not followed.

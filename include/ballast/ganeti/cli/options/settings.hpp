@@ -28,6 +28,7 @@ struct SourceSettings {
   std::int64_t timeout_seconds = 60;               ///< of each answer from a network or socket
   std::int64_t most_answer_bytes = 1'000'000'000;  ///< of each answer, likewise
   bool query_storage = false;                      ///< hscan: storage units by query jobs
+  std::optional<std::string> storage_file{};       ///< --storage-from
 };
 
 /// What is added to the snapshot while it is loaded.
@@ -97,8 +98,10 @@ struct Settings {
   OutputSettings output;
   BalanceOptions balance;
   std::optional<std::string> group;  ///< name or UUID
-  bool execute = false;              ///< -X, which is refused
+  bool execute = false;              ///< -X
   bool capacity_checks = true;
+  std::optional<std::string> job_reason{};  ///< --reason
+  int job_priority = 0;                     ///< --priority as Ganeti counts it: lower runs first
 };
 
 }  // namespace ballast::ganeti::cli

@@ -19,6 +19,9 @@ struct SqueezeOptions {
       2;  ///< x the standard instance: as long as it is kept, nodes are switched off
   /// Nodes with places of forthcoming instances stay on (the reference does not see those places).
   bool keeps_reserved = false;
+  /// A live cluster reports no memory for an offline node. htools takes such a node for a full one,
+  /// and so wants to power every standby node on again right after it has powered them off.
+  bool ignores_powered_off = false;
 };
 
 enum class SqueezeAction { Nothing, Expand, Squeeze };

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// -X: submits a plan to the master as jobs. No other code in the suite changes a cluster.
+//
+// Each function expects a plan that was replayed on `snapshot`, and settings that name a LUXI
+// socket. It first checks that the instances to be moved are still where the snapshot has them. It
+// returns kDone if all jobs succeeded or the user stopped the run, and kFailed otherwise. SIGTERM
+// ends the process at once.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "ballast/ganeti/cli/options/start.hpp"
+#include "ballast/ganeti/model/snapshot.hpp"
+#include "ballast/ganeti/search/balance/balance.hpp"
+
+namespace ballast::ganeti::cli {
+
+/// hbal -X. With `first_set_only`, only the first job set is submitted.
+Exit execute_balancing(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                       bool first_set_only, const Settings& settings, Output& output);
+
+/// hsqueeze -X: makes the moves, tags the nodes as standby, marks them offline and powers them off.
+Exit execute_power_off(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                       std::span<const NodeId> nodes, const Settings& settings, Output& output);
+
+/// hsqueeze -X: powers the nodes on, marks each online once it has booted, and makes the moves.
+Exit execute_power_on(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                      std::span<const NodeId> nodes, const Settings& settings, Output& output);
+
+}  // namespace ballast::ganeti::cli
