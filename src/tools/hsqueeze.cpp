@@ -121,6 +121,8 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
   const HsqueezeSettings& settings = run->settings;
   Output& output = run->output;
   Snapshot& snapshot = run->snapshot;
+  if (const auto limited = ganeti::cli::apply_limits(snapshot, settings.limits, output); !limited)
+    return limited.error();
   if (settings.output.save_file) {
     const auto saved = ganeti::cli::save_cluster(snapshot.cluster, snapshot.state,
                                                  *settings.output.save_file + ".original",

@@ -20,7 +20,7 @@ NAMES = ["$(touch PWN)", "`touch PWN`", ";touch PWN;", "a&touch PWN&", "x>PWN", 
          "a';touch PWN;'", 'a"b', 'a";touch PWN;"', "a\\nb", "a\\", "*", "~root", "#x", "!x", "${IFS}x", "%s%n", "\x1b[2Jx", "\x07x",
          "\u0085x", "\u009b2Jx", "\u2028x", "\u202egnp.exe", "\u200bx", "\u2066x", "ä.example", "plain.example"]
 HIDDEN = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]")
-FAKES = ["gnt-instance", "gnt-node", "gnt-cluster", "ssh", "sleep", "pgrep"]
+FAKES = ["gnt-instance", "gnt-node", "gnt-cluster", "gnt-job", "socat", "sleep"]
 FAKE = """#!/bin/sh
 { printf '%s\\0' "${0##*/}" "$@"; printf '\\036\\0'; } >> "$CALLS"
 """
@@ -72,6 +72,7 @@ class Bench:
         self.calls.write_bytes(b"")
         # Checks and gates look at a cluster that is not there: they are run once each, and the script goes on.
         text = script.replace(b'      stopped "$1" 4\n', b"      return 0\n").replace(b'  exit "$2"\n', b"  :\n")
+        text = text.replace(b"  exit 1\n}", b"}")
         words = ["--timeout=0", "--interval=0"] if b"--interval" in script else []
         run = subprocess.run(["sh", "-s", "--", *words], input=text, capture_output=True, cwd=self.place, env=self.environment, timeout=120)
         if b"syntax error" in run.stderr or b"Syntax error" in run.stderr or b"not found" in run.stderr:
@@ -89,12 +90,12 @@ class Bench:
 
     def judge_call(self, name, words, known):
         """Words that hold a part of the name are names, whole; only `-n` and `--` stand before one that begins with a hyphen."""
-        for before, word in zip(words, words[1:]):
+        for position, (before, word) in enumerate(zip(words, words[1:]), 1):
             if name not in word:
                 continue
             if word not in known:
                 self.fault(name, f"{words}: {word!r} is no name of the cluster")
-            elif word.startswith("-") and before not in ("-n", "--"):
+            elif word.startswith("-") and before != "-n" and "--" not in words[:position]:
                 self.fault(name, f"{words}: {word!r} is read as an option")
 
     def look(self, name, what, output):
@@ -125,6 +126,8 @@ class Bench:
                 continue
             if (script := self.plans(name, tool, "-t", str(data), *words)) is not None:
                 self.execute(name, script, known)
+        if is_taken() and "|drbd|" in text and (script := self.plans(name, "hcheck", "-t", str(data), "--what-if=tier=*:plain")):
+            self.execute(name, script, known)
         commands = self.folder / "commands.sh"
         for tool, words in (("hbal", []), ("hsqueeze", ["--target-resources=0.1", "--minimal-resources=0.1"])):
             if not is_taken():

@@ -40,6 +40,10 @@ class Teller {
     return refusal_.node.is_none() ? std::string() : " on " + node().alias;
   }
 
+  [[nodiscard]] bool has_forthcoming() const {
+    return std::ranges::any_of(cluster_.instances, &Instance::is_forthcoming);
+  }
+
   [[nodiscard]] bool is_unit_rule() const {
     return unit_rule(refusal_.rule) != nullptr || refusal_.rule == Rule::UnitMissing ||
            refusal_.rule == Rule::UnitUnknown;
@@ -192,8 +196,9 @@ class Teller {
         return fmt::format("memory: needs {}{} MiB, {} MiB unallocated{}", more_than(), wanted(),
                            available(), where());
       case Rule::ForthcomingMemory:
-        return fmt::format("memory: needs {} MiB, {} MiB free{} beside forthcoming instances",
-                           wanted(), available(), where());
+        return fmt::format("memory: needs {} MiB, {} MiB free{} once {} instances are counted",
+                           wanted(), available(), where(),
+                           has_forthcoming() ? "stopped and forthcoming" : "stopped");
       case Rule::SecondaryMemory:
         return fmt::format("memory: {}{} MiB to reserve, {} MiB unallocated{}", more_than(),
                            wanted(), available(), where());

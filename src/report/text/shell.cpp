@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The script form. Where people make the steps (Ganeti), it runs them, each after the gate of the
-// one before; where an operator does, it runs nothing and waits for one step after the other.
+// The shell format. For Ganeti, the script runs the steps in order and verifies each one. For a
+// system with an operator, it changes nothing and only waits for one step after the other.
 #include "ballast/core/shell.hpp"
 #include "ballast/report/render.hpp"
 
@@ -27,6 +27,19 @@ std::string quoted_line(std::string_view text) {
 }
 
 bool has_gate(const plan::Step& step) { return !step.done_when.empty(); }
+
+bool is_check(const plan::Command& command) { return command.use == plan::CommandUse::Check; }
+
+/// Stored tier plans of earlier releases remove an instance before they import it again.
+bool removes_instance(const plan::Step& step) {
+  return step.subject.kind == "instance" &&
+         std::ranges::find(step.risks, "REMOVED", &plan::CodedText::code) != step.risks.end();
+}
+constexpr std::string_view kRemovalGuard =
+    "echo 'This plan removes an instance before it imports it again, and the import can fail.' "
+    ">&2\n"
+    "echo 'To get a script without the removal: hplan resume --shell -t SNAPSHOT PLAN.json' >&2\n"
+    "exit 1\n";
 
 class ScriptPrinter {
  public:
@@ -69,19 +82,19 @@ class ScriptPrinter {
     if (plan_.steps.empty()) return line("set -eu");
     if (is_watch_) {
       line("#");
-      comment(
-          "This script changes nothing. Once the change that is wished is applied, the operator");
-      comment("makes the steps; here each is waited for in turn.");
+      comment("This script changes nothing. Apply the change yourself; the operator then performs");
+      comment("the steps, and this script waits for each of them.");
     }
     line("");
+    if (std::ranges::any_of(plan_.steps, removes_instance)) line(kRemovalGuard);
     ScriptHead head;
     head.steps = plan_.steps.size();
     head.has_gates = std::ranges::any_of(plan_.steps, has_gate);
     head.has_checks = !is_watch_ && std::ranges::any_of(plan_.steps, [](const plan::Step& step) {
-      return std::ranges::find(step.commands, plan::CommandUse::Check, &plan::Command::use) !=
-             step.commands.end();
+      return std::ranges::any_of(step.commands, is_check);
     });
     head.tools = tools();
+    head.submits_jobs = !is_watch_;
     out_ += script_functions(head);
   }
 
@@ -104,16 +117,30 @@ class ScriptPrinter {
   void print_phase(const PhaseRange& range) {
     line("");
     comment(fmt::format("{} {}", phase_word(plan_.system), range.phase));
-    for (std::size_t i = range.first; i < range.last && !is_watch_; ++i) {
-      const plan::Step& step = plan_.steps[i];
-      for (const plan::Command& command : step.commands) {
-        if (command.use != plan::CommandUse::Check) continue;
-        line(fmt::format("[ \"$first\" -gt {0} ] || {{ {1}; }} || unexpected {0} {2} {3}", step.n,
-                         one_line(command.text), plan_.steps[range.first].n - 1,
-                         quoted_line(subject_text(step.subject))));
-      }
-    }
+    for (std::size_t i = range.first; i < range.last && !is_watch_; ++i)
+      print_checks(plan_.steps[i], plan_.steps[range.first].n - 1);
     for (std::size_t i = range.first; i < range.last; ++i) print_step(plan_.steps[i]);
+  }
+
+  /// The checks describe the state before the step. A resumed step may have left that state, which
+  /// one of its guards then shows.
+  void print_checks(const plan::Step& step, int done_before) {
+    std::string under_way;
+    for (const plan::Command& command : step.commands) {
+      const std::string test = fmt::format("{{ {}; }}", one_line(command.skip_if));
+      if (command.skip_if.empty() || under_way.find(test) != std::string::npos) continue;
+      under_way += (under_way.empty() ? "" : " || ") + test;
+    }
+    const bool can_resume = !under_way.empty() && std::ranges::any_of(step.commands, is_check);
+    if (can_resume)
+      line(fmt::format("under_way() {{ resumes {} && {{ {}; }} >/dev/null; }}", step.n, under_way));
+    for (const plan::Command& command : step.commands) {
+      if (!is_check(command)) continue;
+      line(fmt::format("[ \"$first\" -gt {0} ] || {{ {1}; }}{2} || unexpected {0} {3} {4}{5}",
+                       step.n, one_line(command.text), can_resume ? " || under_way" : "",
+                       done_before, quoted_line(subject_text(step.subject)),
+                       command.condition.empty() ? "" : " " + quoted_line(command.condition)));
+    }
   }
 
   void print_step(const plan::Step& step) {
@@ -127,12 +154,13 @@ class ScriptPrinter {
       comment(fmt::format("{}{}{}", word, word.empty() ? "" : ": ", fact.text));
     }
     for (const plan::Command& command : step.commands) {
-      const bool is_run = !is_watch_ && (command.use == plan::CommandUse::Hand ||
-                                         command.use == plan::CommandUse::Check);
+      const bool is_run = !is_watch_ && command.use != plan::CommandUse::Watch &&
+                          command.use != plan::CommandUse::Undo;
       if (!is_run)
         comment(fmt::format("{}: {}", command_word(plan_.system, command.use), command.text));
     }
     line(fmt::format("if begin {} {}; then", step.n, quoted_line(title)));
+    add_estimate(step);
     print_actions(step);
     print_gates(step);
     line("fi");
@@ -141,24 +169,44 @@ class ScriptPrinter {
   void print_actions(const plan::Step& step) {
     bool does_something = has_gate(step);
     for (const plan::Command& command : step.commands) {
-      if (is_watch_ || command.use != plan::CommandUse::Hand) continue;
-      const std::string text = one_line(command.text);
-      line(fmt::format("  {} || failed {} {}", text, step.n, shell_quoted(text)));
+      if (is_watch_) break;
+      if (command.use == plan::CommandUse::Wait) {
+        print_wait(step, command.condition, command.text);
+      } else if (command.use == plan::CommandUse::Hand) {
+        print_command(step, command);
+      } else {
+        continue;
+      }
       does_something = true;
     }
-    if (!does_something) line("  : # nothing to look at: what follows shows that it is done");
+    if (!does_something) line("  : # nothing to poll; the next step shows that this one is done");
   }
 
-  void print_gates(const plan::Step& step) {
+  void print_command(const plan::Step& step, const plan::Command& command) {
+    const std::string text = one_line(command.text);
+    const std::string run = fmt::format("{} || failed {} {}", text, step.n, shell_quoted(text));
+    if (command.skip_if.empty()) return line("  " + run);
+    line(fmt::format("  if ! resumes {} || ! {{ {}; }} >/dev/null; then", step.n,
+                     one_line(command.skip_if)));
+    line("    " + run);
+    line("  fi");
+  }
+
+  void print_wait(const plan::Step& step, std::string_view condition, std::string_view test) {
+    line(fmt::format("  holds() {{ {}; }}", one_line(test)));
+    line(fmt::format("  await {} {} {}", step.n, more_seconds_, quoted_line(condition)));
+  }
+
+  void add_estimate(const plan::Step& step) {
     more_seconds_ += step.cost.bytes.value_or(0) > 0 ? *step.cost.bytes / kSlowBytesPerSecond : 0;
     std::int64_t waits = step.cost.seconds_at_least.value_or(0);
     for (const plan::Wait& wait : step.waits_for)
       waits = std::max(waits, wait.seconds_at_least.value_or(0));
     more_seconds_ += std::max<std::int64_t>(waits, 0);
-    for (const plan::Gate& gate : step.done_when) {
-      line(fmt::format("  holds() {{ {}; }}", one_line(gate.command)));
-      line(fmt::format("  await {} {} {}", step.n, more_seconds_, quoted_line(gate.text)));
-    }
+  }
+
+  void print_gates(const plan::Step& step) {
+    for (const plan::Gate& gate : step.done_when) print_wait(step, gate.text, gate.command);
     if (has_gate(step)) more_seconds_ = 0;
   }
 

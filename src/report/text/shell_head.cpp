@@ -7,9 +7,10 @@ namespace ballast::report {
 namespace {
 
 constexpr std::string_view kOptions =
-    R"(first=1                            # --resume-from: the steps before it are made
-timeout=${BALLAST_TIMEOUT:-}         # --timeout: seconds that each gate is waited for; else an hour beyond what the plan knows
-interval=${BALLAST_INTERVAL:-10}    # --interval: seconds between two looks at it
+    R"(first=1                           # --resume-from: the steps before this one are done
+resumed=no
+timeout=${BALLAST_TIMEOUT:-}      # --timeout: limit of each wait in seconds (default: the plan's estimate plus one hour)
+interval=${BALLAST_INTERVAL:-10}  # --interval: seconds between two polls
 
 usage() {
   echo "usage: sh $0 [--resume-from STEP] [--timeout SECONDS] [--interval SECONDS]"
@@ -34,7 +35,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
   case $option in
-    --resume-from) first=$value ;;
+    --resume-from) first=$value; resumed=yes ;;
     --timeout) timeout=$value ;;
     --interval) interval=$value ;;
     *) wrong_usage "$option: unknown" ;;
@@ -49,50 +50,75 @@ fi
 )";
 
 constexpr std::string_view kFunctions = R"(
-# begin STEP TITLE: says what is done; false where the step was made before
+# begin STEP TITLE: announces a step; false if an earlier run has done it
 begin() {
   [ "$1" -ge "$first" ] || return 1
+  step=$1
   echo "step $1 of $steps: $2"
 }
 # failed STEP COMMAND
 failed() {
-  echo "step $1: failed: $2" >&2
+  printf '%s\n' "step $1: failed: $2" >&2
   stopped "$1" 1
 }
 stopped() {
-  echo "stopped in step $1 of $steps; nothing after it was done. To go on: sh $0 --resume-from $1" >&2
+  echo "stopped in step $1 of $steps; no later step was started. To continue: sh $0 --resume-from $1" >&2
   exit "$2"
 }
+step=$first
+trap 'stopped "$step" 129' HUP
+trap 'stopped "$step" 130' INT
+trap 'stopped "$step" 143' TERM
 )";
 
-/// Going on with the same step would stop at the same place: the plan must be made to fit.
+/// Resuming the same script would stop at the same check, so the user needs a new one.
 constexpr std::string_view kUnexpected =
-    R"(# unexpected STEP MADE NAME: the state is not the one that the plan was made for; MADE is the last step before it that is done
+    R"(# unexpected STEP DONE NAME [CONDITION]: a precondition of STEP is false; DONE is the last step of the previous phase
 unexpected() {
+  made=$(($2 >= first ? $2 : first - 1))
   echo "step $1: not in the expected state: $3" >&2
-  echo "stopped with $2 of $steps steps made, and none after them. The cluster has changed, and to go on here would stop again." >&2
-  echo "A script of what is left from its state now: hplan resume --made $2 --shell -t SNAPSHOT PLAN.json" >&2
+  [ $# -lt 4 ] || echo "The step requires that $4." >&2
+  echo "stopped after $made of $steps steps. The cluster differs from the plan, so this script would stop here again." >&2
+  echo "To get a script for the remaining steps: hplan resume --made $made --shell -t SNAPSHOT PLAN.json" >&2
   exit 1
 }
 )";
 
 constexpr std::string_view kAwait =
-    R"(# await STEP SECONDS GATE: until `holds` holds; SECONDS is what the plan knows of it; status 4 where it never does
+    R"(# await STEP SECONDS CONDITION: polls `holds` until it succeeds, or exits with 4; SECONDS is the plan's estimate
 await() {
   patience=${timeout:-$((3600 + $2))}
+  since=$(date +%s)
   waited=0
   while :; do
-    if told=$(holds 2>&1 >/dev/null); then return 0; fi
+    if errors=$(holds 2>&1 >/dev/null); then return 0; fi
     [ "$waited" -gt 0 ] || echo "  waiting: $3"
     if [ "$waited" -ge "$patience" ]; then
-      echo "step $1: after $waited s this does not hold: $3" >&2
-      [ -z "$told" ] || echo "$told" >&2
+      echo "step $1: timed out after $waited s, waiting until $3" >&2
+      [ -z "$errors" ] || echo "$errors" >&2
       stopped "$1" 4
     fi
     sleep "$interval"
     waited=$((waited + (interval > 0 ? interval : 1)))
+    elapsed=$(($(date +%s) - since))
+    [ "$waited" -ge "$elapsed" ] || waited=$elapsed
   done
 }
+)";
+
+constexpr std::string_view kResume =
+    R"(# resumes STEP: true if an earlier run may have done a part of STEP
+resumes() {
+  [ "$resumed" = yes ] && [ "$1" -eq "$first" ]
+}
+# A Ganeti job outlives the command that submitted it. Wait for it, so that it is not submitted twice.
+if resumes "$first"; then
+  holds() {
+    jobs=$(gnt-job list --no-headers -o status,summary) && ! echo "$jobs" | grep -E \
+      '^(queued|waiting|running|canceling) .*(INSTANCE_(MIGRATE|FAILOVER|MOVE|REPLACE|SET|SHUTDOWN|STARTUP|(DE)?ACTIVATE)|NODE_(ADD|SET)|OOB_|TAGS_)' >&2
+  }
+  await "$first" 0 'the jobs of the interrupted run have finished'
+fi
 )";
 
 }  // namespace
@@ -104,13 +130,14 @@ std::string script_functions(const ScriptHead& head) {
   if (!head.tools.empty()) {
     text += fmt::format("for tool in {}; do\n", head.tools);
     text +=
-        "  command -v \"$tool\" >/dev/null || { echo \"$0: $tool is needed and is not here\" >&2; "
+        "  command -v \"$tool\" >/dev/null || { echo \"$0: $tool is not installed\" >&2; "
         "exit 1; }\n"
         "done\n";
   }
   text += kFunctions;
   if (head.has_checks) text += kUnexpected;
-  if (head.has_gates) text += kAwait;
+  if (head.has_gates || head.submits_jobs) text += kAwait;
+  if (head.submits_jobs) text += kResume;
   return text;
 }
 

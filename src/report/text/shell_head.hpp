@@ -8,14 +8,15 @@
 namespace ballast::report {
 
 struct ScriptHead {
-  std::size_t steps = 0;    ///< 0: there is nothing to go through
-  bool has_gates = false;   ///< some step is waited for
-  bool has_checks = false;  ///< the state before some step is looked at
-  std::string tools;        ///< programs without which no gate can be read, by blanks
+  std::size_t steps = 0;      ///< 0: there is nothing to go through
+  bool has_gates = false;     ///< some step is waited for
+  bool has_checks = false;    ///< the state before some step is looked at
+  std::string tools;          ///< programs without which no gate can be read, by blanks
+  bool submits_jobs = false;  ///< the script runs Ganeti commands instead of watching an operator
 };
 
-/// Options (--resume-from, --timeout, --interval), and the functions begin, unexpected, failed and
-/// await that the steps are made of.
+/// Options (--resume-from, --timeout, --interval), and the functions begin, unexpected, failed,
+/// await and resumes that the steps are made of.
 std::string script_functions(const ScriptHead& head);
 
 }  // namespace ballast::report

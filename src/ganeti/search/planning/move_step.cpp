@@ -4,6 +4,7 @@
 #include "ballast/ganeti/moves/kinds.hpp"
 
 #include "ballast/core/shell.hpp"
+#include "gnt_commands.hpp"
 
 #include <fmt/format.h>
 
@@ -36,6 +37,24 @@ std::string place_text(const Cluster& cluster, const Placement& placement) {
   return place;
 }
 
+/// Succeeds if the first `legs` commands of the move have run: the instance is where one of these
+/// or a later command leaves it. Repeating a DRBD migration would move the instance back.
+std::string is_past(const Cluster& cluster, InstanceId id, Move move, const Placement& before,
+                    std::size_t legs) {
+  const auto node_of = [&](MoveEnd end) {
+    if (end == MoveEnd::Target) return move.target;
+    return end == MoveEnd::Primary ? before.primary : before.secondary;
+  };
+  const MoveKindRow& row = row_of(move.kind);
+  std::string test = gnt::list("gnt-instance", "pnode,snodes", cluster[id].name) + " | grep -qxF";
+  for (; legs <= row.legs.size() && row.legs[legs - 1] != Leg::None; ++legs) {
+    const MoveEnds ends = ends_after_legs(row, legs);
+    test += " -e " +
+            shell_word(place_text(cluster, {node_of(ends.primary), node_of(ends.secondary), 0}));
+  }
+  return test;
+}
+
 /// None: nothing has less than it had.
 std::string loss_of(const Instance& instance, MoveKind kind) {
   if (is_copied_whole(instance, kind)) return "service (stopped while its disks are copied)";
@@ -65,9 +84,11 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
   step.subject = {"instance", instance.name, ""};
   step.from = placement_value(cluster, before);
   step.to = placement_value(cluster, after);
-  step.commands.push_back({plan::CommandUse::Check, placement_check(cluster, id, before)});
+  step.commands.push_back(gnt::check(placement_check(cluster, id, before)));
+  std::size_t legs = 0;
   for (const std::string& command : commands_of(cluster, id, move, after)) {
-    step.commands.push_back({plan::CommandUse::Hand, "gnt-instance " + command});
+    step.commands.push_back(
+        gnt::run("gnt-instance " + command, is_past(cluster, id, move, before, ++legs)));
   }
   step.done_when.push_back({fmt::format("{} is on {}", instance.name, place_text(cluster, after)),
                             placement_check(cluster, id, after)});
@@ -79,9 +100,8 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
 
 std::string placement_check(const Cluster& cluster, InstanceId instance,
                             const Placement& placement) {
-  return fmt::format(
-      "test \"$(gnt-instance list --no-headers --separator=: -o pnode,snodes {})\" = {}",
-      shell_operand(cluster[instance].name), shell_word(place_text(cluster, placement)));
+  return gnt::has("gnt-instance", "pnode,snodes", place_text(cluster, placement),
+                  cluster[instance].name);
 }
 
 Value placement_value(const Cluster& cluster, const Placement& placement) {

@@ -4,6 +4,7 @@
 #include "ballast/core/shell.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
+#include "gnt_commands.hpp"
 
 #include <fmt/format.h>
 
@@ -13,11 +14,13 @@
 namespace ballast::ganeti {
 namespace {
 
-using plan::CommandUse;
-
 constexpr std::string_view kStandbyTag = "htools:standby:auto";
-/// Gone after a reboot, since /run is not on a disk.
-constexpr std::string_view kRebootMark = "/run/reboot-pending";
+/// This file disappears with the reboot, because /run is not on a disk.
+constexpr std::string_view kRebootPending = "/run/reboot-pending";
+/// This file survives the reboot. It keeps a resumed script from rebooting the node again, which
+/// matters most for the master, whose reboot ends the script.
+constexpr std::string_view kRebootRequested = "/var/lib/ballast-reboot";
+constexpr int kNodeDaemonPort = 1811;
 
 plan::Step step_on(std::string_view kind, const std::string& name, int n, std::string_view action) {
   plan::Step step;
@@ -27,45 +30,49 @@ plan::Step step_on(std::string_view kind, const std::string& name, int n, std::s
   return step;
 }
 
-void add_command(plan::Step& step, CommandUse use, std::string text) {
-  step.commands.push_back({use, std::move(text)});
+plan::Command holds_check(const std::string& node, std::size_t primaries, std::size_t secondaries) {
+  return gnt::check(gnt::has("gnt-node", "pinst_cnt,sinst_cnt",
+                             fmt::format("{}:{}", primaries, secondaries), node));
 }
 
-std::string holds_check(const std::string& node, std::size_t primaries, std::size_t secondaries) {
-  return fmt::format(
-      "test \"$(gnt-node list --no-headers --separator=: -o pinst_cnt,sinst_cnt {})\" = {}:{}",
-      shell_operand(node), primaries, secondaries);
+/// Without this check, a node would be marked offline before `gnt-node power` turns out to fail.
+plan::Command power_control_check(const std::string& node) {
+  return gnt::check(fmt::format("gnt-node power status {} >/dev/null", shell_operand(node)),
+                    fmt::format("Ganeti can control the power of {} (oob_program)", node));
 }
 
-void done_when(plan::Step& step, std::string text, std::string command) {
-  step.done_when.push_back({std::move(text), std::move(command)});
+/// `bootid` is a live field: Ganeti prints a question mark while the node daemon does not answer.
+std::string daemon_answers(const std::string& node) {
+  return gnt::list("gnt-node", "bootid", node) + " | grep -qE '^[0-9a-f-]{36}'";
 }
 
-/// `field` of a node, or of an instance, as the gnt commands list it.
-std::string field_is(std::string_view tool, std::string_view field, std::string_view value,
-                     const std::string& name) {
-  return fmt::format("test \"$({} list --no-headers -o {} {})\" = {}", tool, field,
-                     shell_operand(name), value);
-}
-
-/// All that is known of a node by its name: a plan's step is turned around without a cluster.
+/// These two take names instead of a cluster, because a stored step is reversed without one.
 plan::Step power_off(int n, const std::string& name, const std::string& shown) {
   plan::Step step = step_on("node", name, n, kPowerOff);
   const std::string word = shell_operand(shown);
-  add_command(step, CommandUse::Check, holds_check(name, 0, 0));
-  add_command(step, CommandUse::Hand, fmt::format("gnt-node add-tags {} {}", word, kStandbyTag));
-  add_command(step, CommandUse::Hand, fmt::format("gnt-node modify --offline=yes {}", word));
-  add_command(step, CommandUse::Hand, fmt::format("gnt-node power -f off {}", word));
-  done_when(step, name + " is offline", field_is("gnt-node", "offline", "Y", name));
+  step.commands = {holds_check(name, 0, 0), power_control_check(name),
+                   gnt::run(fmt::format("gnt-node add-tags {} {}", word, kStandbyTag)),
+                   gnt::run("gnt-node modify --offline=yes --auto-promote " + word),
+                   gnt::run("gnt-node power -f off " + word)};
+  step.done_when.push_back({name + " is offline", gnt::has("gnt-node", "offline", "Y", name)});
   return step;
 }
 
 plan::Step power_on(int n, const std::string& name, const std::string& shown) {
   plan::Step step = step_on("node", name, n, kPowerOn);
   const std::string word = shell_operand(shown);
-  add_command(step, CommandUse::Hand, fmt::format("gnt-node power -f on {}", word));
-  add_command(step, CommandUse::Hand, fmt::format("gnt-node modify --offline=no {}", word));
-  done_when(step, name + " is online", field_is("gnt-node", "offline", "N", name));
+  const std::string is_online = gnt::has("gnt-node", "offline", "N", name);
+  // Ganeti sends nothing to an offline node, so the boot is observed with socat, which it requires.
+  const plan::Gate has_booted{
+      name + " has booted",
+      "socat -u /dev/null " +
+          shell_word(fmt::format("TCP:{}:{},connect-timeout=5", name, kNodeDaemonPort))};
+  // Without --no-ssh-key-check, ssh asks to confirm the host key on every re-add.
+  step.commands = {
+      power_control_check(name), gnt::run("gnt-node power -f on " + word),
+      gnt::wait_until(has_booted),
+      gnt::run("gnt-node add --readd --no-ssh-key-check " + shell_operand(name), is_online)};
+  step.done_when.push_back({name + " is online", is_online + " && " + daemon_answers(name)});
   return step;
 }
 
@@ -83,8 +90,11 @@ plan::Step power_step_back(const plan::Step& step) {
   const std::string& name = step.subject.name;
   if (step.action == kPowerOn) return power_off(step.n, name, name);
   plan::Step back = power_on(step.n, name, name);
-  add_command(back, CommandUse::Hand,
-              fmt::format("gnt-node remove-tags {} {}", shell_operand(name), kStandbyTag));
+  const std::string word = shell_operand(name);
+  back.commands.push_back(
+      gnt::run(fmt::format("gnt-node remove-tags {} {}", word, kStandbyTag),
+               fmt::format("tags=$(gnt-node list-tags {}) && ! echo \"$tags\" | grep -qx {}", word,
+                           kStandbyTag)));
   return back;
 }
 
@@ -92,11 +102,14 @@ plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId
   const std::string& name = cluster[node].name;
   const NodeState& now = state[node];
   plan::Step step = step_on("node", name, n, kReboot);
-  add_command(step, CommandUse::Check,
-              holds_check(name, now.primaries.size(), now.secondaries.size()));
-  add_command(
-      step, CommandUse::Hand,
-      fmt::format("ssh -n {} 'touch {} && shutdown -r +1'", shell_operand(name), kRebootMark));
+  step.commands = {
+      holds_check(name, now.primaries.size(), now.secondaries.size()),
+      gnt::wait_until({name + " answers over SSH", gnt::on_node(name, "true")}),
+      gnt::run(
+          gnt::on_node(name, fmt::format("'touch {} && shutdown -r +1 && touch {}'", kRebootPending,
+                                         kRebootRequested)),
+          // An older file was left behind by a run that was abandoned.
+          gnt::on_node(name, fmt::format("'find {} -mtime -1 | grep -q .'", kRebootRequested)))};
   for (const auto* held : {&now.primaries, &now.secondaries}) {
     for (const InstanceId i : *held) {
       if (has_secondary(cluster[i].disk_template))
@@ -104,6 +117,26 @@ plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId
     }
   }
   return step;
+}
+
+void finish_reboots(plan::Step& step, const Cluster& cluster, const std::vector<NodeId>& nodes,
+                    const std::vector<InstanceId>& mirrored) {
+  for (const NodeId node : nodes)
+    step.commands.push_back(gnt::wait_until(node_is_up(cluster, node)));
+  // A rebooted node has no DRBD devices until they are activated, and Ganeti rejects a migration
+  // until they have caught up.
+  for (const InstanceId i : mirrored) {
+    step.commands.push_back(
+        gnt::run("gnt-instance activate-disks " + shell_operand(cluster[i].name)));
+  }
+  if (!mirrored.empty())
+    step.commands.push_back(gnt::wait_until(mirrors_in_sync(cluster, mirrored)));
+  for (const NodeId node : nodes) {
+    const std::string& name = cluster[node].name;
+    step.commands.push_back(
+        gnt::run(gnt::on_node(name, fmt::format("'rm -f {}'", kRebootRequested))));
+    step.done_when.push_back(node_is_up(cluster, node));
+  }
 }
 
 void count_reboots(plan::Plan& plan) {
@@ -114,10 +147,9 @@ void count_reboots(plan::Plan& plan) {
 
 plan::Gate node_is_up(const Cluster& cluster, NodeId node) {
   const std::string& name = cluster[node].name;
-  return {name + " is up again, its node daemon runs",
-          fmt::format(
-              "ssh -n -o ConnectTimeout=5 {} 'test ! -e {} && pgrep -f ganeti-noded >/dev/null'",
-              shell_operand(name), kRebootMark)};
+  return {name + " has rebooted and its node daemon answers",
+          gnt::on_node(name, fmt::format("'test ! -e {}'", kRebootPending)) + " && " +
+              daemon_answers(name)};
 }
 
 plan::Gate mirrors_in_sync(const Cluster& cluster, const std::vector<InstanceId>& instances) {
@@ -127,29 +159,31 @@ plan::Gate mirrors_in_sync(const Cluster& cluster, const std::vector<InstanceId>
     if (name.starts_with('-') && !names.starts_with(" -- ")) names.insert(0, " --");
     names += " " + shell_word(name);
   }
-  // Without an answer nothing is known to be in sync.
-  return {"the mirrors that the last reboots interrupted are in sync again",
-          fmt::format("told=$(gnt-instance info{}) && ! echo \"$told\" | grep -qE "
-                      "'RECOVERING|DEGRADED|MISSING DISK'",
+  const std::string whose = instances.size() == 1 ? cluster[instances.front()].name
+                                                  : fmt::format("{} instances", instances.size());
+  // If the query fails, nothing is known to be in sync.
+  return {fmt::format("the DRBD disks of {} are in sync", whose),
+          fmt::format("info=$(gnt-instance info{}) && ! echo \"$info\" | grep -E "
+                      "'[*](RECOVERING|DEGRADED|MISSING DISK|UNCERTAIN STATE)[*]' >&2",
                       names)};
 }
 
 plan::Step stop_step(const Cluster& cluster, const State& state, int n, InstanceId instance) {
-  plan::Step step = step_on("instance", cluster[instance].name, n, kStop);
-  add_command(step, CommandUse::Check, placement_check(cluster, instance, state[instance]));
-  add_command(step, CommandUse::Hand,
-              "gnt-instance shutdown " + shell_operand(cluster[instance].alias));
-  done_when(step, cluster[instance].name + " is stopped",
-            field_is("gnt-instance", "status", "ADMIN_down", cluster[instance].name));
+  const std::string& name = cluster[instance].name;
+  plan::Step step = step_on("instance", name, n, kStop);
+  step.commands = {gnt::check(placement_check(cluster, instance, state[instance])),
+                   gnt::run("gnt-instance shutdown " + shell_operand(cluster[instance].alias))};
+  step.done_when.push_back(
+      {name + " is stopped", gnt::has("gnt-instance", "status", "ADMIN_down", name)});
   return step;
 }
 
 plan::Step start_step(const Cluster& cluster, int n, InstanceId instance) {
-  plan::Step step = step_on("instance", cluster[instance].name, n, kStart);
-  add_command(step, CommandUse::Hand,
-              "gnt-instance startup " + shell_operand(cluster[instance].alias));
-  done_when(step, cluster[instance].name + " is running",
-            field_is("gnt-instance", "status", "running", cluster[instance].name));
+  const std::string& name = cluster[instance].name;
+  plan::Step step = step_on("instance", name, n, kStart);
+  step.commands = {gnt::run("gnt-instance startup " + shell_operand(cluster[instance].alias))};
+  step.done_when.push_back(
+      {name + " is running", gnt::has("gnt-instance", "status", "running", name)});
   return step;
 }
 

@@ -102,7 +102,8 @@ class RebootWriter {
     // After a reboot that is what is waited for.
     for (plan::Wait& wait : step.waits_for) {
       const plan::Step& earlier = steps_[static_cast<std::size_t>(*wait.step) - 1];
-      if (earlier.subject.kind == "node") wait.text = earlier.subject.name + " is up again";
+      if (earlier.subject.kind == "node")
+        wait.text = "the rebooted nodes are up and their DRBD disks are in sync";
     }
     plan::Step& added = add(std::move(step), code, std::move(reason));
     added.system.set("move", moves_text(cluster_, made.move, made.after));
@@ -292,16 +293,25 @@ class RebootWriter {
     }
   }
 
+  /// The last step waits for all nodes to come back, so the others must have been started.
+  void wait_for_group(const RebootGroup& group, plan::Step& last) const {
+    for (const NodeId other : group.nodes) {
+      if (other != group.nodes.back())
+        last.waits_for.push_back(wait_for(rebooted_.at(other), "it belongs to the same group"));
+    }
+  }
+
   void reboot(NodeId node, const RebootGroup& group) {
     const int n = next();
     plan::Step step = reboot_step(cluster_, trips_.state(), n, node);
     step.waits_for = use_.touch(n, {node});
-    for (plan::Wait& wait : step.waits_for) wait.text = "until then it is needed";
+    for (plan::Wait& wait : step.waits_for) wait.text = "that step still uses the node";
     for (const auto& [i, stopped_at] : stopped_) {
       if (trips_.state()[i].primary == node)
-        step.waits_for.push_back(wait_for(stopped_at, cluster_[i].name + " runs there until then"));
+        step.waits_for.push_back(wait_for(stopped_at, cluster_[i].name + " must be stopped first"));
     }
     wait_for_partners(node, step);
+    if (node == group.nodes.back()) wait_for_group(group, step);
     rebooted_[node] = n;
     for (const auto* held : {&trips_.state()[node].primaries, &trips_.state()[node].secondaries}) {
       for (const InstanceId i : *held) {
@@ -310,18 +320,43 @@ class RebootWriter {
     }
     if (node == options_.master) step.risks.push_back(master_risk(cluster_, node));
     // All nodes are told to reboot before the first is waited for.
-    if (node == group.nodes.back()) {
-      for (const NodeId other : group.nodes) step.done_when.push_back(node_is_up(cluster_, other));
-    }
+    const bool is_last = node == group.nodes.back();
+    if (is_last) finish_reboots(step, cluster_, group.nodes, running_mirrors(group));
     add(std::move(step), "REBOOT_GROUP",
         reboot_reason(cluster_, node, group, group_, group_count_, options_));
+    if (is_last) close_reboots(group);
+  }
+
+  /// The DRBD instances that keep running while a node of the group holds their secondary.
+  [[nodiscard]] std::vector<InstanceId> running_mirrors(const RebootGroup& group) const {
+    std::set<InstanceId> running;
+    for (const NodeId node : group.nodes) {
+      for (const InstanceId i : trips_.state()[node].secondaries) {
+        if (has_secondary(cluster_[i].disk_template) && cluster_[i].is_running()) running.insert(i);
+      }
+    }
+    for (const auto& [i, stopped_at] : stopped_) running.erase(i);
+    return {running.begin(), running.end()};
+  }
+
+  /// Only the last reboot step of a group waits for the nodes and their mirrors. Whatever needs
+  /// one of the nodes again therefore depends on that step.
+  void close_reboots(const RebootGroup& group) {
+    plan::Step& last = steps_.back();
+    for (const NodeId node : group.nodes) {
+      int& n = rebooted_.at(node);
+      for (plan::Unprotected& mirror : steps_[static_cast<std::size_t>(n) - 1].unprotected)
+        mirror.until_step = last.n;
+      n = last.n;
+    }
+    (void)use_.touch(last.n, group.nodes);
   }
 
   std::optional<NotMoved> bring_back(const RebootGroup& group) {
     open_mirrors_ = interrupted_mirrors_;
     const std::string reason =
-        fmt::format("goes back to where it was: {} {} up again", node_names(cluster_, group.nodes),
-                    of_count(group.nodes.size(), "is", "are"));
+        fmt::format("returns to its original node: {} {} up again",
+                    node_names(cluster_, group.nodes), of_count(group.nodes.size(), "is", "are"));
     for (const auto& [i, stopped_at] : stopped_) {
       const int n = next();
       plan::Step step = start_step(cluster_, n, i);

@@ -25,7 +25,7 @@ std::string colourings_text(const std::array<Colouring, 3>& colourings) {
   std::string text;
   for (const Colouring& colouring : colourings) {
     text += fmt::format("{}{} needs {}", text.empty() ? "" : ", ", colouring.name,
-                        counted(colouring.classes.size(), "colour"));
+                        counted(colouring.classes.size(), "group"));
   }
   return text;
 }
@@ -44,8 +44,8 @@ std::string kinds_text(const Cluster& cluster, const State& state, const Part& p
         ++(mirroring_of(kind) == Mirroring::External ? shared : single);
     }
   }
-  return fmt::format("instances: {} with a mirror, {} on shared storage, {} on one node alone",
-                     mirrored, shared, single);
+  return fmt::format("instances: {} on DRBD, {} on shared storage, {} on local storage", mirrored,
+                     shared, single);
 }
 
 /// All that keeps the node back under --skip-non-redundant are instances on shared storage.
@@ -59,7 +59,7 @@ bool holds_shared_only(const Cluster& cluster, const NodeState& state) {
 std::string left_out_reason(const Cluster& cluster, const State& state, NodeId id,
                             const RebootOptions& options, bool first_only) {
   const Node& node = cluster[id];
-  if (node.is_offline) return "is offline";
+  if (node.is_offline) return node.is_drained ? "is drained" : "is offline";
   const auto is_wanted = [&](const std::string& tag) {
     return std::ranges::find(*options.node_tags, tag) != options.node_tags->end();
   };
@@ -67,9 +67,9 @@ std::string left_out_reason(const Cluster& cluster, const State& state, NodeId i
     return "has none of the tags of --node-tags";
   if (first_only) return "is in a later group or left out (--one-step-only)";
   if (holds_shared_only(cluster, state[id]))
-    return "holds an instance on shared storage, which --skip-non-redundant takes for one without "
-           "a mirror (--shared-movable counts it as movable)";
-  return "holds an instance without a mirror (--skip-non-redundant)";
+    return "has an instance on shared storage, which --skip-non-redundant treats as not "
+           "redundant (use --shared-movable)";
+  return "has a non-redundant instance (--skip-non-redundant)";
 }
 
 }  // namespace
@@ -101,9 +101,9 @@ std::string reboot_reason(const Cluster& cluster, NodeId node, const RebootGroup
     return fmt::format("{}: no other node can reboot together with {}", group_text(number, count),
                        cluster[node].name);
   }
-  std::string text = fmt::format("{}: {} share no mirrored instance", group_text(number, count),
+  std::string text = fmt::format("{}: {} share no DRBD instance", group_text(number, count),
                                  node_names(cluster, group.nodes));
-  if (!options.offline_maintenance) text += ", and no node has to take in instances of two of them";
+  if (!options.offline_maintenance) text += ", and no node receives instances from two of them";
   return text;
 }
 
@@ -128,15 +128,15 @@ plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
                        plan::Blocked why) {
   why.code = "STAYS";
   why.subject = {"instance", cluster[instance].name, ""};
-  why.text = fmt::format("stays on {} while it reboots: it cannot move as planned and back ({})",
+  why.text = fmt::format("stays on {} during its reboot, because it cannot move away and back ({})",
                          cluster[node].name, why.text);
   return why;
 }
 
 plan::CodedText master_risk(const Cluster& cluster, NodeId master) {
   return {"MASTER",
-          fmt::format("{} is the master: commands given there end with its reboot, and the steps "
-                      "that follow are given again (or the role fails over first)",
+          fmt::format("{} is the master, so its reboot ends the script. When it is back, run the "
+                      "script again with --resume-from and the last step that it announced",
                       cluster[master].name)};
 }
 
@@ -147,8 +147,8 @@ void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
     plan.warnings.push_back(
         {"OFFLINE_MAINTENANCE",
          plan::Severity::Note,
-         fmt::format("{} {} stopped while {}, as asked for", counted(steps.size(), "instance"),
-                     of_count(steps.size(), "is", "are"),
+         fmt::format("{} {} stopped while {} (--offline-maintenance)",
+                     counted(steps.size(), "instance"), of_count(steps.size(), "is", "are"),
                      of_count(steps.size(), "its node reboots", "their nodes reboot")),
          steps,
          {}});
@@ -156,8 +156,7 @@ void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
   }
   plan.warnings.push_back({"NOT_REDUNDANT",
                            plan::Severity::Warning,
-                           fmt::format("{} without a way to leave: stopped before the reboot and "
-                                       "started afterwards",
+                           fmt::format("{} cannot be migrated and will be down during a reboot",
                                        counted(steps.size(), "instance")),
                            steps,
                            {}});
@@ -166,15 +165,16 @@ void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
 void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& state,
                       const Part& part, const RebootPlan& found, const RebootOptions& options,
                       bool first_only) {
-  plan.assumptions.push_back({"REBOOT", "the time that a node takes to reboot is not counted"});
+  plan.assumptions.push_back({"REBOOT", "the estimate does not include the time to reboot"});
   if (has_mirrors(plan)) {
     plan.assumptions.push_back(
-        {"RESYNC", "what the mirrors copy to catch up after a reboot is not counted"});
+        {"RESYNC", "the estimate does not include the DRBD resync after a reboot"});
   }
   const bool tells_apart = options.skip_non_redundant || options.ignore_non_redundant;
   if (tells_apart || options.shared_is_movable)
     plan.notes.push_back({"INSTANCES", kinds_text(cluster, state, part)});
-  plan.notes.push_back({"GROUPS", colourings_text(found.colourings) + "; the fewest count"});
+  plan.notes.push_back({"GROUPS", "graph coloring: " + colourings_text(found.colourings) +
+                                      "; the smallest result is used"});
   std::vector<bool> is_rebooted(cluster.nodes.size(), false);
   for (const RebootGroup& group : found.groups) {
     for (const NodeId node : group.nodes) is_rebooted[node.index()] = true;

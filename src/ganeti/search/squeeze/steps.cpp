@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace ballast::ganeti {
 namespace {
@@ -28,7 +29,7 @@ std::string obstacle_text(const Cluster& cluster, const State& state,
     return fmt::format("{} would be left on {}, which is offline", cluster[obstacle.stranded].name,
                        cluster[obstacle.node].name);
   }
-  return fmt::format("{} would not take the reference instance: {}", cluster[obstacle.node].name,
+  return fmt::format("{} would lack the required free capacity: {}", cluster[obstacle.node].name,
                      refusal_text(cluster, state, Instance{}, obstacle.refusal));
 }
 
@@ -48,7 +49,7 @@ Steps move_steps(const State& before, const SqueezePlan& found, int first_step, 
     if (found.action != SqueezeAction::Squeeze) continue;
     step.reason.code = "EMPTY_NODE";
     step.reason.text =
-        fmt::format("{} is to be switched off; {}", named[left].name, step.reason.text);
+        fmt::format("{} will be powered off; {}", named[left].name, step.reason.text);
   }
   return steps;
 }
@@ -63,7 +64,7 @@ void wait_for_moves(plan::Step& step, const Steps& moves) {
   if (last == moves.rend()) return;
   plan::Wait wait;
   wait.step = last->n;
-  wait.text = "nothing is left there then";
+  wait.text = "the node must be empty";
   step.waits_for.push_back(std::move(wait));
 }
 
@@ -74,11 +75,26 @@ void add_power_off(Steps& steps, const SqueezePlan& found) {
     plan::Step step = power_off_step(found.cluster, static_cast<int>(steps.size()) + 1, node);
     step.phase = phase;
     step.reason.code = "SQUEEZE";
-    step.reason.text =
-        "without it every node still takes the instance of --target-resources, and everything runs";
+    step.reason.text = "the other nodes can run all instances and still meet --target-resources";
     wait_for_moves(step, moves);
     steps.push_back(std::move(step));
   }
+}
+
+/// The first move that uses the node waits for it; later ones wait for that move.
+void wait_for_power(Steps& moves, const plan::Step& power_on) {
+  const std::string& node = power_on.subject.name;
+  const auto first = std::ranges::find_if(moves, [&](const plan::Step& move) {
+    return std::ranges::any_of(std::array{&move.from, &move.to}, [&](const Value* place) {
+      return std::ranges::any_of(*place->get<ValueMap>(),
+                                 [&](const auto& role) { return role.second == Value(node); });
+    });
+  });
+  if (first == moves.end()) return;
+  plan::Wait wait;
+  wait.step = power_on.n;
+  wait.text = node + " must be online";
+  first->waits_for.push_back(std::move(wait));
 }
 
 Steps expansion(const State& before, const SqueezePlan& found) {
@@ -92,7 +108,9 @@ Steps expansion(const State& before, const SqueezePlan& found) {
     steps.push_back(std::move(step));
   }
   const int count = static_cast<int>(steps.size());
-  std::ranges::move(move_steps(before, found, count, count > 0 ? 1 : 0), std::back_inserter(steps));
+  Steps moves = move_steps(before, found, count, count > 0 ? 1 : 0);
+  for (const plan::Step& power_on : steps) wait_for_power(moves, power_on);
+  std::ranges::move(moves, std::back_inserter(steps));
   return steps;
 }
 
@@ -104,17 +122,17 @@ void add_obstacles(plan::Plan& plan, const Cluster& cluster, const State& state,
   }
   for (const auto& [node, instance] : found.reserved) {
     plan.deferred.push_back(
-        {"STAYS_ON", fmt::format("{} stays on: a place there is reserved for {}",
+        {"STAYS_ON", fmt::format("{} stays on: it is reserved for the forthcoming instance {}",
                                  cluster[node].name, cluster[instance].name)});
   }
   if (found.is_enough) return;
   plan::Blocked blocked;
   blocked.code = "NOT_ENOUGH_CAPACITY";
-  blocked.text = "with all standby nodes switched on, " +
+  blocked.text = "even with all standby nodes powered on, " +
                  obstacle_text(found.cluster, found.balance.state, *found.shortage);
   blocked.subject = {"node", cluster[found.shortage->node].name, ""};
   if (found.enough_for) {
-    blocked.remedies.push_back({fmt::format("ask for less: the nodes that can be switched on are "
+    blocked.remedies.push_back({fmt::format("lower the requirement: the standby nodes are "
                                             "enough for --minimal-resources={:.2f}",
                                             *found.enough_for),
                                 {},
@@ -143,7 +161,7 @@ void keep_last_node(plan::Plan& plan, SqueezePlan& found) {
   last.is_offline = false;
   found.nodes.pop_back();
   if (found.nodes.empty()) found.action = SqueezeAction::Nothing;
-  plan.deferred.push_back({"STAYS_ON", last.name + " stays on: no other node would be on"});
+  plan.deferred.push_back({"STAYS_ON", last.name + " stays on: it is the last online node"});
 }
 
 }  // namespace

@@ -18,6 +18,10 @@ plan::Step power_step_back(const plan::Step& step);
 
 /// Reboots a node that holds what `state` says. What is mirrored there has no mirror meanwhile.
 plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId node);
+/// Completes the last reboot step of a group: waits for all its `nodes`, then activates the DRBD
+/// disks of the running instances in `mirrored` and waits until they are in sync.
+void finish_reboots(plan::Step& step, const Cluster& cluster, const std::vector<NodeId>& nodes,
+                    const std::vector<InstanceId>& mirrored);
 /// Totals::restarted, where the plan reboots nodes.
 void count_reboots(plan::Plan& plan);
 /// A node that was told to reboot by reboot_step has done so.
