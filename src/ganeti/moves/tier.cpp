@@ -6,37 +6,11 @@
 #include <algorithm>
 
 #include "ballast/ganeti/model/unit_resolver.hpp"
+#include "ballast/ganeti/moves/tier_route.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 
 namespace ballast::ganeti {
 namespace {
-
-/// LVM disks of one volume group become a mirror's half, and the other way round, in place.
-bool stays_in_place(const Cluster& cluster, const Instance& instance, const Tier& tier) {
-  const bool are_lvm =
-      uses_local_disk(instance.disk_template) && uses_local_disk(tier.disk_template);
-  if (!are_lvm || instance.disk_template == tier.disk_template) return false;
-  if (!cluster.has_storage) return true;
-  for (std::size_t d = 0; d < instance.disks.size(); ++d) {
-    const StorageKeyId now = instance.disks[d].unit;
-    const auto [then, meta] = home_of(tier, d);
-    // Ganeti itself chooses where the metadata of a conversion go.
-    const bool is_there = !now.is_none() && !then.is_none() && meta.is_none() &&
-                          cluster[now].key == cluster[then].key;
-    if (!is_there) return false;
-  }
-  return true;
-}
-
-std::vector<std::string> volume_groups(const Cluster& cluster) {
-  std::vector<std::string> groups;
-  for (const StorageKey& key : cluster.storage_keys) {
-    if (is_volume_group(key)) groups.push_back(key.key);
-  }
-  std::ranges::sort(groups);
-  groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
-  return groups;
-}
 
 /// The disks alone: memory and CPUs are there already, and so is what rules say of the primary.
 Instance disks_alone(const Cluster& cluster, const Instance& instance, const Tier& tier) {
@@ -66,6 +40,11 @@ MaybeRefusal check_secondary(const Cluster& cluster, const NodeState& now, const
   const InstanceRef ref{InstanceId(), &disks, after, true};
   if (auto no = add_secondary(cluster, after.secondary, mirrored, ref, after.primary, Checks::All))
     return no;
+  // A node that already fails N+1 passes the check above, but it must not get worse.
+  if (mirrored.fails_n1 && mirrored.reserved_mem > now.reserved_mem) {
+    return refusal(FailReason::Mem, Rule::NPlusOne, after.secondary, mirrored.reserved_mem,
+                   unallocated_mem(cluster[after.secondary], mirrored));
+  }
   if (auto no = check_reserve(cluster, after.secondary, now, mirrored)) return no;
   return check_rules(cluster, {InstanceId(), &disks, {after.primary, NodeId(), 0}, after, true},
                      view);
@@ -122,10 +101,7 @@ bool is_on_tier(const Instance& instance, const Tier& tier) {
 }
 
 bool goes_by_backup(const Cluster& cluster, const Instance& instance, const Tier& tier) {
-  if (instance.disk_template == tier.disk_template) return true;
-  if (!cluster.has_storage || !uses_local_disk(tier.disk_template)) return false;
-  if (uses_local_disk(instance.disk_template)) return !stays_in_place(cluster, instance, tier);
-  return volume_groups(cluster).size() > 1;
+  return !tier_route(cluster, instance, tier, false).copied_disks.empty();
 }
 
 std::string tier_hindrance(const Instance& instance, const Tier& tier) {
@@ -133,21 +109,18 @@ std::string tier_hindrance(const Instance& instance, const Tier& tier) {
     return one == DiskTemplate::Rbd || one == DiskTemplate::Gluster || one == DiskTemplate::File ||
            one == DiskTemplate::SharedFile;
   };
-  const auto is_fixed = [](DiskTemplate one) {
-    return one == DiskTemplate::Diskless || one == DiskTemplate::Blockdev;
-  };
   if (instance.is_forthcoming) return "it does not exist yet";
   if (tier.by_disk.size() > 1 && tier.by_disk.size() != instance.disks.size())
-    return fmt::format("it has {} disks in place of {}", instance.disks.size(),
-                       tier.by_disk.size());
-  if (is_fixed(instance.disk_template) || is_fixed(tier.disk_template)) {
+    return fmt::format("it has {} disks instead of {}", instance.disks.size(), tier.by_disk.size());
+  if (instance.disk_template == DiskTemplate::Diskless ||
+      tier.disk_template == DiskTemplate::Diskless ||
+      tier.disk_template == DiskTemplate::Blockdev) {
     return fmt::format("Ganeti does not convert {} to {}", text_of(instance.disk_template),
                        text_of(tier.disk_template));
   }
   if (instance.disk_template == tier.disk_template && has_one_place(tier.disk_template)) {
-    return fmt::format(
-        "{} disks have no place of their own: cluster and group tell Ganeti where all of them are",
-        text_of(tier.disk_template));
+    return fmt::format("Ganeti cannot select a pool or directory for a single {} instance",
+                       text_of(tier.disk_template));
   }
   return {};
 }
@@ -156,10 +129,14 @@ TierCost tier_cost(const Cluster& cluster, const Instance& instance, const Tier&
                    bool has_secondary_then) {
   const std::int64_t size = size_of_disks(instance);
   const std::int64_t mirror = has_secondary_then ? size : 0;
-  // Exported and imported again.
-  if (goes_by_backup(cluster, instance, tier)) return {2 * size, mirror};
-  if (!stays_in_place(cluster, instance, tier)) return {size, mirror};
-  return {0, has_secondary(instance.disk_template) ? 0 : mirror};
+  const bool stays_mirrored = has_secondary_then && has_secondary(instance.disk_template);
+  const bool stays_in_lvm =
+      uses_local_disk(instance.disk_template) && uses_local_disk(tier.disk_template);
+  std::int64_t local = stays_in_lvm ? 0 : size;
+  const std::vector<Disk> disks = data_disks(instance);
+  for (const std::size_t d : tier_route(cluster, instance, tier, stays_mirrored).copied_disks)
+    local += data_mib(instance, disks[d]);
+  return {local, mirror};
 }
 
 MaybeRefusal check_tier(const Cluster& cluster, const State& state, InstanceId id, const Tier& tier,
@@ -171,9 +148,11 @@ MaybeRefusal check_tier(const Cluster& cluster, const State& state, InstanceId i
   }
   if (cluster[now.primary].is_offline)
     return Refusal{FailReason::Disk, Rule::TargetOffline, now.primary, -1, {}, 0, 0};
-  const Instance disks = disks_alone(cluster, cluster[id], tier);
+  Instance disks = disks_alone(cluster, cluster[id], tier);
   if (auto no = check_primary(cluster, state[now.primary], disks, now.primary)) return no;
   if (secondary.is_none()) return std::nullopt;
+  // A new secondary must be able to start the instance. The old one reserves its memory already.
+  if (secondary != now.secondary) disks.memory_mib = cluster[id].memory_mib;
   return check_secondary(cluster, state[secondary], disks, {now.primary, secondary, 0},
                          view_of(state));
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // An instance's disks on another tier of storage, while its primary node stays: what is in the way,
-// what is copied, and the cluster afterwards. Ganeti converts between disk templates; to another
-// volume group, or a pool of the same template, the way is a backup that is imported again.
+// what is copied, and the cluster afterwards. tier_route.hpp describes the operations.
 #pragma once
 
 #include <cstdint>
@@ -34,8 +33,8 @@ DiskHome home_of(const Tier& tier, std::size_t disk);
 /// As it will be there: template, units, and what the disks take from them.
 void put_on_tier(Instance& instance, const Tier& tier);
 
-/// Whether its disks get there by a backup that is imported again, in place of a conversion, which
-/// keeps LVM disks in their volume group and puts others into the one of the cluster.
+/// Whether Ganeti's conversion cannot reach the tier, so that disks are copied to new ones in
+/// another volume group. Despite the name, no backup is made.
 bool goes_by_backup(const Cluster& cluster, const Instance& instance, const Tier& tier);
 
 bool is_on_tier(const Instance& instance, const Tier& tier);
@@ -57,8 +56,8 @@ struct TierCost {
 TierCost tier_cost(const Cluster& cluster, const Instance& instance, const Tier& tier,
                    bool has_secondary_then);
 
-/// Room for the new disks beside the old ones, which stay until the new ones are there, and what
-/// rules of administrators say. `secondary` none: only the primary is asked.
+/// Checks the free space for the new disks while the old ones still exist, the N+1 memory of a new
+/// secondary, and the placement rules. If `secondary` is none, only the primary is checked.
 MaybeRefusal check_tier(const Cluster& cluster, const State& state, InstanceId instance,
                         const Tier& tier, NodeId secondary);
 

@@ -8,6 +8,7 @@
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
+#include "ballast/ganeti/search/planning/tier_step.hpp"
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
 
@@ -113,6 +114,24 @@ std::vector<plan::StepProblem> leave_out_what_fails(Rest& rest, const PlanScene&
   }
 }
 
+/// Earlier releases changed a volume group by removing the instance and importing it again. Such a
+/// step gets today's commands, which never remove it.
+void replace_removals(plan::Plan& plan, const PlanScene& scene) {
+  const Cluster& cluster = scene.snapshot.cluster;
+  const StepResolver resolver(cluster);
+  for (plan::Step& step : plan.steps) {
+    if (std::ranges::find(step.risks, "REMOVED", &plan::CodedText::code) == step.risks.end())
+      continue;
+    const auto old = resolver.resolve(step);
+    if (!old || !old->tier) continue;
+    plan::Step fresh = tier_step(cluster, step.n, old->instance, old->from, old->to, *old->tier);
+    step.commands = std::move(fresh.commands);
+    step.done_when = std::move(fresh.done_when);
+    step.risks = std::move(fresh.risks);
+  }
+  std::erase_if(plan.assumptions, [](const plan::CodedText& one) { return one.code == "EXPORT"; });
+}
+
 /// Score and N+1 after each step, as they are from here.
 class Worth {
  public:
@@ -199,6 +218,7 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   std::vector<plan::StepProblem> left_out;
   if (!is_strict) left_out = leave_out_what_fails(rest, scene);
   if (!left_out.empty() && rest.plan.steps.empty()) return tl::unexpected(std::move(left_out));
+  replace_removals(rest.plan, scene);
   auto problems = complete(rest.plan, scene, start, scene.force);
   if (!problems.empty()) return tl::unexpected(renamed(std::move(problems), rest.numbers));
   std::ranges::stable_sort(left_out, {}, &plan::StepProblem::step);

@@ -27,7 +27,8 @@ std::string move_lines(const Cluster& cluster, const TierMove& move,
   const auto [local, mirror] = move.cost;
   const bool is_running = cluster[move.instance].is_running();
   std::string text = fmt::format("  {}: {} MiB copied", name, local + mirror);
-  text += is_running ? fmt::format(", {} of them while it is down", local) : ", it is down anyway";
+  text +=
+      is_running ? fmt::format(", {} of them while it is down", local) : "; it is already stopped";
   if (rate_mib && is_running)
     text += fmt::format(" (at least {} s)", seconds_for(local, *rate_mib));
   text += "\n";
@@ -49,7 +50,10 @@ std::string tier_text(const Cluster& cluster, const TierWish& wish,
   }
   return fmt::format("{} of {} can move to {}, {} MiB copied:\n", possible,
                      counted(moves.size(), "instance"), where, copied) +
-         lines;
+         lines +
+         (possible == 0
+              ? ""
+              : "Use --format shell for a script that checks each step and can be resumed.\n");
 }
 
 plan::Plan described(const Snapshot& snapshot, const HcheckSettings& settings, const TierWish& wish,
@@ -72,6 +76,11 @@ Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
     return output.fail_at(Error{"option --what-if: " + wish.error().message, {}, Fault::Input});
   const auto moves = tier_moves(snapshot.cluster, snapshot.state, *wish);
   output.say(tier_text(snapshot.cluster, *wish, moves, settings.output.rate_mib));
+  if (output.is_text()) {
+    for (const plan::Warning& warning :
+         tier_warnings(snapshot.cluster, snapshot.state, *wish, moves))
+      output.say("Warning: " + warning.text + "\n");
+  }
   const Exit delivered = deliver_plan(
       snapshot, whole_part(snapshot.cluster), settings, false,
       [&] { return described(snapshot, settings, *wish, moves); }, output);

@@ -8,16 +8,19 @@
 #include <utility>
 
 #include "ballast/core/bytes.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/model/near_name.hpp"
 #include "ballast/ganeti/model/selection.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
+#include "ballast/ganeti/moves/tier_route.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
+#include "ballast/ganeti/search/redundancy/nplus1.hpp"
 #include "ballast/ganeti/words/names.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/plan/select.hpp"
@@ -52,6 +55,51 @@ std::optional<Tier> tier_named(const Cluster& cluster, std::string_view text) {
   return tier;
 }
 
+/// What Ganeti would reject although the disks fit; empty if there is nothing. Each template that
+/// the instance passes through must be allowed, and --ignore-ipolicy does not lift that.
+std::string rejection_of(const Cluster& cluster, const Instance& instance, const Placement& after,
+                         const Tier& tier, const TierRoute& route) {
+  constexpr std::size_t kMostDisks = 16;
+  if (instance.status == InstanceStatus::AdminOffline)
+    return "it is marked offline; run gnt-instance modify --online first";
+  if (!route.copied_disks.empty() && data_disks(instance).size() >= kMostDisks)
+    return fmt::format("the copy needs one more disk, and Ganeti allows only {}", kMostDisks);
+  const Group& group = cluster[cluster[after.primary].group];
+  for (const auto& [is_used, disk_template] :
+       {std::pair{route.converts_to_plain, DiskTemplate::Plain},
+        std::pair{route.converts_to_target, tier.disk_template}}) {
+    if (is_used && !contains(group.policy.disk_templates, disk_template)) {
+      return fmt::format("it must be converted to {}, which the policy of group {} does not allow",
+                         text_of(disk_template), group.name);
+    }
+  }
+  for (const NodeId node : {after.primary, after.secondary}) {
+    if (!node.is_none() && cluster[node].has_exclusive_storage &&
+        tier.disk_template != DiskTemplate::Plain)
+      return cluster[node].name + " has exclusive storage, which supports only plain disks";
+  }
+  const auto is_there = [&](const Disk& disk) { return disk.unit == tier.unit; };
+  if (tier.disk_template == DiskTemplate::Ext && cluster.has_storage &&
+      std::ranges::any_of(instance.disks, is_there))
+    return "Ganeti does not convert an instance that has some of its disks on that provider";
+  return {};
+}
+
+/// Disks that enter LVM pass through the default volume group. None if they do not, or if that
+/// group is unknown.
+std::optional<Tier> stopover_of(const Cluster& cluster, const Instance& instance,
+                                const TierRoute& route) {
+  if (!route.converts_to_plain || uses_local_disk(instance.disk_template)) return std::nullopt;
+  const std::string group = conversion_volume_group(cluster);
+  std::optional<Tier> stopover;
+  for (std::size_t k = 0; k < cluster.storage_keys.size(); ++k) {
+    const StorageKey& key = cluster.storage_keys[k];
+    if (is_volume_group(key) && key.key == group)
+      stopover = Tier{DiskTemplate::Plain, StorageKeyId(k), {}};
+  }
+  return stopover;
+}
+
 class TierMover {
  public:
   TierMover(Cluster cluster, State state, const TierWish& wish)
@@ -78,10 +126,19 @@ class TierMover {
     result.refusal = check_tier(cluster_, state_, id, wish_.tier, NodeId());
     if (!result.refusal && has_secondary(wish_.tier.disk_template))
       result.refusal = choose_secondary(id, result.after);
+    const TierRoute route = tier_route(
+        cluster_, cluster_[id], wish_.tier,
+        !result.after.secondary.is_none() && result.after.secondary == result.before.secondary);
+    if (const auto stopover = stopover_of(cluster_, cluster_[id], route);
+        stopover && !result.refusal)
+      result.refusal = check_tier(cluster_, state_, id, *stopover, NodeId());
     if (result.refusal) {
       result.why = refusal_text(cluster_, state_, cluster_[id], *result.refusal);
       return result;
     }
+    result.hindrance = result.why =
+        rejection_of(cluster_, cluster_[id], result.after, wish_.tier, route);
+    if (!result.hindrance.empty()) return result;
     result.cost = tier_cost(cluster_, cluster_[id], wish_.tier, !result.after.secondary.is_none());
     result.commands = tier_commands(cluster_, id, result.before, result.after, wish_.tier);
     apply_tier(cluster_, state_, id, wish_.tier, result.after.secondary);
@@ -120,7 +177,7 @@ plan::Blocked blocked_of(const Cluster& cluster, const TierMove& move) {
   plan::Blocked blocked;
   blocked.code = move.hindrance.empty() ? "NO_ROOM" : "NOT_CONVERTED";
   blocked.subject = {"instance", cluster[move.instance].name, ""};
-  blocked.text = "stays where its disks are: " + move.why;
+  blocked.text = "cannot be moved: " + move.why;
   if (move.refusal)
     set_rule(blocked, cluster, *move.refusal);
   else
@@ -182,6 +239,39 @@ std::vector<TierMove> tier_moves(const Cluster& cluster, const State& state, con
   return TierMover(cluster, state, wish).run();
 }
 
+std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& state,
+                                         const TierWish& wish, const std::vector<TierMove>& moves) {
+  std::vector<plan::Warning> warnings;
+  const auto warn = [&](std::string code, std::string text) {
+    warnings.push_back({std::move(code), plan::Severity::Warning, std::move(text), {}, {}});
+  };
+  Cluster cluster_after = cluster;
+  State state_after = state;
+  bool enters_lvm = false;
+  for (const TierMove& move : moves) {
+    if (!move.why.empty()) continue;
+    enters_lvm = enters_lvm || (uses_local_disk(wish.tier.disk_template) &&
+                                !uses_local_disk(cluster[move.instance].disk_template));
+    apply_tier(cluster_after, state_after, move.instance, wish.tier, move.after.secondary);
+  }
+  if (enters_lvm && cluster.has_storage && conversion_volume_group(cluster).empty()) {
+    warn("DEFAULT_VOLUME_GROUP",
+         "Ganeti first converts the disks into its default volume group, whose free space was not "
+         "checked. Name that group with --default-storage lvm-vg=NAME.");
+  }
+  const std::vector<NodeId> known = nodes_that_cannot_be_emptied(cluster, state);
+  std::vector<std::string> names;
+  for (const NodeId node : nodes_that_cannot_be_emptied(cluster_after, state_after)) {
+    if (!contains(known, node)) names.push_back(cluster[node].name);
+  }
+  if (!names.empty()) {
+    warn("NOT_EVACUABLE",
+         fmt::format("After this move, the other nodes cannot take all instances of {}.",
+                     fmt::join(names, ", ")));
+  }
+  return warnings;
+}
+
 plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish& wish,
                      const std::vector<TierMove>& moves) {
   const Part part = whole_part(cluster);
@@ -208,7 +298,7 @@ plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish&
     busy.insert(nodes.begin(), nodes.end());
     step.phase = phase;
     step.reason.code = "CHANGE_TIER";
-    step.reason.text = "is to be on " + tier;
+    step.reason.text = "its disks move to " + tier;
     step.waits_for = use.touch(n, nodes, move.instance);
     plan.steps.push_back(std::move(step));
   }
@@ -218,15 +308,7 @@ plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish&
   plan.totals.bytes = 0;
   plan::renumber(plan);
   plan.headline = headline_of(plan, tier, moves.size());
-  const bool has_exports = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
-    return std::ranges::any_of(step.risks, [](const auto& risk) { return risk.code == "REMOVED"; });
-  });
-  if (has_exports) {
-    plan.assumptions.push_back(
-        {"EXPORT",
-         "exports find room in the export folder of their node, which no snapshot tells, and stay "
-         "there until gnt-backup remove"});
-  }
+  plan.warnings = tier_warnings(cluster, state, wish, moves);
   (void)fill_states(plan, cluster, state, part, false);
   return plan;
 }

@@ -6,79 +6,12 @@
 #include <algorithm>
 
 #include "ballast/core/bytes.hpp"
-#include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
+#include "tier_script.hpp"
 
 namespace ballast::ganeti {
 namespace {
-
-std::string convert_command(const Cluster& cluster, const std::string& name, const Placement& after,
-                            const Tier& tier) {
-  std::string command = fmt::format("gnt-instance modify -t {}", text_of(tier.disk_template));
-  if (!after.secondary.is_none())
-    command += " --no-wait-for-sync -n " + shell_operand(cluster[after.secondary].name);
-  if (tier.disk_template == DiskTemplate::Ext && !tier.unit.is_none())
-    command += " --ext-params " + shell_word("provider=" + cluster[tier.unit].key);
-  return command + " " + name;
-}
-
-/// ",vg=fast": what tells Ganeti where a new disk goes.
-std::string home_words(const Cluster& cluster, const Tier& tier, std::size_t disk) {
-  const auto [unit, meta] = home_of(tier, disk);
-  if (unit.is_none()) return "";
-  if (tier.disk_template == DiskTemplate::Ext) return ",provider=" + cluster[unit].key;
-  if (!uses_local_disk(tier.disk_template)) return "";
-  return ",vg=" + cluster[unit].key + (meta.is_none() ? "" : ",metavg=" + cluster[meta].key);
-}
-
-void add_backup_commands(const Cluster& cluster, const Instance& instance, const Placement& after,
-                         const Tier& tier, std::vector<std::string>& commands) {
-  const std::string name = shell_operand(instance.name);
-  const std::string node = shell_operand(cluster[after.primary].name);
-  std::string disks;
-  std::size_t number = 0;
-  for (const Disk& disk : instance.disks) {
-    const std::int64_t mib = data_mib(instance, disk);
-    if (mib == 0) continue;
-    disks += " --disk " + shell_word(fmt::format("{}:size={}M{}", number, mib,
-                                                 home_words(cluster, tier, number)));
-    ++number;
-  }
-  std::string places = cluster[after.primary].name;
-  if (!after.secondary.is_none()) places += ":" + cluster[after.secondary].name;
-  commands.push_back(fmt::format("gnt-backup export -n {} {}", node, name));
-  commands.push_back("gnt-instance remove -f " + name);
-  // Else Ganeti imports only once the mirror is in sync, and the instance is down for longer.
-  const std::string_view sync = after.secondary.is_none() ? "" : " --no-wait-for-sync";
-  commands.push_back(fmt::format("gnt-backup import --src-node {} -t {}{}{} -n {} {}", node,
-                                 text_of(tier.disk_template), disks, sync, shell_word(places),
-                                 name));
-}
-
-/// Where the template says nothing new, the volume group does, as gnt-instance info shows it.
-std::string is_there_check(const Cluster& cluster, const Instance& instance, const Placement& place,
-                           DiskTemplate disk_template, const std::string& volume_group) {
-  const std::string listed = fmt::format(
-      "{}:{}:{}", cluster[place.primary].name,
-      place.secondary.is_none() ? "" : cluster[place.secondary].name, text_of(disk_template));
-  std::string check = fmt::format(
-      "test \"$(gnt-instance list --no-headers --separator=: -o pnode,snodes,disk_template {})\" = "
-      "{}",
-      shell_operand(instance.name), shell_word(listed));
-  if (volume_group.empty()) return check;
-  return check + fmt::format(" && gnt-instance info {} | grep -qF {}", shell_operand(instance.name),
-                             shell_word("logical_id: " + volume_group + "/"));
-}
-
-/// None: the disks are not LVM, or in several groups.
-std::string volume_group_of(const Cluster& cluster, const Instance& instance) {
-  if (!uses_local_disk(instance.disk_template) || instance.disks.empty()) return {};
-  const StorageKeyId unit = instance.disks.front().unit;
-  const bool is_one =
-      std::ranges::all_of(instance.disks, [&](const Disk& disk) { return disk.unit == unit; });
-  return is_one && !unit.is_none() ? cluster[unit].key : std::string();
-}
 
 /// One text, or a list by disk where they are on several units; null: they are on none.
 Value units_value(const Cluster& cluster, const std::vector<StorageKeyId>& units) {
@@ -125,8 +58,7 @@ plan::Cost cost_of(const Cluster& cluster, const Placement& after, const TierCos
   return told;
 }
 
-void add_dangers(const Instance& instance, bool is_removed, const TierCost& cost,
-                 plan::Step& step) {
+void add_dangers(const Instance& instance, const TierCost& cost, plan::Step& step) {
   const bool has_mirror = cost.mirror_mib > 0;
   if (instance.is_running()) {
     step.unprotected.push_back(
@@ -136,32 +68,11 @@ void add_dangers(const Instance& instance, bool is_removed, const TierCost& cost
   } else if (has_mirror) {
     step.unprotected.push_back({"mirror of the disks", instance.name, step.n});
   }
-  if (is_removed) {
-    step.risks.push_back({"REMOVED", instance.name +
-                                         " is removed before it is imported again: until then its "
-                                         "export is the only copy"});
+  if (instance.disk_template == DiskTemplate::Ext) {
+    step.risks.push_back(
+        {"EXT_PARAMETERS", "Ganeti does not keep the provider's parameters of the old disks"});
   }
 }
-
-}  // namespace
-
-std::vector<std::string> tier_commands(const Cluster& cluster, InstanceId id,
-                                       const Placement& before, const Placement& after,
-                                       const Tier& tier) {
-  (void)before;
-  const Instance& instance = cluster[id];
-  const std::string name = shell_operand(instance.name);
-  std::vector<std::string> commands;
-  if (instance.is_running()) commands.push_back("gnt-instance shutdown " + name);
-  if (goes_by_backup(cluster, instance, tier))
-    add_backup_commands(cluster, instance, after, tier, commands);
-  else
-    commands.push_back(convert_command(cluster, name, after, tier));
-  if (instance.is_running()) commands.push_back("gnt-instance startup " + name);
-  return commands;
-}
-
-namespace {
 
 std::string tier_text(const Cluster& cluster, const Tier& tier) {
   if (!cluster.has_storage) return std::string(text_of(tier.disk_template));
@@ -235,6 +146,16 @@ std::optional<Tier> tier_told(const Cluster& cluster, const plan::Step& step,
 
 }  // namespace
 
+std::vector<std::string> tier_commands(const Cluster& cluster, InstanceId id,
+                                       const Placement& before, const Placement& after,
+                                       const Tier& tier) {
+  std::vector<std::string> commands;
+  for (plan::Command& command : tier_script(cluster, id, before, after, tier).commands) {
+    if (command.use == plan::CommandUse::Hand) commands.push_back(std::move(command.text));
+  }
+  return commands;
+}
+
 bool is_tier_change(std::string_view action) {
   return action == kChangeTier || action == "undo_" + std::string(kChangeTier);
 }
@@ -244,7 +165,6 @@ plan::Step tier_step(const Cluster& cluster, int n, InstanceId id, const Placeme
   const Instance& instance = cluster[id];
   Instance target = instance;
   put_on_tier(target, tier);
-  const bool is_same_template = instance.disk_template == tier.disk_template;
   plan::Step step;
   step.n = n;
   step.action = kChangeTier;
@@ -252,20 +172,14 @@ plan::Step tier_step(const Cluster& cluster, int n, InstanceId id, const Placeme
   step.from = placement_value(cluster, before);
   step.to = placement_value(cluster, after);
   add_changes(cluster, instance, target, step);
-  // Where the template says nothing new, the volume group does.
-  const auto check = [&](const Instance& one, const Placement& place) {
-    return is_there_check(cluster, one, place, one.disk_template,
-                          is_same_template ? volume_group_of(cluster, one) : "");
-  };
-  step.commands.push_back({plan::CommandUse::Check, check(instance, before)});
-  for (std::string& command : tier_commands(cluster, id, before, after, tier))
-    step.commands.push_back({plan::CommandUse::Hand, std::move(command)});
+  TierScript script = tier_script(cluster, id, before, after, tier);
+  step.commands = std::move(script.commands);
   step.done_when.push_back(
       {fmt::format("the disks of {} are on {}", instance.name, tier_text(cluster, tier)),
-       check(target, after)});
+       std::move(script.is_done)});
   const TierCost cost = tier_cost(cluster, instance, tier, !after.secondary.is_none());
   step.cost = cost_of(cluster, after, cost);
-  add_dangers(instance, goes_by_backup(cluster, instance, tier), cost, step);
+  add_dangers(instance, cost, step);
   if (instance.is_running())
     step.system = Value::map().set("stopped_bytes", cost.local_mib * kBytesPerMib);
   return step;

@@ -42,6 +42,11 @@ struct TierMove {
 /// for both.
 std::vector<TierMove> tier_moves(const Cluster& cluster, const State& state, const TierWish& wish);
 
+/// What the user should know although the moves are possible: free space that could not be
+/// checked, and nodes that can no longer be evacuated afterwards.
+std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& state,
+                                         const TierWish& wish, const std::vector<TierMove>& moves);
+
 /// The same as the value that all renderers print, without what the tool knows: tool, version,
 /// options, fingerprint. What cannot go is blocked (code NO_ROOM, or NOT_CONVERTED where Ganeti
 /// cannot do it).

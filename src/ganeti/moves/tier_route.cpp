@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/ganeti/moves/tier_route.hpp"
+
+#include <set>
+
+namespace ballast::ganeti {
+
+std::string conversion_volume_group(const Cluster& cluster) {
+  if (!cluster.default_volume_group.empty()) return cluster.default_volume_group;
+  std::set<std::string> groups;
+  for (const StorageKey& key : cluster.storage_keys) {
+    if (is_volume_group(key)) groups.insert(key.key);
+  }
+  return groups.size() == 1 ? *groups.begin() : std::string();
+}
+
+std::vector<Disk> data_disks(const Instance& instance) {
+  std::vector<Disk> disks = instance.disks;
+  if (instance.disk_template == DiskTemplate::Drbd)
+    std::erase_if(disks, [&](const Disk& disk) { return data_mib(instance, disk) == 0; });
+  return disks;
+}
+
+TierRoute tier_route(const Cluster& cluster, const Instance& instance, const Tier& tier,
+                     bool keeps_secondary) {
+  TierRoute route;
+  if (cluster.has_storage && uses_local_disk(tier.disk_template)) {
+    const auto group_of = [&](StorageKeyId unit) {
+      return unit.is_none() ? std::string() : cluster[unit].key;
+    };
+    const std::vector<Disk> disks = data_disks(instance);
+    for (std::size_t d = 0; d < disks.size(); ++d) {
+      const DiskHome home = home_of(tier, d);
+      const std::string group = uses_local_disk(instance.disk_template)
+                                    ? group_of(disks[d].unit)
+                                    : conversion_volume_group(cluster);
+      const bool moves_metadata =
+          keeps_secondary && !tier.by_disk.empty() && disks[d].meta_unit != home.meta_unit;
+      if (!home.unit.is_none() && (group != group_of(home.unit) || moves_metadata))
+        route.copied_disks.push_back(d);
+    }
+  }
+  if (route.copied_disks.empty()) {
+    route.converts_to_target = true;
+  } else if (!keeps_secondary) {
+    route.converts_to_plain = instance.disk_template != DiskTemplate::Plain;
+    route.converts_to_target = tier.disk_template != DiskTemplate::Plain;
+  }
+  return route;
+}
+
+}  // namespace ballast::ganeti
