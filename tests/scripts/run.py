@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Runs the script form of plans, with sh, against fake commands whose gates hold at once, late or never.
+"""Runs the scripts of operator plans with sh, against fake commands whose conditions are true at once, late or never.
 
-Ganeti: the script runs the plan's commands, each after the gate of the step before, and stops with the number of the step at the first that fails or
-never holds; with --resume-from it goes on there. Operators: the script changes nothing whatever happens.
+Such a script must change nothing, whatever happens. ganeti_scripts.py tests the scripts of the Ganeti tools.
 Usage: run.py --bin DIR [--only NAME]
 """
 import argparse
@@ -18,15 +17,6 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-GANETI = {
-    "hbal": "hbal -t data/ganeti/office.data --json",
-    "hbal of split units": "hbal -t data/ganeti/split-units.data --json",
-    "hroller": "hroller -t data/ganeti/office.data --force --json",
-    "hroller offline": "hroller -t data/ganeti/office.data --force --offline-maintenance --json",
-    "hbal drain": "hbal -t tests/golden/hbal/evacuation-names-what-stays/cluster.data -O n1 -E --json",
-    "hail evacuation": "hail tests/golden/hail/plan-tells-why-instances-stay/request.json --plan /dev/stderr 2>&1 >/dev/null | sed '/^The plan has been written/d'",
-    "hsqueeze": "hsqueeze -t tests/golden/hsqueeze/json/cluster.data --json",
-}
 DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.json --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z"
 FIG5 = "--current data/tidb/figures/values-fig5.yaml --pd data/tidb/state/fig5-healthy/pd-store.json"
 OPERATORS = {
@@ -95,98 +85,6 @@ def check_words(bench, name, script):
     bench.expect(syntax.returncode == 0, name, f"no shell: {syntax.stderr}")
 
 
-def write_world(folder, plan, placed=None):
-    """The cluster before the plan, as fake_gnt.sh reads it; `placed`: where instances are instead."""
-    shutil.rmtree(folder, ignore_errors=True)
-    for kind in ("instance", "node", "shown"):
-        (folder / kind).mkdir(parents=True)
-    for name, one in plan["objects"]["instance"].items():
-        (folder / "instance" / name).write_text(f"{one['primary']} {one.get('secondary') or '-'} running\n")
-    for name, state in (placed or {}).items():
-        (folder / "instance" / name).write_text(state)
-    for name, figures in plan["before"].items():
-        (folder / "node" / name).write_text("Y\n" if figures.get("offline") else "N\n")
-
-
-def places(folder):
-    return {file.name: file.read_text() for file in (folder / "instance").iterdir()}
-
-
-class Ganeti:
-    """The script of one plan, run against the fake cluster."""
-
-    def __init__(self, bench, name, made, folder):
-        self.bench, self.name, self.folder, self.world = bench, name, folder, folder / "world"
-        self.plan = json.loads(made)
-        self.end = 3 if self.plan["blocked"] else 0
-        (folder / "plan.json").write_text(made)
-        self.text = bench.tool(f"hplan show --shell {folder / 'plan.json'}").stdout
-        fake_folder(folder, {tool: (HERE / "fake_gnt.sh").read_text() for tool in ("gnt-instance", "gnt-node", "gnt-cluster", "ssh")})
-        # What people run, by step.
-        self.wanted = [[c["text"] for c in step["commands"] if c["use"] == "hand"] for step in self.plan["steps"]]
-
-    def expect(self, holds, what, done):
-        self.bench.expect(holds, self.name, what, done)
-
-    def run(self, arguments=(), placed=None, **more):
-        """What the script said, and which commands it ran."""
-        write_world(self.world, self.plan, placed)
-        calls = self.folder / "calls"
-        calls.write_text("")
-        done = self.bench.script(self.folder, self.text, list(arguments), {"FAKE_WORLD": str(self.world), "FAKE_CALLS": str(calls), **more})
-        return done, calls.read_text().splitlines()
-
-    def commands_until(self, step):
-        """The number of commands of steps 1 to `step`."""
-        return sum(map(len, self.wanted[:step]))
-
-    def check(self):
-        check_words(self.bench, self.name, self.text)
-        steps = len(self.wanted)
-        done, calls = self.run()
-        self.expect(done.returncode == self.end and len(calls) == self.commands_until(steps), f"at once: status {done.returncode}, {len(calls)} commands", done)
-        self.after = places(self.world)
-        done, calls = self.run(FAKE_LATE="2")
-        self.expect(done.returncode == self.end and len(calls) == self.commands_until(steps), "late", done)
-        # What is only said by commands' exit status is not late.
-        self.expect("waiting:" in done.stdout or "ssh " in self.text, "late: nobody waited", done)
-        for n in sorted({1, (steps + 1) // 2, steps}):
-            self.never(n)
-            if self.wanted[n - 1]:
-                self.fails(n)
-        wrong_arguments(self.bench, self.name, self.run, steps)
-        self.moved()
-
-    def never(self, n):
-        """What step n does to its subject never shows: nothing behind the step whose gate looks at it is run."""
-        stuck = self.plan["steps"][n - 1]["subject"]["name"]
-        done, calls = self.run(["--timeout", "3"], FAKE_STUCK=stuck)
-        told = re.search(r"stopped in step (\d+)", done.stderr)
-        self.expect(done.returncode == 4 and told, f"{stuck} never shows: status {done.returncode}", done)
-        if told:
-            self.expect(len(calls) == self.commands_until(int(told[1])), f"{stuck} never shows: {len(calls)} commands", done)
-
-    def fails(self, n):
-        failing = self.wanted[n - 1][0]
-        at = next(i for i, commands in enumerate(self.wanted, 1) if failing in commands)
-        done, calls = self.run(FAKE_FAIL=failing.replace("'", ""))
-        self.expect(done.returncode == 1 and f"step {at}: failed" in done.stderr, f"step {at} fails: status {done.returncode}", done)
-        self.expect(len(calls) == self.commands_until(at - 1) + 1, f"step {at} fails: {len(calls)} commands", done)
-        done, _ = self.run(["--resume-from", str(at)], placed=places(self.world))
-        self.expect(done.returncode == self.end and places(self.world) == self.after, f"resumed at {at}: status {done.returncode}", done)
-
-    def moved(self):
-        name = next((s["subject"]["name"] for s in self.plan["steps"] if "from" in s), None)
-        if name:
-            done, _ = self.run(placed={name: "elsewhere nowhere running\n"})
-            self.expect(done.returncode == 1 and "not in the expected state" in done.stderr, "an instance that moved is not noticed", done)
-
-
-def ganeti(bench, name, command):
-    with tempfile.TemporaryDirectory() as scratch:
-        Ganeti(bench, name, bench.tool(command).stdout, pathlib.Path(scratch)).check()
-
-
 def wrong_arguments(bench, name, run, steps):
     for arguments in (["--resume-from", "0"], ["--resume-from", str(steps + 1)], ["--resume-from", "x"], ["--resume-from"], ["--what", "1"], ["7"]):
         done, calls = run(arguments)
@@ -234,10 +132,9 @@ def main():
     parser.add_argument("--only", default="", help="plans whose name has this in it")
     arguments = parser.parse_args()
     bench = Bench(pathlib.Path(arguments.bin).resolve())
-    for kind, plans in ((ganeti, GANETI), (operator, OPERATORS)):
-        for name, command in plans.items():
-            if arguments.only in name:
-                kind(bench, name, command)
+    for name, command in OPERATORS.items():
+        if arguments.only in name:
+            operator(bench, name, command)
     print("\n".join(bench.problems) or f"{bench.runs} runs of scripts")
     return 1 if bench.problems else 0
 

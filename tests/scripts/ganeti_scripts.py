@@ -1,0 +1,270 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Runs the scripts of the Ganeti tools with sh, without standard input, against the model in fake_ganeti.py.
+
+Each script must reach the planned state without harming an instance: in one run, after a failed command, and after an interruption
+at each command. Every wait must be able to time out. Usage: ganeti_scripts.py --bin DIR [--only NAME]"""
+import argparse
+import contextlib
+import copy
+import json
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+import threading
+
+from fake_ganeti import Cluster, Disk, Instance, Node, Rejected
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+TIERS = "hcheck -t tests/scripts/tiers.data --json --what-if"
+PLANS = {
+    "hbal": "hbal -t data/ganeti/office.data --json",
+    "hbal with storage units": "hbal -t data/ganeti/split-units.data --json",
+    "hbal drain": "hbal -t tests/golden/hbal/evacuation-names-what-stays/cluster.data -O n1 -E --json",
+    "hail evacuation": "hail tests/golden/hail/plan-tells-why-instances-stay/request.json --plan /dev/stderr 2>&1 >/dev/null | "
+                       "sed '/^The plan has been written/d'",
+    "hroller": "hroller -t tests/scripts/mirrors.data --ignore-non-redundant --json",
+    "hroller offline": "hroller -t tests/scripts/mirrors.data --offline-maintenance --ignore-non-redundant --json",
+    "hroller full evacuation": "hroller -t tests/scripts/mirrors.data --full-evacuation --json",
+    "hroller office": "hroller -t data/ganeti/office.data --force --json",
+    "hsqueeze off": "hsqueeze -t tests/golden/hsqueeze/json/cluster.data --json",
+    "hsqueeze on": "hsqueeze -t tests/scripts/standby.data --minimal-resources=100 --json",
+    "tier plain": f"{TIERS} 'tier=*:lvm-vg/ssd' --default-storage lvm-vg=xenvg",
+    "tier drbd": f"{TIERS} 'tier=*:drbd8/ssd' --default-storage lvm-vg=xenvg",
+    "tier with unknown default group": f"{TIERS} tier=shared:drbd8/xenvg",
+}
+UNDONE = ["hbal with storage units", "hsqueeze off", "tier drbd"]
+MOST_INTERRUPTIONS = 24  # per plan; longer plans are sampled evenly
+# Each stand-in hands its words to this process and then executes the shell code of the reply.
+STAND_IN = """#!/bin/sh
+printf '%s\\0' "${0##*/}" "$@" > "$FAKE/request"
+. "$FAKE/reply"
+"""
+READ_ONLY = re.compile(r"(socat|sleep|gnt-\w+ (list|list-tags|info|power status)|gnt-cluster command -n \S+ (true|'test|'find))\b")
+
+
+def cluster_before(plan, command):
+    """The plan has the placement. A text snapshot adds what it leaves out: status, template, disks and the real offline flag."""
+    nodes = {name: Node(name, offline=bool(figures.get("offline"))) for name, figures in plan["before"].items()}
+    instances = {name: Instance(name, one["primary"], one.get("secondary", ""), "drbd" if "secondary" in one else "sharedfile",
+                                disks=[Disk("xenvg", 1024, name)]) for name, one in plan["objects"]["instance"].items()}
+    if snapshot := re.search(r" -t (\S+)", command):
+        for row in (line.split("|") for line in (ROOT / snapshot[1]).read_text().splitlines()):
+            if row[0] in nodes and len(row) > 8:
+                nodes[row[0]].offline, nodes[row[0]].powered = row[7] == "Y", row[7] != "Y"
+            elif row[0] in instances:
+                one = instances[row[0]]
+                one.running, one.template = row[4] == "running", row[8]
+                if len(row) > 13 and row[13]:
+                    disks = [text.split(",") for text in row[13].split(";")]
+                    one.disks = [Disk(key if kind in ("lvm-vg", "drbd8") else "", int(size), f"{one.name}/{i}", "data" * i)
+                                 for i, (size, kind, key, *_) in enumerate(disks)]
+    return Cluster(nodes.values(), instances.values())
+
+
+def state_of(cluster):
+    instances = {name: (one.primary, one.secondary, one.template, one.running, one.disks) for name, one in cluster.instances.items()}
+    return instances, {name: (node.offline, node.powered, node.tags) for name, node in cluster.nodes.items()}
+
+
+class Master:
+    """Answers the commands of a script. `changes` lists those that are not read-only.
+
+    The change with the number `fail_at` fails. At the one with the number `interrupt_at` the script is terminated, and the job stays
+    queued for a while, as it does in Ganeti. If `frozen`, time stands still. If `deaf`, changes are confirmed but have no effect."""
+
+    def __init__(self, cluster, fail_at=None, interrupt_at=None, frozen=False, deaf=False):
+        self.cluster, self.changes, self.queued = cluster, [], None
+        self.fail_at, self.interrupt_at, self.frozen, self.deaf = fail_at, interrupt_at, frozen, deaf
+
+    def finish_job(self):
+        if self.queued:
+            self.cluster.run(self.queued)
+            self.queued = None
+
+    def reply(self, words):
+        if words[0] == "sleep":
+            self.finish_job()
+            if not self.frozen:
+                self.cluster.pass_time()
+            return "exit 0"
+        if words[:2] == ["gnt-job", "list"]:
+            return "echo 'success INSTANCE_MIGRATE(a)'" + ("; echo 'running INSTANCE_MIGRATE(b)'" if self.queued else "")
+        if not READ_ONLY.match(shlex.join(words)):
+            self.finish_job()
+            self.changes.append(words)
+            if len(self.changes) == self.fail_at:
+                return "echo 'Failure: command execution error' >&2; exit 1"
+            if len(self.changes) == self.interrupt_at:
+                self.queued = words
+                if words[0] == "gnt-cluster":  # a remote command is not a job
+                    self.finish_job()
+                return "kill -TERM 0"
+            if self.deaf:
+                return "echo 'return code = 0'"
+        try:
+            return f"printf %s {shlex.quote(self.cluster.run(words))}"
+        except (Rejected, LookupError, ValueError) as why:
+            return f"echo {shlex.quote(f'Failure: {why}')} >&2; exit 1"
+
+
+@contextlib.contextmanager
+def serving(master, folder):
+    def serve():
+        while request := (folder / "request").read_text():
+            with contextlib.suppress(BrokenPipeError):
+                (folder / "reply").write_text(master.reply(request.split("\0")[:-1]) + "\n")
+
+    server = threading.Thread(target=serve, daemon=True)
+    server.start()
+    try:
+        yield
+    finally:
+        (folder / "request").write_text("")
+        server.join()
+
+
+class Script:
+    """The script of one plan, and the checks on it."""
+
+    def __init__(self, name, plan_text, start, folder, tool):
+        self.name, self.plan, self.start, self.folder, self.problems = name, json.loads(plan_text), start, folder, []
+        self.end_status = 3 if self.plan["blocked"] else 0
+        (folder / "plan.json").write_text(plan_text)
+        (folder / "plan.sh").write_text(tool(f"hplan show --shell {folder / 'plan.json'}"))
+        self.end = self.changes = None
+
+    def run(self, master, *arguments):
+        environment = {**os.environ, "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}", "FAKE": str(self.folder)}
+        with serving(master, self.folder):
+            return subprocess.run(["sh", "-c", 'exec sh "$@" <&-', "sh", self.folder / "plan.sh", "--interval", "1", "--timeout", "30",
+                                   *arguments], env=environment, capture_output=True, text=True, check=False, start_new_session=True)
+
+    def master(self, **faults):
+        return Master(copy.deepcopy(self.start), **faults)
+
+    def expect(self, holds, what, done):
+        if not holds:
+            self.problems.append(f"{self.name}: {what} (status {done.returncode})\n{done.stdout[-500:]}{done.stderr[-800:]}")
+        return holds
+
+    def check(self):
+        if not self.check_whole_run():
+            return
+        count = len(self.changes)
+        for number in sorted({1 + i * (count - 1) // (MOST_INTERRUPTIONS - 1) for i in range(MOST_INTERRUPTIONS)}
+                             if count < 100 else {count // 2}):
+            self.check_resumed(number, 143, interrupt_at=number)
+        for number in {1, (count + 1) // 2, count}:
+            self.check_resumed(number, 1, fail_at=number)
+        self.check_timeouts()
+        self.check_moved_instance()
+        for arguments in (["--resume-from", "0"], ["--resume-from", str(len(self.plan["steps"]) + 1)], ["--resume-from"], ["7"]):
+            master = self.master()
+            done = self.run(master, *arguments)
+            self.expect(done.returncode == 2 and not master.changes, f"{arguments} is accepted", done)
+
+    def check_whole_run(self):
+        master = self.master()
+        done = self.run(master)
+        self.end, self.changes = master.cluster, master.changes
+        if not self.expect(done.returncode == self.end_status and self.changes and not self.end.harm, f"one run: {self.end.harm}", done):
+            return False
+        places = {step["subject"]["name"]: step["to"] for step in self.plan["steps"] if "to" in step}
+        for name, one in self.end.instances.items():
+            before = self.start.instances[name]
+            place = places.get(name, {"primary": before.primary, "secondary": before.secondary})
+            self.expect((one.primary, one.secondary) == (place["primary"], place.get("secondary", "")), f"{name} is elsewhere", done)
+            self.expect([(d.content, d.name, d.size) for d in one.disks] == [(d.content, d.name, d.size) for d in before.disks]
+                        and one.running == before.running and not one.degraded, f"{name} is not as it was: {one}", done)
+        for step in self.plan["steps"]:
+            node = self.end.nodes.get(step["subject"]["name"])
+            match step["action"]:
+                case "change_tier":
+                    unit = next(change["to"] for change in step["changes"] if change["path"] == "storage")
+                    one = self.end.instances[step["subject"]["name"]]
+                    kind = {"plain": "lvm-vg", "drbd": "drbd8"}[one.template]
+                    self.expect(all(f"{kind}/{disk.group}" == unit for disk in one.disks), f"not on {unit}: {one}", done)
+                case "reboot":
+                    self.expect(node.reboots == 1 and node.has_daemon and not node.files, f"not rebooted: {node}", done)
+                case "power_on" | "power_off":
+                    self.expect(node.powered == (step["action"] == "power_on") != node.offline, f"not switched: {node}", done)
+        return True
+
+    def check_resumed(self, number, status, **fault):
+        master = self.master(**fault)
+        done = self.run(master)
+        advice = re.search(r"--resume-from \d+", done.stderr)
+        if not self.expect(done.returncode == status and advice and len(master.changes) == number, f"{fault}: not stopped", done):
+            return
+        done = self.run(master, *advice[0].split())
+        cluster = master.cluster
+        self.expect(done.returncode == self.end_status and state_of(cluster) == state_of(self.end) and not cluster.harm,
+                    f"{fault}, {shlex.join(master.changes[number - 1])}: not resumed {cluster.harm}", done)
+        # Only the removal of the marker, which ends a reboot step, makes the script forget a reboot.
+        if "rm -f" not in master.changes[number - 1][-1]:
+            self.expect(all(node.reboots <= 1 for node in cluster.nodes.values()), f"{fault}: a node rebooted twice", done)
+
+    def check_timeouts(self):
+        actions = {step["action"] for step in self.plan["steps"]}
+        if actions & {"reboot", "power_on"}:
+            done = self.run(self.master(frozen=True), "--timeout", "3")
+            self.expect(done.returncode == 4 and "booted" in done.stderr, "a node that never boots is not noticed", done)
+        if not any(action.endswith("change_tier") for action in actions):
+            done = self.run(self.master(deaf=True), "--timeout", "3")
+            self.expect(done.returncode == 4 and "timed out" in done.stderr, "a command without effect is not noticed", done)
+
+    def check_moved_instance(self):
+        step = next((step for step in self.plan["steps"] if "from" in step and step["phase"] == 1), None)
+        for arguments in ([], ["--resume-from", str(step["n"])]) if step and step["n"] == 1 and "tier" not in step["action"] else []:
+            master = self.master()
+            master.cluster.instances[step["subject"]["name"]].primary = "elsewhere"
+            done = self.run(master, *arguments)
+            self.expect(done.returncode == 1 and "not in the expected state" in done.stderr and not master.changes,
+                        "an instance that has moved is not noticed", done)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", required=True)
+    parser.add_argument("--only", default="", help="run only the plans whose name contains this")
+    arguments = parser.parse_args()
+    environment = {**os.environ, "PATH": f"{pathlib.Path(arguments.bin).resolve()}:{os.environ['PATH']}"}
+
+    def tool(command):
+        return subprocess.run(["bash", "-c", command], cwd=ROOT, env=environment, capture_output=True, text=True, check=False).stdout
+
+    problems, scripts = [], 0
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = pathlib.Path(scratch)
+        (folder / "bin").mkdir()
+        for name in ("gnt-instance", "gnt-node", "gnt-cluster", "gnt-job", "socat", "sleep"):
+            (folder / "bin" / name).write_text(STAND_IN)
+            (folder / "bin" / name).chmod(0o755)
+        os.mkfifo(folder / "request")
+        os.mkfifo(folder / "reply")
+        for name, command in PLANS.items():
+            if arguments.only not in name:
+                continue
+            text = tool(command)
+            script = Script(name, text, cluster_before(json.loads(text), command), folder, tool)
+            script.check()
+            problems, scripts = problems + script.problems, scripts + 1
+            if name in UNDONE and not script.problems:
+                snapshot = re.search(r" -t \S+", command)[0]
+                back = Script(f"undo of {name}", tool(f"hplan undo --json {snapshot} {folder / 'plan.json'}"), script.end, folder, tool)
+                back.check()
+                problems, scripts = problems + back.problems, scripts + 1
+                if back.end and state_of(back.end) != state_of(script.start):
+                    problems.append(f"{back.name}: the cluster is not as it was before the plan")
+    print("\n".join(problems) or f"{scripts} scripts")
+    return 1 if problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
