@@ -4,6 +4,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/balance/better_plan.hpp"
+#include "ballast/ganeti/cli/balance/drain_warning.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
@@ -129,6 +130,7 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
 
 Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
              const BalanceReport& report, const HbalSettings& settings, Output& output) {
+  warn_of_unfinished_drain(snapshot.cluster, report.result().state, part, settings, output);
   return deliver_plan(
       snapshot, part, settings, settings.balance.ignore_soft_errors, [&] { return report.plan(); },
       output);

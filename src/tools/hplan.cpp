@@ -139,7 +139,10 @@ class Run {
     if (!has_snapshot()) {
       return failure({command + " needs a snapshot: --snapshot FILE, -L, -m or -I", {}});
     }
-    const auto scene = ganeti::cli::load_scene(plan, wishes_.settings, output_);
+    // Undo returns instances to the nodes that the plan's -O or rules took them from.
+    const auto load =
+        command == "undo" ? ganeti::cli::load_scene : ganeti::cli::load_recorded_scene;
+    const auto scene = load(plan, wishes_.settings, output_);
     if (!scene) return scene.error();
     if (command == "check") return print_check(plan, ganeti::cli::check_plan(plan, *scene));
     if (command == "after") return print_after(plan, *scene);

@@ -161,7 +161,19 @@ DIFFERENCES = [
 ]
 
 
+ADDED_WARNING = re.compile(rb"Warning: (-U: ignoring \d+ lines? that|the plan leaves \d+ instances? on) .*\n")
+
+
+def without_added_warnings(case, ours):
+    """Ballast warns on standard error about -U lines that match no instance, and about a drain that leaves instances behind."""
+    stream = "stdout" if case.merged else "stderr"
+    return dataclasses.replace(ours, **{stream: ADDED_WARNING.sub(b"", getattr(ours, stream))})
+
+
 def find(case, reference, ours):
+    ours = without_added_warnings(case, ours)
+    if ours == reference:
+        return "a warning about ignored -U lines or an unfinished drain"
     for difference in DIFFERENCES:
         if difference.applies(case, reference, ours):
             return difference.name

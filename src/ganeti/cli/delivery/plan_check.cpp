@@ -11,6 +11,7 @@
 #include "ballast/plan/drift.hpp"
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
+#include "recorded_options.hpp"
 
 #include <fmt/format.h>
 
@@ -160,10 +161,8 @@ OrExit<Snapshot> read_snapshot(const plan::Plan& plan, const Settings& settings,
                                        : load_snapshot(settings, output);
 }
 
-}  // namespace
-
-OrExit<PlanScene> load_scene(const plan::Plan& plan, const Settings& settings, Output& output) {
-  auto snapshot = read_snapshot(plan, settings, output);
+OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
+                           const Settings& settings, Output& output) {
   if (!snapshot) return tl::unexpected(snapshot.error());
   if (const auto unique = need_unique_names(*snapshot, output); !unique)
     return tl::unexpected(unique.error());
@@ -184,6 +183,20 @@ OrExit<PlanScene> load_scene(const plan::Plan& plan, const Settings& settings, O
       settings.balance.ignore_soft_errors || (forced != nullptr && *forced == Value(true));
   std::string mark = fingerprint(snapshot->cluster, snapshot->state);
   return PlanScene{std::move(*snapshot), std::move(part), std::move(mark), force};
+}
+
+}  // namespace
+
+OrExit<PlanScene> load_scene(const plan::Plan& plan, const Settings& settings, Output& output) {
+  return scene_of(plan, read_snapshot(plan, settings, output), settings, output);
+}
+
+OrExit<PlanScene> load_recorded_scene(const plan::Plan& plan, const Settings& settings,
+                                      Output& output) {
+  Settings recorded = with_recorded_options(plan, settings, output);
+  auto snapshot = read_snapshot(plan, recorded, output);
+  if (snapshot) apply_recorded_names(plan, *snapshot, recorded.limits, output);
+  return scene_of(plan, std::move(snapshot), recorded, output);
 }
 
 report::PlanCheck check_plan(const plan::Plan& plan, const PlanScene& scene) {

@@ -4,8 +4,10 @@
 #include "ballast/ganeti/loading/pipeline.hpp"
 
 #include "added_nodes.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/utf8.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/ganeti/backend/rules/file.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/sources/monitoring.hpp"
@@ -21,6 +23,7 @@
 
 #include <algorithm>
 #include <map>
+#include <unordered_set>
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -124,6 +127,24 @@ void hint_at_slips(const std::vector<std::string>& given, const std::vector<Name
   }
 }
 
+/// htools ignores such lines without a word, and the user believes that load was balanced.
+void warn_of_unused_load(const Cluster& cluster, const PipelineOptions& options, Output& output) {
+  if (options.ignore_dynamic || options.utilisation.empty()) return;
+  std::unordered_set<std::string_view> known;
+  for (const Instance& instance : cluster.instances) known.insert(instance.name);
+  std::vector<std::string> unknown;
+  for (const Utilisation& entry : options.utilisation) {
+    if (!known.contains(entry.name)) unknown.push_back(entry.name);
+  }
+  if (unknown.empty()) return;
+  const auto meant = resolve_name(cluster.instances, unknown.front());
+  for (std::string& name : unknown) name = quoted(name);
+  output.note(fmt::format(
+      "Warning: -U: ignoring {} that {} no instance: {}.{}\n", counted(unknown.size(), "line"),
+      of_count(unknown.size(), "matches", "match"), listed(unknown),
+      meant ? fmt::format(" Use full names, such as {}.", cluster.instances[*meant].name) : ""));
+}
+
 void print_warnings(const Snapshot& snapshot, const std::vector<std::string>& inconsistent,
                     int verbosity, Output& output) {
   for (const std::string& warning : snapshot.warnings)
@@ -193,6 +214,7 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
     return tl::unexpected(status);
   }
   print_warnings(*snapshot, *inconsistent, settings.output.verbosity, output);
+  if (settings.output.verbosity != 0) warn_of_unused_load(snapshot->cluster, options, output);
   if (speaks_by_name(settings)) {
     if (const auto unique = need_unique_names(*snapshot, output); !unique)
       return tl::unexpected(unique.error());

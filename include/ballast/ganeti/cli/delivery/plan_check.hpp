@@ -26,6 +26,11 @@ struct PlanScene {
 };
 
 OrExit<PlanScene> load_scene(const plan::Plan& plan, const Settings& settings, Output& output);
+/// The same, but the options that the plan recorded and that change the snapshot (-O, -U,
+/// --reserve, rules, ...) apply too. An option in `settings` replaces the recorded one of that
+/// name. A recorded file, node or instance that no longer exists is skipped with a warning.
+OrExit<PlanScene> load_recorded_scene(const plan::Plan& plan, const Settings& settings,
+                                      Output& output);
 
 /// Steps that are made count as such; the others are replayed. Drift names the instances that came,
 /// went, moved or have another size.
