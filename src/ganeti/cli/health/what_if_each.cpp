@@ -80,7 +80,7 @@ EachGone what_if_each(report::Document& document, const Cluster& cluster, const 
   }
   result.is_anything_down = harmless < all.size();
   result.text = fmt::format(
-      "Each node gone by itself: {} of {} can be lost without an instance down.\n{}", harmless,
+      "Single node failures: {} of {} can fail while every instance keeps running.\n{}", harmless,
       counted(all.size(), "node"), without_trailing_blanks(table.render("  ")));
   Value summary = Value::map();
   summary.set("nodes", all.size()).set("harmless", harmless);

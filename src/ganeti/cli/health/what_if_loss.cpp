@@ -30,7 +30,7 @@ std::string known_names(const std::vector<Named>& all) {
 Status add_node(const Cluster& cluster, std::string_view name, Loss& loss) {
   const auto index = resolve_name(cluster.nodes, name);
   if (!index) {
-    return fail(fmt::format("{}: no node of that name, or several{}; there are {}", quoted(name),
+    return fail(fmt::format("{}: unknown or ambiguous node{}; the nodes are {}", quoted(name),
                             near_name(name, cluster.nodes), known_names(cluster.nodes)));
   }
   loss.nodes.emplace_back(*index);
@@ -41,7 +41,7 @@ Status add_group(const Cluster& cluster, std::string_view name, Loss& loss) {
   const auto group = std::find_if(cluster.groups.begin(), cluster.groups.end(),
                                   [&](const Group& g) { return is_called(g, name); });
   if (group == cluster.groups.end()) {
-    return fail(fmt::format("{}: no such node group{}; there are {}", quoted(name),
+    return fail(fmt::format("{}: no such node group{}; the groups are {}", quoted(name),
                             near_name(name, cluster.groups), known_names(cluster.groups)));
   }
   const GroupId id(static_cast<std::size_t>(group - cluster.groups.begin()));
@@ -95,8 +95,8 @@ Status add_unit(const Cluster& cluster, std::string_view text, Loss& loss) {
   const auto unit =
       at == std::string_view::npos ? std::nullopt : find_unit(cluster, text.substr(0, at));
   if (!unit) {
-    return fail(fmt::format("{}: expected TYPE/KEY or TYPE/KEY@NODE; there are {}", quoted(text),
-                            unit_names(cluster)));
+    return fail(fmt::format("{}: expected TYPE/KEY or TYPE/KEY@NODE; the units are {}",
+                            quoted(text), unit_names(cluster)));
   }
   const std::string_view name = text.substr(at + 1);
   const auto node = resolve_name(cluster.nodes, name);

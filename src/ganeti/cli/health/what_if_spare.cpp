@@ -23,11 +23,11 @@ constexpr std::string_view kLeave = "leave=";
 std::string why_text(const Cluster& cluster, const KeptNode& kept) {
   switch (kept.why) {
     case KeptNode::Why::InstanceStays:
-      return fmt::format("{} finds no other place", cluster[kept.instance].name);
+      return fmt::format("no other node can take {}", cluster[kept.instance].name);
     case KeptNode::Why::LosesN1:
       return fmt::format("{} would lack memory for failovers", cluster[kept.other].name);
     case KeptNode::Why::CannotBeEmptied:
-      return fmt::format("{} could not be emptied any more", cluster[kept.other].name);
+      return fmt::format("{} could no longer be evacuated", cluster[kept.other].name);
   }
   return "";
 }
@@ -91,16 +91,16 @@ SpareNodes what_if_most(report::Document& document, const Cluster& cluster, cons
   report::DataTable rows{
       "nodes_down_together", {"group", "online", "count", "nodes", "is_largest"}, {}};
   SpareNodes result;
-  result.text = "Nodes that may be down at the same time without an instance down:\n";
+  result.text = "Nodes that can be down together while every instance keeps running:\n";
   std::size_t all = 0;
   for (const DownTogether& one : nodes_down_together(cluster, state)) {
     const std::string nodes = join(names_of(cluster, one.nodes), ", ");
     rows.rows.push_back(
         {cluster[one.group].name, one.online, one.nodes.size(), nodes, one.is_largest});
-    result.text +=
-        fmt::format("  group {}: {} of {}{}{}{}\n", cluster[one.group].name, one.nodes.size(),
-                    one.online, nodes.empty() ? "" : ": ", nodes,
-                    one.is_largest ? "" : " (the largest set that was found; not all were tried)");
+    result.text += fmt::format(
+        "  group {}: {} of {}{}{}{}\n", cluster[one.group].name, one.nodes.size(), one.online,
+        nodes.empty() ? "" : ": ", nodes,
+        one.is_largest ? "" : " (the largest set found; the search was not exhaustive)");
     all += one.nodes.size();
   }
   document.summary.set("what_if_most", Value::map().set("nodes", all));
@@ -129,13 +129,13 @@ SpareNodes what_if_leave(report::Document& document, const Cluster& cluster, con
   const auto found = static_cast<std::int64_t>(leaving.nodes.size());
   result.is_short = found < count;
   result.text = fmt::format(
-      "Nodes that may leave for good, one after the other: {} of {} asked "
+      "Nodes that can be removed, in this order: {} of {} requested "
       "for.\n",
       found, count);
   if (found > 0) {
     const Node& first = cluster[leaving.nodes.front().node];
     result.text += without_trailing_blanks(table.render("  ")) +
-                   fmt::format("The plan of the first{}: hbal -G {} -O {} -E\n",
+                   fmt::format("To drain the first one{}: hbal -G {} -O {} -E\n",
                                cluster.rules.empty() ? "" : ", with the same rules",
                                shell_operand(cluster[first.group].name), shell_operand(first.name));
   }

@@ -40,7 +40,7 @@ std::string summary_text(const WhatIf& answer) {
     separator = ", ";
   }
   const std::size_t bare = count_without_mirror(answer);
-  if (bare != 0) text += fmt::format("; {} without a mirror then", bare);
+  if (bare != 0) text += fmt::format("; {} left without a DRBD secondary", bare);
   return text + ".\n";
 }
 

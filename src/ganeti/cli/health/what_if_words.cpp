@@ -15,9 +15,9 @@ namespace {
 constexpr std::array<FateWords, 6> kFateWords{{
     {"fails_over", "fails over", "fails over", "fail over"},
     {"restarts", "restarts", "restarts elsewhere", "restart elsewhere"},
-    {"loses_mirror", "loses its mirror", "loses its mirror", "lose their mirror"},
-    {"recreatable", "disks lost, room to make it anew", "loses its disks but can be made anew",
-     "lose their disks but can be made anew"},
+    {"loses_mirror", "loses its secondary", "loses its secondary", "lose their secondary"},
+    {"recreatable", "disks lost, can be recreated", "loses its disks but can be recreated",
+     "lose their disks but can be recreated"},
     {"stuck", "cannot run", "cannot run anywhere", "cannot run anywhere"},
     {"lost", "disks lost", "loses its disks", "lose their disks"},
 }};
@@ -59,11 +59,11 @@ std::string reason_text(const Cluster& cluster, const State& state, const Affect
   if (const Refusal* why = telling_refusal(affected.refusals)) {
     const std::string text = refusal_text(cluster, state, instance, *why);
     const std::size_t others = affected.refusals.size() - 1;
-    return others == 0 ? text : fmt::format("{}; {} others refuse, too", text, others);
+    return others == 0 ? text : fmt::format("{}; {} other nodes also reject it", text, others);
   }
   if (affected.fate == Fate::Lost && has_secondary(instance.disk_template))
-    return affected.before.secondary.is_none() ? "it has no secondary" : "both copies are gone";
-  if (is_down(affected.fate) && affected.now.is_none()) return "no node is left for it";
+    return affected.before.secondary.is_none() ? "it has no secondary" : "both replicas are lost";
+  if (is_down(affected.fate) && affected.now.is_none()) return "no node can take it";
   return instance.is_running() ? "" : "it was not running";
 }
 

@@ -40,10 +40,10 @@ std::string bond_text(const Cluster& cluster, const std::vector<InstanceId>& set
 /// "app1: memory: needs 8192 MiB, 3072 MiB unallocated on n2"
 std::string not_there_text(const Cluster& cluster, const State& state, const NotThere& one,
                            bool is_set) {
-  if (!one.why && one.target.is_none()) return "what it is kept together with stays";
+  if (!one.why && one.target.is_none()) return "a rule keeps it with an instance that cannot move";
   const std::string whom = is_set ? cluster[one.instance].name + ": " : "";
   if (one.why) return whom + refusal_text(cluster, state, cluster[one.instance], *one.why);
-  return fmt::format("{}must go where its set goes, to {}, which takes nothing then", whom,
+  return fmt::format("{}must follow its set to {}, which cannot take it", whom,
                      cluster[one.target].name);
 }
 
@@ -51,7 +51,7 @@ std::string left_text(const Cluster& cluster, const State& state, const Instance
   constexpr std::size_t kMostTold = 3;
   std::vector<std::string> members;
   for (const InstanceId id : left.set) members.push_back(size_text(cluster, id));
-  std::string text = fmt::format("no node but {} takes {}{}", cluster[left.node].name,
+  std::string text = fmt::format("no node except {} can take {}{}", cluster[left.node].name,
                                  join(members, " and "), bond_text(cluster, left.set));
   std::vector<std::string> reasons;
   for (const NotThere& one : left.tried) {
@@ -60,7 +60,7 @@ std::string left_text(const Cluster& cluster, const State& state, const Instance
   }
   const std::size_t told = std::min(kMostTold, reasons.size());
   for (std::size_t i = 0; i < told; ++i) text += (i == 0 ? ": " : "; ") + reasons[i];
-  if (reasons.size() > told) text += fmt::format(" and {} reasons more", reasons.size() - told);
+  if (reasons.size() > told) text += fmt::format(" and {} more reasons", reasons.size() - told);
   return text;
 }
 
@@ -72,7 +72,7 @@ std::string stuck_text(const Cluster& cluster, const State& state, const RebootP
   for (std::size_t i = 0; i < std::min(plan.stuck.size(), kMostNamed); ++i)
     text += (i == 0 ? "" : "; ") + left_text(cluster, state, plan.stuck[i]);
   if (plan.stuck.size() > kMostNamed)
-    text += fmt::format("; and {} nodes more", plan.stuck.size() - kMostNamed);
+    text += fmt::format("; and {} more nodes", plan.stuck.size() - kMostNamed);
   return text;
 }
 

@@ -26,21 +26,20 @@ Finding memory_finding(const Cluster& cluster, const Part& part,
     const Instance& one = cluster[id];
     recorded += one.recorded_memory_mib;
     seen += one.seen_memory_mib;
-    texts.push_back(fmt::format("{} ({} MiB, recorded {} MiB)", one.name, one.seen_memory_mib,
+    texts.push_back(fmt::format("{} ({} MiB, configured {} MiB)", one.name, one.seen_memory_mib,
                                 one.recorded_memory_mib));
   }
   Finding finding;
   finding.severity = Severity::Note;
   finding.code = "memory-not-as-recorded";
-  finding.text = fmt::format("{} in group {} {} with another memory size than recorded: {}",
+  finding.text = fmt::format("{} in group {} {} with a different memory size than configured: {}",
                              counted(all.size(), "instance"), cluster[part.group].name,
                              of_count(all.size(), "runs", "run"), listed(texts));
   finding.subject.set("group", cluster[part.group].name)
       .set("instances", text_list(names_of(cluster, all)));
   finding.figures.set("recorded_bytes", bytes_of(recorded)).set("running_bytes", bytes_of(seen));
   finding.action =
-      "after their next restart they use the record, which is what the allocator counts with: "
-      "--state-of-record plans with it";
+      "they get the configured size at their next restart; use --state-of-record to plan with it";
   return finding;
 }
 
@@ -52,14 +51,14 @@ Finding load_finding(const Cluster& cluster, const Part& part, const std::vector
   Finding finding;
   finding.severity = Severity::Note;
   finding.code = "load-assumed";
-  finding.text = fmt::format(
-      "the load of {} in group {} is assumed, 1 of each kind, beside {} with other figures: {}",
-      counted(all.size(), "instance"), cluster[part.group].name, measured,
-      listed(names_of(cluster, all)));
+  finding.text =
+      fmt::format("no load was measured for {} in group {} (1.0 is assumed; {} measured): {}",
+                  counted(all.size(), "instance"), cluster[part.group].name, measured,
+                  listed(names_of(cluster, all)));
   finding.subject.set("group", cluster[part.group].name)
       .set("instances", text_list(names_of(cluster, all)));
   finding.figures.set("assumed", all.size()).set("told", measured);
-  finding.action = "name them in the file of -U too, or leave load out (--ignore-dynu)";
+  finding.action = "add them to the -U file, or ignore load with --ignore-dynu";
   return finding;
 }
 

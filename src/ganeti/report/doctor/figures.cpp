@@ -65,13 +65,12 @@ Finding account_finding(const Node& node, const Account& account, const Words& w
   Finding finding;
   finding.severity = Severity::Warning;
   finding.code = fmt::format("{}-{}", words.what, is_missing ? "unaccounted" : "above-total");
-  finding.text =
-      fmt::format("{}: {} MiB of {} {}: total {}, {}instances {}, free {}", node.name,
-                  is_missing ? account.missing() : -account.missing(), words.what,
-                  is_missing ? "are used by nothing that Ganeti knows"
-                             : "more than the node has are in use or free",
-                  account.total, account.node != 0 ? fmt::format("node {}, ", account.node) : "",
-                  account.instances, account.free);
+  finding.text = fmt::format(
+      "{}: {} MiB of {} {}: total {}, {}instances {}, free {}", node.name,
+      is_missing ? account.missing() : -account.missing(), words.what,
+      is_missing ? "are in use but belong to no instance" : "are counted beyond the node's total",
+      account.total, account.node != 0 ? fmt::format("node {}, ", account.node) : "",
+      account.instances, account.free);
   finding.subject.set("node", node.name);
   finding.figures.set("total_bytes", bytes_of(account.total))
       .set("node_bytes", bytes_of(account.node))
@@ -88,6 +87,8 @@ void compare(const Patient& patient, const std::vector<Account>& accounts, std::
     const Node& node = patient.cluster.nodes[n];
     const std::int64_t missing = accounts[n].missing();
     if (node.is_offline || (missing <= tolerance && missing >= -tolerance)) continue;
+    // On KVM the node's own memory is an assumption, and guests take theirs only as they use it.
+    if (missing < 0 && words.what == "memory" && node.hypervisor == "kvm") continue;
     findings.push_back(account_finding(node, accounts[n], words));
   }
 }
@@ -95,14 +96,16 @@ void compare(const Patient& patient, const std::vector<Account>& accounts, std::
 }  // namespace
 
 void look_at_figures(const Patient& patient, Findings& findings) {
-  constexpr Words kMemory{"memory",
-                          "look for processes or guests outside of Ganeti on it, and for orphan "
-                          "instances (gnt-cluster verify)",
-                          "look for instances that use less than they are given (ballooning, down "
-                          "but counted as running)"};
+  constexpr Words kMemory{
+      "memory",
+      "look for processes or guests that Ganeti does not manage (gnt-cluster verify lists orphan "
+      "instances)",
+      "look for instances that use less memory than configured (ballooning, or stopped but "
+      "reported as running)"};
   constexpr Words kDisk{
-      "disk", "look for orphan volumes on it (gnt-cluster verify-disks, lvs)",
-      "the instances' sizes or the node's figures are stale: take a new snapshot"};
+      "disk", "look for orphan volumes (gnt-cluster verify, gnt-node volumes)",
+      "Ganeti reports only the default volume group; if some disks are in another one, take a "
+      "snapshot with hscan -L --storage and use it with -t"};
   compare(patient, memory_accounts(patient), kMemoryTolerance, kMemory, findings);
   // With storage units each unit has its own account.
   if (!patient.cluster.has_storage)

@@ -52,7 +52,7 @@ void add_hand_moves(const Patient& patient, const Part& part, const std::vector<
   std::int64_t copied = 0;
   for (const HandMove& move : hand.moves) copied += move.copied_mib;
   finding.severity = Severity::Warning;
-  finding.text += fmt::format("; they hold {} % of the score {} that balancing leaves",
+  finding.text += fmt::format("; they account for {} % of the score after balancing ({})",
                               fixed(share, 0), fixed(hand.score_before, 2));
   finding.figures.set("score_balanced", hand.score_before)
       .set("score_by_hand", hand.score_after)
@@ -82,7 +82,7 @@ Finding immovable_finding(const Patient& patient, const Part& part, const std::s
   finding.figures.set("instances", ids.size())
       .set("of_instances", part.instances.size())
       .set("memory_bytes", bytes_of(memory));
-  finding.action = "nothing, as long as they are where they should be";
+  finding.action = "none, if their current nodes are acceptable";
   const bool is_bound_by_disks =
       mirroring_of(cluster[ids.front()].disk_template) == Mirroring::None;
   if (is_bound_by_disks) add_hand_moves(patient, part, ids, finding);

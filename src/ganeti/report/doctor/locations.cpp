@@ -140,7 +140,7 @@ class LocationCheck {
       }
     }
     if (!best)
-      return "no other location is free for one of them: add nodes elsewhere, or take a tag off";
+      return "no other location is free for one of them: add nodes elsewhere, or remove a tag";
     return fmt::format("{} cannot go to {}: {}", cluster_[best_id].name,
                        cluster_[best->after.primary].name, best->why);
   }
@@ -159,8 +159,8 @@ class LocationCheck {
       finding.severity = Severity::Warning;
       finding.code = "location-conflict";
       finding.text =
-          fmt::format("{}: both halves in {} ({}, {})", cluster_[id].name, listed(shared),
-                      cluster_[at.primary].name, cluster_[at.secondary].name);
+          fmt::format("{}: primary and secondary are both in {} ({}, {})", cluster_[id].name,
+                      listed(shared), cluster_[at.primary].name, cluster_[at.secondary].name);
       finding.subject.set("instance", cluster_[id].name).set("location", text_list(shared));
       finding.figures.set("locations", shared.size());
       finding.action = spreading_move(id);

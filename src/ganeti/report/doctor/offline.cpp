@@ -1,41 +1,60 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Offline nodes that instances still belong to.
+// Offline and drained nodes that still have instances.
 #include "ballast/core/shell.hpp"
 
 #include "ballast/ganeti/model/ids_of.hpp"
 #include <fmt/format.h>
+
+#include <algorithm>
 
 #include "checks.hpp"
 
 namespace ballast::ganeti::doctor {
 namespace {
 
-Finding stranded(const Cluster& cluster, const Node& node, const std::vector<InstanceId>& ids) {
+Finding leftover_finding(const Cluster& cluster, const Node& node, std::string_view role,
+                         const std::vector<InstanceId>& ids) {
   const std::vector<std::string> names = names_of(cluster, ids);
+  const std::string_view state = node.is_drained ? "drained" : "offline";
   Finding finding;
-  finding.severity = Severity::Error;
-  finding.code = "primary-on-offline-node";
-  finding.text = fmt::format("{} is offline and the primary node of {}: {}", node.name,
+  finding.code = fmt::format("{}-on-{}-node", role, state);
+  finding.text = fmt::format("{} is {} and is the {} node of {}: {}", node.name, state, role,
                              counted(ids.size(), "instance"), listed(names));
   finding.subject.set("node", node.name).set("instances", text_list(names));
   finding.figures.set("instances", ids.size());
-  finding.action = fmt::format(
-      "gnt-node failover {} starts the mirrored and shared ones elsewhere; others need the node or "
-      "a backup",
-      shell_operand(node.name));
+  return finding;
+}
+
+/// A failover restarts the guests, so it is only right for a node that is down. Text snapshots and
+/// -O mark a drained node as offline; instances that are still running give it away.
+Finding stranded(const Cluster& cluster, const Node& node, const std::vector<InstanceId>& ids) {
+  Finding finding = leftover_finding(cluster, node, "primary", ids);
+  finding.severity = node.is_drained ? Severity::Warning : Severity::Error;
+  const std::string name = shell_operand(node.name);
+  if (node.is_drained ||
+      std::ranges::any_of(ids, [&](InstanceId id) { return cluster[id].is_running(); })) {
+    finding.action = fmt::format(
+        "{}gnt-node migrate -f {} live-migrates its running DRBD and shared-storage instances; "
+        "hbal -E also moves the stopped ones",
+        node.is_drained ? ""
+                        : "instances are reported as running there; if the node is only drained, ",
+        name);
+  } else {
+    finding.action = fmt::format(
+        "gnt-node failover -f {} starts the DRBD and shared-storage instances elsewhere; the "
+        "others "
+        "need the node or a backup",
+        name);
+  }
   return finding;
 }
 
 Finding unmirrored(const Cluster& cluster, const Node& node, const std::vector<InstanceId>& ids) {
-  const std::vector<std::string> names = names_of(cluster, ids);
-  Finding finding;
-  finding.severity = Severity::Warning;
-  finding.code = "secondary-on-offline-node";
-  finding.text = fmt::format("{} is offline and the secondary node of {}, which have no mirror: {}",
-                             node.name, counted(ids.size(), "instance"), listed(names));
-  finding.subject.set("node", node.name).set("instances", text_list(names));
-  finding.figures.set("instances", ids.size());
-  finding.action = fmt::format("gnt-node evacuate -s {}", shell_operand(node.name));
+  Finding finding = leftover_finding(cluster, node, "secondary", ids);
+  finding.severity = node.is_drained ? Severity::Note : Severity::Warning;
+  finding.text += node.is_drained ? "; Ganeti does not migrate instances to a drained node"
+                                  : "; their disks are not replicated while it is down";
+  finding.action = fmt::format("gnt-node evacuate -f -s {}", shell_operand(node.name));
   return finding;
 }
 

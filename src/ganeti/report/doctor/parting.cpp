@@ -93,7 +93,7 @@ bool Parting::go_after_another(const Way& way, Told& told) {
 
 std::string Parting::what_keeps(const std::optional<Way>& forbidden) const {
   if (!forbidden)
-    return "no node is free of that tag: add a node, or take the tag off one instance";
+    return "every node already has that tag: add a node, or remove the tag from one instance";
   const Cluster& cluster = patient_.cluster;
   const std::string& name = cluster[forbidden->instance].name;
   const std::string& target = cluster[forbidden->move.after.primary].name;

@@ -32,7 +32,7 @@ Finding unhappy(const Patient& patient, NodeId id) {
   finding.figures.set("memory_reserved_bytes", bytes_of(state.reserved_mem))
       .set("memory_free_bytes", bytes_of(free));
   if (state.peers.empty()) {
-    finding.text = fmt::format("{} has {} MiB of memory free, no instance could start there",
+    finding.text = fmt::format("{} has {} MiB of free memory, so no instance can start there",
                                cluster[id].name, free);
     finding.action = "move an instance away from it";
     return finding;
@@ -40,7 +40,7 @@ Finding unhappy(const Patient& patient, NodeId id) {
   const NodeId peer = state.peers.front().first;
   const std::vector<std::string> names = names_of(cluster, would_start(patient, id, peer));
   finding.text =
-      fmt::format("{} must keep {} MiB of memory for the failure of {}, {} MiB are free: {}",
+      fmt::format("{} needs {} MiB of memory to take over if {} fails, but has {} MiB free: {}",
                   cluster[id].name, state.reserved_mem, cluster[peer].name, free, listed(names));
   finding.subject.set("peer", cluster[peer].name).set("instances", text_list(names));
   finding.action = fmt::format(
@@ -58,7 +58,7 @@ Finding not_evacuable(const Patient& patient, NodeId node, const StuckInstance& 
   finding.severity = Severity::Warning;
   finding.code = "node-not-evacuable";
   finding.text =
-      fmt::format("{} cannot be evacuated: {} finds no place", cluster[node].name, instance.name);
+      fmt::format("{} cannot be evacuated: no node can take {}", cluster[node].name, instance.name);
   if (why != nullptr) {
     finding.text += ": " + refusal_text(cluster, patient.state, instance, *why);
     finding.figures.set("wanted", why->wanted).set("available", why->available);

@@ -27,7 +27,7 @@ void look_at_rules(const Patient& patient, Findings& findings) {
       finding.code = price ? "rule-with-price-broken" : "rule-broken";
       finding.text = breach_text(patient.cluster, patient.state, breach);
       if (price) {
-        finding.text += fmt::format(" (a price of {} for each)", shown(*price));
+        finding.text += fmt::format(" (penalty: {} each)", shown(*price));
         finding.figures.set("price", *price);
       }
       const auto names = names_of(patient.cluster, breach.instances);
@@ -35,8 +35,8 @@ void look_at_rules(const Patient& patient, Findings& findings) {
       if (!breach.node.is_none()) finding.subject.set("node", patient.cluster[breach.node].name);
       finding.figures.set("instances", names.size());
       finding.action =
-          price ? "hbal, with the same rules, mends it where that is worth the price"
-                : "hbal --repair, with the same rules, mends it or says what stands in the way";
+          price ? "run hbal with the same rules; it fixes this if that lowers the score"
+                : "run hbal --repair with the same rules; it fixes this or explains why it cannot";
       findings.push_back(std::move(finding));
     }
   }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/shell.hpp"
 #include "checks.hpp"
 
 #include "ballast/ganeti/model/ids_of.hpp"
@@ -21,18 +22,19 @@ Finding without_storage(const Cluster& cluster, const Node& node) {
     finding.text = fmt::format("{} is online and has no disk space at all", node.name);
     finding.action =
         "check its volume group (gnt-cluster verify); only instances without local "
-        "disks can live there";
+        "disks can run there";
   } else if (node.storage_told) {
     finding.text =
         fmt::format("{} is online and lists no storage unit: no disk fits there", node.name);
-    finding.action =
-        "add a storage unit to it, or take it out of service (gnt-node modify "
-        "--offline yes)";
+    finding.action = fmt::format(
+        "add storage to it, or exclude it from allocation: gnt-node modify --drained=yes "
+        "--auto-promote {}",
+        shell_operand(node.name));
   } else {
     finding.text = fmt::format(
-        "{} is online and does not say which storage units it has: nothing is placed there",
+        "the snapshot lists no storage for the online node {}, so no disk is placed there",
         node.name);
-    finding.action = "give its storage in the snapshot";
+    finding.action = "take a new snapshot with hscan --storage";
   }
   return finding;
 }
@@ -53,15 +55,14 @@ void look_at_placement(const Patient& patient, InstanceId id, NodeId place, Find
     Finding finding;
     finding.severity = Severity::Error;
     finding.code = "disk-on-missing-unit";
-    finding.text =
-        fmt::format("disk {} of {} ({} MiB) is said to be on {} of {}, which has no such unit", d,
-                    instance.name, disk.taken_mib, unit, cluster[place].name);
+    finding.text = fmt::format("disk {} of {} ({} MiB) is recorded on {}, but {} has no such unit",
+                               d, instance.name, disk.taken_mib, unit, cluster[place].name);
     finding.subject.set("instance", instance.name)
         .set("node", cluster[place].name)
         .set("unit", unit);
     finding.figures.set("disk", d).set("size_bytes", bytes_of(disk.taken_mib));
     finding.action = disk.is_unit_found
-                         ? "tell the disk's unit in the snapshot, or with --default-storage"
+                         ? "record the disk's unit (hscan --storage), or use --default-storage"
                          : "correct the snapshot: the disk's unit or the node's storage";
     findings.push_back(std::move(finding));
   }
@@ -75,7 +76,7 @@ Finding unknown_unit(const Instance& instance) {
       fmt::format("{}: the storage unit of a disk is not known, so it is not moved", instance.name);
   finding.subject.set("instance", instance.name);
   finding.figures.set("disk_bytes", bytes_of(instance.disk_mib));
-  finding.action = "tell it in the snapshot, or with --default-storage TYPE=KEY";
+  finding.action = "take a snapshot with hscan --storage, or use --default-storage TYPE=KEY";
   return finding;
 }
 

@@ -60,7 +60,7 @@ Finding unit_figures_finding(const Node& node, const std::string& unit, const Ca
   finding.text = fmt::format(
       "{} on {}: {} MiB {}: total {}, disks {}, free {}", unit, node.name,
       is_missing ? missing : -missing,
-      is_missing ? "are used by no disk of the snapshot" : "more than the total are in use or free",
+      is_missing ? "are in use but belong to no instance" : "are counted beyond the total",
       room.total_mib, used, room.free_mib);
   finding.subject.set("node", node.name).set("unit", unit);
   finding.figures.set("total_bytes", bytes_of(room.total_mib))
@@ -68,7 +68,8 @@ Finding unit_figures_finding(const Node& node, const std::string& unit, const Ca
       .set("free_bytes", bytes_of(room.free_mib))
       .set("missing_bytes", bytes_of(missing));
   finding.action = is_missing ? "look for orphan volumes, snapshots or other users of the unit"
-                              : "disks are told for the wrong unit, or the figures are stale";
+                              : "disks are recorded on the wrong unit, or the snapshot is stale: "
+                                "run hscan --storage again";
   return finding;
 }
 
@@ -102,12 +103,12 @@ void compare_disks(const Cluster& cluster, Findings& findings) {
     Finding finding;
     finding.severity = Severity::Note;
     finding.code = "disks-do-not-add-up";
-    finding.text = fmt::format("{}: its disks take {} MiB, the instance is said to take {} MiB",
+    finding.text = fmt::format("{}: its disks add up to {} MiB, but its total disk size is {} MiB",
                                instance.name, sum, instance.disk_mib);
     finding.subject.set("instance", instance.name);
     finding.figures.set("disks_bytes", bytes_of(sum))
         .set("instance_bytes", bytes_of(instance.disk_mib));
-    finding.action = "correct the snapshot: the disks decide where it fits";
+    finding.action = "correct the snapshot; placement uses the sizes of the individual disks";
     findings.push_back(std::move(finding));
   }
 }

@@ -54,15 +54,15 @@ void look_at_cluster_tag(const std::string& tag, Findings& findings) {
     const std::size_t colons = tag.find("::", kAllow.size());
     if (colons != std::string::npos && tag.find("::", colons + 2) == std::string::npos) return;
     Finding finding = about("tag-malformed", tag);
-    finding.text = fmt::format("the cluster tag {} allows nothing: it needs one \"::\"", tag);
+    finding.text = fmt::format("the cluster tag {} has no effect: it needs one \"::\"", tag);
     finding.action =
-        "write htools:allowmigration:FROM::TO, the tags of the node that is left and of "
-        "the node that receives";
+        "write htools:allowmigration:FROM::TO, with the tags of the source node and of "
+        "the target node";
     findings.push_back(std::move(finding));
     return;
   }
   Finding finding = about("tag-unknown", tag);
-  finding.text = fmt::format("the cluster tag {} means nothing to the tools", tag);
+  finding.text = fmt::format("the cluster tag {} is not a known htools tag", tag);
   const auto meant = meant_by(tag);
   finding.action =
       meant ? fmt::format("write {}... if that was meant", *meant) : "correct or remove it";
@@ -174,9 +174,9 @@ void look_for_misplaced(const Cluster& cluster, const std::vector<Tagged>& all,
     Finding finding = about("tag-misplaced", tag);
     finding.text =
         names.size() == 1
-            ? fmt::format("the {} {} carries {}, which only means something on the cluster", kind,
+            ? fmt::format("the {} {} carries {}, which has an effect only as a cluster tag", kind,
                           names.front(), tag)
-            : fmt::format("{} ({}) carry {}, which only means something on the cluster",
+            : fmt::format("{} ({}) carry {}, which has an effect only as a cluster tag",
                           counted(names.size(), kind), listed(names), tag);
     if (names.size() == 1) {
       finding.subject.set(kind, names.front());

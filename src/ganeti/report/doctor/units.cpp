@@ -34,8 +34,8 @@ Finding finding_of(const Cluster& cluster, const Node& node, StorageKeyId unit,
   finding.severity = roomy == 0 ? Severity::Warning : Severity::Note;
   finding.code = "unit-without-room";
   finding.text = fmt::format(
-      "{} has {} MiB free of {}, the largest disk that asks for it takes {} MiB ({}); {} of the "
-      "group {} room for it",
+      "{} has {} MiB free on {}, less than the largest disk on that unit ({} MiB, {}); {} in the "
+      "group {} enough free space",
       node.name, free_mib, name, largest.size_mib, cluster[largest.instance].name,
       roomy == 0 ? "no node" : counted(roomy, "node"), roomy == 1 || roomy == 0 ? "has" : "have");
   finding.subject.set("node", node.name)
@@ -44,8 +44,8 @@ Finding finding_of(const Cluster& cluster, const Node& node, StorageKeyId unit,
   finding.figures.set("free_bytes", bytes_of(free_mib))
       .set("largest_disk_bytes", bytes_of(largest.size_mib))
       .set("nodes_with_room", roomy);
-  finding.action = fmt::format("grow {} on {}, or keep room with hbal --reserve {}=largest", name,
-                               node.name, name);
+  finding.action = fmt::format("grow {} on {}, or keep space free with hbal --reserve {}=largest",
+                               name, node.name, name);
   return finding;
 }
 

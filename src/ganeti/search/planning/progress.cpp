@@ -99,7 +99,7 @@ plan::Step step_back(const Cluster& cluster, const plan::Step& step, const Resol
                                                 : std::string(kUndo) + step.action;
   out.phase = step.phase;
   out.reason.code = "UNDO";
-  out.reason.text = fmt::format("takes back step {}: {}", step.n, step.action);
+  out.reason.text = fmt::format("reverts step {}: {}", step.n, step.action);
   return out;
 }
 
@@ -190,7 +190,7 @@ PlanProgress progress_of(const Cluster& cluster, const State& state, const plan:
           {first,
            {plan::ProblemKind::OtherState,
             cluster[instance].name +
-                " is neither where the plan found it nor where a step leaves it"}});
+                " is neither on its original nodes nor where a step moves it"}});
       continue;
     }
     for (std::size_t i = 0; i < *done; ++i) progress.is_done[indices[instance][i]] = true;
@@ -222,7 +222,7 @@ tl::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Clu
       if (!before) {
         problems.push_back(
             {step->n,
-             {plan::ProblemKind::NotAStep, "does not say on which storage the disks were"}});
+             {plan::ProblemKind::NotAStep, "does not record the original storage of the disks"}});
         continue;
       }
       const ResolvedStep back{{}, resolved->instance, resolved->to, resolved->from, {}, {}, before};
@@ -233,8 +233,7 @@ tl::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Clu
     }
     const auto move = move_between(then[resolved->instance], resolved->to, resolved->from);
     if (!move) {
-      problems.push_back(
-          {step->n, {plan::ProblemKind::NotAStep, "cannot be taken back by a move"}});
+      problems.push_back({step->n, {plan::ProblemKind::NotAStep, "cannot be reverted by a move"}});
       continue;
     }
     steps.push_back(

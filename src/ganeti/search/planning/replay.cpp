@@ -57,7 +57,8 @@ tl::expected<Placement, Problem> StepResolver::placement(const Value& value) con
     const Value* named = value.find(key);
     if (named == nullptr) continue;
     const auto* name = named->get<std::string>();
-    if (name == nullptr) return problem(ProblemKind::NotAStep, fmt::format("{} is no name", key));
+    if (name == nullptr)
+      return problem(ProblemKind::NotAStep, fmt::format("{} is not a name", key));
     const auto known = nodes_.find(*name);
     if (known == nodes_.end())
       return problem(ProblemKind::UnknownName, fmt::format("there is no node {}", quoted(*name)));
@@ -92,7 +93,7 @@ tl::expected<ResolvedStep, Problem> StepResolver::resolve(const plan::Step& step
   if (is_tier_change(step.action)) {
     const auto tier = tier_after(cluster_, step);
     if (!tier || from->primary != to->primary)
-      return problem(ProblemKind::NotAStep, "names no tier of storage that there is");
+      return problem(ProblemKind::NotAStep, "names no existing storage tier");
     return ResolvedStep{{}, known->second, *from, *to, {}, {}, tier};
   }
   auto move = move_between(cluster_[known->second], *from, *to, step.action);
@@ -217,8 +218,7 @@ std::optional<Problem> PlanState::stop_or_start(const plan::Step& step, Instance
     stopped_.insert(instance);
   } else if (step.action != kStart) {
     return Problem{ProblemKind::NotAStep,
-                   fmt::format("{} is nothing that is done to an instance where it stays",
-                               quoted(step.action))};
+                   fmt::format("{} is not a valid action without a move", quoted(step.action))};
   } else if (!is_on_[node.index()]) {
     return Problem{ProblemKind::BrokenRule,
                    fmt::format("is refused: {} is offline", cluster_[node].name)};
@@ -257,7 +257,8 @@ std::optional<Problem> PlanState::apply_tier_change(const ResolvedStep& step) {
   if (const std::string why = tier_hindrance(instance, *step.tier); !why.empty())
     return Problem{ProblemKind::BrokenRule, "is refused: " + why};
   if (has_secondary(step.tier->disk_template) == step.to.secondary.is_none())
-    return Problem{ProblemKind::NotAStep, "has a secondary where the template has none, or none"};
+    return Problem{ProblemKind::NotAStep,
+                   "has a secondary node that does not match the disk template"};
   if (const auto no = check_tier(cluster_, state_, step.instance, *step.tier, step.to.secondary))
     return refused(cluster_, *no);
   apply_tier(cluster_, state_, step.instance, *step.tier, step.to.secondary);
@@ -269,7 +270,7 @@ std::optional<Problem> PlanState::apply_to_node(const plan::Step& step, NodeId n
   if (step.action == kPowerOn) return switch_power(node, true);
   if (step.action == kReboot) return reboot(node, step.phase);
   return Problem{ProblemKind::NotAStep,
-                 fmt::format("{} is nothing that is done to a node", quoted(step.action))};
+                 fmt::format("{} is not an action on a node", quoted(step.action))};
 }
 
 std::optional<Problem> PlanState::switch_power(NodeId node, bool on) {

@@ -154,7 +154,7 @@ TEST_CASE("exclusion: more of them than nodes") {
   const std::string action = with_code(text, "exclusion-conflict").at(0).action;
   CHECK(action.starts_with("gnt-instance "));
   CHECK(action.ends_with(
-      "; then no node is free of that tag: add a node, or take the tag off one instance"));
+      "; then every node already has that tag: add a node, or remove the tag from one instance"));
 }
 
 TEST_CASE("exclusion: another instance makes way first") {
