@@ -188,7 +188,19 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
     placements.remove(pod->name);
     const NodeFilter filter(*state_, placements.loads, placements.volumes, *pod);
     std::vector<std::size_t> feasible;
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
+    std::size_t first = 0;
+    std::size_t end = nodes.size();
+    // Most recreated pods stay where they are, so the other nodes need no check.
+    const auto former = node_index_->find(pod->node);
+    if (const auto bound = placements.volumes.bound_node(*pod)) {
+      first = *bound;
+      end = first + 1;
+    } else if (strategy == kSpreadGroup && former != node_index_->end() &&
+               !change.policy.extender && filter.refusal(former->second).empty()) {
+      first = former->second;
+      end = first + 1;
+    }
+    for (std::size_t i = first; i < end; ++i) {
       if (filter.refusal(i).empty()) feasible.push_back(i);
     }
     if (change.policy.extender) change.policy.extender(nodes, placements.loads, feasible);
@@ -219,21 +231,25 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     const std::vector<PodPointer>& pods, const SchedulingPolicy& policy) {
   remember_start();
   auto change = std::make_shared<const Change>(Change{pods, policy, "", ""});
-  Placements attempt = now_;
-  auto bindings = place(attempt, *change, kSpreadGroup);
+  const VolumeBinder volumes_before = now_.volumes;
+  // A failed attempt to add a single pod changes nothing, so it needs no copy to go back to.
+  const bool is_atomic = pods.size() == 1 && !now_.pods.contains(pods.front()->name);
+  const std::optional<Placements> before = is_atomic ? std::nullopt : std::optional(now_);
+  auto bindings = place(now_, *change, kSpreadGroup);
   if (!bindings) {
-    if (pods.size() == 1) return bindings;
-    attempt = now_;
+    if (!before) return bindings;
+    now_ = *before;
+    Placements attempt = now_;
     auto second = place(attempt, *change, kLeastAllocated);
     if (!second) return bindings;
+    now_ = std::move(attempt);
     bindings = std::move(second);
   }
   for (const PodPointer& pod : pods) {
     for (const std::string& rule : unchecked_rules(*state_, *pod, policy))
       assume({"A-RULE-NOT-MODELLED", fmt::format("pods are not blocked by {}", rule)});
-    for (Remark& assumption : now_.volumes.assumptions(*pod)) assume(std::move(assumption));
+    for (Remark& assumption : volumes_before.assumptions(*pod)) assume(std::move(assumption));
   }
-  now_ = std::move(attempt);
   changes_.push_back(std::move(change));
   return bindings;
 }
@@ -253,13 +269,14 @@ const PodRules* Scheduler::running(const std::string& pod) const {
   return found == now_.pods.end() ? nullptr : found->second.first.get();
 }
 
-std::optional<std::string> Scheduler::pod_that_depends_on_choice() const {
+std::optional<std::string> Scheduler::dependence_on_choice() const {
   // Small clusters, where single choices matter most, get the most replays.
   constexpr std::size_t kBudget = 50'000;
   constexpr std::size_t kMostReplays = 64;
   std::size_t checks = 1;
   for (const auto& change : changes_)
     checks += change->pods.size() * (state_->nodes.size() + state_->pods.size() / 8);
+  if (checks > kBudget * 4) return "every pod (the plan is too large to try other choices)";
   const std::size_t replays = std::clamp<std::size_t>(kBudget / checks, 3, kMostReplays);
   for (std::uint64_t strategy = 0; strategy < replays; ++strategy) {
     Placements placements = *start_;
@@ -268,7 +285,9 @@ std::optional<std::string> Scheduler::pod_that_depends_on_choice() const {
       if (!change->deleted_claim.empty())
         placements.volumes.release(name_space_, change->deleted_claim);
       const auto placed = place(placements, *change, strategy);
-      if (!placed) return placed.error().pod;
+      if (!placed)
+        return placed.error().pod +
+               ", which stays Pending if earlier pods land on other nodes than planned";
     }
   }
   return std::nullopt;
@@ -278,11 +297,8 @@ std::vector<Remark> Scheduler::assumptions() const {
   if (std::ranges::all_of(changes_, [](const auto& change) { return change->pods.empty(); }))
     return {};
   std::vector<Remark> list = assumptions_;
-  if (const auto pod = pod_that_depends_on_choice()) {
-    list.push_back({"A-SCHEDULER-CHOICE",
-                    fmt::format("the scheduler leaves a node for {}, which stays Pending if "
-                                "earlier pods land on other nodes than planned",
-                                *pod)});
+  if (const auto pod = dependence_on_choice()) {
+    list.push_back({"A-SCHEDULER-CHOICE", "the scheduler leaves a node for " + *pod});
   }
   const auto is_foreign = [&](const PodPointer& pod) { return pod->name_space != name_space_; };
   const auto reports_use = [](const Machine& node) {

@@ -100,7 +100,7 @@ class Scheduler {
   tl::expected<std::vector<Binding>, Unschedulable> place(Placements& placements,
                                                           const Change& change,
                                                           std::uint64_t strategy) const;
-  [[nodiscard]] std::optional<std::string> pod_that_depends_on_choice() const;
+  [[nodiscard]] std::optional<std::string> dependence_on_choice() const;
 
   std::shared_ptr<const SchedulingState> state_;
   std::shared_ptr<const std::map<std::string, std::size_t>> node_index_;

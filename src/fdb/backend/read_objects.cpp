@@ -42,6 +42,10 @@ class ObjectReader {
       if (taints != cluster_.node_taints.end()) group.taints = taints->second;
     }
     mark_missing_hashes();
+    if (!cluster_.given.nodes) return;
+    auto scheduling = std::make_shared<kube::SchedulingState>();
+    for (const Tree& object : objects) scheduling->add(object);
+    cluster_.scheduling = std::move(scheduling);
   }
 
  private:

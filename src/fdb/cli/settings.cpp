@@ -191,6 +191,8 @@ void settle(Settings& s) {
   s.load.clock = operators::system_clock();
   s.plan.assume_healthy = s.assume_healthy;
   s.plan.allow_unsafe = s.allow_unsafe;
+  s.plan.drained_nodes = s.drain.nodes;
+  s.plan.drained_node_labels = s.drain.node_labels;
   s.plan.rate_mib = s.rate_mib;
   s.plan.parallel = static_cast<int>(s.parallel);
 }

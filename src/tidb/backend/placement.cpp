@@ -189,7 +189,7 @@ Placement group_placement(const Tree& spec, const SetSpec& set) {
       "containers",
       patched_containers({main_container(set.component, requests_at(spec.find("resources")), true)},
                          pod_spec.find("containers")));
-  if (set.component == Component::Tidb && !doc::is_true(spec.at({"slowLog", "disabled"}))) {
+  if (set.component == Component::Tidb) {
     const Tree resources = requests_at(spec.at({"slowLog", "resources"}));
     Tree sidecar = container_with("slowlog", &resources);
     sidecar.set("restartPolicy", kube::text("Always"));

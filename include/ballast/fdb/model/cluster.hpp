@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "ballast/fdb/model/database.hpp"
 #include "ballast/fdb/model/process_group.hpp"
 #include "ballast/fdb/model/spec.hpp"
+#include "ballast/kube/scheduling_state.hpp"
 
 namespace ballast::fdb {
 
@@ -68,6 +70,7 @@ struct Cluster {
   std::vector<Remark> notes;          ///< aliases resolved, things kept but not understood
   std::vector<Remark> disagreements;  ///< between status, pods, volumes and database
   std::vector<Remark> assumptions;    ///< made while loading; every plan lists them
+  std::shared_ptr<const kube::SchedulingState> scheduling;  ///< null if no nodes were given
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
 };

@@ -41,7 +41,12 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
   }
   const bool adds = std::any_of(simulation.steps.begin(), simulation.steps.end(),
                                 [](const TraceStep& s) { return s.action == Action::CreatePod; });
-  if (adds && !options.existing_zones)
+  const PodScheduling& scheduling = simulation.world.scheduling;
+  if (adds) {
+    for (const Remark& one : scheduling.assumptions(simulation.world))
+      list.push_back({one.code, one.text});
+  }
+  if (adds && !options.existing_zones && !scheduling.decides_zones())
     list.push_back({"new-zones", "each new pod lands in a zone of its own"});
   return list;
 }

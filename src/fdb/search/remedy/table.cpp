@@ -67,6 +67,8 @@ class Table {
       if (line.gate == dead_end_.gate) (this->*line.collect)();
     }
     if (dead_end_.gate == "lag") wait();
+    if (dead_end_.gate == "unschedulable")
+      advise("add or free nodes that match the pod template, or relax its requests and rules");
     return std::move(edits_);
   }
 

@@ -177,12 +177,13 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
     run_pass(world);
     const bool happened = settle(world);
     if (world.pass.made_progress || happened) {
+      if (world.scheduling.blocks(world, world.now + world.pass.requeue())) break;
       world.now += world.pass.requeue();
       end_waits(world);
       continue;
     }
     const auto next = next_opening(world);
-    if (!next) break;
+    if (world.scheduling.blocks(world, next) || !next) break;
     // Nobody looks sooner than the operator asked for.
     world.now = std::max(*next, world.now + world.pass.requeue());
     end_waits(world);

@@ -205,6 +205,7 @@ void settle_restarts(World& world) {
 }
 
 bool settle(World& world) {
+  world.scheduling.run(world);
   Events events;
   NewZones zones(world);
   if (world.pass.is_quiet) {

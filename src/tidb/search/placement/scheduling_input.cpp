@@ -28,6 +28,9 @@ void add_persistent_volumes(const Live& live, const kube::SchedulingState& given
     kube::PersistentVolume& added = state.volumes.emplace_back();
     added.name = volume.name;
     added.storage_class = volume.storage_class;
+    const auto fallback = std::ranges::find(given.classes, true, &kube::StorageClass::is_default);
+    if (added.storage_class.empty() && fallback != given.classes.end())
+      added.storage_class = fallback->name;
     added.bytes = volume.bytes;
     added.available = volume.available;
     added.claim = volume.claim;

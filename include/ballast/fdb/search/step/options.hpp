@@ -3,6 +3,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <utility>
+#include <vector>
 
 namespace ballast::fdb {
 
@@ -39,6 +42,9 @@ struct PlanOptions {
   std::optional<int> max_passes;
   std::optional<double> rate_mib;  ///< of one transfer
   int parallel = 1;
+  /// New pods are not scheduled on these nodes, or on nodes with one of these labels.
+  std::vector<std::string> drained_nodes{};
+  std::vector<std::pair<std::string, std::string>> drained_node_labels{};
 };
 
 }  // namespace ballast::fdb

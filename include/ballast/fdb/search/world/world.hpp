@@ -18,6 +18,7 @@
 #include "ballast/fdb/model/server_config.hpp"
 #include "ballast/fdb/search/step/options.hpp"
 #include "ballast/fdb/search/step/trace_step.hpp"
+#include "ballast/fdb/search/world/pod_scheduling.hpp"
 
 namespace ballast::fdb {
 
@@ -132,6 +133,7 @@ struct World {
   bool heals = false;               ///< data that the snapshot lacks comes back with its groups
   bool heals_storage = false;       ///< some of these are storage groups
   Captures captures;
+  PodScheduling scheduling;
 
   [[nodiscard]] CommandInputs inputs() const {
     return {&spec, &status, &snapshot->name, &snapshot->name_space};

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Finds nodes for the pods that the simulated operator creates, if a node list was given.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ballast/fdb/model/cluster.hpp"
+#include "ballast/kube/scheduler.hpp"
+
+namespace ballast::fdb {
+
+struct World;
+struct Member;
+
+class PodScheduling {
+ public:
+  /// Call it between two passes, before new pods start. It frees the nodes of deleted pods and
+  /// gives each new pod a node and a zone. A pod that fits nowhere stays Pending and is tried again
+  /// after every pass.
+  void run(World& world);
+
+  /// Ends the plan if a pod is still Pending and nothing else can happen before the operator would
+  /// replace it. `next` is the time of the next pass, if there is one.
+  bool blocks(World& world, std::optional<Time> next) const;
+
+  /// Whether the zones of new pods come from their nodes.
+  [[nodiscard]] bool decides_zones() const { return decides_zones_; }
+  [[nodiscard]] std::vector<Remark> assumptions(const World& world) const;
+
+ private:
+  struct Tracked {
+    std::string pod;
+    std::string claim;  ///< empty for stateless classes
+    std::string node;   ///< where the pod runs, or ran last
+  };
+  struct Pending {
+    Time since = 0;
+    std::string reason;
+  };
+
+  void start(const World& world);
+  void forget_deleted(const World& world);
+  void place(World& world, Member& group);
+  [[nodiscard]] std::string zone_of(const World& world, const kube::Machine& node) const;
+
+  bool has_started_ = false;
+  bool decides_zones_ = false;
+  std::optional<kube::Scheduler> scheduler_;
+  std::map<std::string, Tracked> tracked_;    ///< by process group ID
+  std::map<std::string, Pending> pending_;    ///< by process group ID
+  std::map<std::string, std::string> zones_;  ///< the snapshot's name for a node's fault domain
+  std::vector<Remark> assumptions_;
+};
+
+}  // namespace ballast::fdb
