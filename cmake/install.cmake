@@ -41,6 +41,8 @@ foreach(command IN LISTS commands links)
 endforeach()
 install(FILES "${PROJECT_SOURCE_DIR}/completions/_ballast" DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/site-functions"
   COMPONENT zsh)
+# kubectl looks for this name in PATH to complete the arguments of the plugin.
+install(PROGRAMS "${PROJECT_SOURCE_DIR}/completions/kubectl_complete-ballast" DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT common)
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/data/" DESTINATION "${CMAKE_INSTALL_DATADIR}/ballast" COMPONENT common)
 set(doc_directory "${CMAKE_INSTALL_DATADIR}/doc/ballast")
 install(FILES README.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md SECURITY.md DESTINATION "${doc_directory}" COMPONENT common)

@@ -34,4 +34,4 @@ _ballast() {
     _ballast_values file "$current"
   fi
 }
-complete -F _ballast hail hbal hcheck hfdb hinfo hplan hroller hscan hspace hsqueeze htidb
+complete -F _ballast hail hbal hcheck hfdb hinfo hplan hroller hscan hspace hsqueeze htidb kubectl-ballast

@@ -125,6 +125,9 @@ ballast_library(tidb_replay tidb/search/replay ballast_tidb_basis)
 ballast_bundle(tidb_search ballast_tidb_answer ballast_tidb_replay)
 ballast_library(tidb_cli tidb/cli ballast_tidb_search ballast_tidb_backend ballast_operators_cli)
 
+# The kubectl plugin reads a live cluster and runs the planner for its kind.
+ballast_library(kubectl kubectl ballast_fdb_cli ballast_tidb_cli CLI11::CLI11)
+
 ballast_ganeti_tools(ballast_ganeti_cli hbal hail hspace hcheck hinfo hroller hsqueeze hscan)
 ballast_ganeti_tools_alone(ballast_ganeti_answer_balance hbal)
 ballast_ganeti_tools_alone(ballast_ganeti_answer_capacity hail hspace)
@@ -132,6 +135,7 @@ ballast_ganeti_tools_alone(ballast_ganeti_answer_health hcheck hinfo hscan)
 ballast_ganeti_tools_alone(ballast_ganeti_answer_maintenance hroller hsqueeze)
 ballast_tools(ballast_fdb_cli hfdb)
 ballast_tools(ballast_tidb_cli htidb)
+ballast_tools(ballast_kubectl kubectl-ballast)
 ballast_tools("ballast_ganeti_cli;ballast_fdb_cli;ballast_tidb_cli" hplan)
 ballast_no_source_forgotten()
 

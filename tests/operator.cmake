@@ -5,3 +5,6 @@ foreach(name replay_operator_plans operator_mutants)
   ballast_script_test(model/${name} model model/${name}.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 ballast_script_test(operator/remedies operator operator/follow_remedies.py --bin "${CMAKE_BINARY_DIR}/bin")
+# Starts a real Kubernetes control plane; scripts/test-kubernetes runs the long form.
+ballast_script_test(kubernetes/control-plane kubernetes kubernetes/run.py --bin "${CMAKE_BINARY_DIR}/bin")
+set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 900 PROCESSORS 2)

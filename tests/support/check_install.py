@@ -16,7 +16,7 @@ def main():
     with tempfile.TemporaryDirectory() as prefix:
         subprocess.run(["cmake", "--install", build, "--prefix", prefix, "--strip"], stdout=subprocess.DEVNULL, check=True)
         installed = pathlib.Path(prefix)
-        tools = sorted(file.name for file in (installed / "bin").iterdir() if file.name != "htools")
+        tools = sorted(file.name for file in (installed / "bin").iterdir() if file.name not in ("htools", "kubectl_complete-ballast"))
         for tool in tools:
             said = subprocess.run([installed / "bin" / tool, "--version"], capture_output=True, cwd=prefix, env={}, check=False)
             if said.returncode != 0 or not said.stdout.startswith(tool.encode()):

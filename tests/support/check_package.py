@@ -102,7 +102,7 @@ def main():
         root.dpkg("-i", ganeti_package(folder))
         root.dpkg("-i", package)
         problems += owner_problems(root, True, "both installed")
-        for tool in [*TOOLS, "hail", "hfdb", "htidb", "hplan"]:
+        for tool in [*TOOLS, "hail", "hfdb", "htidb", "hplan", "kubectl-ballast"]:
             program = root.folder / (f"usr/lib/ballast/bin/{tool}" if tool in [*TOOLS, "hail"] else f"usr/bin/{tool}")
             said = run(program, "--version", env={})
             if not said.startswith(tool):

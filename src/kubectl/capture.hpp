@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the plugin has read from the cluster, on its way to the planner's input directory.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "ballast/operators/input/saved_input.hpp"
+#include "client.hpp"
+#include "cluster_kinds.hpp"
+
+namespace ballast::kubectl {
+
+/// Builds the text of a List, one item per line.
+class ListText {
+ public:
+  void add(const doc::Tree& object);
+  [[nodiscard]] bool empty() const { return items_.empty(); }
+  [[nodiscard]] std::string text() const;
+
+ private:
+  std::string items_;
+};
+
+struct Capture {
+  const ClusterKind* kind = nullptr;
+  Objects current;     ///< empty if the cluster does not exist yet
+  Objects desired;     ///< empty if nothing is edited
+  Objects ready_pods;  ///< the cluster's pods in which a command can run
+  operators::SavedInput index;
+  std::map<std::string, std::string> files;  ///< by name
+
+  void assume(std::string code, std::string text) {
+    index.assumptions.push_back({std::move(code), std::move(text)});
+  }
+  /// `role` is the list of `index` that names the file.
+  void add_file(std::vector<std::string>& role, const std::string& name, std::string text) {
+    role.push_back(name);
+    files[name] = std::move(text);
+  }
+};
+
+/// Writes the files and the index. The directory is created if necessary, for the owner only. It
+/// must be empty or hold an earlier capture.
+Status write_capture(const Capture& capture, const std::string& directory);
+
+/// A private directory that is removed at the end, and also on SIGINT, SIGTERM and SIGHUP. Only one
+/// may exist at a time, and it may hold only the files of a capture and kScratchFile.
+class TemporaryDirectory {
+ public:
+  static constexpr const char* kScratchFile = "manifest.yaml";
+
+  TemporaryDirectory();
+  ~TemporaryDirectory();
+  TemporaryDirectory(const TemporaryDirectory&) = delete;
+  TemporaryDirectory(TemporaryDirectory&&) = delete;
+  TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
+  TemporaryDirectory& operator=(TemporaryDirectory&&) = delete;
+
+  /// Empty if the directory could not be created.
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+}  // namespace ballast::kubectl

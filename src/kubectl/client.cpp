@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "client.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "ballast/core/strings.hpp"
+#include "ballast/core/visible.hpp"
+#include "ballast/kube/documents.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+bool mentions(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+tl::unexpected<Failure> other_failure(std::string message) {
+  return tl::unexpected(Failure{Failure::Kind::Other, std::move(message)});
+}
+
+/// A line of kubectl's own log, such as "E0102 15:04:05.000000 ...". It repeats the final error.
+bool is_log_line(std::string_view line) {
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  return line.size() > 6 && mentions("IWE", line.substr(0, 1)) &&
+         std::ranges::all_of(line.substr(1, 4), is_digit) && line[5] == ' ';
+}
+
+/// kubectl quotes the whole patch before the cause of a rejection, so only the cause is kept.
+std::string one_line(std::string_view errors) {
+  std::string text;
+  for (const std::string_view line : split(errors, '\n')) {
+    if (line.empty() || is_log_line(line) || line.starts_with("Warning:")) continue;
+    text += fmt::format("{}{}", text.empty() ? "" : " ", line);
+  }
+  if (const auto at = text.rfind("strict decoding error: "); at != std::string::npos)
+    text.erase(0, text.find(':', at) + 2);
+  for (const char* lead :
+       {"error when patching \"", "error when creating \"", "from server for: \""}) {
+    const std::size_t cause = text.find("\": ", text.rfind(lead));
+    if (cause != std::string::npos) text.erase(0, cause + 3);
+  }
+  if (text.starts_with("error: ")) text.erase(0, 7);
+  constexpr std::size_t kLongest = 600;
+  if (text.size() > kLongest) text = text.substr(0, kLongest) + "...";
+  return text.empty() ? "kubectl failed without a message" : visible(text);
+}
+
+Failure failure_of(std::string_view errors) {
+  Failure failure{Failure::Kind::Other, one_line(errors)};
+  // Admission controllers also answer "forbidden", but only authorization names a resource.
+  if (mentions(errors, "is forbidden: User") && mentions(errors, " resource ") &&
+      !mentions(errors, "cannot impersonate"))
+    failure.kind = Failure::Kind::Denied;
+  if (mentions(errors, "doesn't have a resource type"))
+    failure.kind = Failure::Kind::UnknownResource;
+  return failure;
+}
+
+/// Cuts the items out of a JSON List while it arrives, and drops the indentation.
+class ItemSplitter {
+ public:
+  explicit ItemSplitter(std::function<void(std::string_view)> take) : take_(std::move(take)) {}
+
+  void feed(std::string_view bytes) {
+    for (const char c : bytes) {
+      if (in_string_) {
+        in_string_ = is_escaped_ || c != '"';
+        is_escaped_ = !is_escaped_ && c == '\\';
+      } else if (c == ' ' || c == '\n') {
+        continue;
+      } else if (c == '"') {
+        in_string_ = true;
+      } else if (c == '{' || c == '[') {
+        has_started_ = true;
+        if (++depth_ == kItemDepth) item_.clear();
+      } else if ((c == '}' || c == ']') && depth_-- == kItemDepth) {
+        take_(item_ += c);
+      }
+      if (depth_ >= kItemDepth) item_ += c;
+    }
+  }
+
+  [[nodiscard]] bool is_complete() const { return has_started_ && depth_ == 0; }
+
+ private:
+  static constexpr int kItemDepth = 3;  ///< {"items": [{
+
+  std::function<void(std::string_view)> take_;
+  std::string item_;
+  int depth_ = 0;
+  bool has_started_ = false;
+  bool in_string_ = false;
+  bool is_escaped_ = false;
+};
+
+}  // namespace
+
+Words Client::command_line(Words arguments) const {
+  Words flags = connection_flags_;
+  if (!namespace_.empty()) flags.push_back("--namespace=" + namespace_);
+  arguments.insert(arguments.begin() + 1, flags.begin(), flags.end());
+  arguments.insert(arguments.begin(), "kubectl");
+  return arguments;
+}
+
+Reply<void> Client::call(Process process, bool forwards_warnings) {
+  // A credential plugin may be waiting for the user to read its instructions.
+  std::size_t shown = 0;
+  process.on_pause = [&](std::string_view errors) {
+    const auto lines = split(errors.substr(shown), '\n');
+    const auto is_from_kubectl = [](std::string_view line) {
+      return is_log_line(line) || line.starts_with("Warning:") || line.starts_with("Error") ||
+             line.starts_with("error") || line.starts_with("Unable to connect") ||
+             line.starts_with("The connection");
+    };
+    if (lines.empty() || std::ranges::any_of(lines, is_from_kubectl)) return;
+    streams_.err(errors.substr(shown));
+    shown = errors.size();
+  };
+  const auto end = run_process(process);
+  if (!end) return other_failure(end.error().message);
+  const std::string_view errors = std::string_view(end->errors).substr(shown);
+  if (!end->succeeded) return tl::unexpected(failure_of(errors.empty() ? end->errors : errors));
+  for (const std::string_view line : split(errors, '\n')) {
+    constexpr std::string_view kWarning = "Warning: ";
+    if (!forwards_warnings || !line.starts_with(kWarning)) continue;
+    // The server drops an unknown field from a patch, so the edit would have no effect.
+    if (mentions(line, "unknown field"))
+      return other_failure(visible(line.substr(kWarning.size())));
+    if (!mentions(line, "last-applied-configuration")) streams_.err(visible(line) + "\n");
+  }
+  return {};
+}
+
+Reply<Objects> Client::call_for_objects(Words arguments) {
+  arguments.emplace_back("--output=json");
+  std::string output;
+  const auto done = call(
+      {command_line(std::move(arguments)), [&](std::string_view bytes) { output += bytes; }}, true);
+  if (!done) return tl::unexpected(done.error());
+  auto documents = doc::parse_json(output, "the output of kubectl");
+  if (!documents) return other_failure(to_string(documents.error()));
+  return kube::flatten_lists(std::move(*documents));
+}
+
+Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take) {
+  bool is_valid = true;
+  ItemSplitter splitter([&](std::string_view item) {
+    auto parsed = doc::parse_json(item, "");
+    is_valid = is_valid && parsed && parsed->size() == 1;
+    if (is_valid) take(std::move(parsed->front()));
+  });
+  Words words{"get"};
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  words.emplace_back("--output=json");
+  auto done =
+      call({command_line(words), [&](std::string_view bytes) { splitter.feed(bytes); }}, false);
+  if (!done || (is_valid && splitter.is_complete())) return done;
+  return other_failure(fmt::format("kubectl get {} did not print a JSON List", arguments.front()));
+}
+
+Reply<Objects> Client::list(const Words& arguments) {
+  Objects objects;
+  const auto done =
+      list(arguments, [&](doc::Tree object) { objects.push_back(std::move(object)); });
+  if (!done) return tl::unexpected(done.error());
+  return objects;
+}
+
+Reply<Objects> Client::get(const std::string& resource, const std::string& name) {
+  return call_for_objects({"get", resource + "/" + name, "--ignore-not-found"});
+}
+
+Reply<Words> Client::resources(const std::string& group) {
+  std::string output;
+  const auto done = call({command_line({"api-resources", "--api-group=" + group, "--output=name"}),
+                          [&](std::string_view bytes) { output += bytes; }},
+                         false);
+  // kubectl also fails if only an unrelated API group is unavailable.
+  if (!done && output.empty()) return tl::unexpected(done.error());
+  Words names;
+  for (const std::string_view line : split(output, '\n')) {
+    if (!line.empty()) names.emplace_back(line);
+  }
+  return names;
+}
+
+Reply<Objects> Client::dry_run(Words arguments) {
+  arguments.insert(arguments.begin() + 1, "--dry-run=server");
+  return call_for_objects(std::move(arguments));
+}
+
+Reply<std::string> Client::exec(const std::string& pod, const std::string& container,
+                                const Words& command) {
+  constexpr std::chrono::seconds kTimeLimit{45};
+  Words words{"exec", pod, "--container=" + container, "--"};
+  words.insert(words.end(), command.begin(), command.end());
+  std::string output;
+  const auto done =
+      call({command_line(words), [&](std::string_view bytes) { output += bytes; }, {}, kTimeLimit},
+           false);
+  if (!done) return tl::unexpected(done.error());
+  // fdbcli prints warnings before the JSON, and pd-ctl reports errors with exit status 0.
+  const std::string lines = "\n" + output;
+  const std::size_t start = std::min(lines.find("\n{"), lines.find("\n["));
+  if (start == std::string::npos || !doc::parse_json(lines.substr(start), ""))
+    return other_failure(output.empty() ? "no output" : one_line(output));
+  return lines.substr(start + 1);
+}
+
+Reply<std::string> Client::kustomize(const std::string& directory) {
+  std::string output;
+  const auto done = call(
+      {{"kubectl", "kustomize", "--", directory}, [&](std::string_view bytes) { output += bytes; }},
+      false);
+  if (!done) return tl::unexpected(done.error());
+  return output;
+}
+
+}  // namespace ballast::kubectl

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The calls of the user's kubectl. Every call is a read, a server-side dry run or an exec.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <tl/expected.hpp>
+
+#include "ballast/cli/run_main.hpp"
+#include "ballast/doc/tree.hpp"
+#include "process.hpp"
+
+namespace ballast::kubectl {
+
+struct Failure {
+  enum class Kind { Denied, UnknownResource, Other };
+  Kind kind = Kind::Other;
+  std::string message;  ///< one line
+};
+
+template <class T>
+using Reply = tl::expected<T, Failure>;
+
+using Words = std::vector<std::string>;
+using Objects = std::vector<doc::Tree>;
+
+class Client {
+ public:
+  Client(Words connection_flags, cli::Streams& streams)
+      : connection_flags_(std::move(connection_flags)), streams_(streams) {}
+
+  /// Empty: the namespace of the kubeconfig context.
+  void set_namespace(std::string name_space) { namespace_ = std::move(name_space); }
+  [[nodiscard]] const std::string& name_space() const { return namespace_; }
+
+  /// Lists objects and passes them on one at a time, so that a large list is never held in memory.
+  Reply<void> list(const Words& arguments, const std::function<void(doc::Tree)>& take);
+  Reply<Objects> list(const Words& arguments);
+  /// The result is empty if the object does not exist.
+  Reply<Objects> get(const std::string& resource, const std::string& name);
+  /// The qualified names of the resources of an API group.
+  Reply<Words> resources(const std::string& group);
+  /// The objects as the server would store them. `arguments` start with apply or patch.
+  Reply<Objects> dry_run(Words arguments);
+  /// The JSON that a command in a container prints.
+  Reply<std::string> exec(const std::string& pod, const std::string& container,
+                          const Words& command);
+  Reply<std::string> kustomize(const std::string& directory);
+
+ private:
+  [[nodiscard]] Words command_line(Words arguments) const;
+  Reply<void> call(Process process, bool forwards_warnings);
+  Reply<Objects> call_for_objects(Words arguments);
+
+  Words connection_flags_;
+  std::string namespace_;
+  cli::Streams& streams_;
+};
+
+}  // namespace ballast::kubectl

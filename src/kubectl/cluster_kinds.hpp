@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The custom resources that have a planner.
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "ballast/doc/tree.hpp"
+
+namespace ballast::kubectl {
+
+enum class Operator { Fdb, TidbV1, TidbV2 };
+
+struct ClusterKind {
+  Operator owner;
+  std::string_view kind;
+  std::string_view group;
+  std::string_view plural;
+  std::string_view short_name;
+
+  [[nodiscard]] std::string resource() const {
+    return std::string(plural) + "." + std::string(group);
+  }
+};
+
+inline constexpr std::array<ClusterKind, 3> kClusterKinds{
+    {{Operator::Fdb, "FoundationDBCluster", "apps.foundationdb.org", "foundationdbclusters", "fdb"},
+     {Operator::TidbV1, "TidbCluster", "pingcap.com", "tidbclusters", "tc"},
+     {Operator::TidbV2, "Cluster", "core.pingcap.com", "clusters", "cluster"}}};
+
+inline std::string object_name(const doc::Tree& object) {
+  return text_at(object, {"metadata", "name"});
+}
+
+inline std::string object_namespace(const doc::Tree& object) {
+  return text_at(object, {"metadata", "namespace"});
+}
+
+/// The kind of cluster that the object describes or is a group of; null for other objects.
+inline const ClusterKind* cluster_kind(const doc::Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  for (const ClusterKind& known : kClusterKinds) {
+    const bool is_group = known.owner == Operator::TidbV2 && kind.ends_with("Group");
+    if (text_at(object, {"apiVersion"}).starts_with(std::string(known.group) + "/") &&
+        (kind == known.kind || is_group))
+      return &known;
+  }
+  return nullptr;
+}
+
+/// The name of the cluster that a planned object belongs to. A TiDB group, or a TidbCluster that
+/// joins another one in its namespace, names it in spec.cluster.
+inline std::string cluster_name(const doc::Tree& object) {
+  const std::string joined = text_at(object, {"spec", "cluster", "name"});
+  const std::string name_space = text_at(object, {"spec", "cluster", "namespace"});
+  const bool is_remote = (!name_space.empty() && name_space != object_namespace(object)) ||
+                         !text_at(object, {"spec", "cluster", "clusterDomain"}).empty();
+  return joined.empty() || is_remote ? object_name(object) : joined;
+}
+
+}  // namespace ballast::kubectl

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "client.hpp"
+#include "options.hpp"
+
+namespace ballast::kubectl {
+
+struct Manifest {
+  doc::Tree object;
+  /// As the user wrote it. kubectl reads YAML 1.1, so a reprinted document could mean something
+  /// else.
+  std::string text;
+};
+
+/// The objects of -f or -k that have a planner. The others, including Secrets, are dropped here and
+/// never sent to the server.
+Result<std::vector<Manifest>> read_manifests(const Options& options, Client& client);
+
+}  // namespace ballast::kubectl

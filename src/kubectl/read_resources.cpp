@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/kube/scheduling_state.hpp"
+#include "readers.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+class ResourceReader {
+ public:
+  ResourceReader(Client& client, Capture& capture) : client_(client), capture_(capture) {
+    for (const Objects* side : {&capture.current, &capture.desired}) {
+      for (const doc::Tree& object : *side) {
+        if (!text_at(object, {"kind"}).ends_with("Group")) names_.insert(object_name(object));
+      }
+    }
+    names_.insert(capture.index.name);
+    match_labels_ = {{"foundationdb.org/fdb-cluster-name", capture.index.name}};
+    if (capture.current.empty()) return;
+    if (const auto* labels = capture.current.front().at({"spec", "labels", "matchLabels"}))
+      match_labels_ = kube::read_texts(labels);
+  }
+
+  Status read(bool wants_nodes) {
+    const bool has_pods = read_namespace();
+    if (wants_nodes) {
+      read_nodes(has_pods);
+    } else {
+      capture_.assume("A-NO-NODES",
+                      "new and recreated pods can be scheduled (--no-nodes was given)");
+    }
+    if (!error_.empty()) return fail(error_);
+    if (!kube_.empty()) capture_.add_file(capture_.index.kube, "kube.json", kube_.text());
+    return {};
+  }
+
+ private:
+  /// Whether the labels or the name suggest that the object belongs to the cluster. This only
+  /// limits what is saved in full; the planner decides what the cluster owns.
+  [[nodiscard]] bool is_related(const doc::Tree& object) const {
+    const kube::Labels labels = kube::read_texts(object.at({"metadata", "labels"}));
+    const auto names_cluster = [&](const auto& label) { return names_.contains(label.second); };
+    return std::ranges::any_of(labels, names_cluster) ||
+           std::ranges::includes(labels, match_labels_) ||
+           object_name(object).starts_with(capture_.index.name);
+  }
+
+  [[nodiscard]] bool can_report_status(const doc::Tree& pod) const {
+    const kube::Pod read = kube::read_pod(pod, {});
+    const auto has = [&](const kube::Labels& labels) {
+      return std::ranges::includes(read.meta.labels, labels);
+    };
+    if (read.phase != "Running" || read.is_ready() != true || read.is_leaving()) return false;
+    if (capture_.kind->owner == Operator::Fdb) return has(match_labels_);
+    const std::string& cluster = capture_.index.name;
+    return has({{"app.kubernetes.io/component", "pd"}, {"app.kubernetes.io/instance", cluster}}) ||
+           has({{"pingcap.com/component", "pd"}, {"pingcap.com/cluster", cluster}});
+  }
+
+  /// False if the read was denied. `assumed` is then recorded, unless it is empty.
+  bool get(const Words& arguments, const char* code, std::string_view assumed,
+           const std::function<void(doc::Tree)>& take) {
+    if (!error_.empty()) return false;
+    const auto done = client_.list(arguments, take);
+    if (done) return true;
+    if (done.error().kind != Failure::Kind::Denied) {
+      error_ = done.error().message;
+    } else if (!assumed.empty()) {
+      capture_.assume(code, fmt::format("{} (listing {}{} was denied)", assumed, arguments.front(),
+                                        arguments.size() > 1 ? " in all namespaces" : ""));
+    }
+    return false;
+  }
+
+  bool read_namespace() {
+    const auto keep_related = [&](const doc::Tree& object) {
+      if (is_related(object)) kube_.add(object);
+    };
+    get({"persistentvolumeclaims"}, "A-NO-CLAIMS", "the volume claims match the spec",
+        [&](const doc::Tree& claim) { kube_.add(claim); });
+    if (capture_.kind->owner == Operator::Fdb)
+      get({"services"}, "A-NO-SERVICES", "the services match the spec", keep_related);
+    if (capture_.kind->owner == Operator::TidbV1)
+      get({"statefulsets.apps"}, "A-NO-STATEFULSETS", "no rollout is in progress", keep_related);
+    return get({"pods"}, "A-NO-PODS", "all pods are running, ready and up to date",
+               [&](doc::Tree pod) {
+                 kube_.add(is_related(pod) ? pod : kube::trimmed_object(pod));
+                 if (can_report_status(pod)) capture_.ready_pods.push_back(std::move(pod));
+               });
+  }
+
+  /// The other objects here matter only for scheduling, so they are not read without the nodes.
+  void read_nodes(bool has_pods) {
+    ListText nodes;
+    const auto trimmed_into = [](ListText& list) {
+      return [&list](const doc::Tree& object) { list.add(kube::trimmed_object(object)); };
+    };
+    if (!get({"nodes"}, "A-NO-NODES", "new and recreated pods can be scheduled",
+             trimmed_into(nodes)))
+      return;
+    if (nodes.empty()) {
+      capture_.assume("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
+      return;
+    }
+    capture_.add_file(capture_.index.nodes, "nodes.json", nodes.text());
+    // Without the cluster's own pods, a list of other pods would say that they are missing.
+    if (has_pods) {
+      const std::string& own = client_.name_space();
+      get({"pods", "--all-namespaces",
+           "--field-selector=status.phase!=Succeeded,status.phase!=Failed,metadata.namespace!=" +
+               (own.empty() ? "default" : own)},
+          "A-NO-OTHER-PODS", "pods of other namespaces leave enough capacity", trimmed_into(kube_));
+    }
+    // The scheduling model names this assumption itself if a rule selects namespaces by label.
+    get({"namespaces"}, "", "", trimmed_into(kube_));
+    ListText volumes;
+    if (!get({"persistentvolumes"}, "A-NO-VOLUMES", "every volume can be mounted on every node",
+             trimmed_into(volumes)))
+      return;
+    get({"storageclasses.storage.k8s.io"}, "A-NO-STORAGE-CLASSES",
+        "a StorageClass without local volumes provisions in every zone",
+        [&](const doc::Tree& storage_class) { volumes.add(storage_class); });
+    if (!volumes.empty()) capture_.add_file(capture_.index.volumes, "pvs.json", volumes.text());
+  }
+
+  Client& client_;
+  Capture& capture_;
+  std::set<std::string> names_;
+  kube::Labels match_labels_;  ///< of a FoundationDBCluster
+  ListText kube_;
+  std::string error_;
+};
+
+}  // namespace
+
+Status read_resources(const Options& options, Client& client, Capture& capture) {
+  return ResourceReader(client, capture).read(!options.no_nodes);
+}
+
+}  // namespace ballast::kubectl

@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""bench_plugin.py --bin DIR [--limit SECONDS] [EDIT-NODES-PODS...]: CPU seconds and peak memory of kubectl-ballast, as a Markdown table.
+kubectl is replaced by a script that prints prepared files, so the figures are the plugin's own share. The TiDB cluster has 30 stores.
+EDIT is upgrade (every pod is recreated and 6 stores are added) or blocked (the new stores do not fit, and remedies are tried).
+There is no other program to compare with; --reference is accepted and not used.
+"""
+import json
+import os
+import pathlib
+import sys
+import tempfile
+import textwrap
+
+import measured
+
+ROWS = ["upgrade-200-4000", "blocked-200-4000"]
+REPLICAS = {"pd": 3, "tikv": 30, "tidb": 10}
+KUBECTL = """#!/bin/sh
+case "$*" in
+  apply*) file=desired ;;
+  *--all-namespaces*) file=others ;;
+  *) for word in "$@"; do case $word in get | -*) ;; *) file=$word ;; esac; done ;;
+esac
+[ -f "$FILES/$file" ] || file=empty
+exec cat "$FILES/$file"
+"""
+TIME = "2026-01-01T00:00:00Z"
+
+
+def pod(name, namespace, labels, node, container, cpu):
+    """About as large as kubectl prints the pod of a typical Deployment."""
+    mounts = [{"name": f"config-{i}", "mountPath": f"/etc/app/{i}", "readOnly": True} for i in range(4)]
+    probe = {"httpGet": {"path": "/healthz", "port": 8080, "scheme": "HTTP"}, "periodSeconds": 10, "timeoutSeconds": 1, "failureThreshold": 3}
+    containers = [{"name": one, "image": f"pingcap/{one}:v8.5.2", "imagePullPolicy": "IfNotPresent", "volumeMounts": mounts,
+                   "env": [{"name": f"SETTING_{i}", "value": f"value-{i}"} for i in range(10)], "livenessProbe": probe, "readinessProbe": probe,
+                   "ports": [{"containerPort": 8080, "protocol": "TCP"}], "resources": {"requests": {"cpu": amount, "memory": "1Gi"}}}
+                  for one, amount in ((container, cpu), ("proxy", "100m"))]
+    statuses = [{"name": one["name"], "ready": True, "restartCount": 0, "state": {"running": {"startedAt": TIME}}, "image": one["image"],
+                 "imageID": "sha256:" + "a" * 64, "containerID": "containerd://" + "b" * 64, "volumeMounts": mounts} for one in containers]
+    conditions = [{"type": kind, "status": "True", "lastProbeTime": None, "lastTransitionTime": TIME}
+                  for kind in ("PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled")]
+    return {"apiVersion": "v1", "kind": "Pod",
+            "metadata": {"name": name, "namespace": namespace, "labels": labels, "creationTimestamp": TIME, "uid": "0" * 36,
+                         "annotations": {"prometheus.io/scrape": "true", "checksum/config": "c" * 64}},
+            "spec": {"nodeName": node, "containers": containers, "schedulerName": "default-scheduler", "dnsPolicy": "ClusterFirst",
+                     "volumes": [{"name": one["name"], "configMap": {"name": one["name"], "defaultMode": 420}} for one in mounts],
+                     "tolerations": [{"key": f"node.kubernetes.io/{key}", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300}
+                                     for key in ("not-ready", "unreachable")]},
+            "status": {"phase": "Running", "conditions": conditions, "containerStatuses": statuses, "podIP": "192.0.2.1"}}
+
+
+def node(i):
+    labels = {"kubernetes.io/hostname": f"n{i}", "topology.kubernetes.io/zone": f"z{i % 3}"} | {f"example.com/label-{k}": "x" for k in range(15)}
+    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": f"n{i}", "labels": labels},
+            "status": {"allocatable": {"cpu": "32", "memory": "128Gi", "pods": "110"},
+                       "images": [{"names": [f"example.com/image-{k}@sha256:" + "d" * 64], "sizeBytes": 10**8} for k in range(50)]}}
+
+
+def cluster(version, stores, cpu):
+    spec = {name: {"baseImage": f"pingcap/{name}", "replicas": count, "requests": {"cpu": "4", "storage": "100Gi"}} for name, count in REPLICAS.items()}
+    term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app.kubernetes.io/component": "tikv"}}}
+    spec["tikv"] |= {"replicas": stores, "requests": {"cpu": cpu, "storage": "100Gi"},
+                     "topologySpreadConstraints": [{"topologyKey": "topology.kubernetes.io/zone"}],
+                     "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+    return {"apiVersion": "pingcap.com/v1alpha1", "kind": "TidbCluster", "metadata": {"name": "shop", "namespace": "db"},
+            "spec": {"version": version, **spec}}
+
+
+def write_list(path, items):
+    """Writes one item at a time, because the peak memory of this process would count for its child."""
+    with path.open("w") as file:
+        file.write('{"apiVersion": "v1", "kind": "List", "items": [')
+        for i, item in enumerate(items):
+            file.write((",\n" if i else "\n") + textwrap.indent(json.dumps(item, indent=4), " " * 8))
+        file.write("]}\n")
+
+
+def prepare(folder, edit, nodes, pods):
+    own = [pod(f"shop-{name}-{i}", "db", {"app.kubernetes.io/instance": "shop", "app.kubernetes.io/component": name}, f"n{i % nodes}", name, "4")
+           for name, count in REPLICAS.items() for i in range(count)]
+    write_list(folder / "pods", own)
+    write_list(folder / "others", (pod(f"app-{i}", f"team-{i % 40}", {"app": f"app-{i % 300}", "pod-template-hash": "5d4f8c7b9", "tier": "web"},
+                                       f"n{i % nodes}", "app", "500m") for i in range(pods - len(own))))
+    write_list(folder / "nodes", map(node, range(nodes)))
+    write_list(folder / "empty", [])
+    write_list(folder / "tidbclusters.pingcap.com", [cluster("v8.5.2", 30, "4")])
+    (folder / "desired").write_text(json.dumps(cluster("v8.5.3", 36, "4" if edit == "upgrade" else "30")))
+    (folder / "kubectl").write_text(KUBECTL)
+    (folder / "kubectl").chmod(0o755)
+
+
+def main():
+    parser = measured.parser(__doc__, 60)
+    parser.add_argument("rows", nargs="*")
+    args = parser.parse_args()
+    print("| edit | nodes | pods | kubectl output, MiB | CPU, s | peak, MiB | exit |\n|---|---|---|---|---|---|---|")
+    path = os.environ["PATH"]
+    for row in args.rows or ROWS:
+        edit, nodes, pods = row.split("-")
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            prepare(folder, edit, int(nodes), int(pods))
+            size = sum(file.stat().st_size for file in folder.iterdir()) / 2**20
+            os.environ.update(FILES=name, PATH=f"{name}{os.pathsep}{path}")
+            result = measured.least([pathlib.Path(args.bin) / "kubectl-ballast", "plan", "-f", folder / "desired", "--no-exec"], args.limit, (0, 3))
+        figures = f"{result.cpu:.3f} | {result.mib:.1f} | {result.status}" if result else "- | - | -"
+        print(f"| {edit} | {nodes} | {pods} | {size:.0f} | {figures} |", flush=True)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""kubectl-ballast: its inputs, its permissions, its saved directory and its errors."""
+import json
+import os
+import re
+import shlex
+import socket
+
+import databases
+from databases import EXAMPLES, NAMESPACE, write_program
+from server import ROOT, actions, assumptions, documents, resource
+
+RBAC = "rbac.authorization.k8s.io/v1"
+LIMITED = ["--context", "limited", "-n", NAMESPACE]
+SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: password}\nstringData: {root: hunter2}\n---\n"
+GROWN = (EXAMPLES / "tidb.yaml").read_text().replace("replicas: 2", "replicas: 3")
+
+
+def documented_roles():
+    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/kubernetes.md").read_text(), re.DOTALL)
+    return [item for block in blocks for item in documents(block) if item.get("kind") in ("Role", "ClusterRole")]
+
+
+def grant(server, roles):
+    for kind in ("Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"):
+        for item in server.list(kind, NAMESPACE, RBAC, "test"):
+            server.delete(item)
+    for role in roles:
+        name, labels = role["metadata"]["name"], {"test": "yes"}
+        server.create(resource(role["kind"], name, NAMESPACE, RBAC, labels, rules=role["rules"]))
+        server.create(resource(role["kind"] + "Binding", name, NAMESPACE, RBAC, labels, subjects=[{"kind": "User", "name": "limited"}],
+                               roleRef={"kind": role["kind"], "name": name}))
+
+
+def expect_one_line(done, *parts):
+    assert done.returncode == 1 and not done.stdout and done.stderr.count("\n") == 1, f"status {done.returncode}: {done.stderr}"
+    assert all(part in done.stderr for part in parts), done.stderr
+
+
+def test_documented_role(server, directory):
+    """The documented roles deny nothing, and the audit log shows only reads, dry runs and exec."""
+    grant(server, documented_roles())
+    (directory / "all.yaml").write_text(SECRET + GROWN)
+    for request in (["plan", "-f", directory / "all.yaml"], ["plan", "-f", EXAMPLES / "tidb-v2.yaml"],
+                    ["plan", "orders", "--set", "processCounts.storage=4"]):
+        plan = server.plan("kubectl", "ballast", *request, *LIMITED)
+        assert not [text for text in assumptions(plan).values() if "denied" in text], assumptions(plan)
+        assert "A-CONTEXT" in assumptions(plan), assumptions(plan)
+    events = [json.loads(line) for line in (server.directory / "audit.log").read_text().splitlines()]
+    seen = set()
+    for event in events:
+        target = event.get("objectRef", {})
+        kind = "exec" if target.get("subresource") == "exec" else "dry run" if "dryRun=All" in event["requestURI"] else event["verb"]
+        assert kind in ("get", "list", "dry run", "exec") and target.get("resource") != "secrets", event["requestURI"]
+        seen.add(kind)
+    assert seen == {"get", "list", "dry run", "exec"}, seen
+    print(f"  the audit log has {len(events)} requests: {', '.join(sorted(seen))}")
+
+
+def test_denied_reads(server, directory):
+    """With nothing but a get of the cluster, the plan is the same and names what it assumes."""
+    rule = {"apiGroups": ["pingcap.com"], "resources": ["tidbclusters"], "verbs": ["get"]}
+    grant(server, [resource("Role", "least", rules=[rule])])
+    (directory / "grown.yaml").write_text(GROWN)
+    plan = server.plan("kubectl-ballast", "plan", "-f", directory / "grown.yaml", *LIMITED)
+    assert actions(plan) == ["scale-out"], actions(plan)
+    assert {"A-NO-DRY-RUN", "A-NO-PODS", "A-NO-NODES", "A-NO-CLAIMS", "A-NO-STATEFULSETS"} <= assumptions(plan).keys(), assumptions(plan)
+    expect_one_line(server.run("kubectl-ballast", "plan", "-f", EXAMPLES / "fdb.yaml", *LIMITED), "forbidden", "foundationdbclusters")
+
+
+def test_inputs(server, directory):
+    """Standard input, a directory and a kustomization give the same plan; the running databases need no change."""
+    (directory / "shop.yaml").write_text(SECRET + GROWN)
+    (directory / "kustomization.yaml").write_text(f"namespace: {NAMESPACE}\nresources: [shop.yaml]\n")
+    for source in (["-f", "-", "-n", NAMESPACE], ["-f", directory, f"-n={NAMESPACE}"], ["-k", directory]):
+        plan = server.plan("kubectl-ballast", "plan", "--no-exec", *source, text=SECRET + GROWN)
+        assert actions(plan) == ["scale-out"] and plan["cluster"]["namespace"] == NAMESPACE, (source, actions(plan))
+    for name in ("shop", "orders", "ledger"):
+        done = server.run("kubectl-ballast", "plan", name, "-f", EXAMPLES, "-n", NAMESPACE, "--no-exec", "--detailed-exit-code")
+        assert done.returncode == 0, done.stdout + done.stderr
+    plan = server.plan("kubectl-ballast", "plan", "-f", "-", "-n", "not-created-yet", text=GROWN)
+    assert "create-statefulset" in actions(plan) and "A-NO-DRY-RUN" in assumptions(plan), (actions(plan), assumptions(plan))
+
+
+def test_set_removes_a_field_that_was_never_applied(server, _directory):
+    cluster = resource("TidbCluster", "shop", NAMESPACE, "pingcap.com/v1alpha1")
+    server.patch(cluster, {"spec": {"paused": True}})
+    try:
+        plan = server.plan("kubectl-ballast", "plan", "tc/shop", "-n", NAMESPACE, "--no-exec", "--set=paused=null", "--set=tidb.replicas=3")
+    finally:
+        server.patch(cluster, {"spec": {"paused": None}})
+    assert actions(plan) == ["scale-out"] and not plan.get("blocked"), plan["headline"]
+
+
+def test_saved_directory(server, directory):
+    """Pods of other namespaces take capacity, and are saved without their environment."""
+    server.namespace("batch")
+    for node in databases.NODES:
+        container = {"name": "job", "image": "job", "env": [{"name": "TOKEN", "value": "hunter2"}], "resources": {"limits": {"cpu": "9"}}}
+        server.create(resource("Pod", node, "batch", spec={"nodeName": node, "containers": [container]}))
+    try:
+        request = ["kubectl-ballast", "plan", "tc/shop", "-n", NAMESPACE, "--no-exec", "--set", "tidb.requests.cpu=8"]
+        plan = server.plan(*request, "--save", directory / "saved", "--save-plan", directory / "plan.json")
+        assert not server.plan(*request, "--no-nodes").get("blocked")
+    finally:
+        server.delete(resource("Pod", None, "batch"))
+    assert [block["code"] for block in plan["blocked"]] == ["U-CAPACITY"], plan["headline"]
+    assert server.plan("htidb", "plan", "--current", directory / "saved") == plan
+    assert not any("hunter2" in file.read_text() for file in (directory / "saved").iterdir())
+    expect_one_line(server.run(*request, "--save", directory), "expected an empty directory")
+
+
+def test_database_status(server, directory):
+    """There is no kubelet, so a wrapper runs the commands of exec locally and leaves all other calls to kubectl."""
+    tools = databases.start(server)
+    write_program(directory / "bin/kubectl", f"""[ "$1" = exec ] || exec {shlex.quote(str(server.kubectl_path))} "$@"
+while [ "$1" != -- ]; do shift; done
+program=$2; shift 2
+echo "WARNING: a line before the JSON"
+exec {shlex.quote(str(tools))}/"${{program##*/}}" "$@" """)
+    path = {"PATH": os.pathsep.join([str(directory / "bin"), server.environment["PATH"]])}
+    plan = server.plan("kubectl-ballast", "plan", "tc/shop", "-n", NAMESPACE, "--set", "version=v8.5.3", environment=path)
+    assert not {"A-NO-DATABASE-STATUS", "A-LEADER", "A-STORES"} & assumptions(plan).keys(), assumptions(plan)
+    plan = server.plan("kubectl-ballast", "drain", "fdb/orders", "-n", NAMESPACE, "--node", "worker-1", "--save", directory / "saved",
+                       environment=path)
+    assert "exclude" in actions(plan) and not {"A-NO-DATABASE-STATUS", "database-assumed"} & assumptions(plan).keys(), assumptions(plan)
+    assert server.plan("hfdb", "drain", "--current", directory / "saved", "--node", "worker-1") == plan
+    for name in ("fdb/orders", "tc/shop"):
+        done = server.run("kubectl-ballast", "analyze", name, "-n", NAMESPACE, environment=path)
+        assert done.returncode == 0 and name.split("/")[1] in done.stdout, done.stderr
+
+
+def test_errors(server, directory):
+    temporary = directory / "tmp"
+    temporary.mkdir()
+
+    def plan(*words, **environment):
+        return server.run(server.binaries / "kubectl-ballast", "plan", "-n", NAMESPACE, *words, environment={"TMPDIR": str(temporary), **environment})
+
+    expect_one_line(plan("shop", PATH=str(temporary)), "kubectl was not found")
+    with socket.socket() as closed:  # Bound but not listening, so connections are refused.
+        closed.bind(("127.0.0.1", 0))
+        port = closed.getsockname()[1]
+        (directory / "kubeconfig").write_text((server.directory / "kubeconfig").read_text().replace(f":{server.address.port}", f":{port}"))
+        expect_one_line(plan("shop", "--kubeconfig", directory / "kubeconfig"), f"127.0.0.1:{port}", "refused")
+    expect_one_line(plan("shop", "--context", "missing"), "missing")
+    expect_one_line(plan("tc/shpo"), "found no", "shpo")
+    expect_one_line(plan("-f", EXAMPLES), "3 clusters", "tc/shop")
+    expect_one_line(plan("tc/shop", "--set", "suspendAction.typo=true"), 'unknown field "spec.suspendAction.typo"')
+    (directory / "typo.yaml").write_text(GROWN + "  suspendAction: {typo: true}\n")
+    expect_one_line(plan("-f", directory / "typo.yaml"), "typo.yaml", 'unknown field "spec.suspendAction.typo"')
+    (directory / "elsewhere.yaml").write_text(GROWN.replace("name: shop", "name: shop\n  namespace: staging"))
+    expect_one_line(plan("-f", directory / "elsewhere.yaml"), "namespace staging")
+    assert not list(temporary.iterdir()), "temporary files were left behind"
+
+
+def check(server, directory, options):
+    databases.start(server)
+    problems = []
+    for name, test in globals().items():
+        if name.startswith("test_") and options.only in name:
+            (directory / name).mkdir()
+            try:
+                test(server, directory / name)
+            except AssertionError as error:
+                place = error.__traceback__.tb_next
+                problems.append(f"{name}, line {place.tb_lineno}: {str(error)[:700]}")
+    return problems
