@@ -29,7 +29,7 @@ COMPONENTS = {"pd": None, "tikv": None, "tidb": None, "discovery": {}, "ticdc": 
 # A change of these makes the operator do nothing to a healthy cluster at rest.
 INERT = {"bootstrapped", "configUpdateStrategy", "evictLeaderTimeout", "failover", "features", "gracefulShutdownTimeout", "initializer",
          "maxFailoverCount", "minReadySeconds", "paused", "recoverFailover", "revisionHistoryLimit", "scalePolicy", "schedulePolicies",
-         "spareVolReplaceReplicas", "startScriptV2FeatureFlags", "statefulSetUpdateStrategy", "updateStrategy", "upgradePolicy",
+         "spareVolReplaceReplicas", "startScriptV2FeatureFlags", "updateStrategy", "upgradePolicy",
          "waitLeaderTransferBackTimeout"}
 # The schema says too little about the values of these.
 VALUES = {"config": "a = 1\n", "proxy": "a = 1\n", "proxyConfig": "a = 1\n", "version": "v8.5.2", "evictLeaderTimeout": "5m",
@@ -88,6 +88,11 @@ def field_edits(schemas):
             yield objects, [len(objects) - 1, "spec", *path], value
 
 
+def is_inert(path):
+    # TiDB has no volume of its own, so there is nothing that its storage class applies to.
+    return path[-1] in INERT or path[-2:] == ["tidb", "storageClassName"]
+
+
 def check_fields(htidb, schemas):
     count = 0
     for objects, path, value in field_edits(schemas):
@@ -98,7 +103,7 @@ def check_fields(htidb, schemas):
             yield f"{name}: {done.stderr}"
         elif "does not know its effect" in done.stdout or "W-UNKNOWN-KEY" in done.stdout:
             yield f"{name}: not classified"
-        elif json.loads(done.stdout)["headline"].startswith("No changes") and path[-1] not in INERT:
+        elif json.loads(done.stdout)["headline"].startswith("No changes") and not is_inert(path):
             yield f"{name}: gives No changes"
     print(f"{count} fields")
 

@@ -19,8 +19,9 @@ namespace {
 
 using doc::Tree;
 
-std::int64_t volume_size(const Tree& volume) {
-  const auto size = kube::parse_quantity(text_of(volume.find("storageSize")));
+std::int64_t volume_size(const Tree& owner,
+                         std::initializer_list<std::string_view> path = {"storageSize"}) {
+  const auto size = kube::parse_quantity(text_at(owner, path));
   return size ? size->milli : 0;
 }
 
@@ -237,7 +238,9 @@ class ClusterEdits {
                                       parsed.error().message);
         }
       }
-      if (replaces && is_listed("storageClassName storageVolumes", key)) {
+      const bool resizes = key == "requests" && volume_size(before, {"requests", "storage"}) !=
+                                                    volume_size(after, {"requests", "storage"});
+      if (replaces && (resizes || is_listed("storageClassName storageVolumes", key))) {
         edits_.unplanned(where, "with enablePVCReplace, the operator replaces each pod's volumes");
       } else if (key == "storageVolumes") {
         volumes(value_at(before, {key}), value_at(after, {key}), where);

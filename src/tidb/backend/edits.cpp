@@ -92,7 +92,11 @@ void EditList::compare(Scope scope, std::string_view component, const Tree& befo
     const FieldValue old_value{field, value_at(before, {key})};
     const FieldValue new_value{field, value_at(after, {key})};
     if (old_value.is_default() && new_value.is_default()) continue;
-    classify(*field, where);
+    // Only the switch itself is a hazard, not the other TLS settings.
+    const bool keeps_tls =
+        scope == Scope::TidbCluster && key == "tlsCluster" &&
+        is_true(old_value.value.find("enabled")) == is_true(new_value.value.find("enabled"));
+    if (!keeps_tls) classify(*field, where);
     if (field->keys.empty()) continue;
     for (const std::string& inner : changed_keys(old_value.value, new_value.value)) {
       if (!is_listed(field->keys, inner)) unknown(fmt::format("{}.{}", where, inner));

@@ -25,6 +25,8 @@ constexpr std::string_view kTolerationKeys = "effect key operator tolerationSeco
 constexpr std::string_view kWithVolumes = "pd tikv tidb ticdc tiproxy pump pdms";
 constexpr std::string_view kStatefulSetFixed =
     "the operator only sets this when it creates the StatefulSet";
+constexpr std::string_view kUpdateStrategyNote =
+    "the StatefulSet gets this strategy; with OnDelete, you must delete outdated pods yourself";
 constexpr std::string_view kRenamesMembers =
     "the addresses of all members and stores change, but PD keeps the old ones, so restarted pods "
     "cannot rejoin the cluster";
@@ -48,7 +50,8 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
     {"tolerations", Effect::Restart, "", kTolerationKeys},
     {"topologySpreadConstraints", Effect::Restart, "", kSpreadKeys},
     {"configUpdateStrategy", Effect::Modelled},
-    {"statefulSetUpdateStrategy", Effect::Modelled},
+    {.name = "statefulSetUpdateStrategy", .effect = Effect::InPlace, .fallback = "RollingUpdate",
+     .note = kUpdateStrategyNote},
     {"suspendAction", Effect::Modelled, "", "suspendStatefulSet"},
     {"version", Effect::Modelled},
     {.name = "podManagementPolicy", .effect = Effect::Ignored, .fallback = "Parallel",
@@ -168,7 +171,8 @@ constexpr auto kComponentFields = std::to_array<Field>({
      "additionalPorts annotations clusterIP exposeStatus externalTrafficPolicy labels "
      "loadBalancerClass loadBalancerIP loadBalancerSourceRanges mysqlNodePort port portName "
      "statusNodePort type"},
-    {"statefulSetUpdateStrategy", Effect::Modelled},
+    {.name = "statefulSetUpdateStrategy", .effect = Effect::InPlace, .fallback = "RollingUpdate",
+     .note = kUpdateStrategyNote},
     {"storageClaims", Effect::Modelled, "tiflash",
      "resources storageClassName volumeAttributesClassName"},
     {"storageClassName", Effect::Modelled, kWithVolumes},

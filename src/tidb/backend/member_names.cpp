@@ -5,6 +5,7 @@
 #include <set>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/kube/object.hpp"
 #include "group_instances.hpp"
 
 namespace ballast::tidb {
@@ -33,6 +34,8 @@ std::string pod_of_member(const std::string& name, const ClusterSpec& spec, cons
     }
     return name;
   }
+  // The name goes into printed commands, so anything but a host name is not taken as ours.
+  if (!kube::is_object_name(name)) return name;
   std::string pod = name.substr(0, name.find('.'));
   return is_local_host(name, spec, live.ns) && runs_in_a_set(live, Component::Pd, pod) ? pod : name;
 }

@@ -131,7 +131,8 @@ class GroupWriter {
       if (i > 0) drop(fmt::format("storageClaims[{}]", i), claims[i]);
     }
     for (const Tree& volume : value_at(block_, {"storageVolumes"}).items()) {
-      Tree mount = Tree::map();
+      // Any type that the operator does not know mounts the volume at the given path.
+      Tree mount = Tree::map({{"type", Tree::string("custom")}});
       kube::put(mount, "mountPath", text_of(volume.find("mountPath")));
       add(text_of(volume.find("name")), std::move(mount), value_at(volume, {"storageSize"}),
           volume.find("storageClassName") == nullptr ? block_ : volume);

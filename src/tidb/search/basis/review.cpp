@@ -26,7 +26,8 @@ void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
     if (warning.steps.empty()) warning.code.clear();
   }
   std::erase_if(outcome.warnings, [&](const plan::Warning& warning) {
-    const bool is_about_removal = warning.code == "W-CLAIM-LEFT" || warning.code == "W-SET-REMOVED";
+    const bool is_about_removal =
+        warning.code == "W-CLAIM-LEFT" || warning.code == "W-REMOVE-UNDRAINED";
     return warning.code.empty() || (index == 0 && is_about_removal);
   });
   if (outcome.first_block() != &outcome.steps.back()) return;

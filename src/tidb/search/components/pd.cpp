@@ -149,7 +149,8 @@ bool PdRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
     hand_over_before_removal(live, pod, step);
   step.substeps.push_back(fmt::format("delete member {}", pod.name));
   step.commands.push_back(pdctl(CommandUse::Watch, "member"));
-  step.commands.push_back(pdctl(CommandUse::Hand, "member delete name {}", pod.name));
+  step.commands.push_back(
+      pdctl(CommandUse::Hand, "member delete name {}", member_name(input_, pod.name)));
   if (live_.leader == pod.name) live_.leader.clear();
   std::erase_if(live_.members, [&](const Member& member) { return member.name == pod.name; });
   return true;
@@ -193,7 +194,8 @@ void PdRules::transfer_leader(const std::string& from, const std::string& to, Li
   step.substeps.push_back(fmt::format("{}transfer leader to {}, wait until it is leader",
                                       is_known ? "" : "if this member is leader: ", to));
   step.commands.push_back(pdctl(CommandUse::Watch, "member leader show"));
-  step.commands.push_back(pdctl(CommandUse::Hand, "member leader transfer {}", to));
+  step.commands.push_back(
+      pdctl(CommandUse::Hand, "member leader transfer {}", member_name(input_, to)));
   if (is_known) live_.leader = step.leader = to;
 }
 

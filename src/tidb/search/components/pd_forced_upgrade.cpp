@@ -98,7 +98,8 @@ void PdRules::force_replicas(const SetSpec& spec, LiveSet& live) {
     remove_pod(live, ordinal);
     if (Member* member = live_.member_of(step.object)) member->healthy = false;
     orphans.push_back(step.object);
-    commands.push_back(tidb::pdctl(input_, "member delete name " + step.object));
+    commands.push_back(
+        tidb::pdctl(input_, "member delete name " + member_name(input_, step.object)));
   }
   if (orphans.empty()) return;
   journal_.warn("W-MEMBER-LEFT", live.statefulset,

@@ -35,7 +35,6 @@ class GroupPlanner {
  private:
   void review_input() {
     const ClusterSpec& desired = input_.desired;
-    journal_.note("N-PROPOSAL", "groups of operator v2, each shown as a set of its component");
     journal_.note("N-PARALLEL",
                   "groups of one component proceed at the same time, and in a group the operator "
                   "does at once all that leaves enough instances available (steps of one phase)");
@@ -62,11 +61,26 @@ class GroupPlanner {
     add_assumptions(input_, journal_.outcome);
   }
 
+  /// Groups start together. If the existing ones keep too few stores, their scale-in can only
+  /// finish once the new groups are up, so those are listed first.
+  std::vector<const SetSpec*> in_start_order(const ComponentRules& rules) const {
+    std::vector<const SetSpec*> specs;
+    std::int64_t kept = 0;
+    const auto is_new = [&](const SetSpec* spec) { return rules.initial(spec->name) == nullptr; };
+    for (const SetSpec& spec : rules.sets()) {
+      specs.push_back(&spec);
+      if (!is_new(&spec)) kept += spec.replicas;
+    }
+    if (rules.row().membership == Membership::TikvStore && kept < input_.max_replicas)
+      std::stable_partition(specs.begin(), specs.end(), is_new);
+    return specs;
+  }
+
   void reconcile(Component c) {
     ComponentRules& rules = *(rules_[index_of(c)] = make_rules(simulation_, c));
     std::vector<GroupUpdater>& groups = groups_[index_of(c)];
-    for (const SetSpec& spec : rules.sets())
-      groups.emplace_back(simulation_, rules, &spec, rules.initial(spec.name));
+    for (const SetSpec* spec : in_start_order(rules))
+      groups.emplace_back(simulation_, rules, spec, rules.initial(spec->name));
     for (const std::string& name : rules.removed_sets())
       groups.emplace_back(simulation_, rules, nullptr, rules.initial(name));
     const Line* block = journal_.block_in(rules.row().group_upgrades_after);

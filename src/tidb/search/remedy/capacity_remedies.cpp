@@ -105,7 +105,8 @@ void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
         *wished_set(tried, c, old.name) = old;
         tried.desired.of(c).push_back(beside);
       });
-  remedy.snippet = values_of(spec, beside);
+  if (input.desired.form != Form::Groups && !adds_tidb_cluster(input.desired))
+    remedy.snippet = values_of(spec, beside);
 }
 
 /// No more than the smallest node that may take a pod has in all.

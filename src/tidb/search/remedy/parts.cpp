@@ -4,6 +4,8 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/tidb/components/table.hpp"
+#include "ballast/tidb/search/remedy/remedies.hpp"
 
 #include <fmt/format.h>
 
@@ -56,7 +58,7 @@ void heal_members(Input& input) {
 SetSpec set_beside(const Input& input, const SetSpec& spec, std::int64_t replicas) {
   SetSpec beside = spec;
   beside.name = name_beside(input.desired, spec.component, spec.name);
-  beside.statefulset = input.desired.form == Form::Groups
+  beside.statefulset = input.desired.form == Form::Groups || adds_tidb_cluster(input.desired)
                            ? fmt::format("{}-{}", beside.name, name_of(spec.component))
                            : statefulset_name(input.desired.name, spec.component, beside.name,
                                               input.options.names.default_name);
@@ -68,7 +70,17 @@ SetSpec set_beside(const Input& input, const SetSpec& spec, std::int64_t replica
 
 std::vector<std::string> set_first_extra(const Input& input, const SetSpec& beside) {
   const Form form = input.desired.form;
+  // The new object is a copy of the first set, which is also what was tried if there is only one.
   if (input.desired.of(beside.component).size() != 1) return {};
+  if (form == Form::Groups) {
+    return {fmt::format("+{}/{}.replicas={}", row_of(beside.component).group_kind, beside.name,
+                        beside.replicas)};
+  }
+  if (adds_tidb_cluster(input.desired)) {
+    if (input.desired.find(beside.component, kDefaultSet) == nullptr) return {};
+    return {
+        fmt::format("+{}.{}.replicas={}", beside.name, name_of(beside.component), beside.replicas)};
+  }
   if (form != Form::Values && form != Form::Single) return {};
   return {fmt::format("{}.extra=[{{name: {}, replicas: {}}}]", name_of(beside.component),
                       beside.name, beside.replicas)};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/remedy/remedies.hpp"
 
+#include "ballast/tidb/components/table.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
 #include "ballast/tidb/search/steps/plan_steps.hpp"
 
@@ -12,15 +13,27 @@ namespace ballast::tidb {
 
 std::string set_key(const ClusterSpec& spec, Component component, const std::string& set,
                     const std::string& key) {
-  if (spec.form == Form::Groups) return fmt::format("{}.{}", set, key);
+  if (spec.form == Form::Groups) {
+    const auto has_name = [&](Component c) { return spec.find(c, set) != nullptr; };
+    if (std::ranges::count_if(kComponents, has_name) <= 1) return fmt::format("{}.{}", set, key);
+    return fmt::format("{}/{}.{}", row_of(component).group_kind, set, key);
+  }
   if (spec.form == Form::List) return fmt::format("{}[{}].{}", name_of(component), set, key);
   if (set == kDefaultSet) return fmt::format("{}.{}", name_of(component), key);
+  if (spec.form == Form::Hetero) return fmt::format("{}.{}.{}", set, name_of(component), key);
   if (spec.form == Form::Merged) return fmt::format("{}s[{}].{}", name_of(component), set, key);
   return fmt::format("{}.extra[{}].{}", name_of(component), set, key);
 }
 
+bool adds_tidb_cluster(const ClusterSpec& spec) {
+  const auto is_single = [](const auto& sets) { return sets.size() <= 1; };
+  return spec.form == Form::Hetero ||
+         (spec.form == Form::Single && std::ranges::all_of(spec.sets, is_single));
+}
+
 std::string name_beside(const ClusterSpec& spec, Component component, const std::string& set) {
-  const std::string stem = set == kDefaultSet ? std::string(name_of(component)) : set;
+  std::string stem = set == kDefaultSet ? std::string(name_of(component)) : set;
+  if (set == kDefaultSet && adds_tidb_cluster(spec)) stem = fmt::format("{}-{}", spec.name, stem);
   for (int n = 2;; ++n) {
     std::string name = fmt::format("{}-{}", stem, n);
     if (spec.find(component, name) == nullptr) return name;
