@@ -5,3 +5,4 @@ ballast_script_test(operator/tidb_groups operator operator/tidb/groups.py --bin 
 ballast_script_test(tidb/edits golden tidb/edits.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/crd_fields golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/mutations golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin" --mutations 200)
+ballast_script_test(tidb/components golden tidb/components.py --bin "${CMAKE_BINARY_DIR}/bin")

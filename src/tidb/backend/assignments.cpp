@@ -81,7 +81,9 @@ Status check_values_path(Keys keys) {
     return no_such_key(keys[0], nearest_cluster_key(keys[0], true));
   const auto component = component_named(keys[0]);
   const std::size_t at = keys.size() > 1 && keys[1] == "extra" ? 2 : 1;
-  if (!component || keys.size() <= at || is_component_key(keys[at], true, *component)) return {};
+  if (!component || row_of(*component).is_optional || keys.size() <= at ||
+      is_component_key(keys[at], true, *component))
+    return {};
   return no_such_key(keys[at], nearest_component_key(keys[at], true, *component));
 }
 

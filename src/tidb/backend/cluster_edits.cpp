@@ -25,25 +25,12 @@ std::int64_t volume_size(const Tree& owner,
   return size ? size->milli : 0;
 }
 
-/// Everything that decides what runs for a component that is not simulated.
-Fields component_state(std::string_view component, const Tree& block, const Tree& spec) {
-  Fields state;
-  if (block.is_null()) return state;
-  state["block"] = "present";
-  for (const auto& [key, value] : block.entries()) {
-    const Field* field = find_field(Scope::Component, key, component);
-    const bool is_inert = field != nullptr &&
-                          (field->effect == Effect::None || FieldValue{field, value}.is_default());
-    if (!is_inert) state[key] = canonical(value);
-  }
-  for (const FieldValue& one : pod_fields(component, block, spec)) {
-    if (!one.is_default()) state[std::string(one.field->name)] = canonical(one.value);
-  }
-  for (const char* key : {"version", "statefulSetUpdateStrategy", "suspendAction"}) {
-    if (std::string text = canonical(value_at(spec, {key})); !text.empty())
-      state.try_emplace(key, std::move(text));
-  }
-  return state;
+/// storageClaims without the size of the first volume, whose expansion has steps of its own.
+std::string claims_without_data_size(Tree claims) {
+  if (!claims.is_list()) return canonical(claims);
+  if (!claims.items().empty() && claims.items().front().is_map())
+    claims.items().front().erase("resources");
+  return fmt::format("{} {}", claims.items().size(), canonical(claims));
 }
 
 bool is_modelled_annotation(std::string_view key) {
@@ -128,9 +115,6 @@ class ClusterEdits {
     const Tree& before = value_at(known == nullptr ? kNewObject : *known, {"spec"});
     const Tree& after = value_at(object, {"spec"});
     const std::string path = prefix_of(object) + "spec";
-    for (const std::string_view name : field_names(Scope::TidbCluster)) {
-      if (is_other_component(name)) other_component(name, before, after, path);
-    }
     if (known == nullptr) return;
     edits_.compare(Scope::TidbCluster, "", before, after, path);
     if (!changed_keys(value_at(before, {"discovery"}), value_at(after, {"discovery"})).empty()) {
@@ -140,31 +124,6 @@ class ClusterEdits {
     if (canonical(value_at(before, {"pdAddresses"})) != canonical(value_at(after, {"pdAddresses"})))
       edits_.in_place(path + ".pdAddresses", "new PD pods join the cluster at these addresses");
     metadata(value_at(*known, {"metadata"}), object);
-  }
-
-  void other_component(std::string_view name, const Tree& before, const Tree& after,
-                       const std::string& path) {
-    const Tree& old_block = value_at(before, {name});
-    const Tree& new_block = value_at(after, {name});
-    const auto compare = [&](const Tree& from, const Tree& to) {
-      const auto keys =
-          differing(component_state(name, from, before), component_state(name, to, after));
-      if (keys.empty()) return;
-      const std::string what = from.is_null() ? "it is added"
-                               : to.is_null() ? "it is removed"
-                                              : join(keys, ", ");
-      const std::string where = fmt::format("{}.{}", path, name);
-      edits_.add(
-          Edit::Kind::Unplanned, "W-NOT-PLANNED", where,
-          fmt::format("{} is affected ({}), but htidb does not plan this component", where, what));
-    };
-    if (!old_block.is_list() && !new_block.is_list()) return compare(old_block, new_block);
-    for (const Tree* list : {&old_block, &new_block}) {
-      for (const Tree& item : list->items()) {
-        const std::string service = text_of(item.find("name"));
-        compare(item_named(old_block, service), item_named(new_block, service));
-      }
-    }
   }
 
   /// Keys that only the current side has are skipped, because controllers add their own.
@@ -190,7 +149,7 @@ class ClusterEdits {
     const std::string name = object_name_of(object);
     std::vector<std::string> pods;
     std::vector<std::string> assignments;
-    for (const std::string_view key : {"pd", "tikv", "tiflash"}) {
+    for (const std::string_view key : {"pd", "tikv", "tiflash", "pump"}) {
       const auto planned = component_named(key);
       const LiveSet* set = planned ? live_.find(*planned, name) : nullptr;
       const std::int64_t running =
@@ -199,10 +158,6 @@ class ClusterEdits {
       if (running == 0) continue;
       pods.push_back(fmt::format("{} {}", running, key));
       assignments.push_back(fmt::format("{}.{}.replicas=0", name, key));
-    }
-    for (const auto& [key, block] : value_at(object, {"spec"}).entries()) {
-      if (is_other_component(key) && !block.is_null())
-        edits_.unplanned(fmt::format("{}.spec.{}", name, key), "its pods are deleted");
     }
     if (pods.empty()) return;
     Edit& edit = edits_.add(
@@ -244,7 +199,8 @@ class ClusterEdits {
         edits_.unplanned(where, "with enablePVCReplace, the operator replaces each pod's volumes");
       } else if (key == "storageVolumes") {
         volumes(value_at(before, {key}), value_at(after, {key}), where);
-      } else if (key == "storageClaims") {
+      } else if (key == "storageClaims" && claims_without_data_size(value_at(before, {key})) !=
+                                               claims_without_data_size(value_at(after, {key}))) {
         edits_.unplanned(where, "htidb does not simulate changes to these volumes");
       }
     }

@@ -7,6 +7,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/tidb/components/table.hpp"
 
 namespace ballast::tidb {
 
@@ -245,20 +246,8 @@ constexpr auto kGroupTemplateFields = std::to_array<Field>({
 });
 // clang-format on
 
-struct GroupKind {
-  std::string_view kind;
-  std::string_view component;
-};
-
-constexpr auto kGroupKinds = std::to_array<GroupKind>({{"PDGroup", "pd"},
-                                                       {"TiKVGroup", "tikv"},
-                                                       {"TiDBGroup", "tidb"},
-                                                       {"TiFlashGroup", "tiflash"},
-                                                       {"TiCDCGroup", "ticdc"},
-                                                       {"TiProxyGroup", "tiproxy"},
-                                                       {"TSOGroup", "tso"},
-                                                       {"SchedulingGroup", "scheduling"},
-                                                       {"SchedulerGroup", "scheduler"}});
+/// An early name of SchedulingGroup. Its fields are known, but it is not planned.
+constexpr std::string_view kSchedulerGroup = "SchedulerGroup";
 
 std::span<const Field> table_of(Scope scope) {
   switch (scope) {
@@ -305,13 +294,14 @@ std::vector<std::string_view> field_names(Scope scope, std::string_view componen
 }
 
 std::string_view component_of_group(std::string_view kind) {
-  const auto* const row = std::ranges::find(kGroupKinds, kind, &GroupKind::kind);
-  return row == kGroupKinds.end() ? std::string_view() : row->component;
+  if (kind == kSchedulerGroup) return "scheduler";
+  const auto* const row = std::ranges::find(kComponentTable, kind, &ComponentRow::group_kind);
+  return kind.empty() || row == kComponentTable.end() ? std::string_view() : row->name;
 }
 
 std::string_view group_kind_of(std::string_view component) {
-  const auto* const row = std::ranges::find(kGroupKinds, component, &GroupKind::component);
-  return row == kGroupKinds.end() ? std::string_view() : row->kind;
+  const auto* const row = std::ranges::find(kComponentTable, component, &ComponentRow::name);
+  return row == kComponentTable.end() ? std::string_view() : row->group_kind;
 }
 
 }  // namespace ballast::tidb

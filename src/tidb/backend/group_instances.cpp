@@ -50,7 +50,7 @@ std::vector<std::string> known_by_pd(const LiveSources& sources, const LiveSet& 
   const auto add = [&](const std::string& pod) {
     if (is_instance_of(group.statefulset, pod)) names.push_back(pod);
   };
-  if (group.component == Component::Tikv) {
+  if (row_of(group.component).is_store()) {
     for (const Store& store : sources.pd.stores) {
       if (store.state != StoreState::Tombstone) add(store.pod);
     }

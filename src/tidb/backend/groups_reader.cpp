@@ -50,11 +50,10 @@ class GroupsReader {
         continue;
       if (const auto component = component_named(component_of_group(kind))) {
         group(*component, kind, object);
-      } else {
-        spec_.other_components[fmt::format("{} {}", kind,
-                                           text_of(object.at({"metadata", "name"})))] =
-            canonical(*object.find("spec"));
+        if (!row_of(*component).is_optional) continue;
       }
+      spec_.other_components[fmt::format("{} {}", kind, text_of(object.at({"metadata", "name"})))] =
+          canonical(*object.find("spec"));
     }
     return std::move(spec_);
   }
@@ -119,13 +118,13 @@ class GroupsReader {
     if (c == Component::Pd)
       set.bootstrapped =
           spec.find("bootstrapped") != nullptr && spec.find("bootstrapped")->as_bool() == true;
-    if (c == Component::Tidb) set.max_surge = surge(spec);
+    if (row_of(c).surges) set.max_surge = surge(spec);
     if (const Tree* ready = spec.find("minReadySeconds")) {
-      spec_.min_ready_s[index_of(c)] = ready->as_int().value_or(0);
+      spec_.min_ready_of(c) = ready->as_int().value_or(0);
     } else {
-      spec_.min_ready_s[index_of(c)] = c == Component::Tidb ? 10 : 5;
+      spec_.min_ready_of(c) = row_of(c).group_min_ready_s;
     }
-    spec_.given[index_of(c)] = true;
+    spec_.given_of(c) = true;
     spec_.of(c).push_back(std::move(set));
   }
 
@@ -191,14 +190,14 @@ class GroupsReader {
           {"template", "spec", "version"});
     }
     set.image = pod == nullptr ? "" : text_of(pod->find("image"));
-    if (set.image.empty()) set.image = fmt::format("pingcap/{}", name_of(set.component));
+    if (set.image.empty()) set.image = default_image(set.component);
     const std::size_t colon = set.image.rfind(':');
     const bool has_tag =
         colon != std::string::npos && set.image.find('/', colon) == std::string::npos;
     if (!has_tag) set.image += ":" + set.version;
     set.pod_template["version"] = set.version;
     const bool is_default =
-        set.image == fmt::format("pingcap/{}:{}", name_of(set.component), set.version);
+        set.image == fmt::format("{}:{}", default_image(set.component), set.version);
     if (has_tag || !is_default) set.pod_template["image"] = set.image;
     set.shown["version"] = set.version;
     set.shown["image"] = set.image;
@@ -234,7 +233,8 @@ class GroupsReader {
         }
       }
     }
-    if (set.component != Component::Tidb && !set.storage_bytes) {
+    const ComponentRow& row = row_of(set.component);
+    if (!row.is_optional && !row.data_volume.empty() && !set.storage_bytes) {
       operators::Missing missing{"E008", set.path + ".spec",
                                  "template.spec.volumes[data] is missing", ""};
       if (volumes == nullptr) {

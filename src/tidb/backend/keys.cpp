@@ -94,9 +94,7 @@ bool is_cluster_key(std::string_view key, bool values) {
                 : find_field(Scope::TidbCluster, key) != nullptr;
 }
 
-bool is_other_component(std::string_view key) {
-  return is_listed(kOtherComponents, key) && !component_named(key);
-}
+bool is_other_component(std::string_view key) { return is_listed(kOtherComponents, key); }
 
 std::optional<std::string> nearest_component_key(std::string_view key, bool values,
                                                  Component component) {

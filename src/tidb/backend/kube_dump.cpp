@@ -162,7 +162,7 @@ class KubeReader {
     const Tree* containers = object.at({"spec", "containers"});
     if (containers == nullptr || !containers->is_list()) return image;
     for (const Tree& container : containers->items()) {
-      if (component_named(text_of(container.find("name"))))
+      if (image.empty() && component_named(text_of(container.find("name"))))
         image = text_of(container.find("image"));
     }
     return image;

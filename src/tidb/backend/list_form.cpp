@@ -45,8 +45,9 @@ Tree metadata_of(const RawCluster& raw) {
 Tree cluster_level(const RawCluster& raw, bool values) {
   Tree spec = Tree::map();
   for (const auto& [key, value] : raw.root->entries()) {
-    if (component_named(key) || key == "pds" || key == "tikvs" || key == "tidbs" ||
-        key == "clusterName")
+    if (const auto component = component_named(key);
+        (component && !row_of(*component).is_optional) || key == "pds" || key == "tikvs" ||
+        key == "tidbs" || key == "clusterName")
       continue;
     if (values && key == "enableConfigMapRollout") {
       if (value.as_bool() == true) spec.set("configUpdateStrategy", Tree::string("RollingUpdate"));

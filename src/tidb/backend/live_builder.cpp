@@ -27,7 +27,7 @@ class Builder {
     infra();
     replication();
     if (live_.exists) {
-      for (const Component c : kComponents) sets(c);
+      for (const Component c : kAllComponents) sets(c);
       stores();
       members();
       match_to_pods(*from_.current, live_);
@@ -71,7 +71,7 @@ class Builder {
     if (live_.ns.empty()) live_.ns = from_.desired->ns;
     if (!live_.ns.empty()) return;
     for (const KubeStatefulSet& set : from_.kube.sets) {
-      for (const Component c : kComponents) {
+      for (const Component c : kAllComponents) {
         if (owns(c, set)) {
           live_.ns = set.ns;
           return;
@@ -95,17 +95,17 @@ class Builder {
     scheduling->append(from_.kube.scheduling);
     live_.scheduling = std::move(scheduling);
     live_.phase = {};
-    for (const Component c : kComponents)
-      live_.phase[index_of(c)] = from_.status.components[index_of(c)].phase;
+    for (const Component c : kAllComponents)
+      live_.phase_of(c) = from_.status.components[index_of(c)].phase;
     live_.other_phases = from_.status.other_phases;
     live_.bootstrapped = from_.status.bootstrapped;
     live_.failover_uid = from_.status.failover_uid;
+    live_.tiflash_failover_uid = from_.status.tiflash_failover_uid;
     live_.asked_evictions = from_.status.asked_evictions;
     live_.pods_known = from_.kube.has_pods;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       const ComponentStatus& status = from_.status.components[index_of(c)];
-      live_.suspended[index_of(c)] =
-          status.phase == "Suspend" && status.sets.empty() && !sets_complete(c);
+      live_.suspended_of(c) = status.phase == "Suspend" && status.sets.empty() && !sets_complete(c);
     }
   }
 
@@ -132,7 +132,7 @@ class Builder {
   }
 
   void sets(Component c) {
-    if (live_.suspended[index_of(c)]) return;
+    if (live_.suspended_of(c)) return;
     const bool complete = sets_complete(c);
     std::set<std::string> done;
     for (const SetSpec& spec : from_.current->of(c)) {
@@ -153,7 +153,8 @@ class Builder {
         spec.statefulset = kube.name;
         spec.config_map = kube.name;
         spec.name = unlisted_name(c, kube.name);
-        if (c != Component::Tidb) spec.claim_templates.emplace_back(name_of(c));
+        if (!row_of(c).data_volume.empty())
+          spec.claim_templates.emplace_back(row_of(c).data_volume);
       }
       add_set(c, spec, &kube);
     }
@@ -293,12 +294,13 @@ class Builder {
       return;
     }
     live_.stores = from_.status.stores;
-    if (live_.stores_known) return;
-    for (const LiveSet& set : live_.of(Component::Tikv)) {
-      for (const LivePod& pod : set.pods) {
-        Store store;
-        store.pod = pod.name;
-        live_.stores.push_back(std::move(store));
+    for (const ComponentRow& row : kComponentTable) {
+      const bool is_known = row.membership == Membership::TiflashStore
+                                ? from_.status.has_tiflash_stores
+                                : from_.status.has_stores;
+      if (!row.is_store() || is_known) continue;
+      for (const LiveSet& set : live_.of(row.component)) {
+        for (const LivePod& pod : set.pods) live_.add_store(row.component, pod.name);
       }
     }
   }
@@ -311,7 +313,8 @@ class Builder {
       *store.since += from_.pd.max_store_down_s.value_or(kMaxStoreDown);
     if (known == from_.status.stores.end()) return;
     store.in_status = true;
-    if (known->since) store.since = known->since;
+    if (known->since && (!store.tiflash || store.state == StoreState::Down))
+      store.since = known->since;
     store.leaders_before = known->leaders_before;
     store.peer = known->peer;
   }
@@ -355,10 +358,10 @@ class Builder {
   }
 
   void synced() {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       const bool replaced = (c == Component::Pd && (from_.pd.has_members || from_.pd.has_health)) ||
-                            (c == Component::Tikv && from_.pd.has_stores);
-      if (!replaced) live_.synced[index_of(c)] = from_.status.components[index_of(c)].synced;
+                            (row_of(c).is_store() && from_.pd.has_stores);
+      if (!replaced) live_.synced_of(c) = from_.status.components[index_of(c)].synced;
     }
   }
 
@@ -371,7 +374,7 @@ class Builder {
 
   void pods_elsewhere() {
     std::set<std::string> ours;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const LiveSet& set : live_.of(c)) {
         for (const LivePod& pod : set.pods) ours.insert(pod.name);
       }
@@ -402,7 +405,7 @@ DefaultName running_style(const KubeData& kube, const std::string& cluster) {
   bool plain = false;
   bool suffixed = false;
   for (const KubeStatefulSet& set : kube.sets) {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       plain = plain || set.name == statefulset_name(cluster, c, kDefaultSet, DefaultName::Plain);
       suffixed =
           suffixed || set.name == statefulset_name(cluster, c, kDefaultSet, DefaultName::Suffixed);

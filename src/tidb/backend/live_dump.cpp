@@ -35,8 +35,10 @@ Tree claim_template_of(const LiveSet& set) {
   Tree spec = Tree::map();
   put(spec, "storageClassName", set.spec.storage_class);
   spec.set("resources", storage_of(*set.spec.storage_bytes));
-  return Tree::map({{"metadata", Tree::map({{"name", text(name_of(set.component))}})},
-                    {"spec", std::move(spec)}});
+  const std::string_view data = row_of(set.component).data_volume;
+  return Tree::map(
+      {{"metadata", Tree::map({{"name", text(data.empty() ? name_of(set.component) : data)}})},
+       {"spec", std::move(spec)}});
 }
 
 /// The revisions of a set as labels tell them: what is known, else names that tell the updated pods
@@ -192,7 +194,7 @@ Tree claim_of(const Claim& claim, const std::string& ns) {
 Tree kube_list_of(const Live& live, const std::string& cluster, Form form) {
   const bool grouped = form == Form::Groups;
   std::vector<Tree> items;
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const LiveSet& set : live.of(c)) {
       if (!grouped) items.push_back(statefulset_of(set, live.ns));
       for (const LivePod& pod : set.pods)

@@ -137,10 +137,9 @@ class Loader {
   void relate_sides(ClusterSpec& current, ClusterSpec& desired) const {
     if (current.form == Form::Hetero && desired.form == Form::Single) desired.form = Form::Hetero;
     if (current.form == Form::Values || desired.form == Form::Values) return;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       // Deleting the last group of a kind deletes its pods. In v1, they keep running.
-      if (desired.form == Form::Groups && current.given[index_of(c)])
-        desired.given[index_of(c)] = true;
+      if (desired.form == Form::Groups && current.given_of(c)) desired.given_of(c) = true;
       for (SetSpec& set : current.of(c)) {
         // The update strategy decides how a later change is applied, and restarts nothing itself.
         if (const SetSpec* next = desired.find(c, set.name))
@@ -153,8 +152,8 @@ class Loader {
   /// TidbCluster the simulation knows that; with several it would drain the set.
   void keep_dropped_components(std::vector<Edit>& edits) {
     if (result_.desired.form != Form::Hetero) return;
-    for (const Component c : kComponents) {
-      if (!result_.desired.given[index_of(c)]) continue;
+    for (const Component c : kAllComponents) {
+      if (!result_.desired.given_of(c) || row_of(c).drains_when_dropped) continue;
       for (const SetSpec& set : result_.current->of(c)) {
         const std::string owner = set.name == kDefaultSet ? result_.desired.name : set.name;
         if (result_.desired.find(c, set.name) != nullptr ||
@@ -183,7 +182,7 @@ class Loader {
   void count_pods(std::string_view side, const ClusterSpec& spec) {
     constexpr std::int64_t kMostPods = 20000;  // what a plan can still be read for
     std::int64_t pods = 0;
-    for (const auto& sets : spec.sets) pods += total_replicas(sets);
+    for (const Component c : kAllComponents) pods += total_replicas(spec.of(c));
     if (pods <= kMostPods) return;
     errors_.add(
         "E007", "-",
@@ -271,7 +270,8 @@ class Loader {
                     fmt::format("--order {}: COMPONENT=SET,SET was expected", quoted(text)));
         continue;
       }
-      const auto component = component_named(name);
+      auto component = component_named(name);
+      if (component && row_of(*component).is_optional) component.reset();
       if (!component) {
         std::vector<std::string_view> known;
         known.reserve(kComponents.size());

@@ -66,7 +66,9 @@ void match_to_pods(const ClusterSpec& spec, Live& live) {
     if (!is_local_host(store.host, spec, live.ns) && local_pods.contains(store.pod)) {
       store.pod = store.host;
       store.peer = true;
-    } else if (has_parts && runs_in_a_set(live, Component::Tikv, store.pod)) {
+    } else if (has_parts &&
+               runs_in_a_set(live, store.tiflash ? Component::Tiflash : Component::Tikv,
+                             store.pod)) {
       store.peer = false;
     }
   }

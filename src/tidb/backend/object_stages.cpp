@@ -8,6 +8,7 @@
 
 #include "ballast/core/shell.hpp"
 #include "ballast/kube/write.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "edits.hpp"
 #include "fields.hpp"
 #include "manifests.hpp"
@@ -38,7 +39,7 @@ class ObjectStager {
     if (target == nullptr && now == nullptr) return;
     Tree next = target == nullptr            ? scaled_to_zero(*now, key)
                 : now == nullptr || is_group ? *target
-                                             : with_component(*now, *target, key);
+                                             : with_component(*now, *target, component);
     put(std::move(next), fmt::format("{}-{}", key, set), component, set);
   }
 
@@ -79,16 +80,18 @@ class ObjectStager {
   }
 
   /// The component gets the new cluster-level version as its own until the whole object follows.
-  static Tree with_component(Tree object, const Tree& target, std::string_view component) {
+  static Tree with_component(Tree object, const Tree& target, Component component) {
     Tree& spec = *object.find("spec");
-    Tree block = value_at(target, {"spec", component});
-    if (!block.is_map()) return object;
-    spec.set(component, block);
+    const Tree* wanted = find_block(*target.find("spec"), component);
+    if (wanted == nullptr || !wanted->is_map()) return object;
+    Tree block = *wanted;
+    set_block(spec, component, block);
     if (spec == *target.find("spec")) return target;
     const Tree& version = value_at(target, {"spec", "version"});
     if (!version.is_null() && version != value_at(spec, {"version"}) &&
         block.find("version") == nullptr)
-      spec.find(component)->set("version", version);
+      block.set("version", version);
+    set_block(spec, component, std::move(block));
     return object;
   }
 

@@ -23,22 +23,26 @@ Tree id_node(std::uint64_t id) { return Tree::integer(fmt::format("{}", id)); }
 Tree leader_of(const Live& live) { return Tree::map({{"name", text(live.leader)}}); }
 
 bool is_out_of_date(const Live& live, Component c) {
-  return live.synced[index_of(c)].has_value() && !*live.synced[index_of(c)];
+  return live.synced_of(c).has_value() && !*live.synced_of(c);
 }
 
 Tree labels_of(const Store& store) {
   Tree labels = Tree::list();
-  for (const auto& [key, value] : store.labels)
+  auto all = store.labels;
+  if (store.tiflash) all["engine"] = "tiflash";
+  for (const auto& [key, value] : all)
     labels.items().push_back(Tree::map({{"key", text(key)}, {"value", text(value)}}));
   return labels;
 }
 
 Tree store_of(const Store& store, const std::string& ns) {
-  Tree inner =
-      Tree::map({{"id", id_node(store.id)},
-                 {"address", text(fmt::format("{}.tikv-peer.{}.svc:20160", store.pod, ns))},
-                 {"state_name", text(name_of(store.state))}});
-  if (!store.labels.empty()) inner.set("labels", labels_of(store));
+  Tree inner = Tree::map({{"id", id_node(store.id)},
+                          {"address", text(fmt::format("{}.{}-peer.{}.svc:{}", store.pod,
+                                                       store.tiflash ? "tiflash" : "tikv", ns,
+                                                       store.tiflash ? 3930 : 20160))},
+                          {"state_name", text(name_of(store.state))}});
+  if (Tree labels = labels_of(store); !labels.items().empty())
+    inner.set("labels", std::move(labels));
   Tree status = Tree::map();
   const auto bytes = [&](std::string_view key, const std::optional<std::int64_t>& size) {
     if (size) status.set(key, text(fmt::format("{}B", *size)));
@@ -68,12 +72,12 @@ Tree pd_status(const Live& live) {
   return status;
 }
 
-Tree tikv_status(const Live& live) {
+Tree store_status(const Live& live, bool is_tiflash) {
   Tree status = Tree::map();
   Tree stores = Tree::map();
   Tree peers = Tree::map();
   for (const Store& store : live.stores) {
-    if (store.id == 0 || store.tiflash) continue;
+    if (store.id == 0 || store.tiflash != is_tiflash) continue;
     Tree one = Tree::map({{"id", text(fmt::format("{}", store.id))},
                           {"podName", text(store.pod)},
                           {"state", text(name_of(store.state))}});
@@ -82,8 +86,13 @@ Tree tikv_status(const Live& live) {
     put_time(one, "lastTransitionTime", store.since);
     (store.peer ? peers : stores).set(fmt::format("{}", store.id), std::move(one));
   }
-  if (live.stores_known) status.set("stores", std::move(stores));
+  if (is_tiflash ? !stores.entries().empty() : live.stores_known)
+    status.set("stores", std::move(stores));
   if (!peers.entries().empty()) status.set("peerStores", std::move(peers));
+  if (is_tiflash) {
+    put(status, "failoverUID", live.tiflash_failover_uid);
+    return status;
+  }
   status.set("bootStrapped", Tree::boolean(live.bootstrapped));
   put(status, "failoverUID", live.failover_uid);
   Tree asked = Tree::map();
@@ -116,11 +125,11 @@ Tree failures_of(const Live& live, Component c) {
         one.set("memberID", text(id));
         one.set("memberDeleted", Tree::boolean(failure.member_deleted));
       }
-      if (c == Component::Tikv) {
+      if (row_of(c).is_store()) {
         one.set("storeID", text(id));
         if (failure.store_deleted) one.set("storeDeleted", Tree::boolean(true));
       }
-      failures.set(c == Component::Tikv ? id : failure.pod, std::move(one));
+      failures.set(row_of(c).is_store() ? id : failure.pod, std::move(one));
     }
   }
   return failures;
@@ -176,18 +185,21 @@ std::optional<Tree> pd_config_of(const Live& live) {
 
 Tree status_of(const Live& live) {
   Tree status = Tree::map();
-  for (const Component c : kComponents) {
-    Tree one = c == Component::Pd     ? pd_status(live)
-               : c == Component::Tikv ? tikv_status(live)
-                                      : tidb_status(live);
-    put(one, "phase", live.phase[index_of(c)]);
-    if (live.synced[index_of(c)]) one.set("synced", Tree::boolean(*live.synced[index_of(c)]));
+  for (const ComponentRow& row : kComponentTable) {
+    const Component c = row.component;
+    if (row.is_optional && live.of(c).empty() && live.phase_of(c).empty()) continue;
+    Tree one = c == Component::Pd ? pd_status(live)
+               : row.is_store()   ? store_status(live, row.membership == Membership::TiflashStore)
+               : c == Component::Tidb ? tidb_status(live)
+                                      : Tree::map();
+    put(one, "phase", live.phase_of(c));
+    if (live.synced_of(c)) one.set("synced", Tree::boolean(*live.synced_of(c)));
     if (Tree failures = failures_of(live, c); !failures.entries().empty())
-      one.set(c == Component::Tikv ? "failureStores" : "failureMembers", std::move(failures));
-    status.set(name_of(c), std::move(one));
+      one.set(row.is_store() ? "failureStores" : "failureMembers", std::move(failures));
+    if (!row.list_key.empty() && status.find(row.list_key) == nullptr)
+      status.set(row.list_key, Tree::map());
+    (row.list_key.empty() ? status : *status.find(row.list_key)).set(row.name, std::move(one));
   }
-  for (const auto& [name, phase] : live.other_phases)
-    status.set(name, Tree::map({{"phase", text(phase)}}));
   return status;
 }
 

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "ballast/tidb/backend/blocks.hpp"
 #include <algorithm>
 #include <map>
 
@@ -72,6 +73,7 @@ class Resolver {
           {"metadata", "name"});
     }
     for (const Component c : kComponents) component(c, "spec.");
+    optional_components(*result_.root, "");
     for (const Tree& other : side_.objects) {
       if (&other != main && refers_to_main(other)) heterogeneous(other);
     }
@@ -147,6 +149,47 @@ class Resolver {
                   node->place());
     }
     if (more != nullptr) merged_form(c, *more, fmt::format("{}{}", prefix, plural), node);
+  }
+
+  /// These components have exactly one set per TidbCluster. `part` is the name of a heterogeneous
+  /// TidbCluster, or empty for the main one.
+  void optional_components(const Tree& spec, const std::string& part) {
+    check_microservices(spec);
+    for (const ComponentRow& row : kComponentTable) {
+      const Tree* block = row.is_optional ? find_block(spec, row.component) : nullptr;
+      // The operator runs the PD microservices only if PD is in microservice mode.
+      if (block == nullptr || (!row.list_key.empty() && text_of(spec.at({"pd", "mode"})) != "ms"))
+        continue;
+      const std::string path = row.list_key.empty()
+                                   ? fmt::format("spec.{}", row.name)
+                                   : fmt::format("spec.{}[{}]", row.list_key, row.name);
+      if (!block->is_map()) {
+        errors_.add("E011", path, "must be a mapping", block->place());
+      } else if (const Tree* extra = block->find("extra")) {
+        errors_.add(
+            "E013", path,
+            fmt::format("{} cannot have extra sets; use a heterogeneous TidbCluster", row.title),
+            extra->place());
+      } else if (part.empty()) {
+        result_.sets.push_back(
+            {row.component, std::string(kDefaultSet), path, *block, false, false, nullptr, ""});
+      } else {
+        result_.sets.push_back({row.component, part, path, *block, false, false, &spec,
+                                fmt::format("{}-{}", part, row.name)});
+      }
+    }
+  }
+
+  void check_microservices(const Tree& spec) {
+    const Tree* list = spec.find("pdms");
+    if (list == nullptr || list->is_null()) return;
+    if (!list->is_list()) errors_.add("E011", "spec.pdms", "must be a list", list->place());
+    for (const Tree& item : list->items()) {
+      const auto component = component_named(text_of(item.find("name")));
+      if (!component || find_block(spec, *component) != &item)
+        errors_.add("E004", "spec.pdms", "each element needs its own name, tso or scheduling",
+                    item.place());
+    }
   }
 
   /// A mapping, and with it the extra sets that inherit from it.
@@ -239,6 +282,7 @@ class Resolver {
     result_.form = Form::Hetero;
     const std::string name = metadata(object, "name");
     const Tree* spec = object.find("spec");
+    optional_components(*spec, name);
     for (const Component c : kComponents) {
       const Tree* node = spec->find(name_of(c));
       if (node == nullptr || node->is_null()) continue;

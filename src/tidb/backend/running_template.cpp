@@ -93,7 +93,7 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
   if (!statefulset.claims.is_list()) return;
   Diagnostics ignored;
   for (const Tree& claim : statefulset.claims.items()) {
-    if (text_of(claim.at({"metadata", "name"})) != name_of(spec.component)) continue;
+    if (text_of(claim.at({"metadata", "name"})) != row_of(spec.component).data_volume) continue;
     spec.storage_class = text_of(claim.at({"spec", "storageClassName"}));
     spec.storage_bytes =
         quantity_units(claim.at({"spec", "resources", "requests", "storage"}), "", ignored);

@@ -121,7 +121,7 @@ class SetReader {
     } else if (context_.image_required) {
       missing("image");
     } else {
-      set_.image = fmt::format("pingcap/{}", name_of(set_.component));
+      set_.image = default_image(set_.component);
       if (!version.empty()) set_.image += ":" + version;
     }
     const std::size_t colon = set_.image.rfind(':');
@@ -244,8 +244,9 @@ class SetReader {
   void storage() {
     set_.storage_class = text_of(find("storageClassName"));
     set_.data_sub_dir = text_of(find("dataSubDir"));
-    if (set_.component != Component::Tidb)
-      set_.claim_templates.emplace_back(name_of(set_.component));
+    if (const std::string_view data = row_of(set_.component).data_volume; !data.empty())
+      set_.claim_templates.emplace_back(data);
+    storage_claims();
     const Tree* volumes = find("storageVolumes");
     if (volumes == nullptr || !volumes->is_list()) return;
     for (const Tree& volume : volumes->items()) {
@@ -257,6 +258,19 @@ class SetReader {
         set_.shown[fmt::format("storageVolumes[{}].mountPath", name)] = mount;
       }
     }
+  }
+
+  /// TiFlash lists its volumes in storageClaims. The first one is its data volume.
+  void storage_claims() {
+    const Tree* claims = find("storageClaims");
+    if (claims == nullptr || claims->items().empty()) return;
+    const Tree& first = claims->items().front();
+    set_.storage_class = text_of(first.find("storageClassName"));
+    set_.storage_bytes =
+        quantity_units(first.at({"resources", "requests", "storage"}),
+                       path("storageClaims[0].resources.requests.storage"), errors_);
+    for (std::size_t i = 1; i < claims->items().size(); ++i)
+      set_.claim_templates.push_back(fmt::format("data{}", i));
   }
 
   void whole(const Tree* node, std::string_view key, std::int64_t& into, std::int64_t least) {
@@ -316,7 +330,8 @@ class SetReader {
     }
     const Tree* strategy = find("configUpdateStrategy");
     if (strategy == nullptr) strategy = root("configUpdateStrategy");
-    set_.config_rollout = text_of(strategy) == "RollingUpdate";
+    set_.config_rollout =
+        text_of(strategy) == "RollingUpdate" && !row_of(set_.component).reloads_config;
     const Tree* update = find("statefulSetUpdateStrategy");
     if (update == nullptr) update = root("statefulSetUpdateStrategy");
     set_.on_delete = text_of(update) == "OnDelete";

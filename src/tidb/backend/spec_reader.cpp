@@ -55,6 +55,7 @@ class SpecReader {
           {"A-INHERITED-REPLICAS", fmt::format("{}/{}", name_of(set.component), set.name),
            fmt::format("{} has no replicas of its own and inherits {}", set.path, read.replicas)});
     }
+    spec_.given_of(set.component) = true;
     spec_.of(set.component).push_back(std::move(read));
   }
 
@@ -128,11 +129,10 @@ class SpecReader {
     if (const auto key = all.find("pingcap.com/ha-topology-key"); key != all.end()) {
       spec_.topology_key = key->second;
     }
-    for (const Component c : kComponents) {
-      const std::string seconds = fmt::format("tidb.pingcap.com/{}-min-ready-seconds", name_of(c));
-      if (const Tree* value = node == nullptr ? nullptr : node->find(seconds)) {
-        spec_.min_ready_s[index_of(c)] =
-            static_cast<std::int64_t>(id_of(value).value_or(0) & 0xffffffff);
+    for (const Component c : kAllComponents) {
+      const std::string_view seconds = row_of(c).min_ready_annotation;
+      if (const Tree* value = node == nullptr || seconds.empty() ? nullptr : node->find(seconds)) {
+        spec_.min_ready_of(c) = static_cast<std::int64_t>(id_of(value).value_or(0) & 0xffffffff);
       }
       const std::string slots = fmt::format("{}.tidb.pingcap.com/delete-slots", name_of(c));
       if (const Tree* value = node == nullptr ? nullptr : node->find(slots))
@@ -173,7 +173,7 @@ class SpecReader {
   void same_names() {
     std::map<std::string, std::string> statefulsets;
     std::map<std::string, std::string> config_maps;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const SetSpec& set : spec_.of(c)) {
         claim(statefulsets, set, set.statefulset, "StatefulSets");
         if (set.config_map != set.statefulset)

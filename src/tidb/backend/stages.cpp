@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "ballast/tidb/backend/blocks.hpp"
 #include <algorithm>
 #include <map>
 #include <set>
@@ -52,7 +53,7 @@ class Stager {
   /// Sets that change and that the plan has no step for (it is blocked, or no pod is touched) come
   /// last.
   std::vector<SetKey> with_the_rest(std::vector<SetKey> order) const {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const SetKey& key : keys_of(c)) {
         const auto old = before_.find(key);
         const auto wanted = after_.find(key);
@@ -140,14 +141,13 @@ class Stager {
 
   Tree document() const {
     Tree root = *now_.root;
-    for (const Component c : kComponents) {
-      Tree part = is_list() ? list_of(c) : mapping_of(c);
-      const bool empty = part.is_null() || (part.is_list() && part.items().empty());
-      if (empty) {
-        root.erase(name_of(c));
-      } else {
-        root.set(name_of(c), std::move(part));
+    for (const Component c : kAllComponents) {
+      if (row_of(c).is_optional) {
+        if (done_.contains({c, std::string(kDefaultSet)})) set_block(root, c, mapping_of(c));
+        continue;
       }
+      Tree part = is_list() ? list_of(c) : mapping_of(c);
+      set_block(root, c, part.is_list() && part.items().empty() ? Tree() : std::move(part));
     }
     if (now_.object == nullptr) return root;
     Tree object = manifest_of(*now_.object);

@@ -41,14 +41,13 @@ class StatusReader {
   void read(const Tree& status, const std::string& part) {
     data_.given = true;
     part_ = part;
-    for (const Component c : kComponents) {
-      if (const Tree* node = status.find(name_of(c)); node != nullptr && node->is_map())
-        component(c, *node);
-    }
-    for (const auto& [key, value] : entries_of(&status)) {
-      if (component_named(key) || !value.is_map()) continue;
-      if (const std::string phase = text_of(value.find("phase")); !phase.empty())
-        data_.other_phases[key] = phase;
+    for (const ComponentRow& row : kComponentTable) {
+      const Tree* node =
+          row.list_key.empty() ? status.find(row.name) : status.at({row.list_key, row.name});
+      if (node == nullptr || !node->is_map()) continue;
+      component(row.component, *node);
+      const std::string& phase = data_.components[index_of(row.component)].phase;
+      if (row.is_optional && !phase.empty()) data_.other_phases[std::string(row.name)] = phase;
     }
   }
 
@@ -83,7 +82,7 @@ class StatusReader {
       status.synced = synced->as_bool();
     sets(c, node, status);
     if (c == Component::Pd) pd(node, status);
-    if (c == Component::Tikv) tikv(node, status);
+    if (row_of(c).is_store()) stores(row_of(c), node, status);
     if (c == Component::Tidb) tidb(node, status);
   }
 
@@ -159,39 +158,46 @@ class StatusReader {
     }
   }
 
-  void tikv(const Tree& node, ComponentStatus& status) {
+  void stores(const ComponentRow& row, const Tree& node, ComponentStatus& status) {
+    const bool is_tiflash = row.membership == Membership::TiflashStore;
     for (const std::string_view key : {"stores", "peerStores", "tombstoneStores"}) {
-      const Tree* stores = node.find(key);
-      if (key == "stores" && stores != nullptr) data_.has_stores = true;
-      for (const auto& [number, value] : entries_of(stores)) store(number, value, key);
+      const Tree* listed = node.find(key);
+      if (key == "stores" && listed != nullptr)
+        (is_tiflash ? data_.has_tiflash_stores : data_.has_stores) = true;
+      for (const auto& [number, value] : entries_of(listed)) store(row, number, value, key);
     }
     for (const auto& [number, value] : entries_of(node.find("failureStores"))) {
       Failure failure;
       failure.pod = text_of(value.find("podName"));
-      failure.id = id(value, "storeID", "status.tikv.failureStores." + number);
+      failure.id =
+          id(value, "storeID", fmt::format("status.{}.failureStores.{}", row.name, number));
       failure.store_deleted = is_true(value.find("storeDeleted"));
       failure.host_down = is_true(value.find("hostDown"));
       failure.created = time_of(value.find("createdAt"));
       seen(failure.created);
       status.failures.push_back(std::move(failure));
     }
+    std::string& uid = is_tiflash ? data_.tiflash_failover_uid : data_.failover_uid;
+    if (uid.empty()) uid = text_of(node.find("failoverUID"));
+    if (is_tiflash) return;
     if (part_.empty() || part_ == kDefaultSet) {
       const Tree* bootstrapped = node.find("bootStrapped");
       if (bootstrapped != nullptr) data_.bootstrapped = bootstrapped->as_bool() != false;
     }
-    if (data_.failover_uid.empty()) data_.failover_uid = text_of(node.find("failoverUID"));
+
     for (const auto& [pod, value] : entries_of(node.find("evictLeader")))
       data_.asked_evictions.push_back(pod);
   }
 
-  void store(const std::string& key, const Tree& value, std::string_view list) {
+  void store(const ComponentRow& row, const std::string& key, const Tree& value,
+             std::string_view list) {
     const Tree* id_node = value.find("id");
     const auto state = store_state_named(text_of(value.find("state")));
     Store store;
     store.id = id_of(id_node).value_or(0);
     if (store.id == 0 || !state) {
       errors_.add(
-          "E015", fmt::format("status.tikv.{}[{}]", list, key),
+          "E015", fmt::format("status.{}.{}[{}]", row.name, list, key),
           "a store needs an id and one of the states Up, Disconnected, Down, Offline, Tombstone",
           value.place());
       return;
@@ -199,7 +205,8 @@ class StatusReader {
     store.state = *state;
     store.pod = text_of(value.find("podName"));
     store.host = text_of(value.find("ip"));
-    const std::string path = fmt::format("status.tikv.{}.{}", list, key);
+    const std::string path = fmt::format("status.{}.{}.{}", row.name, list, key);
+    store.tiflash = row.membership == Membership::TiflashStore;
     store.in_status = true;
     store.leaders = whole(value, "leaderCount", path);
     store.leaders_before = whole(value, "leaderCountBeforeUpgrade", path);

@@ -42,10 +42,12 @@ struct ComponentStatus {
 
 struct StatusData {
   bool given = false;
-  std::array<ComponentStatus, kComponentCount> components;
+  PerComponent<ComponentStatus> components;
   std::map<std::string, std::string> other_phases;
   std::vector<Store> stores;
   bool has_stores = false;
+  bool has_tiflash_stores = false;
+  std::string tiflash_failover_uid;
   std::vector<Member> members;
   bool has_members = false;
   std::string leader;

@@ -15,7 +15,7 @@ namespace {
 class Finder {
  public:
   explicit Finder(const Input& input) : input_(input) {
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const LiveSet& set : input.live.of(c)) {
         for (const LivePod& pod : set.pods) pods_.insert(pod.name);
       }
@@ -23,7 +23,7 @@ class Finder {
   }
 
   std::vector<report::Finding> find() {
-    for (const Component c : kComponents) sets(c);
+    for (const Component c : kAllComponents) sets(c);
     for (const std::string& pod : input_.live.pods_without_set)
       say("pod-without-set", "pod {} belongs to no set", pod);
     stores();
@@ -105,7 +105,7 @@ class Finder {
 
   void claims() {
     std::set<std::string> used;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const LiveSet& set : input_.live.of(c)) {
         for (const LivePod& pod : set.pods) {
           for (const std::string& claim_template : set.spec.claim_templates)

@@ -55,6 +55,8 @@ void put_live(Fingerprint& print, const Live& live) {
     }
   }
   for (const Store& store : live.stores) {
+    // Saved plans have fingerprints without the TiFlash stores that only the status lists.
+    if (store.tiflash && !live.store_labels_known) continue;
     print.put("store", fmt::format("{} {} {} {} {} {}", store.id, store.pod, name_of(store.state),
                                    store.leaders.value_or(-1), store.used_bytes.value_or(-1),
                                    store.since.value_or(0)));

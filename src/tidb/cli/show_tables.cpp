@@ -23,15 +23,14 @@ Value time(const std::optional<Time>& value) {
 
 std::int64_t records(const Input& input, const LiveSet& live) {
   return std::ranges::count_if(live.failures, [&](const Failure& f) {
-    return live.component != Component::Pd || input.options.profile == Profile::V10 ||
-           f.member_deleted;
+    return adds_pod(f, live.component, input.options.profile);
   });
 }
 
 /// Sets in order: those of the specification, then those that only run.
 std::vector<std::pair<Component, std::string>> all_sets(const Input& input) {
   std::vector<std::pair<Component, std::string>> sets;
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const SetSpec& set : input.desired.of(c)) sets.emplace_back(c, set.name);
     for (const LiveSet& set : input.live.of(c)) {
       if (input.desired.find(c, set.name) == nullptr) sets.emplace_back(c, set.name);
@@ -103,7 +102,9 @@ std::int64_t pods_of(const Input& input, Component c) {
 void own_services(DataTable& table, const Input& input, const SetSpec& set) {
   const std::int64_t pods = pods_of(input, set);
   const std::string_view component = name_of(set.component);
-  if (set.component != Component::Tikv)
+  const ComponentRow& row = row_of(set.component);
+  if (input.desired.form == Form::Groups ? row.group_has_client_service
+                                         : row.services != ServiceLayout::Peer)
     table.rows.push_back({component, set.statefulset, service_type(set), set.name, pods});
   table.rows.push_back({component, set.statefulset + "-peer", "headless", set.name, pods});
 }
@@ -112,7 +113,7 @@ DataTable services_table(const Input& input) {
   DataTable table{"services", {"component", "service", "type", "selects", "pods"}, {}};
   const std::string& cluster = input.desired.name;
   const bool groups = input.desired.form == Form::Groups;
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     const auto& sets = input.desired.of(c);
     if (sets.empty()) continue;
     const bool apart = groups || input.desired.form == Form::Hetero;
@@ -122,12 +123,12 @@ DataTable services_table(const Input& input) {
     if (groups) continue;
     const std::int64_t total = apart ? pods_of(input, sets.front()) : pods_of(input, c);
     const std::string_view component = name_of(c);
-    if (c != Component::Tikv) {
+    if (row_of(c).services != ServiceLayout::Peer) {
       table.rows.push_back(
           {component, client_service(cluster, c), service_type(sets.front()), "all", total});
     }
     table.rows.push_back({component, peer_service(cluster, c), "headless", "all", total});
-    if (c != Component::Tidb || sets.size() < 2 || apart) continue;
+    if (row_of(c).services != ServiceLayout::PerSet || sets.size() < 2 || apart) continue;
     for (const SetSpec& set : sets) {
       table.rows.push_back({component, set_service(cluster, set.name), service_type(set), set.name,
                             pods_of(input, set)});
@@ -141,7 +142,7 @@ DataTable pods_table(const Input& input, const ZoneFinder& zones) {
       "pods",
       {"pod", "set", "ordinal", "node", "zone", "ready", "revision", "claim", "since", "reason"},
       {}};
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const LiveSet& set : input.live.of(c)) {
       for (const LivePod& pod : set.pods) {
         const bool revision_known = !pod.revision.empty() || !set.update_revision.empty();
@@ -190,7 +191,7 @@ DataTable failures_table(const Input& input) {
   DataTable table{"failures",
                   {"component", "pod", "record", "created", "member_deleted", "used", "maximum"},
                   {}};
-  for (const Component c : kComponents) {
+  for (const Component c : kAllComponents) {
     for (const LiveSet& set : input.live.of(c)) {
       const SetSpec* spec = input.desired.find(c, set.name);
       for (const Failure& failure : set.failures) {

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "ballast/tidb/backend/blocks.hpp"
 #include <algorithm>
 #include <cctype>
 
@@ -59,6 +60,26 @@ const Tree* element_named(const Tree& object, Component c, const std::string& na
   return nullptr;
 }
 
+/// Sets the block of a component with one set to what runs. `was` and `wish` may be null.
+void set_running_block(Tree& spec, const Input& input, Component c, const std::string& set,
+                       const Tree* was, const Tree* wish) {
+  const auto block_of = [c](const Tree* object) {
+    const Tree* own = object == nullptr ? nullptr : object->find("spec");
+    return own == nullptr ? nullptr : find_block(*own, c);
+  };
+  const Tree* old = block_of(was);
+  const Tree* fresh = block_of(wish);
+  const LiveSet* live = input.live.find(c, set);
+  const SetSpec* desired = input.desired.find(c, set);
+  if (live == nullptr) {
+    if (!input.live.suspended_of(c)) set_block(spec, c, Tree());
+  } else if (old != nullptr && (fresh == nullptr || !is_as_wished(*live, desired))) {
+    set_block(spec, c, partly_wished(*old, fresh, *live, desired));
+  } else if (fresh != nullptr) {
+    set_block(spec, c, *fresh);
+  }
+}
+
 /// The specification of what runs in the list form: each set as it was, or as it is wished where it
 /// has come to that.
 Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
@@ -66,7 +87,7 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
   bool all_wished = true;
   Tree object = wish;
   for (const Component c : kComponents) {
-    const bool given = input.current ? input.current->given[index_of(c)] : true;
+    const bool given = input.current ? input.current->given_of(c) : true;
     Tree list = Tree::list();
     for (const LiveSet& set : input.live.of(c)) {
       const SetSpec* wished = input.desired.find(c, set.name);
@@ -81,7 +102,7 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
       }
     }
     // A suspended component has no sets that run, and is specified all the same.
-    if (input.live.suspended[index_of(c)]) {
+    if (input.live.suspended_of(c)) {
       const Tree* whole = (has_was ? was : wish).at({"spec", name_of(c)});
       if (whole != nullptr) list = *whole;
     }
@@ -92,6 +113,11 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
       spec.erase(name_of(c));
     }
   }
+  for (const Component c : kAllComponents) {
+    const LiveSet* set = row_of(c).is_optional ? input.live.find(c, kDefaultSet) : nullptr;
+    if (set != nullptr && !is_as_wished(*set, input.desired.find(c, kDefaultSet)))
+      all_wished = false;
+  }
   if (has_was && !all_wished) {
     Tree spec = *was.find("spec");
     for (const Component c : kComponents) {
@@ -99,6 +125,10 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
       if (const Tree* list = object.at({"spec", name_of(c)})) spec.set(name_of(c), *list);
     }
     object.set("spec", std::move(spec));
+  }
+  for (const Component c : kAllComponents) {
+    if (row_of(c).is_optional)
+      set_running_block(*object.find("spec"), input, c, std::string(kDefaultSet), &was, &wish);
   }
   return object;
 }
@@ -137,10 +167,8 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
     if (!component_named(kind.substr(0, kind.rfind("group"))))
       objects.push_back(manifest_of(object));
   }
-  for (const Component c : kComponents) {
-    const std::string kind = c == Component::Pd     ? "PDGroup"
-                             : c == Component::Tikv ? "TiKVGroup"
-                                                    : "TiDBGroup";
+  for (const Component c : kAllComponents) {
+    const std::string kind(row_of(c).group_kind);
     for (const LiveSet& group : input.live.of(c)) {
       const bool as_wished = is_as_wished(group, input.desired.find(c, group.name));
       const Tree* object = as_wished ? object_named(desired, kind, group.name) : nullptr;
@@ -166,22 +194,12 @@ Tree running_part(const Input& input, const Tree* was, const Tree* wish) {
     return live != nullptr && !is_as_wished(*live, input.desired.find(c, set));
   };
   // Cluster-level fields reach all components, so they are the old ones until all are updated.
-  if (was != nullptr && std::ranges::any_of(kComponents, is_outdated))
+  if (was != nullptr && std::ranges::any_of(kAllComponents, is_outdated))
     object.set("spec", *was->find("spec"));
   bool runs = set == kDefaultSet;
-  for (const Component c : kComponents) {
-    const LiveSet* live = input.live.find(c, set);
-    const Tree* old = was == nullptr ? nullptr : was->at({"spec", name_of(c)});
-    const Tree* fresh = wish == nullptr ? nullptr : wish->at({"spec", name_of(c)});
-    Tree& spec = *object.find("spec");
-    runs = runs || live != nullptr || input.live.suspended[index_of(c)];
-    if (live == nullptr) {
-      if (!input.live.suspended[index_of(c)]) spec.erase(name_of(c));
-    } else if (old != nullptr && (fresh == nullptr || is_outdated(c))) {
-      spec.set(name_of(c), partly_wished(*old, fresh, *live, input.desired.find(c, set)));
-    } else if (fresh != nullptr) {
-      spec.set(name_of(c), *fresh);
-    }
+  for (const Component c : kAllComponents) {
+    runs = runs || input.live.find(c, set) != nullptr || input.live.suspended_of(c);
+    set_running_block(*object.find("spec"), input, c, set, was, wish);
   }
   if (set == kDefaultSet) object.set("status", status_of(input.live));
   return runs || (was != nullptr && wish != nullptr) ? object : Tree();

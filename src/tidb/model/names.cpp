@@ -23,6 +23,11 @@ std::string config_map_name(std::string_view cluster, Component component, std::
   return statefulset_name(cluster, component, set, style.default_name);
 }
 
+std::string default_image(Component component) {
+  const ComponentRow& row = row_of(component);
+  return row.image.empty() ? fmt::format("pingcap/{}", row.name) : std::string(row.image);
+}
+
 std::string pod_name(std::string_view statefulset, std::int64_t ordinal) {
   return fmt::format("{}-{}", statefulset, ordinal);
 }

@@ -9,7 +9,7 @@ namespace ballast::tidb {
 std::string_view name_of(Component component) { return row_of(component).name; }
 
 std::optional<Component> component_named(std::string_view name) {
-  for (const Component component : kComponents) {
+  for (const Component component : kAllComponents) {
     if (name_of(component) == name) return component;
   }
   return std::nullopt;

@@ -67,7 +67,11 @@ struct ComponentRow {
   std::string_view data_volume{};  ///< the PVC template that every v1 pod has; empty if none
   ServiceLayout services = ServiceLayout::Peer;
 
+  std::string_view image{};  ///< the default image, if it is not pingcap/NAME
+
   // Operator v1.
+  std::string_view list_key{};  ///< the list that holds its block, if it has no key of its own
+  std::string_view min_ready_annotation{};
   ComponentSet depends_on{};      ///< must be available before this component is reconciled
   ComponentSet upgrades_after{};  ///< must finish scaling and upgrading before this one upgrades
   int suspend_rank = 0;           ///< lower ranks are suspended first
@@ -75,11 +79,13 @@ struct ComponentRow {
   bool has_scale_policy = false;     ///< scalePolicy can add or remove several pods at once
   bool has_partition = true;         ///< false if Kubernetes alone rolls the pods
   bool upgrades_when_empty = true;   ///< false if the upgrader does nothing at 0 desired replicas
+  bool reloads_config = false;       ///< ignores configUpdateStrategy and never restarts for it
   bool drains_when_dropped = false;  ///< scaled to 0, not left running, once the spec omits it
 
   // Operator v2.
   std::string_view group_kind{};        ///< empty if v2 lacks the component
   ComponentSet group_upgrades_after{};  ///< must reach a new version first; transitively closed
+  std::int64_t group_min_ready_s = 5;
   bool group_has_client_service = false;
   bool surges = false;  ///< a rollout adds a new instance before it removes one
 
@@ -94,40 +100,49 @@ inline constexpr auto kComponentTable = [] {
   // clang-format off
   return std::to_array<ComponentRow>({
       {.component = Tso, .name = "tso", .title = "TSO", .services = ServiceLayout::PeerAndClient,
+       .image = "pingcap/pd", .list_key = "pdms",
        .suspend_rank = 6, .pvcs = PvcPolicy::Ignore, .drains_when_dropped = true,
        .group_kind = "TSOGroup", .group_upgrades_after = {Pd}},
       {.component = Scheduling, .name = "scheduling", .title = "Scheduling",
        .services = ServiceLayout::PeerAndClient,
+       .image = "pingcap/pd", .list_key = "pdms",
        .suspend_rank = 7, .pvcs = PvcPolicy::Ignore, .drains_when_dropped = true,
        .group_kind = "SchedulingGroup", .group_upgrades_after = {Pd}},
       {.component = Pd, .name = "pd", .title = "PD", .is_optional = false,
        .membership = Membership::PdMember, .data_volume = "pd",
        .services = ServiceLayout::PeerAndClient,
+       .min_ready_annotation = "tidb.pingcap.com/pd-min-ready-seconds",
        .suspend_rank = 5, .pvcs = PvcPolicy::ReuseLeftover,
        .group_kind = "PDGroup", .group_has_client_service = true},
       {.component = Tiproxy, .name = "tiproxy", .title = "TiProxy",
        .services = ServiceLayout::PeerAndClient,
-       .suspend_rank = 8, .pvcs = PvcPolicy::Ignore,
-       .group_kind = "TiProxyGroup", .group_has_client_service = true, .surges = true},
+       .min_ready_annotation = "tiproxy.pingcap.com/tiproxy-min-ready-seconds",
+       .suspend_rank = 8, .pvcs = PvcPolicy::Ignore, .reloads_config = true,
+       .group_kind = "TiProxyGroup", .group_min_ready_s = 10,
+       .group_has_client_service = true, .surges = true},
       {.component = Tiflash, .name = "tiflash", .title = "TiFlash",
        .membership = Membership::TiflashStore, .data_volume = "data0",
+       .min_ready_annotation = "tidb.pingcap.com/tiflash-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd},
        .suspend_rank = 1, .pvcs = PvcPolicy::ReuseLeftover, .has_scale_policy = true,
        .group_kind = "TiFlashGroup", .group_upgrades_after = {Pd, Tso, Scheduling}},
       {.component = Tikv, .name = "tikv", .title = "TiKV", .is_optional = false,
        .membership = Membership::TikvStore, .data_volume = "tikv",
+       .min_ready_annotation = "tidb.pingcap.com/tikv-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash},
        .suspend_rank = 3, .has_scale_policy = true,
        .group_kind = "TiKVGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash}},
       {.component = Pump, .name = "pump", .title = "Pump", .data_volume = "data",
+       .image = "pingcap/tidb-binlog",
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash, Tikv},
        .suspend_rank = 4, .has_partition = false},
       {.component = Tidb, .name = "tidb", .title = "TiDB", .is_optional = false,
        .services = ServiceLayout::PerSet,
+       .min_ready_annotation = "tidb.pingcap.com/tidb-min-ready-seconds",
        .depends_on = {Pd, Tikv, Pump}, .upgrades_after = {Pd, Tiflash, Tikv, Pump},
        .suspend_rank = 0, .has_scale_policy = true, .upgrades_when_empty = false,
        .group_kind = "TiDBGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash, Tikv},
-       .group_has_client_service = true, .surges = true},
+       .group_min_ready_s = 10, .group_has_client_service = true, .surges = true},
       {.component = Ticdc, .name = "ticdc", .title = "TiCDC",
        .depends_on = {Pd, Tikv}, .upgrades_after = {Pd, Tiflash, Tikv, Pump, Tidb},
        .suspend_rank = 2, .upgrades_when_empty = false,

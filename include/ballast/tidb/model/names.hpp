@@ -26,6 +26,8 @@ std::string statefulset_name(std::string_view cluster, Component component, std:
                              DefaultName style);
 std::string config_map_name(std::string_view cluster, Component component, std::string_view set,
                             NameStyle style);
+/// The image of a component whose spec names none, without a tag.
+std::string default_image(Component component);
 std::string pod_name(std::string_view statefulset, std::int64_t ordinal);
 std::string claim_name(std::string_view claim_template, std::string_view pod);
 std::string peer_service(std::string_view cluster, Component component);

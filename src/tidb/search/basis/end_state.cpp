@@ -84,7 +84,15 @@ void warn_downgrades(const Input& input, Outcome& outcome) {
 void warn_not_planned(const Input& input, Outcome& outcome) {
   const Fields none;
   const Fields& before = input.current ? input.current->other_components : none;
-  const auto others = differing(before, input.desired.other_components);
+  std::vector<std::string> others = differing(before, input.desired.other_components);
+  // A key is a field of a TidbCluster or a values file, or "KIND NAME" for a group.
+  std::erase_if(others, [&](const std::string& key) {
+    return input.desired.form != Form::Values &&
+           std::ranges::any_of(kComponentTable, [&](const ComponentRow& row) {
+             return key == row.name || key == row.list_key ||
+                    key.starts_with(fmt::format("{} ", row.group_kind));
+           });
+  });
   if (others.empty()) return;
   add_warning(outcome, "W-NOT-PLANNED", input.desired.name,
               fmt::format("not planned: {}", join(others, ", ")));

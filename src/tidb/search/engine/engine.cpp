@@ -108,7 +108,6 @@ Outcome Engine::run() {
   Simulation simulation(input_);
   AllRules rules;
   for (const Component c : kAllComponents) rules[reconcile_rank(c)] = make_rules(simulation, c);
-  Suspender suspender(simulation);
 
   review_input(simulation);
   if (!input_.live.exists) create_discovery(simulation);
@@ -117,10 +116,10 @@ Outcome Engine::run() {
       if (!one->wants_suspension()) one->defer_changes(std::string(block->code));
       continue;
     }
-    suspender.resume_unmodeled(one->row());
+
     MemberManager(simulation, *one).run(unavailable_dependency(rules, one->row()));
   }
-  suspender.suspend_all();
+  Suspender(simulation).suspend_all();
   review_outcome(simulation, rules);
   return simulation.finish();
 }

@@ -13,7 +13,7 @@ void ObjectManager::service(Action action, const std::string& set, const std::st
 }
 
 bool ObjectManager::has_set_services(std::size_t sets) const {
-  return row_.services == ServiceLayout::PerSet && sets > 1;
+  return row_.services == ServiceLayout::PerSet && sets > 1 && input_.desired.form != Form::Hetero;
 }
 
 void ObjectManager::create_services() {
@@ -35,7 +35,7 @@ void ObjectManager::create_services() {
       service(Action::CreateService, "", client,
               fmt::format("the main service, over all {} pods", row_.title));
   }
-  if (!has_set_services(sets().size()) || input_.desired.form == Form::Hetero) return;
+  if (!has_set_services(sets().size())) return;
   if (before.size() == 1) label_default_set();
   for (const SetSpec& spec : sets()) {
     if (before.size() > 1 && running(spec.name) != nullptr) continue;

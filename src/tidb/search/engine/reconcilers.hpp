@@ -127,13 +127,10 @@ class Suspender {
   /// does so until the component's turn comes.
   [[nodiscard]] bool is_delayed(Component component) const;
   void suspend_all();
-  /// Resumes a component that the input describes only by its phase.
-  void resume_unmodeled(const ComponentRow& row);
 
  private:
   [[nodiscard]] bool is_pending(const ComponentRow& row) const;
   void suspend(const ComponentRow& row);
-  Line& delete_statefulset(Target target);
 
   Simulation& simulation_;
 };

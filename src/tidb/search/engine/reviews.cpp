@@ -315,7 +315,7 @@ void review_input(Simulation& simulation) {
   for (const Component c : kAllComponents) {
     const ComponentReview review(simulation, c);
     if (!ignores_slots) review.check_slots();
-    if (review.has_extra_sets() && input.desired.form != Form::Hetero)
+    if (review.has_extra_sets() && desired.form != Form::Hetero)
       journal.note("N-PROPOSAL",
                    "no released v1 operator has several sets of one component: real rules of one "
                    "set, applied to sets as proposed");

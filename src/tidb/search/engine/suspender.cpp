@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "reconcilers.hpp"
@@ -10,21 +9,12 @@ namespace {
 
 bool is_changing(const std::string& phase) { return phase == "Upgrade" || phase == "Scale"; }
 
-bool is_reported_suspended(const Live& live, const ComponentRow& row) {
-  const auto phase = live.other_phases.find(std::string(row.name));
-  return phase != live.other_phases.end() && phase->second == "Suspend";
-}
-
 }  // namespace
 
 /// Whether the component still runs and is to be suspended.
 bool Suspender::is_pending(const ComponentRow& row) const {
-  const ComponentView view(simulation_, row.component);
-  if (view.exists()) return view.wants_suspension() && !simulation_.live.of(row.component).empty();
-  const Input& input = simulation_.input;
-  const std::string name(row.name);
-  return input.current && input.current->other_components.contains(name) &&
-         contains(input.desired.suspended_others, name) && !is_reported_suspended(input.live, row);
+  return ComponentView(simulation_, row.component).wants_suspension() &&
+         !simulation_.live.of(row.component).empty();
 }
 
 bool Suspender::is_delayed(Component component) const {
@@ -60,25 +50,9 @@ void Suspender::suspend_all() {
                            join(names, ", "), of_count(names.size(), "is", "are"), first));
 }
 
-Line& Suspender::delete_statefulset(Target target) {
-  Line& step = simulation_.journal.emit(
-      make_step(Action::DeleteStatefulSet, std::move(target), "SUSPENDED",
-                "suspended: its pods are deleted with it, its claims and volumes stay"));
-  step.waits = {wait_for(fmt::format("{} and all of its pods are gone", step.object))};
-  step.commands = {
-      {CommandUse::Watch, kubectl(simulation_.input, "get statefulset " + step.object)}};
-  return step;
-}
-
 void Suspender::suspend(const ComponentRow& row) {
   Journal& journal = simulation_.journal;
   const StatefulSetControl control(simulation_, row.component);
-  if (!control.exists()) {
-    Line& step = delete_statefulset(
-        {row.component, "", fmt::format("{}-{}", simulation_.input.desired.name, row.name)});
-    step.component.reset();
-    step.other = row.name;
-  }
   const std::string& phase = simulation_.live.phase_of(row.component);
   for (const SetSpec& spec : control.sets()) {
     const LiveSet* live = control.running(spec.name);
@@ -88,33 +62,24 @@ void Suspender::suspend(const ComponentRow& row) {
       return step.component == row.component && step.set == spec.name;
     });
     if (!has_steps && is_changing(phase)) {
-      Line& step = journal.emit(
+      Line& wait = journal.emit(
           make_step(Action::Wait, target, "SUSPENDED",
                     fmt::format("it is in phase {}: it is suspended once that has ended", phase),
                     "phase Normal"));
-      step.waits = {wait_for(fmt::format("{} is in phase Normal", row.name), "Normal", phase)};
+      wait.waits = {wait_for(fmt::format("{} is in phase Normal", row.name), "Normal", phase)};
     }
-    delete_statefulset(target).count = std::ssize(live->pods);
+    Line& step = journal.emit(
+        make_step(Action::DeleteStatefulSet, target, "SUSPENDED",
+                  "suspended: its pods are deleted with it, its claims and volumes stay"));
+    step.count = std::ssize(live->pods);
+    step.waits = {wait_for(fmt::format("{} and all of its pods are gone", step.object))};
+    step.commands = {
+        {CommandUse::Watch, kubectl(simulation_.input, "get statefulset " + step.object)}};
     if (control.has_changes(spec))
       journal.warn("W-SUSPEND-WITH-CHANGES", live->statefulset,
                    "other changes of it are wished as well: they are there when it is resumed");
     control.erase_set(*live);
   }
-}
-
-void Suspender::resume_unmodeled(const ComponentRow& row) {
-  const ClusterSpec& desired = simulation_.input.desired;
-  const std::string name(row.name);
-  if (desired.given_of(row.component) || !is_reported_suspended(simulation_.live, row)) return;
-  if (!desired.other_components.contains(name) || contains(desired.suspended_others, name)) return;
-  Line& step = simulation_.journal.emit(make_step(
-      Action::CreateStatefulSet, {row.component, "", fmt::format("{}-{}", desired.name, name)},
-      "RESUMED", "resumed: its pods start again on their volumes"));
-  step.component.reset();
-  step.other = name;
-  step.commands = {
-      {CommandUse::Watch,
-       kubectl(simulation_.input, fmt::format("get statefulset {} -o wide", step.object))}};
 }
 
 }  // namespace ballast::tidb

@@ -80,10 +80,12 @@ void Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
                     fmt::format("{} changes in place", join(fields, ", ")));
   step.changes = config_changes(live.spec, spec, input_.desired.form);
   step.commands = {kubectl(CommandUse::Watch, "get configmap {}", spec.config_map)};
-  journal_.note(
-      "N-CONFIG-NEEDS-RESTART",
-      fmt::format("{}: the new content is read when a pod restarts, and no pod is restarted for it",
-                  spec.config_map));
+  if (!row_.reloads_config)
+    journal_.note(
+        "N-CONFIG-NEEDS-RESTART",
+        fmt::format(
+            "{}: the new content is read when a pod restarts, and no pod is restarted for it",
+            spec.config_map));
   live.spec.config = spec.config;
 }
 

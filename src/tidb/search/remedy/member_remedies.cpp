@@ -70,19 +70,21 @@ void no_quorum(Candidates& into, const Input& input) {
 void in_use(Candidates& into, const Input& input, const Line& block) {
   add_old_replicas(into, input, block);
   std::vector<std::string> keys;
-  for (const Component c : {Component::Tikv, Component::Tidb}) {
+  for (const Component c : kAllComponents) {
+    if (!row_of(c).depends_on.contains(component_of(block))) continue;
     for (const SetSpec& set : input.desired.of(c)) {
       if (set.replicas > 0) keys.push_back(set_key(input.desired, c, set.name, "replicas") + "=0");
     }
   }
   into.add("two edits: the other components to 0 first, then PD",
            {Loss::Data, "the cluster ends, and what TiKV holds with it"}, std::move(keys), {},
-           [](Input& changed) {
-             for (SetSpec& set : changed.desired.of(Component::Pd)) {
-               const LiveSet* live = changed.live.find(Component::Pd, set.name);
+           [pd = component_of(block)](Input& changed) {
+             for (SetSpec& set : changed.desired.of(pd)) {
+               const LiveSet* live = changed.live.find(pd, set.name);
                if (live != nullptr) set.replicas = live->replicas;
              }
-             for (const Component c : {Component::Tikv, Component::Tidb}) {
+             for (const Component c : kAllComponents) {
+               if (!row_of(c).depends_on.contains(pd)) continue;
                for (SetSpec& set : changed.desired.of(c)) set.replicas = 0;
              }
            });

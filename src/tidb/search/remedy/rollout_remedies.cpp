@@ -58,7 +58,7 @@ void make_well(Input& changed, Component c, const std::string& set, const std::s
     pod.waiting_reason.clear();
   }
   if (Member* member = changed.live.member_of(name)) member->healthy = true;
-  if (Store* store = changed.live.store_of(name)) store->state = StoreState::Up;
+  if (Store* store = changed.live.store_of(c, name)) store->state = StoreState::Up;
 }
 
 const LivePod* pod_named(const Input& input, Component c, const Line& block) {
@@ -80,7 +80,7 @@ void without_node(Candidates& into, const Input& input, const Line& block) {
            [c, set = block.set, name = block.object](Input& changed) {
              make_well(changed, c, set, name);
            });
-  if (c != Component::Tikv || live == nullptr || live->failures.empty() || spec->recover_failover)
+  if (!row_of(c).is_store() || live == nullptr || live->failures.empty() || spec->recover_failover)
     return;
   into.add("the failed stores repaired, and their records dropped, so that the failover pod goes",
            {Loss::Effort, "the operator drops them once all wished pods are well"},
@@ -150,8 +150,8 @@ void version_gate(Candidates& into, const Input& input, const Line& block) {
   const SetSpec* held = input.desired.find(component_of(block), block.set);
   if (held == nullptr) return;
   std::vector<std::string> keys;
-  for (const Component c : kComponents) {
-    if (c >= held->component) break;
+  for (const Component c : kAllComponents) {
+    if (!row_of(held->component).group_upgrades_after.contains(c)) continue;
     for (const SetSpec& group : input.desired.of(c)) {
       const auto version = parse_version(group.version);
       if (version && *version < parse_version(held->version).value_or(*version))
@@ -163,8 +163,8 @@ void version_gate(Candidates& into, const Input& input, const Line& block) {
   into.add("the same version for the components before it",
            {Loss::Effort, "they are upgraded, too"}, std::move(keys), {},
            [before = held->component, version = held->version](Input& changed) {
-             for (const Component c : kComponents) {
-               if (c >= before) break;
+             for (const Component c : kAllComponents) {
+               if (!row_of(before).group_upgrades_after.contains(c)) continue;
                for (SetSpec& group : changed.desired.of(c)) {
                  group.version = version;
                  group.pod_template["version"] = version;
@@ -180,15 +180,18 @@ void in_the_way(Candidates& into, const Input& input, const Line& block) {
   if (block.code == "B-GATE" && input.options.profile == Profile::V2)
     return version_gate(into, input, block);
   into.add("wait until the component that is in the way is done, or repair it", {}, {}, {},
-           [](Input& changed) {
+           [blocked = component_of(block)](Input& changed) {
              heal_members(changed);
              changed.live.other_phases.clear();
              for (Store& store : changed.live.stores) {
                if (store.state == StoreState::Down || store.state == StoreState::Disconnected)
                  store.state = StoreState::Up;
              }
-             for (LiveSet& set : changed.live.of(Component::Tikv)) {
-               for (LivePod& pod : set.pods) pod.ready = true;
+             for (const Component c : kAllComponents) {
+               if (!row_of(blocked).depends_on.contains(c)) continue;
+               for (LiveSet& set : changed.live.of(c)) {
+                 for (LivePod& pod : set.pods) pod.ready = true;
+               }
              }
            });
 }

@@ -101,7 +101,9 @@ void set_for_new_pods(Candidates& into, const Input& input, const Line& block) {
   const Component c = component_of(block);
   const LiveSet* live = input.live.find(c, block.set);
   const SetSpec* spec = input.desired.find(c, block.set);
-  if (live == nullptr || spec == nullptr || input.options.profile == Profile::V2) return;
+  if (live == nullptr || spec == nullptr || input.options.profile == Profile::V2 ||
+      row_of(c).is_optional)
+    return;
   const std::int64_t stay = live->replicas - static_cast<std::int64_t>(live->failures.size());
   if (spec->replicas <= stay) return;
   const SetSpec beside = set_beside(input, *spec, spec->replicas - stay);
@@ -153,8 +155,9 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
 }
 
 void store_unknown(Candidates& into, const Input& input, const Line& block) {
-  const auto pod_of = [set = block.set, name = block.object](Input& changed) -> LivePod* {
-    LiveSet* live = changed.live.find(Component::Tikv, set);
+  const Component c = component_of(block);
+  const auto pod_of = [c, set = block.set, name = block.object](Input& changed) -> LivePod* {
+    LiveSet* live = changed.live.find(c, set);
     if (live == nullptr) return nullptr;
     const auto pod = std::ranges::find(live->pods, name, &LivePod::name);
     return pod == live->pods.end() ? nullptr : &*pod;
@@ -181,13 +184,11 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
                    : "delete the store by hand",
            {Loss::Redundancy, "its regions have one copy fewer until they are copied anew"}, {},
            {pdctl(input, id == 0 ? "store" : fmt::format("store delete {}", id))},
-           [name = block.object, id](Input& changed) {
+           [c, name = block.object, id](Input& changed) {
              std::erase_if(changed.live.stores, [&](const Store& s) { return s.pod == name; });
-             Store store;
+             Store& store = changed.live.add_store(c, name);
              store.id = id;
-             store.pod = name;
              store.state = StoreState::Tombstone;
-             changed.live.stores.push_back(std::move(store));
            });
 }
 

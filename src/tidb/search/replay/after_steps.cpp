@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace ballast::tidb {
 
@@ -24,7 +25,9 @@ class Applier {
 
   void apply(const Line& step) {
     ++n_;
-    if (!step.component) return other(step);
+    if (step.action == Action::CreateDiscovery) live_.exists = true;
+    if (!step.component) return;
+    if (row_of(*step.component).is_optional) changed_.insert(*step.component);
     LiveSet* set = live_.find(*step.component, step.set);
     const SetSpec* wished = result_.desired.find(*step.component, step.set);
     switch (step.action) {
@@ -43,7 +46,16 @@ class Applier {
     }
   }
 
-  Input take() { return std::move(result_); }
+  Input take() {
+    for (const Component c : changed_) {
+      const auto& sets = live_.of(c);
+      // A busy phase holds other components back, so it must end with the work that it stands for.
+      if (live_.phase_of(c) != "Suspend" && std::ranges::none_of(sets, &LiveSet::rolling))
+        live_.phase_of(c).clear();
+      live_.other_phases.erase(std::string(name_of(c)));
+    }
+    return std::move(result_);
+  }
 
  private:
   bool is_v2() const { return result_.options.profile == Profile::V2; }
@@ -87,14 +99,6 @@ class Applier {
       default:
         return;
     }
-  }
-
-  /// A component that is not planned: suspended, or resumed.
-  void other(const Line& step) {
-    if (step.action == Action::CreateDiscovery) live_.exists = true;
-    if (step.other.empty()) return;
-    live_.other_phases[step.other] =
-        step.action == Action::DeleteStatefulSet ? "Suspend" : "Normal";
   }
 
   void services(const Line& step) {
@@ -341,6 +345,7 @@ class Applier {
   Input result_;
   Live& live_;
   LiveEdit edit_;
+  std::set<Component> changed_;  // optional components that have steps
   std::size_t n_ = 0;
 };
 

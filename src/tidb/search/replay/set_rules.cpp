@@ -19,6 +19,12 @@ struct SetState {
   bool template_sent = false;
 };
 
+/// With updateStrategy OnDelete, pods stay outdated until someone deletes them.
+bool restarts_by_hand(const SetSpec* spec, const LiveSet* live) {
+  return (spec != nullptr && spec->on_delete) ||
+         (live != nullptr && !live->rolling_update && row_of(live->component).has_partition);
+}
+
 class SetRules final : public Rules {
  public:
   SetRules(const Input& input, const Outcome& outcome) : Rules(input, outcome) {
@@ -198,9 +204,7 @@ class SetRules final : public Rules {
       const LivePod* pod = live == nullptr ? nullptr : live->pod(ordinal);
       if (pod != nullptr && pod->has_wished) set->updated.insert(ordinal);
     }
-    const bool by_hand =
-        (spec != nullptr && spec->on_delete) || (live != nullptr && !live->rolling_update);
-    if (!step.forced && !by_hand) return;
+    if (!step.forced && !restarts_by_hand(spec, live)) return;
     set->updated = set->pods;
     if (step.forced) {
       for (auto& [name, is_well] : members_) is_well = true;
@@ -256,7 +260,8 @@ class SetRules final : public Rules {
         if ((spec.replicas > 0 || row_of(c).upgrades_when_empty) && state.updated != state.pods) {
           const LiveSet* live = input_.live.find(c, spec.name);
           const bool wanted_update =
-              live != nullptr && (!restart_fields(live->spec, spec).empty() || live->rolling());
+              live != nullptr && (!restart_fields(live->spec, spec).empty() ||
+                                  (live->rolling() && !restarts_by_hand(&spec, live)));
           if (wanted_update) return fmt::format("{} has outdated pods", spec.statefulset);
         }
       }
