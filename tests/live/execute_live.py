@@ -144,6 +144,8 @@ class Live(Sources):
         self.check(log.read_text().splitlines() == wanted, "the out-of-band program got these commands", log.read_text())
 
     def run(self):
+        # The nodes report the CPUs of this machine, and all instances have to fit on one.
+        self.cluster.gnt("gnt-cluster", "modify", "--ipolicy-vcpu-ratio", "64")
         for number in range(1, INSTANCES + 1):
             self.cluster.add_instance(
                 f"instance{number}", "-t", "sharedfile", "-s", "16M", "-B", f"memory={64 * number}M,vcpus=1", "-n", "node1"

@@ -211,6 +211,24 @@ class Snapshots(StorageTest):
             self.assertTrue(fresh.stdout, fresh.stderr)
             self.assertEqual((done.returncode, done.stdout), (fresh.returncode, fresh.stdout))
 
+    def test_new_disks_default_to_the_default_volume_group(self):
+        master = self.scan(self.uneven("xen-pvm"))
+        for tool, words in (("hspace", ["--standard-alloc=100g,1g,1"]), ("hbal", ["--make-room=memory=1g,disk=100g"])):
+            named = self.succeed(tool, "--storage-from=LOCAL.data", "--default-storage=drbd8=xenvg", *words, master=master)
+            self.assertEqual(self.succeed(tool, "--storage-from=LOCAL.data", *words, master=master).stdout, named.stdout)
+
+    def test_node_that_was_drained_during_the_scan(self):
+        master = FakeMaster(TWO_GROUPS)
+        master.nodes["n2"]["drained"] = True
+        self.scan(master).nodes["n2"]["drained"] = False
+        errors, is_stale = self.free_space(master)
+        self.assertEqual((errors["n2", "ssd"], is_stale), (0, False))
+
+    def test_hplan_applies_the_recorded_file(self):
+        master = self.scan(self.uneven("xen-pvm"))
+        self.succeed("hbal", "--storage-from=LOCAL.data", "--save-plan=plan.json", master=master)
+        self.assertIn("drbd8/ssd", self.succeed("hplan", "check", "plan.json", master=master).stdout)
+
     def test_crashed_node(self):
         master = self.uneven("xen-pvm")
         master.nodes["n2"]["responds"] = False

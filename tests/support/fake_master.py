@@ -9,7 +9,7 @@ import json
 import servers
 
 LEAST = {"memory-size": 128, "cpu-count": 1, "disk-size": 1, "disk-count": 0, "nic-count": 0, "spindle-use": 0}
-MOST = dict(zip(LEAST, [32768, 8, 1048576, 16, 8, 12]))
+MOST = dict(zip(LEAST, [32768, 8, 1048576, 16, 8, 12], strict=True))
 POLICY = {"minmax": [{"min": LEAST, "max": MOST}], "std": {**LEAST, "memory-size": 1024, "disk-size": 1024, "spindle-use": 1},
           "disk-templates": ["drbd", "plain", "sharedfile", "rbd", "ext"], "vcpu-ratio": 4.0, "spindle-ratio": 32.0}
 DEFAULT_GROUP = "xenvg"
@@ -32,7 +32,8 @@ class FakeMaster:
         self.rejected = {}  # instance or node name -> error message of its jobs
 
     def add_node(self, name, groups):
-        self.nodes[name] = {"groups": dict(groups), "offline": False, "tags": [], "powered": True, "boot_polls": 0, "responds": True}
+        self.nodes[name] = {"groups": dict(groups), "offline": False, "drained": False, "tags": [], "powered": True,
+                            "boot_polls": 0, "responds": True}
 
     def add(self, name, template, nodes, disks=(), memory=2048, forthcoming=False, tags=()):
         """`disks` are (size, volume group). DRBD metadata goes to the default group, as with Ganeti's default disk parameters."""
@@ -60,7 +61,7 @@ class FakeMaster:
         own = 4096
         live = {"mtotal": 65536, "mnode": own + guests if self.hypervisor == "kvm" else own, "mfree": 65536 - own - guests, "ctotal": 16,
                 "cnos": 1, "dtotal": node["groups"][DEFAULT_GROUP], "dfree": self.free(name, DEFAULT_GROUP)}
-        return {"name": name, "offline": node["offline"], "drained": False, "vm_capable": True, "group.uuid": "uuid-a",
+        return {"name": name, "offline": node["offline"], "drained": node["drained"], "vm_capable": True, "group.uuid": "uuid-a",
                 "tags": node["tags"], "ndp/spindle_count": 12, "ndp/exclusive_storage": False, "ndp/cpu_speed": 1.0,
                 **(live if node["responds"] and not node["offline"] else {})}
 

@@ -127,8 +127,9 @@ void set_storage(Snapshot& snapshot, const PipelineOptions& options) {
   cluster.has_storage = std::any_of(cluster.nodes.begin(), cluster.nodes.end(),
                                     [](const Node& node) { return node.storage_told; });
   if (cluster.has_storage) resolve_disks(snapshot, options);
+  const bool is_default_known = !cluster.default_volume_group.empty();
   for (const StorageKey& key : options.default_storage) {
-    if (is_volume_group(key)) cluster.default_volume_group = key.key;
+    if (is_volume_group(key) && !is_default_known) cluster.default_volume_group = key.key;
   }
   sort_keys(cluster);
   if (!cluster.has_storage) return;

@@ -12,6 +12,9 @@
 
 namespace ballast::ganeti {
 
+/// A drained node takes no instances for now, but its units are needed once it does again.
+inline bool is_queried(const Node& node) { return !node.is_offline || node.is_drained; }
+
 /// Ganeti's storage types that the enabled templates use and that its query jobs know.
 std::vector<std::string> queried_types(const StorageFacts& facts);
 

@@ -2,6 +2,7 @@
 // From what query jobs told to the snapshot's storage units.
 #include <algorithm>
 
+#include "answers.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
 #include "ballast/ganeti/backend/storage/query.hpp"
@@ -98,7 +99,7 @@ bool set_disks(Instance& instance, Cluster& cluster, const std::vector<DiskPlace
 std::vector<std::string> apply_storage(Snapshot& snapshot, const StorageFacts& facts) {
   Cluster& cluster = snapshot.cluster;
   for (Node& node : cluster.nodes) {
-    if (!node.is_offline) set_units(node, cluster, facts);
+    if (is_queried(node)) set_units(node, cluster, facts);
   }
   std::vector<std::string> unknown;
   for (Instance& instance : cluster.instances) {

@@ -101,6 +101,8 @@ class Overlayer {
     if (std::ranges::none_of(cluster_.nodes, [&](const Node& node) { return saved_node(node); }))
       return fail("it has storage units for none of this cluster's nodes");
     find_default_group();
+    cluster_.default_volume_group =
+        configuration_ == nullptr ? default_group_ : configuration_->default_volume_group;
     for (Node& node : cluster_.nodes) copy_units(node);
     add_unlimited_units();
     book_instances();

@@ -80,7 +80,7 @@ Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
   if (auto status = read_templates(facts, info->result); !status) return fail(status.error());
   Json nodes = Json::array();
   for (const Node& node : cluster.nodes) {
-    if (!node.is_offline) nodes.push_back(node.name);
+    if (is_queried(node)) nodes.push_back(node.name);
   }
   for (const std::string& type : queried_types(facts)) {
     if (nodes.empty()) break;  // an empty list would mean all

@@ -64,7 +64,7 @@ Result<StorageFacts> query_storage(const std::string& url, const Cluster& cluste
   for (const std::string& type : queried_types(facts)) {
     for (const Node& node : cluster.nodes) {
       if (!status) return fail(status.error());
-      if (node.is_offline) continue;
+      if (!is_queried(node)) continue;
       const std::string resource =
           fmt::format("/2/nodes/{}/storage?storage_type={}&output_fields=name,size,free",
                       url_part(node.name), type);

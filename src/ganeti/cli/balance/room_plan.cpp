@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/ganeti/cli/sources/storage_file.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/search/redundancy/nplus1.hpp"
@@ -71,7 +72,7 @@ OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const Hba
   Cluster cluster = snapshot.cluster;
   Instance wanted = instance_of(room);
   if (cluster.has_storage) {
-    UnitResolver resolver(cluster, settings.load.default_storage);
+    UnitResolver resolver(cluster, defaults_for_new_disks(cluster, settings));
     const Status resolved = resolver.resolve_request(wanted, part.group);
     if (!resolved) return refuse(resolved.error().message);
   }

@@ -16,6 +16,7 @@
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
+#include "ballast/ganeti/cli/sources/storage_file.hpp"
 #include "ballast/ganeti/cli/tables/unit_table.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
 #include "ballast/ganeti/search/capacity/trend.hpp"
@@ -169,7 +170,8 @@ class Forecast {
     }
     const DiskTemplate disk_template =
         settings_.tool.disk_template.value_or(cluster.policy.disk_templates.front());
-    auto units = units_of_new_disks(cluster, settings_.load.default_storage, disk_template);
+    auto units =
+        units_of_new_disks(cluster, defaults_for_new_disks(cluster, settings_), disk_template);
     if (!units) return std::nullopt;
     CapacityOptions options = capacity_options(cluster, settings_, std::move(*units));
     options.independent_groups = true;

@@ -7,6 +7,7 @@
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
+#include "ballast/ganeti/cli/sources/storage_file.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 
 namespace ballast::ganeti::cli {
@@ -283,7 +284,8 @@ OrExit<CapacityPresentation> CapacityPresentation::begin(Snapshot& snapshot,
                                                          Output& output) {
   const DiskTemplate disk_template =
       settings.tool.disk_template.value_or(snapshot.cluster.policy.disk_templates.front());
-  auto units = units_of_new_disks(snapshot.cluster, settings.load.default_storage, disk_template);
+  auto units = units_of_new_disks(
+      snapshot.cluster, defaults_for_new_disks(snapshot.cluster, settings), disk_template);
   if (!units) return tl::unexpected(output.fail_at(units.error()));
   return CapacityPresentation(
       std::make_unique<Impl>(snapshot, settings, output, std::move(*units)));

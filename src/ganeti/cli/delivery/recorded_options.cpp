@@ -18,7 +18,7 @@ namespace {
 constexpr auto kReapplied = std::to_array<std::string_view>(
     {"max-cpu", "min-disk", "exclusion-tags", "dynu-file", "dynu-file-more", "worst-load",
      "ignore-dynu", "state-of-record", "corrected-n1", "ignore-storage", "default-storage",
-     "reserve", "rules", "own-rules"});
+     "storage-from", "reserve", "rules", "own-rules"});
 
 /// The options that "own-rules" may name. A plan file must not be able to set any other.
 constexpr auto kRuleOptions = std::to_array<std::string_view>(
@@ -47,7 +47,7 @@ void warn_of_skipped(std::string_view option, std::string_view word, std::string
 void reapply(std::string_view name, const std::string& word, Settings& settings, Output& output) {
   // A recorded pipe or terminal would block, or yield other data than the planner read.
   std::error_code ignored;
-  if ((name == "dynu-file" || name == "rules") &&
+  if ((name == "dynu-file" || name == "rules" || name == "storage-from") &&
       (word == "-" || word.starts_with("/dev/") ||
        !std::filesystem::is_regular_file(word, ignored)))
     return warn_of_skipped(name, word, "there is no such file; give the option again", output);
@@ -88,6 +88,8 @@ Settings with_recorded_options(const plan::Plan& plan, Settings settings, Output
   for (const std::string_view key : kReapplied) {
     const std::string_view name = key == "dynu-file-more" ? "dynu-file" : key;
     if (given.find(name) != nullptr) continue;
+    // A text snapshot has its own storage units.
+    if (key == "storage-from" && settings.source.text_file) continue;
     std::vector<std::string> words = typed_words(plan.options.find(key));
     if (key == "exclusion-tags" && !words.empty()) words = {join(words, ",")};
     for (const std::string& word : words) {

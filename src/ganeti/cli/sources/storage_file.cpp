@@ -62,4 +62,13 @@ Result<std::string> apply_storage_file(Snapshot& snapshot, const Settings& setti
   return stale;
 }
 
+std::vector<StorageKey> defaults_for_new_disks(const Cluster& cluster, const Settings& settings) {
+  std::vector<StorageKey> defaults = settings.load.default_storage;
+  if (settings.source.storage_file && !cluster.default_volume_group.empty()) {
+    for (const char* type : {"drbd8", "lvm-vg"})
+      defaults.push_back({type, cluster.default_volume_group});
+  }
+  return defaults;
+}
+
 }  // namespace ballast::ganeti::cli

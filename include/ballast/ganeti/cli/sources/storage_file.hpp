@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "ballast/ganeti/cli/options/output.hpp"
 #include "ballast/ganeti/cli/options/settings.hpp"
@@ -15,5 +16,9 @@ namespace ballast::ganeti::cli {
 /// otherwise it returns an empty string. An error names the file.
 Result<std::string> apply_storage_file(Snapshot& snapshot, const Settings& settings,
                                        bool for_new_instances, Output& output);
+
+/// The units for new disks that name none: those of --default-storage, and after them, with
+/// --storage-from, the cluster's default volume group.
+std::vector<StorageKey> defaults_for_new_disks(const Cluster& cluster, const Settings& settings);
 
 }  // namespace ballast::ganeti::cli
