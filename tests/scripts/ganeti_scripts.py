@@ -39,7 +39,7 @@ PLANS = {
     "tier with unknown default group": f"{TIERS} tier=shared:drbd8/xenvg",
 }
 UNDONE = ["hbal with storage units", "hsqueeze off", "tier drbd"]
-MOST_INTERRUPTIONS = 24  # per plan; longer plans are sampled evenly
+MOST_INTERRUPTIONS = 40  # a plan with more commands is interrupted at a few of them only
 # Each stand-in hands its words to this process and then executes the shell code of the reply.
 STAND_IN = """#!/bin/sh
 printf '%s\\0' "${0##*/}" "$@" > "$FAKE/request"
@@ -157,8 +157,7 @@ class Script:
         if not self.check_whole_run():
             return
         count = len(self.changes)
-        for number in sorted({1 + i * (count - 1) // (MOST_INTERRUPTIONS - 1) for i in range(MOST_INTERRUPTIONS)}
-                             if count < 100 else {count // 2}):
+        for number in range(1, count + 1) if count <= MOST_INTERRUPTIONS else range(2, count, count // 4):
             self.check_resumed(number, 143, interrupt_at=number)
         for number in {1, (count + 1) // 2, count}:
             self.check_resumed(number, 1, fail_at=number)

@@ -4,6 +4,7 @@
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 
+#include "reboot_order.hpp"
 #include "set_places.hpp"
 #include "words.hpp"
 
@@ -39,7 +40,8 @@ class RebootWriter {
         options_(options),
         group_count_(group_count),
         trips_(cluster, state),
-        use_(cluster) {}
+        use_(cluster),
+        order_(cluster) {}
 
   /// Adds the steps of the next group, or tells an instance that would not come back if it left:
   /// then this writer is of no further use.
@@ -91,7 +93,6 @@ class RebootWriter {
     step.commands.push_back({plan::CommandUse::Watch, "gnt-cluster verify-disks"});
     if (!steps_.empty()) steps_.back().done_when.push_back(std::move(gate));
     open_mirrors_.clear();
-    interrupted_mirrors_.clear();
   }
 
   void add_move(const MadeMove& made, const std::string& code, std::string reason) {
@@ -280,27 +281,6 @@ class RebootWriter {
     blocked_.push_back(std::move(why));
   }
 
-  /// Nodes that hold the other halves of what is mirrored there, and rebooted before.
-  void wait_for_partners(NodeId node, plan::Step& step) const {
-    for (const NodeId other : mirror_partners(cluster_, trips_.state(), node)) {
-      const auto before = rebooted_.find(other);
-      const bool is_known = before == rebooted_.end() ||
-                            std::ranges::any_of(step.waits_for, [&](const plan::Wait& wait) {
-                              return wait.step == before->second;
-                            });
-      if (!is_known)
-        step.waits_for.push_back(wait_for(before->second, cluster_[other].name + " is up again"));
-    }
-  }
-
-  /// The last step waits for all nodes to come back, so the others must have been started.
-  void wait_for_group(const RebootGroup& group, plan::Step& last) const {
-    for (const NodeId other : group.nodes) {
-      if (other != group.nodes.back())
-        last.waits_for.push_back(wait_for(rebooted_.at(other), "it belongs to the same group"));
-    }
-  }
-
   void reboot(NodeId node, const RebootGroup& group) {
     const int n = next();
     plan::Step step = reboot_step(cluster_, trips_.state(), n, node);
@@ -310,50 +290,28 @@ class RebootWriter {
       if (trips_.state()[i].primary == node)
         step.waits_for.push_back(wait_for(stopped_at, cluster_[i].name + " must be stopped first"));
     }
-    wait_for_partners(node, step);
-    if (node == group.nodes.back()) wait_for_group(group, step);
-    rebooted_[node] = n;
-    for (const auto* held : {&trips_.state()[node].primaries, &trips_.state()[node].secondaries}) {
-      for (const InstanceId i : *held) {
-        if (has_secondary(cluster_[i].disk_template)) interrupted_mirrors_.insert(i);
-      }
-    }
+    order_.add(step, trips_.state(), node, group.nodes);
     if (node == options_.master) step.risks.push_back(master_risk(cluster_, node));
     // All nodes are told to reboot before the first is waited for.
     const bool is_last = node == group.nodes.back();
     if (is_last) finish_reboots(step, cluster_, group.nodes, running_mirrors(group));
     add(std::move(step), "REBOOT_GROUP",
         reboot_reason(cluster_, node, group, group_, group_count_, options_));
-    if (is_last) close_reboots(group);
+    if (!is_last) return;
+    order_.close(steps_, group.nodes);
+    (void)use_.touch(n, group.nodes);
   }
 
   /// The DRBD instances that keep running while a node of the group holds their secondary.
   [[nodiscard]] std::vector<InstanceId> running_mirrors(const RebootGroup& group) const {
-    std::set<InstanceId> running;
-    for (const NodeId node : group.nodes) {
-      for (const InstanceId i : trips_.state()[node].secondaries) {
-        if (has_secondary(cluster_[i].disk_template) && cluster_[i].is_running()) running.insert(i);
-      }
-    }
+    std::set<InstanceId> running = mirrors_on(cluster_, trips_.state(), group.nodes);
+    std::erase_if(running, [&](InstanceId i) { return !cluster_[i].is_running(); });
     for (const auto& [i, stopped_at] : stopped_) running.erase(i);
     return {running.begin(), running.end()};
   }
 
-  /// Only the last reboot step of a group waits for the nodes and their mirrors. Whatever needs
-  /// one of the nodes again therefore depends on that step.
-  void close_reboots(const RebootGroup& group) {
-    plan::Step& last = steps_.back();
-    for (const NodeId node : group.nodes) {
-      int& n = rebooted_.at(node);
-      for (plan::Unprotected& mirror : steps_[static_cast<std::size_t>(n) - 1].unprotected)
-        mirror.until_step = last.n;
-      n = last.n;
-    }
-    (void)use_.touch(last.n, group.nodes);
-  }
-
   std::optional<NotMoved> bring_back(const RebootGroup& group) {
-    open_mirrors_ = interrupted_mirrors_;
+    open_mirrors_.merge(mirrors_on(cluster_, trips_.state(), group.nodes));
     const std::string reason =
         fmt::format("returns to its original node: {} {} up again",
                     node_names(cluster_, group.nodes), of_count(group.nodes.size(), "is", "are"));
@@ -361,7 +319,8 @@ class RebootWriter {
       const int n = next();
       plan::Step step = start_step(cluster_, n, i);
       const NodeId node = trips_.state()[i].primary;
-      step.waits_for.push_back(wait_for(rebooted_.at(node), cluster_[node].name + " is up again"));
+      step.waits_for.push_back(
+          wait_for(order_.step_of(node), cluster_[node].name + " is up again"));
       add(std::move(step), "START", "was stopped for the reboot");
       steps_[static_cast<std::size_t>(stopped_at) - 1].unprotected.push_back(
           {"service (stopped)", cluster_[i].name, n});
@@ -378,6 +337,7 @@ class RebootWriter {
   RoundTrips trips_;
   const Staying* staying_ = nullptr;
   NodeUse use_;
+  RebootOrder order_;
   std::vector<plan::Step> steps_;
   std::vector<plan::Warning> warnings_;
   std::vector<plan::Blocked> blocked_;
@@ -388,11 +348,9 @@ class RebootWriter {
   int group_ = 0;
   int last_group_ = 0;
   std::vector<std::pair<InstanceId, int>> stopped_;  ///< in this group, with the step
-  std::map<NodeId, int> rebooted_;                   ///< the step that does it
   std::set<InstanceId> handled_;                     ///< in this group
   std::map<InstanceId, std::string> set_refusals_;   ///< in this group
-  std::set<InstanceId> open_mirrors_;         ///< that the reboots of earlier groups interrupted
-  std::set<InstanceId> interrupted_mirrors_;  ///< since then: those, and this group's
+  std::set<InstanceId> open_mirrors_;  ///< that the reboots of earlier groups interrupted
 };
 
 std::unique_ptr<RebootWriter> with_group(std::unique_ptr<RebootWriter> writer,
