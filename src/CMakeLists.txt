@@ -141,5 +141,6 @@ ballast_no_source_forgotten()
 
 # The inner loops: vectorised, and without the traps and errno that nothing here reads (a root is then one instruction for several
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
-ballast_hot_loops(ganeti/score/panel.cpp ganeti/score/column_deviations.cpp ganeti/search/balance/fast_kernels.cpp ganeti/search/allocate/pair_loops.cpp
+ballast_hot_loops(ganeti/score/panel.cpp ganeti/score/column_deviations.cpp ganeti/search/balance/fast_kernels.cpp
+  ganeti/search/balance/gain_kernels.cpp ganeti/search/allocate/pair_loops.cpp
   ganeti/search/ends/end_state.cpp ganeti/score/sheet_each.cpp)

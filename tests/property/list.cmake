@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 ballast_property(packing_oracle packing_oracle.cpp ballast_fdb_search)
 ballast_property(balance_fast balance_fast.cpp ballast_ganeti_search ballast_ganeti_backend)
+ballast_property(balance_screens balance_screens.cpp ballast_ganeti_search ballast_ganeti_backend)
 ballast_property(improve improve.cpp ballast_ganeti_search ballast_ganeti_backend)
 ballast_property(tidb_plan tidb_plan.cpp ballast_tidb_cli)
 ballast_property(tidb_groups tidb_groups.cpp ballast_tidb_cli)

@@ -37,11 +37,14 @@ class ClusterGenerator {
  public:
   explicit ClusterGenerator(std::uint64_t seed) : rnd_(seed) {}
 
+  /// From now on, all nodes have exclusive storage.
+  void use_exclusive_storage() { is_all_exclusive_ = true; }
+
   RandomCluster make(std::int64_t more_nodes = 0) {
     node_count_ = more_nodes + rnd_.between(2, rnd_.chance(20) ? 16 : 7);
     const std::int64_t instances = rnd_.between(1, node_count_ * (rnd_.chance(20) ? 4 : 2));
     has_storage_ = rnd_.chance(30);
-    has_exclusive_ = rnd_.chance(8);
+    has_exclusive_ = rnd_.chance(8) || is_all_exclusive_;
     has_exclusions_ = rnd_.chance(30);
     has_locations_ = rnd_.chance(20);
     has_migration_ = rnd_.chance(15);
@@ -186,7 +189,7 @@ class ClusterGenerator {
     memory = std::max(memory, used.memory + 256);
     disk = std::max(disk, used.disk + 1024);
     const std::int64_t lost = rnd_.chance(85) ? 0 : rnd_.between(-600, 600);
-    const bool exclusive = has_exclusive_ && rnd_.chance(50);
+    const bool exclusive = has_exclusive_ && (rnd_.chance(50) || is_all_exclusive_);
     std::string line =
         "n" + number(index) + "|" + number(memory) + "|" + number(rnd_.chance(50) ? 0 : 128) + "|" +
         number(std::max<std::int64_t>(0, memory - used.memory - 128 - lost)) + "|" + number(disk) +
@@ -205,6 +208,7 @@ class ClusterGenerator {
   std::int64_t offline_percent_ = 0;
   bool has_storage_ = false;
   bool has_exclusive_ = false;
+  bool is_all_exclusive_ = false;
   bool has_exclusions_ = false;
   bool has_locations_ = false;
   bool has_migration_ = false;

@@ -34,6 +34,12 @@ class SheetFinder final : public StepFinder {
 
 BalanceResult balance(const Cluster& cluster, const State& state, const Part& part,
                       const BalanceOptions& options, const StepSeen& seen) {
+  return balance_until(cluster, state, part, options, seen, {});
+}
+
+BalanceResult balance_until(const Cluster& cluster, const State& state, const Part& part,
+                            const BalanceOptions& options, const StepSeen& seen,
+                            const Cancelled& is_cancelled, Screen screen) {
   BalanceResult result;
   result.state = state;
   if (options.max_length == 0) {  // nothing is sought
@@ -41,13 +47,12 @@ BalanceResult balance(const Cluster& cluster, const State& state, const Part& pa
     balance_with(finder, cluster, part, options, seen, result);
     return result;
   }
-  // The bounds of the fast search know no prices.
-  if (!cluster.rules.has_prices() && fast::is_ordinary(cluster, state, part)) {
-    fast::FastFinder finder(cluster, result.state, part, options);
-    balance_with(finder, cluster, part, options, seen, result);
+  if (fast::is_ordinary(cluster, state, part)) {
+    fast::FastFinder finder(cluster, result.state, part, options, screen);
+    balance_with(finder, cluster, part, options, seen, is_cancelled, result);
   } else {
     SheetFinder finder(cluster, result.state, part, options);
-    balance_with(finder, cluster, part, options, seen, result);
+    balance_with(finder, cluster, part, options, seen, is_cancelled, result);
   }
   return result;
 }

@@ -2,7 +2,6 @@
 #include "companions.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "ballast/ganeti/rules/placement_rules.hpp"
 
@@ -25,8 +24,11 @@ std::vector<Move> moves_to(const WorkState& work, InstanceId id, NodeId target,
 
 }  // namespace
 
-bool CompanionFinder::is_needed() const {
-  return std::ranges::any_of(cluster_.rules.list, &PlacementRule::is_bond);
+CompanionFinder::CompanionFinder(const Cluster& cluster, const State& state, const Part& part,
+                                 const BalanceOptions& options)
+    : cluster_(cluster), state_(state), part_(part), options_(options) {
+  if (options.max_length != 0 && std::ranges::any_of(cluster.rules.list, &PlacementRule::is_bond))
+    bounds_.emplace(cluster, state, part, options);
 }
 
 std::optional<JointMove> joint_move(WorkState& work, const std::vector<InstanceId>& all,
@@ -54,23 +56,25 @@ std::optional<JointMove> joint_move(WorkState& work, const std::vector<InstanceI
   return joint;
 }
 
-std::optional<JointMove> CompanionFinder::best(const State& state, double limit,
-                                               std::int64_t most_steps) const {
-  WorkState work(cluster_, state, part_, options_);
+std::optional<JointMove> CompanionFinder::best(double limit, std::int64_t most_steps) const {
+  std::optional<WorkState> work;  // copies the state, and most steps never need it
   std::optional<JointMove> best;
-  std::set<InstanceId> seen;
+  const std::vector<NodeId> targets = target_nodes(cluster_, part_);
+  std::vector<bool> is_seen(cluster_.instances.size());
   for (const InstanceId id : part_.instances) {
-    if (seen.contains(id) || cluster_[id].rules.empty()) continue;
-    const std::vector<InstanceId> all = companions_of(cluster_, state, id);
-    seen.insert(all.begin(), all.end());
+    if (is_seen[id.index()] || cluster_[id].rules.empty()) continue;
+    const std::vector<InstanceId> all = companions_of(cluster_, state_, id);
+    for (const InstanceId one : all) is_seen[one.index()] = true;
     const bool is_short = most_steps < 0 || static_cast<std::int64_t>(all.size()) <= most_steps;
     if (all.size() < 2 || !is_short) continue;
     const bool are_considered = std::ranges::all_of(
-        all, [&](InstanceId one) { return is_considered(cluster_, state, options_, one); });
+        all, [&](InstanceId one) { return is_considered(cluster_, state_, options_, one); });
     if (!are_considered) continue;
-    for (const NodeId target : work.targets()) {
-      if (target == state[id].primary) continue;
-      auto joint = joint_move(work, all, target);
+    const std::vector<double> bounds = bounds_->of_set(all, limit);
+    for (std::size_t t = 0; t < targets.size(); ++t) {
+      if (bounds[t] >= limit || targets[t] == state_[id].primary) continue;
+      if (!work) work.emplace(cluster_, state_, part_, options_);
+      auto joint = joint_move(*work, all, targets[t]);
       if (joint && joint->score < limit) {
         limit = joint->score;
         best = std::move(joint);

@@ -7,25 +7,31 @@
 #include <vector>
 
 #include "ballast/ganeti/search/balance/joint_move.hpp"
+#include "ballast/ganeti/search/balance/move_bounds.hpp"
 
 namespace ballast::ganeti {
 
 class CompanionFinder {
  public:
-  CompanionFinder(const Cluster& cluster, const Part& part, const BalanceOptions& options)
-      : cluster_(cluster), part_(part), options_(options) {}
+  /// `state` may change between the calls, as `moved` reports.
+  CompanionFinder(const Cluster& cluster, const State& state, const Part& part,
+                  const BalanceOptions& options);
 
   /// Whether there is any rule that asks for it.
-  [[nodiscard]] bool is_needed() const;
+  [[nodiscard]] bool is_needed() const { return bounds_.has_value(); }
+  void moved(InstanceId instance, const Placement& before) {
+    if (bounds_) bounds_->moved(instance, before);
+  }
   /// The joint move to the lowest score below `limit`, with at most so many steps (negative: any
   /// number); of equals the first by instance, then by target.
-  [[nodiscard]] std::optional<JointMove> best(const State& state, double limit,
-                                              std::int64_t most_steps) const;
+  [[nodiscard]] std::optional<JointMove> best(double limit, std::int64_t most_steps) const;
 
  private:
   const Cluster& cluster_;
+  const State& state_;
   const Part& part_;
   const BalanceOptions& options_;
+  std::optional<MoveBounds> bounds_;
 };
 
 }  // namespace ballast::ganeti

@@ -187,12 +187,18 @@ void ArrayBuilder::update_room(NodeId id, std::size_t target) {
     room.cpus[target] = limits.cpus;
     room.reserve[target] = limits.reserve;
     room.own_reserve[target] = limits.own_reserve;
+    if (layout_.counts_spindles()) {
+      room.spindles[target] = as_double(
+          force ? state.free_spindles : std::min(state.free_spindles, state.forth_free_spindles));
+    }
+    if (layout_.is_for_screens && cluster_[id].takes_nothing) room.disk[target] = -2 * kNoLimit;
     for (std::size_t u = 0; u < layout_.units.size(); ++u) {
       const StorageUnit* held = find_unit(cluster_[id], layout_.units[u]);
       room.units[u * arrays_.stride + target] =
-          held == nullptr ? -1
-                          : not_missing(unit_limit(
-                                state.capacities[static_cast<std::size_t>(held->capacity)], force));
+          held == nullptr || (layout_.is_for_screens && held->is_forbidden)
+              ? -1
+              : not_missing(
+                    unit_limit(state.capacities[static_cast<std::size_t>(held->capacity)], force));
     }
   }
 }

@@ -22,15 +22,6 @@
 
 namespace ballast::ganeti::fast {
 
-/// The weight of the sum of reserved fractions.
-inline constexpr double kReservedPrice = weight_of(MetricId::ReservedTotal);
-
-/// An instance that may be considered, by its index in this list.
-struct Movable {
-  InstanceId id;
-  Source source;
-};
-
 /// Targets whose rows are bounded together.
 inline constexpr std::size_t kTargetBlock = kLanes;
 /// Rows of a box: see slot_of.
@@ -138,8 +129,8 @@ class Bounds {
   void pass_new_primaries(const Window& window, Extremes& own);
   void pass_new_secondaries(const Window& window, Extremes& own);
   void add_failing(const Window& window, bool as_primary, double demand, double* row) const;
-  static void close(const std::vector<double>& room, double demand, const Window& window,
-                    Extremes& own);
+  void close(const std::vector<double>& room, double demand, const Window& window,
+             Extremes& own) const;
   void set_block(std::size_t row, const Window& window, double least);
   void set_least(std::size_t row);
   [[nodiscard]] std::size_t row_at(std::size_t box, std::size_t slot, bool relaxed) const {

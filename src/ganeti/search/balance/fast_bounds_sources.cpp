@@ -33,14 +33,14 @@ void Bounds::pass_reserved(const Movable& movable, const SourcePlace& place, std
                            const double* linear, Extremes& seen) {
   const Amounts& demand = layout_.classes[static_cast<std::size_t>(place.amounts)];
   const Source& source = movable.source;
-  const auto start = [&](std::size_t k) { return linear[k] + source.offset[k]; };
+  const auto start = [&](std::size_t k) { return linear[k] + source.least_offset(k); };
   const auto own = [&](std::size_t k) -> double& { return own_[k * movable_ + index]; };
   const auto base = [&](std::size_t k) -> double& { return base_[k * movable_ + index]; };
   const std::size_t any = index_of(FailoverToAny);
   if (!demand.is_mirrored) {
     if (!source.possible[any]) return;
     own(any) = base(any) = start(any);
-    seen.least_plain[any] = std::min(seen.least_plain[any], source.offset[any]);
+    seen.least_plain[any] = std::min(seen.least_plain[any], source.least_offset(any));
     seen.see(range_at(any, layout_.width), 0, 0);
     return;
   }
@@ -64,7 +64,7 @@ void Bounds::pass_reserved(const Movable& movable, const SourcePlace& place, std
     own(k) = start(k) + least_change;
     base(k) = start(k) + base_change;
     seen.see(range_at(k, layout_.width), low, high);
-    seen.least_plain[k] = std::min(seen.least_plain[k], source.offset[k] + low_price);
+    seen.least_plain[k] = std::min(seen.least_plain[k], source.least_offset(k) + low_price);
   };
   for (const MoveKind kind : {ReplaceSecondary, FailoverAndReplace}) {
     const double value = reserved_slope_[index_of(kind)] * q_out + kReservedPrice * out;

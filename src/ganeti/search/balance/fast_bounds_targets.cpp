@@ -22,7 +22,8 @@ constexpr std::array<std::size_t, 2> kToSecondary{index_of(ReplaceSecondary),
 }  // namespace
 
 void Bounds::close(const std::vector<double>& room, double demand, const Window& window,
-                   Extremes& own) {
+                   Extremes& own) const {
+  if (layout_.boxes[window.box].low.residents == 0) return;
   close_targets(room.data() + window.begin, demand, window.length, own.closed.data());
 }
 
@@ -41,6 +42,7 @@ void Bounds::set_block(std::size_t row, const Window& window, double least) {
 
 // Instances on a node that fails N+1 count in the score.
 void Bounds::add_failing(const Window& window, bool as_primary, double demand, double* row) const {
+  if (layout_.boxes[window.box].low.residents == 0) return;
   const Arrays& a = arrays_;
   const std::size_t count = std::min(window.length, a.count - std::min(a.count, window.begin));
   for (std::size_t i = 0; i < count; ++i) {
@@ -133,7 +135,7 @@ void Bounds::pass_window(const Window& window, Extremes& own) {
   close(room.disk, demand.low.disk, window, own);
   close(room.spindles, demand.low.spindles, window, own);
   for (std::size_t u = 0; u < layout_.units.size(); ++u) {
-    if (demand.low.units[u] >= 0) {
+    if (demand.low.units[u] >= 0 && demand.low.residents > 0) {
       close_targets(room.units.data() + u * arrays_.stride + window.begin, demand.low.units[u],
                     window.length, own.closed.data());
     }

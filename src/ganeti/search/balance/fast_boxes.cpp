@@ -22,6 +22,7 @@ void visit_fields(Amount& amounts, Visit visit) {
   for (auto& amount : amounts.primary) visit(amount);
   for (auto& amount : amounts.secondary) visit(amount);
   for (auto& amount : amounts.units) visit(amount);
+  visit(amounts.residents);
 }
 
 // The field in which the members differ most, measured by the largest value of all classes, and

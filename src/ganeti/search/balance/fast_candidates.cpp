@@ -25,17 +25,20 @@ bool FastFinder::has_room(const Movable& movable, MoveKind kind, std::size_t pos
   const Arrays::Room& room = relaxed ? a.hard : a.strict;
   const Amounts& demand =
       layout_.classes[static_cast<std::size_t>(layout_.class_of[movable.id.index()])];
+  const auto is_refused = [&] {
+    return reader_.is_refused(movable.id, kind, layout_.targets[position], relaxed);
+  };
+  if (demand.residents == 0) return !is_refused();
   if (demand.disk > room.disk[position] || demand.spindles > room.spindles[position]) return false;
   for (std::size_t u = 0; u < demand.units.size(); ++u) {
     if (demand.units[u] > room.units[u * a.stride + position]) return false;
   }
   if (makes_secondary(kind)) {
     return demand.reserved <= room.reserve[position] &&
-           demand.reserved <= room.own_reserve[position];
+           demand.reserved <= room.own_reserve[position] && !is_refused();
   }
   return demand.cpus <= room.cpus[position] && demand.memory <= room.memory[position] &&
-         demand.forth_memory <= room.forth_memory[position] &&
-         !reader_.is_refused(movable.id, kind, layout_.targets[position], relaxed);
+         demand.forth_memory <= room.forth_memory[position] && !is_refused();
 }
 
 CandidateJob FastFinder::job_of(std::size_t index, MoveKind kind, Scratch& scratch) const {
@@ -116,7 +119,7 @@ double FastFinder::reserved_part(std::size_t index, MoveKind kind, std::size_t p
       break;
   }
   failing = 0;
-  if (kind != Failover) {
+  if (kind != Failover && demand.residents > 0) {
     const double room =
         makes_secondary(kind) ? a.unallocated[position] : a.unallocated[position] - demand.memory;
     const double reserved = makes_secondary(kind) ? after_target : a.reserved[position];

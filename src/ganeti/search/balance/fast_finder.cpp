@@ -2,7 +2,10 @@
 #include "fast_finder.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
+#include "ballast/ganeti/rules/prices.hpp"
+#include "fast_support.hpp"
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -41,21 +44,78 @@ std::size_t threads_for(const Cluster& cluster, const Part& part, const BalanceO
                                  static_cast<std::size_t>(std::max(1, options.threads)));
 }
 
+// Estimated nanoseconds, which only decide between the screens.
+constexpr double kCostOfElement = 0.3;
+constexpr double kCostOfCachedInstance = 3;
+constexpr double kCostOfExamination = 60;
+
+ScreenChoice choice_for(Screen wanted, const Layout& layout, std::size_t movable) {
+  const auto instances = static_cast<double>(movable);
+  const auto targets = static_cast<double>(layout.targets.size());
+  const double element = kCostOfElement * 1.5 * static_cast<double>(layout.channels.size());
+  // A step computes three columns, and the rows of the instances on their nodes and as many more.
+  const double step = instances * (kCostOfCachedInstance + 15 * element);
+  return {wanted, step, instances * (5 * kCostOfExamination + targets * element)};
+}
+
 }  // namespace
 
+/// Gives the gain cache the exact bounds and the model of the finder.
+class FastFinder::CacheExaminer final : public Examiner {
+ public:
+  explicit CacheExaminer(FastFinder& finder) : finder_(finder), scratch_(finder.scratch_.front()) {
+    const Arrays& arrays = finder.builder_.arrays();
+    const auto value = [](const Deviation& d) {
+      return d.factor * std::sqrt(std::max(0.0, d.spread));
+    };
+    base_ = finder.plain_part_ + value(arrays.reserved_deviation);
+    for (const Deviation& deviation : arrays.deviations) base_ += value(deviation);
+  }
+
+  // A cached bound may stem from a step with a smaller tolerance.
+  [[nodiscard]] double limit() const override {
+    return finder_.limit_.load(std::memory_order_relaxed) - base_ + 2 * finder_.tolerance_;
+  }
+
+  double examine(std::size_t index, MoveKind kind, std::size_t target) override {
+    const Movable& movable = finder_.movable_[index];
+    if (!finder_.has_room(movable, kind, target)) return kInfinity;
+    if (std::exchange(job_for_, {index, kind}) != std::pair(index, kind))
+      job_ = finder_.job_of(index, kind, scratch_);
+    ++examined_;
+    const double bound = finder_.candidate_bound(index, kind, target, job_);
+    if (bound <= finder_.limit_.load(std::memory_order_relaxed)) {
+      const NodeId node = kind == Failover ? NodeId() : finder_.layout_.targets[target];
+      if (!finder_.confirm(movable.id, {bound, kind, node, target}, scratch_)) return kInfinity;
+    }
+    return bound - base_;
+  }
+
+  [[nodiscard]] std::size_t examined() const { return examined_; }
+
+ private:
+  FastFinder& finder_;
+  Scratch& scratch_;
+  double base_ = 0;  ///< the bound of a move that changes nothing
+  std::pair<std::size_t, MoveKind> job_for_{std::numeric_limits<std::size_t>::max(), Failover};
+  CandidateJob job_;
+  std::size_t examined_ = 0;
+};
+
 FastFinder::FastFinder(const Cluster& cluster, const State& state, const Part& part,
-                       const BalanceOptions& options)
+                       const BalanceOptions& options, Screen screen)
     : cluster_(cluster),
       state_(state),
       options_(options),
       team_(threads_for(cluster, part, options)),
-      layout_(make_layout(cluster, state, part)),
+      layout_(make_screen_layout(cluster, state, part)),
       sheet_(cluster, state, part.nodes),
       plain_(cluster, state, part, options, &sheet_),
       builder_(cluster, state, layout_),
       reader_(cluster, state, options, layout_),
       movable_of_(cluster.instances.size(), -1),
       bounds_(layout_, builder_.arrays(), count_movable(cluster, part), team_),
+      screen_(choice_for(screen, layout_, count_movable(cluster, part))),
       plain_part_(sheet_.plain_part()),
       queues_(team_.size()),
       scratch_(team_.size()) {
@@ -115,6 +175,7 @@ void FastFinder::moved(InstanceId instance, const Placement& before) {
   for (const NodeId node : {before.primary, before.secondary, after.primary, after.secondary}) {
     if (!node.is_none() && !contains(moved_nodes_, node)) moved_nodes_.push_back(node);
   }
+  reader_.moved(instance, before, affected_);
 }
 
 void FastFinder::get_ready_during(const std::function<void()>& task) {
@@ -132,27 +193,20 @@ void FastFinder::get_ready() {
     builder_.update(node);
   }
   plain_part_ = sheet_.plain_part();
-  if (!is_stale_) {
+  if (!is_stale_ || cache_) {
     for (const std::size_t target : builder_.follow()) {
-      if (!contains(changed_targets_, target / kTargetBlock))
-        changed_targets_.push_back(target / kTargetBlock);
+      if (!contains(changed_targets_, target)) changed_targets_.push_back(target);
     }
-  }
-  if (reader_.counts_pairs()) {
-    reader_.count_pairs();
-    is_stale_ = true;
-    changed_.resize(movable_.size());
-    std::iota(changed_.begin(), changed_.end(), std::size_t{0});
-    return;
   }
   for (const NodeId node : nodes) {
-    for (const auto* list : {&state_[node].forth_primaries, &state_[node].forth_secondaries}) {
-      for (const InstanceId id : *list) {
-        if (movable_of_[id.index()] >= 0)
-          changed_.push_back(static_cast<std::size_t>(movable_of_[id.index()]));
-      }
-    }
+    for (const auto* list : {&state_[node].forth_primaries, &state_[node].forth_secondaries})
+      affected_.insert(affected_.end(), list->begin(), list->end());
   }
+  for (const InstanceId id : affected_) {
+    if (movable_of_[id.index()] >= 0)
+      changed_.push_back(static_cast<std::size_t>(movable_of_[id.index()]));
+  }
+  affected_.clear();
   std::sort(changed_.begin(), changed_.end());
   changed_.erase(std::unique(changed_.begin(), changed_.end()), changed_.end());
 }
@@ -167,21 +221,31 @@ void FastFinder::lower_limit(double score) {
   }
 }
 
-void FastFinder::confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch) {
+bool FastFinder::confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch) {
   const Move move{candidate.kind, candidate.target};
   const auto effect = evaluate(cluster_, state_, instance, move, options_.ignore_soft_errors);
-  if (!effect) return;
+  if (!effect) {
+    ++scratch.rejected;
+    return false;
+  }
   const double score = scratch.tied ? scratch.tied->total_with(changed_nodes(*effect))
                                     : sheet_.total_with(changed_nodes(*effect));
-  if (score >= limit_.load(std::memory_order_relaxed) && ++scratch.equals == kManyEquals &&
+  double value = score;
+  if (has_prices_) {
+    value += price_change(
+        cluster_, {instance, &cluster_[instance], state_[instance], effect->placement, false},
+        view_of(state_));
+  }
+  if (value >= limit_.load(std::memory_order_relaxed) && ++scratch.equals == kManyEquals &&
       layout_.targets.size() >= kManyTargets)
     scratch.tied.emplace(sheet_);
-  if (!(score < current_)) return;
-  const Best next{{StepChoice::Kind::Found, instance, move, score},
+  if (!(value < current_)) return true;
+  const Best next{{StepChoice::Kind::Found, instance, move, score, value - score},
                   order_of(candidate.kind, candidate.position),
-                  score};
+                  value};
   if (is_before(next, scratch.best)) scratch.best = next;
-  lower_limit(score);
+  lower_limit(value);
+  return true;
 }
 
 void FastFinder::search_irregular(double current, Best& best) const {
@@ -199,38 +263,77 @@ void FastFinder::search_irregular(double current, Best& best) const {
   }
 }
 
-// Space beyond a unit's total is used up first and does not show in the fractions.
-bool FastFinder::has_excess() const {
-  if (!cluster_.has_storage) return false;
-  return std::any_of(layout_.targets.begin(), layout_.targets.end(), [&](NodeId node) {
-    const auto& capacities = state_[node].capacities;
-    return std::any_of(capacities.begin(), capacities.end(), [](const Capacity& c) {
-      return c.excess_mib != 0 || c.forth_excess_mib != 0;
-    });
-  });
+void FastFinder::search_excess_targets(Scratch& scratch) {
+  if (!cluster_.has_storage) return;
+  for (std::size_t position = 0; position < layout_.targets.size(); ++position) {
+    const NodeId target = layout_.targets[position];
+    if (!has_excess_space(state_[target])) continue;
+    for (const Movable& movable : movable_) {
+      if (!movable.source.is_considered) continue;
+      MoveKinds kinds = move_kinds(cluster_, state_, options_, movable.id);
+      kinds.failover = false;
+      for_each_move(kinds, state_[movable.id], std::span(&target, 1), [&](Move move) {
+        confirm(movable.id, {0, move.kind, target, position}, scratch);
+      });
+    }
+  }
+}
+
+void FastFinder::read_deviations() {
+  const Arrays& a = builder_.arrays();
+  for (std::size_t c = 0; c < layout_.width; ++c) {
+    spread_[c] = a.deviations[c].spread;
+    factor_[c] = a.deviations[c].factor;
+    squeeze_[c] = a.deviations[c].squeeze;
+    shift_[c] = a.deviations[c].shift;
+  }
+  const auto count = static_cast<double>(a.count);
+  tolerance_ = kUlp * (4 * count + 1024) * (std::abs(current_) + std::abs(plain_part_) + 1);
+}
+
+double FastFinder::search_by_cache() {
+  for (const std::size_t index : changed_) read_source(index, scratch_.front());
+  count_irregular();
+  // The means drift away from the centres of the arrays, which slowly costs precision.
+  constexpr std::size_t kLeastLifetime = 256;
+  const bool is_new = !cache_ || ++cache_age_ > kLeastLifetime + movable_.size() / 2;
+  if (is_new) {
+    builder_.centre();
+    cache_.emplace(cluster_, layout_, builder_.arrays(), reader_, movable_, places_,
+                   options_.ignore_soft_errors);
+    cache_age_ = 0;
+    is_stale_ = true;
+  }
+  read_deviations();
+  CacheExaminer examiner(*this);
+  const std::size_t before = cache_->work();
+  cache_->search(changed_, changed_targets_, examiner);
+  changed_.clear();
+  changed_targets_.clear();
+  if (is_new) return 0;
+  return kCostOfElement * static_cast<double>(cache_->work() - before) +
+         kCostOfCachedInstance * static_cast<double>(movable_.size()) +
+         kCostOfExamination * static_cast<double>(examiner.examined());
 }
 
 StepChoice FastFinder::best(double current) {
   get_ready();
-  if (has_excess()) return plain_.best(current);
-  refresh(current);
   current_ = current;
+  limit_ = current;
   Best best{{}, 0, current};
-  search_irregular(current, best);
-  limit_ = best.score;
   for (Scratch& scratch : scratch_) {
     scratch.best = best;
-    scratch.work = 0;
-    scratch.equals = 0;
+    scratch.work = scratch.rejected = scratch.equals = 0;
     scratch.tied.reset();
   }
-  search();
-  std::size_t work = 0;
+  const bool uses_cache = screen_.uses_cache() && GainCache::supports(builder_.arrays());
+  const double cost = uses_cache ? search_by_cache() : search_by_chords();
+  screen_.count_step(cost);
+  search_excess_targets(scratch_.front());
+  search_irregular(current, best);
   for (const Scratch& scratch : scratch_) {
-    work += scratch.work;
     if (is_before(scratch.best, best)) best = scratch.best;
   }
-  note_work(work);
   return best.choice;
 }
 

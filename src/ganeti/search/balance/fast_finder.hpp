@@ -9,7 +9,9 @@
 #include "ballast/ganeti/score/root_bounds.hpp"
 #include "ballast/ganeti/score/tied_totals.hpp"
 #include "fast_bounds.hpp"
+#include "gain_cache.hpp"
 #include "plain.hpp"
+#include "screen_choice.hpp"
 
 namespace ballast::ganeti::fast {
 
@@ -17,7 +19,7 @@ namespace ballast::ganeti::fast {
 struct Best {
   StepChoice choice;
   std::size_t order = 0;
-  double score = 0;
+  double score = 0;  ///< with the price of rules
 };
 
 /// Works on one state, which may change between the calls as `moved` reports.
@@ -25,13 +27,14 @@ class FastFinder final : public StepFinder {
  public:
   /// Precondition: is_ordinary.
   FastFinder(const Cluster& cluster, const State& state, const Part& part,
-             const BalanceOptions& options);
+             const BalanceOptions& options, Screen screen);
 
   StepChoice best(double current) override;
   void moved(InstanceId instance, const Placement& before) override;
   void get_ready_during(const std::function<void()>& task) override;
 
  private:
+  class CacheExaminer;
   /// What the new secondary reserves for the new primary already: mostly nothing, and slow to look
   /// up.
   enum class Peers : std::uint8_t { Ignored, Counted };
@@ -59,6 +62,7 @@ class FastFinder final : public StepFinder {
   struct alignas(kCacheLine) Scratch {
     Best best;
     std::size_t work = 0;        ///< numbers looked at in this step, about
+    std::size_t rejected = 0;    ///< candidates of this step that the model has rejected
     std::int64_t irregular = 0;  ///< by how much their number has changed
     std::vector<Entry> open_blocks;
     std::vector<Candidate> candidates;
@@ -80,7 +84,10 @@ class FastFinder final : public StepFinder {
   void make_blocks();
   void read_source(std::size_t index, Scratch& scratch);
   void count_irregular();
-  void refresh(double current);
+  void read_deviations();
+  /// Each returns its estimated cost in nanoseconds.
+  double search_by_chords();
+  double search_by_cache();
   void rebuild(double current);
   void follow();
   void set_block(Block& block) const;
@@ -103,9 +110,10 @@ class FastFinder final : public StepFinder {
   [[nodiscard]] double reserved_part(std::size_t index, MoveKind kind, std::size_t position,
                                      Peers peers, double& failing) const;
   [[nodiscard]] bool has_room(const Movable& movable, MoveKind kind, std::size_t position) const;
-  void confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch);
+  /// Scores the move exactly; false if the model rejects it.
+  bool confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch);
   void search_irregular(double current, Best& best) const;
-  [[nodiscard]] bool has_excess() const;
+  void search_excess_targets(Scratch& scratch);
   [[nodiscard]] static std::size_t order_of(MoveKind kind, std::size_t position);
 
   const Cluster& cluster_;
@@ -122,7 +130,8 @@ class FastFinder final : public StepFinder {
   std::vector<SourcePlace> places_;
   std::vector<Block> blocks_;                 ///< dealt out to the members in turn
   std::vector<NodeId> moved_nodes_;           ///< that the arrays have not read yet
-  std::vector<std::size_t> changed_targets_;  ///< their blocks, to be bounded again
+  std::vector<InstanceId> affected_;          ///< by moves on other nodes; not read yet
+  std::vector<std::size_t> changed_targets_;  ///< to be bounded again
   std::vector<std::size_t> block_of_;         ///< movable -> block
   std::vector<std::size_t> changed_;          ///< movable instances to be read again
   std::int64_t irregular_ = 0;                ///< how many
@@ -131,6 +140,10 @@ class FastFinder final : public StepFinder {
   std::size_t excess_work_ = 0;               ///< more than usual, since then
   std::vector<std::int32_t> movable_of_;      ///< InstanceId -> index into movable_, -1: none
   Bounds bounds_;
+  std::optional<GainCache> cache_;  ///< while it is in use
+  std::size_t cache_age_ = 0;       ///< in steps
+  ScreenChoice screen_;
+  bool has_prices_ = cluster_.rules.has_prices();
   std::vector<double> spread_;
   std::vector<double> factor_;
   std::vector<double> squeeze_;

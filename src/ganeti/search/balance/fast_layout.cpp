@@ -11,6 +11,7 @@
 #include "ballast/ganeti/score/node_values.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
 #include "fast_boxes.hpp"
+#include "fast_metrics.hpp"
 
 namespace ballast::ganeti::fast {
 
@@ -18,96 +19,59 @@ namespace {
 
 using enum MetricId;
 
-// Deviations of what instances add to a node, each beside its likely equal.
-constexpr std::array kSummedMetrics{FreeMem,  ForthFreeMem,  FreeDisk, ForthFreeDisk,
-                                    CpuRatio, ForthCpuRatio, Spindles, ForthSpindles,
-                                    CpuLoad,  MemLoad,       NetLoad,  DiskLoad};
-constexpr double kLargestInteger = 1e12;  // sums of a million of them stay exact in a double
-constexpr double kLargestValue = 1e9;
-
-bool is_within(double value, double low, double high) {
-  return value >= low && value <= high;
-}  // false for NaN
-
-bool is_within(std::int64_t value) {
-  return is_within(static_cast<double>(value), 0, kLargestInteger);
-}
-
-bool is_ordinary_node(const Cluster& cluster, NodeId id, const NodeState& state) {
-  const Node& node = cluster[id];
-  if (node.has_exclusive_storage) return false;
-  for (const std::int64_t figure :
-       {state.inst_mem, state.lost_mem, state.free_disk, state.used_cpu, state.reserved_mem,
-        state.forth_free_mem, state.forth_free_disk, state.forth_used_cpu, node.node_mem}) {
-    if (!is_within(static_cast<double>(figure), -kLargestInteger, kLargestInteger)) return false;
-  }
-  if (node.is_offline) return true;
-  if (!is_within(node.total_mem, 1e-3, kLargestInteger) ||
-      !is_within(node.total_cpu, 1e-3, kLargestInteger) ||
-      !is_within(node.cpu_speed, 1e-3, kLargestInteger) ||
-      !is_within(node.high_spindles, 1e-3, kLargestInteger) ||
-      !is_within(node.total_disk, 0, kLargestInteger) || std::isnan(node.vcpu_ratio)) {
-    return false;
-  }
-  if (node.total_disk > 0 && node.total_disk < 1e-3) return false;
-  const auto values = node_values(node, state);
-  return std::all_of(values.begin(), values.end(),
-                     [](double v) { return is_within(v, -kLargestValue, kLargestValue); });
-}
-
-bool is_ordinary_instance(const Instance& instance, const Placement& placement) {
-  const Load& load = instance.load;
-  for (const double figure : {load.cpu, load.mem, load.disk, load.net}) {
-    if (!is_within(figure, 0, kLargestValue)) return false;
-  }
-  for (const Disk& disk : instance.disks) {
-    if (!is_within(disk.taken_mib)) return false;
-  }
-  return is_within(instance.memory_mib) && is_within(instance.disk_mib) &&
-         is_within(instance.vcpus) && is_within(instance.spindle_use) &&
-         !(has_secondary(instance.disk_template) && placement.secondary.is_none()) &&
-         placement.primary != placement.secondary;  // such a node is written twice: see move.cpp
-}
+// The switches over Demand have no default, so that the compiler names them for a new one.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic error "-Wswitch"
 
 double primary_amount(const Instance& instance, MetricId metric) {
-  if (instance.is_forthcoming && !kMetrics[metric].is_forth) return 0;
+  const bool is_forth = kMetrics[metric].is_forth;
+  if (instance.is_forthcoming && !is_forth) return 0;
   const bool is_local = uses_local_disk(instance.disk_template);
-  switch (metric) {
-    case FreeMem:
-      return instance.uses_memory() ? static_cast<double>(instance.memory_mib) : 0;
-    case ForthFreeMem:
-      return static_cast<double>(instance.memory_mib);
-    case CpuRatio:
-    case ForthCpuRatio:
-      return instance.counts_cpu() ? static_cast<double>(instance.vcpus) : 0;
-    case CpuLoad:
-      return instance.load.cpu;
-    case MemLoad:
-      return instance.load.mem;
-    case DiskLoad:
-      return instance.load.disk;
-    case NetLoad:
-      return instance.load.net;
-    case Spindles:
-    case ForthSpindles:
-      return is_local ? static_cast<double>(instance.spindle_use) : 0;
-    default:
+  switch (kMetrics[metric].demand) {
+    case Demand::Memory:
+      return is_forth || instance.uses_memory() ? static_cast<double>(instance.memory_mib) : 0;
+    case Demand::Disk:
       return is_local ? static_cast<double>(instance.disk_mib) : 0;
+    case Demand::Cpus:
+      return instance.counts_cpu() ? static_cast<double>(instance.vcpus) : 0;
+    case Demand::Spindles:
+      return is_local ? static_cast<double>(instance.spindle_use) : 0;
+    case Demand::CpuLoad:
+      return instance.load.cpu;
+    case Demand::MemLoad:
+      return instance.load.mem;
+    case Demand::NetLoad:
+      return instance.load.net;
+    case Demand::DiskLoad:
+      return instance.load.disk;
+    case Demand::None:
+      break;
   }
+  return 0;
 }
 
-double secondary_amount(const Instance& instance, MetricId metric) {
-  switch (metric) {
-    case FreeDisk:
-    case DiskLoad:
-    case Spindles:
-    case ForthFreeDisk:
-    case ForthSpindles:
-      return primary_amount(instance, metric);
-    default:
-      return 0;
+/// What one unit of the demand adds to the node's value.
+double scale_of(const Node& node, Demand demand) {
+  switch (demand) {
+    case Demand::Memory:
+      return -1 / node.total_mem;
+    case Demand::Disk:
+      return node.total_disk == 0 ? 0 : -1 / node.total_disk;
+    case Demand::Cpus:
+      return 1 / (node.total_cpu * node.cpu_speed);
+    case Demand::Spindles:
+      return node.has_exclusive_storage ? 0 : 1 / node.high_spindles;
+    case Demand::CpuLoad:
+    case Demand::MemLoad:
+    case Demand::NetLoad:
+    case Demand::DiskLoad:
+    case Demand::None:
+      break;
   }
+  return 1;
 }
+
+#pragma GCC diagnostic pop
 
 // A drbd8 and an lvm-vg unit of one name are the same volume group.
 bool draws_on(const Cluster& cluster, StorageKeyId asked, StorageKeyId unit) {
@@ -133,10 +97,17 @@ double unit_amount(const Cluster& cluster, const Instance& instance, StorageKeyI
 }
 
 /// As primary and as secondary.
-std::pair<double, double> amounts_in(const Cluster& cluster, const Instance& instance,
-                                     const Channel& channel) {
-  if (channel.unit.is_none())
-    return {primary_amount(instance, channel.metric), secondary_amount(instance, channel.metric)};
+std::pair<double, double> amounts_in(const Cluster& cluster, const Layout& layout,
+                                     const Instance& instance, const Channel& channel) {
+  if (layout.counts_spindles() && is_in_spindles(cluster, channel)) {
+    if (instance.is_forthcoming && !channel.is_forth()) return {0, 0};
+    const auto spindles = static_cast<double>(instance.disk_spindles().value_or(0));
+    return {spindles, spindles};
+  }
+  if (channel.unit.is_none()) {
+    const double amount = primary_amount(instance, channel.metric);
+    return {amount, kMetrics[channel.metric].counts_on_secondary ? amount : 0};
+  }
   // Only mirrored instances have disks of their own and move; shared storage is one pool.
   if (!has_secondary(instance.disk_template) || (instance.is_forthcoming && !channel.is_forth()))
     return {0, 0};
@@ -151,7 +122,7 @@ Amounts amounts_of(const Cluster& cluster, const Instance& instance, const Layou
   result.secondary.resize(layout.width);
   for (std::size_t c = 0; c < layout.channels.size(); ++c) {
     std::tie(result.primary[c], result.secondary[c]) =
-        amounts_in(cluster, instance, layout.channels[c]);
+        amounts_in(cluster, layout, instance, layout.channels[c]);
   }
   result.memory = primary_amount(instance, FreeMem);
   result.forth_memory = static_cast<double>(instance.memory_mib);
@@ -174,6 +145,12 @@ Amounts amounts_of(const Cluster& cluster, const Instance& instance, const Layou
     result.forth_own_spindles = static_cast<double>(spindles.value_or(0));
     result.own_spindles = instance.is_forthcoming ? 0 : result.forth_own_spindles;
   }
+  if (layout.counts_spindles() && uses_local_disk(instance.disk_template))
+    result.spindles = result.forth_own_spindles;
+  if (layout.is_for_screens && instance.is_forthcoming) {
+    result.residents = 0;
+    result.reserved = 0;
+  }
   return result;
 }
 
@@ -195,7 +172,8 @@ std::vector<Channel> all_channels(const Cluster& cluster, const Layout& layout) 
 bool are_equal(const Cluster& cluster, const State& state, const Layout& layout,
                const std::vector<InstanceId>& movable, const Channel& a, const Channel& b) {
   if (a.unit.is_none() != b.unit.is_none()) return false;
-  if (layout.has_exclusive_storage && (is_in_spindles(cluster, a) || is_in_spindles(cluster, b)))
+  if (layout.has_exclusive_storage && !layout.is_for_screens &&
+      (is_in_spindles(cluster, a) || is_in_spindles(cluster, b)))
     return false;
   for (const NodeId node : layout.targets) {
     const Cell x = cell_of(cluster, state, node, a);
@@ -203,7 +181,8 @@ bool are_equal(const Cluster& cluster, const State& state, const Layout& layout,
     if (x.value != y.value || x.scale != y.scale || x.held != y.held) return false;
   }
   return std::all_of(movable.begin(), movable.end(), [&](InstanceId id) {
-    return amounts_in(cluster, cluster[id], a) == amounts_in(cluster, cluster[id], b);
+    return amounts_in(cluster, layout, cluster[id], a) ==
+           amounts_in(cluster, layout, cluster[id], b);
   });
 }
 
@@ -235,15 +214,35 @@ void find_classes(const Cluster& cluster, Layout& layout, const std::vector<Inst
   }
 }
 
-}  // namespace
-
-bool is_ordinary(const Cluster& cluster, const State& state, const Part& part) {
-  for (const NodeId node : part.nodes) {
-    if (!is_ordinary_node(cluster, node, state[node])) return false;
+Layout layout_of(const Cluster& cluster, const State& state, const Part& part,
+                 bool is_for_screens) {
+  Layout layout;
+  layout.is_for_screens = is_for_screens;
+  layout.targets = target_nodes(cluster, part);
+  layout.position.assign(cluster.nodes.size(), static_cast<std::int32_t>(layout.targets.size()));
+  for (std::size_t t = 0; t < layout.targets.size(); ++t) {
+    layout.position[layout.targets[t].index()] = static_cast<std::int32_t>(t);
   }
-  return std::all_of(part.instances.begin(), part.instances.end(),
-                     [&](InstanceId id) { return is_ordinary_instance(cluster[id], state[id]); });
+  for (const NodeId node : part.nodes) {
+    layout.has_offline = layout.has_offline || cluster[node].is_offline;
+    layout.has_migration_tags = layout.has_migration_tags || !cluster[node].migration_tags.empty();
+    layout.has_exclusive_storage =
+        layout.has_exclusive_storage ||
+        (cluster[node].has_exclusive_storage && !cluster[node].is_offline);
+    layout.has_location_tags = layout.has_location_tags || !cluster[node].location_tags.empty();
+  }
+  if (cluster.has_storage) layout.units = scored_units(cluster, part.nodes);
+  std::vector<InstanceId> movable;
+  for (const InstanceId id : part.instances) {
+    if (cluster[id].is_movable && cluster[id].auto_balance) movable.push_back(id);
+  }
+  merge_channels(cluster, state, layout, movable);
+  find_classes(cluster, layout, movable);
+  make_boxes(layout);
+  return layout;
 }
+
+}  // namespace
 
 bool is_in_spindles(const Cluster& cluster, const Channel& channel) {
   return is_storage(channel.metric) &&
@@ -268,48 +267,15 @@ Cell cell_of(const Cluster& cluster, const State& state, NodeId id, const Channe
   }
   const double value = node_values(node, state[id])[channel.metric];
   if (counts_spindles) return {value, spindle_scale, true};
-  switch (channel.metric) {
-    case FreeMem:
-    case ForthFreeMem:
-      return {value, -1 / node.total_mem, true};
-    case FreeDisk:
-    case ForthFreeDisk:
-      return {value, node.total_disk == 0 ? 0 : -1 / node.total_disk, true};
-    case CpuRatio:
-    case ForthCpuRatio:
-      return {value, 1 / (node.total_cpu * node.cpu_speed), true};
-    case Spindles:
-    case ForthSpindles:
-      return {value, node.has_exclusive_storage ? 0 : 1 / node.high_spindles, true};
-    default:
-      return {value, 1, true};
-  }
+  return {value, scale_of(node, kMetrics[channel.metric].demand), true};
 }
 
 Layout make_layout(const Cluster& cluster, const State& state, const Part& part) {
-  Layout layout;
-  layout.targets = target_nodes(cluster, part);
-  layout.position.assign(cluster.nodes.size(), static_cast<std::int32_t>(layout.targets.size()));
-  for (std::size_t t = 0; t < layout.targets.size(); ++t) {
-    layout.position[layout.targets[t].index()] = static_cast<std::int32_t>(t);
-  }
-  for (const NodeId node : part.nodes) {
-    layout.has_offline = layout.has_offline || cluster[node].is_offline;
-    layout.has_migration_tags = layout.has_migration_tags || !cluster[node].migration_tags.empty();
-    layout.has_exclusive_storage =
-        layout.has_exclusive_storage ||
-        (cluster[node].has_exclusive_storage && !cluster[node].is_offline);
-    layout.has_location_tags = layout.has_location_tags || !cluster[node].location_tags.empty();
-  }
-  if (cluster.has_storage) layout.units = scored_units(cluster, part.nodes);
-  std::vector<InstanceId> movable;
-  for (const InstanceId id : part.instances) {
-    if (cluster[id].is_movable && cluster[id].auto_balance) movable.push_back(id);
-  }
-  merge_channels(cluster, state, layout, movable);
-  find_classes(cluster, layout, movable);
-  make_boxes(layout);
-  return layout;
+  return layout_of(cluster, state, part, false);
+}
+
+Layout make_screen_layout(const Cluster& cluster, const State& state, const Part& part) {
+  return layout_of(cluster, state, part, true);
 }
 
 }  // namespace ballast::ganeti::fast

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "fast_finder.hpp"
 
@@ -23,6 +24,10 @@ constexpr std::size_t kWorkOfRoots = 4;
 constexpr std::size_t kWorkOfCandidate = 32;
 /// What rebuilding costs for one kind of move of one instance, in entries.
 constexpr std::size_t kWorkOfRebuild = 8;
+// Estimated nanoseconds, which only decide between the screens.
+constexpr double kCostOfWork = 1;
+constexpr double kCostOfBoxChannel = 200;
+constexpr double kCostOfRejection = 500;
 /// Instances that are read; below, another thread costs more than it saves.
 constexpr std::size_t kLeastReadsPerThread = 8;
 
@@ -64,10 +69,14 @@ void FastFinder::rebuild(double current) {
 // Only what the last moves have changed.
 void FastFinder::follow() {
   std::atomic<std::size_t> next_box = 0;
+  std::vector<std::size_t> blocks;
+  for (const std::size_t target : changed_targets_) {
+    if (!contains(blocks, target / kTargetBlock)) blocks.push_back(target / kTargetBlock);
+  }
   team_.run([&](std::size_t member) {
     follow_blocks(member);
     for (std::size_t box = next_box++; box < layout_.boxes.size(); box = next_box++)
-      bounds_.update_box(box, changed_targets_, member);
+      bounds_.update_box(box, blocks, member);
   });
   count_irregular();
   changed_targets_.clear();
@@ -86,19 +95,23 @@ void FastFinder::follow_blocks(std::size_t member) {
   }
 }
 
-void FastFinder::refresh(double current) {
+double FastFinder::search_by_chords() {
+  cache_.reset();
   if (!is_stale_) follow();
-  if (is_stale_) rebuild(current);
-  const Arrays& a = builder_.arrays();
-  for (std::size_t c = 0; c < layout_.width; ++c) {
-    spread_[c] = a.deviations[c].spread;
-    factor_[c] = a.deviations[c].factor;
-    squeeze_[c] = a.deviations[c].squeeze;
-    shift_[c] = a.deviations[c].shift;
+  if (is_stale_) rebuild(current_);
+  read_deviations();
+  bounds_.set_constants(plain_part_, current_);
+  search();
+  std::size_t work = 0;
+  std::size_t rejected = 0;
+  for (const Scratch& scratch : scratch_) {
+    work += scratch.work;
+    rejected += scratch.rejected;
   }
-  const auto count = static_cast<double>(a.count);
-  tolerance_ = kUlp * (4 * count + 1024) * (std::abs(current) + std::abs(plain_part_) + 1);
-  bounds_.set_constants(plain_part_, current);
+  note_work(work);
+  return kCostOfWork * static_cast<double>(work) +
+         kCostOfRejection * static_cast<double>(rejected) +
+         kCostOfBoxChannel * static_cast<double>(layout_.boxes.size() * layout_.channels.size());
 }
 
 // Chords that were laid for other deviations leave more to look at. Once that has cost what laying

@@ -2,12 +2,15 @@
 #include "fast_sources.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "ballast/core/numbers.hpp"
+#include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/model/tag_conflicts.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
+#include "ballast/ganeti/rules/prices.hpp"
 
 namespace ballast::ganeti::fast {
 
@@ -21,6 +24,8 @@ constexpr double kOfflinePrimary = weight_of(MetricId::OfflinePrimary);
 constexpr double kTags = weight_of(MetricId::ExclusionTags);
 constexpr double kPairs = weight_of(MetricId::LocationExclusion);
 constexpr double kLocation = weight_of(MetricId::Location);
+/// Prices may be far larger than the score, so their rounding has a margin of its own.
+constexpr double kPriceMargin = 1e-12;
 
 double residents(const NodeState& state) {
   return static_cast<double>(state.primaries.size() + state.secondaries.size());
@@ -41,14 +46,36 @@ struct SourceReader::Ends {
 
 SourceReader::SourceReader(const Cluster& cluster, const State& state,
                            const BalanceOptions& options, const Layout& layout)
-    : cluster_(cluster), state_(state), options_(options), layout_(layout) {
-  count_pairs();
+    : cluster_(cluster),
+      state_(state),
+      options_(options),
+      layout_(layout),
+      tags_(cluster, state, layout),
+      twins_(cluster, state, layout),
+      rule_members_(cluster.rules.list.size()) {
+  for (const InstanceId id : instance_ids(cluster)) {
+    for (const RuleId rule : cluster[id].rules)
+      rule_members_[static_cast<std::size_t>(rule)].push_back(id);
+  }
 }
 
-void SourceReader::count_pairs() {
-  if (!layout_.has_location_tags) return;
-  pairs_ = {};
-  for (const NodeId node : layout_.targets) pairs_.change({}, state_[node].location_exclusions);
+void SourceReader::moved(InstanceId id, const Placement& before,
+                         std::vector<InstanceId>& affected) {
+  const NodeId primary = state_[id].primary;
+  if (primary == before.primary) return;
+  tags_.moved(cluster_[id], before.primary, primary, affected);
+  if (const InstanceId next = twins_.next_evacuee(id); !next.is_none()) affected.push_back(next);
+  for (const RuleId rule : cluster_[id].rules) {
+    // All other rules look only at the nodes that take part in a move.
+    if (cluster_.rules[rule].kind != RuleKind::Apart) continue;
+    const auto& domain = cluster_.rules[rule].domain;
+    const auto is_alone = [&](NodeId node) {
+      return std::ranges::count(domain, domain[node.index()]) == 1;
+    };
+    if (is_alone(before.primary) && is_alone(primary)) continue;
+    const auto& members = rule_members_[static_cast<std::size_t>(rule)];
+    affected.insert(affected.end(), members.begin(), members.end());
+  }
 }
 
 bool SourceReader::takes_unknown_path(InstanceId id) const {
@@ -64,6 +91,7 @@ bool SourceReader::takes_unknown_path(InstanceId id) const {
 // Space that is given back beyond the total is kept apart, and the fraction stops at 1.
 bool SourceReader::overflows(const Amounts& amounts, NodeId id) const {
   const Node& node = cluster_[id];
+  if (node.is_offline) return false;
   for (std::size_t u = 0; u < layout_.units.size(); ++u) {
     const StorageUnit* held = find_unit(node, layout_.units[u]);
     if (held == nullptr) {
@@ -72,6 +100,7 @@ bool SourceReader::overflows(const Amounts& amounts, NodeId id) const {
     }
     double taken = 0;
     for (std::size_t c = 0; c < layout_.channels.size(); ++c) {
+      if (layout_.counts_spindles() && is_in_spindles(cluster_, layout_.channels[c])) continue;
       if (layout_.channels[c].unit == layout_.units[u]) taken = std::max(taken, amounts.primary[c]);
     }
     const Capacity& capacity = state_[id].capacities[static_cast<std::size_t>(held->capacity)];
@@ -81,19 +110,77 @@ bool SourceReader::overflows(const Amounts& amounts, NodeId id) const {
   return false;
 }
 
-bool SourceReader::is_irregular(InstanceId id) const {
+bool SourceReader::cannot_move(InstanceId id) const {
   const Instance& instance = cluster_[id];
-  if (instance.is_forthcoming || instance.is_unit_unknown) return true;
+  if (cluster_.has_storage && instance.is_unit_unknown) return true;
+  if (instance.is_kept && !cluster_.rules.empty()) return true;
+  return layout_.counts_spindles() && has_secondary(instance.disk_template) &&
+         !instance.is_forthcoming && !instance.disk_spindles();
+}
+
+std::string_view SourceReader::irregularity(InstanceId id) const {
+  const Instance& instance = cluster_[id];
+  if (cannot_move(id)) return {};
   const Mirroring mirroring = mirroring_of(instance.disk_template);
+  if (mirroring == Mirroring::None) return {};
   if (std::ranges::any_of(kMoveKinds, [&](const MoveKindRow& row) {
         return row.mirroring == mirroring && index_of(row.kind) >= kKinds;
       }))
-    return true;
-  if (!cluster_.has_storage) return false;
-  if (takes_unknown_path(id)) return true;
-  if (!has_secondary(instance.disk_template)) return false;
+    return "a kind of move that has no bound";
+  if (layout_.counts_spindles() && !instance.disk_spindles())
+    return "an unknown number of spindles on exclusive storage";
+  if (!cluster_.has_storage) return {};
+  if (takes_unknown_path(id)) return "a disk on a storage unit that no online node can take";
+  if (!has_secondary(instance.disk_template)) return {};
   const Amounts& amounts = layout_.classes[static_cast<std::size_t>(layout_.class_of[id.index()])];
-  return overflows(amounts, state_[id].primary) || overflows(amounts, state_[id].secondary);
+  if (overflows(amounts, state_[id].primary) || overflows(amounts, state_[id].secondary))
+    return "more disk space in use than the storage unit reports";
+  return {};
+}
+
+// A rule keeps the instance with others on its primary, and no other node has as many of them.
+bool SourceReader::is_bound_here(InstanceId id) const {
+  const NodeId primary = state_[id].primary;
+  return std::ranges::any_of(cluster_[id].rules, [&](RuleId which) {
+    const PlacementRule& rule = cluster_.rules[which];
+    if (!rule.is_bond() || !concerns(cluster_, rule, {id, &cluster_[id], state_[id], {}, false}))
+      return false;
+    const std::int64_t here = others_of_rule(cluster_, which, primary, true, view_of(state_));
+    return std::ssize(rule_members_[static_cast<std::size_t>(which)]) - 1 - here < here;
+  });
+}
+
+double SourceReader::most_saved(InstanceId id) const {
+  const Instance& instance = cluster_[id];
+  const Placement& placement = state_[id];
+  double saved = -kTags * as_double(tags_.on_node(instance, placement.primary, -1)) -
+                 kPairs * as_double(tags_.on_leaving(instance, placement.primary)) -
+                 kLocation * leaving(instance, placement);
+  if (!is_online(placement.primary)) saved += kOfflineAll + kOfflinePrimary;
+  if (!placement.secondary.is_none() && !is_online(placement.secondary)) saved += kOfflineAll;
+  return saved;
+}
+
+double SourceReader::least_price(InstanceId id) const {
+  const Placement& placement = state_[id];
+  double most_saved = 0;
+  for (const RuleId which : cluster_[id].rules) {
+    const PlacementRule& rule = cluster_.rules[which];
+    if (!rule.price) continue;
+    std::int64_t breaches = 0;
+    if (rule.kind == RuleKind::Pin) {
+      for (const NodeId node : {placement.primary, placement.secondary})
+        breaches += !node.is_none() && !rule.allowed[node.index()] ? 1 : 0;
+    } else {
+      const std::int64_t here =
+          others_of_rule(cluster_, which, placement.primary, true, view_of(state_));
+      const std::int64_t elsewhere =
+          std::ssize(rule_members_[static_cast<std::size_t>(which)]) - 1 - here;
+      breaches = rule.kind == RuleKind::Apart ? here : elsewhere - here;
+    }
+    most_saved += *rule.price * as_double(std::max<std::int64_t>(0, breaches));
+  }
+  return -most_saved * (1 + 2 * kPriceMargin);
 }
 
 Source SourceReader::read(InstanceId id) const {
@@ -102,7 +189,11 @@ Source SourceReader::read(InstanceId id) const {
   source.is_considered = is_considered(cluster_, state_, options_, id);
   if (!source.is_considered) return source;
   const Placement& placement = state_[id];
-  source.is_irregular = is_irregular(id);
+  if (cannot_move(id) || twins_.has_earlier_twin(id)) {
+    source.is_considered = false;
+    return source;
+  }
+  source.is_irregular = !irregularity(id).empty();
   if (source.is_irregular) return source;
   const bool is_mirrored = has_secondary(instance.disk_template);
   const NodeState* secondary = is_mirrored ? &state_[placement.secondary] : nullptr;
@@ -129,12 +220,21 @@ Source SourceReader::read(InstanceId id) const {
   const MoveKinds kinds = move_kinds(cluster_, state_, options_, id);
   source.possible[index_of(Failover)] = kinds.failover;
   for (const MoveKind kind : kinds.per_target()) source.possible[index_of(kind)] = true;
+  if (is_bound_here(id)) {
+    for (const MoveKindRow& row : kMoveKinds) {
+      if (ends_of(row.kind).primary != MoveEnd::Primary)
+        source.possible[index_of(row.kind)] = false;
+    }
+  }
   const bool force = options_.ignore_soft_errors;
   const bool primary_relaxed = force || !is_online(placement.primary);
   source.relaxed.fill(primary_relaxed);
   source.relaxed[index_of(ReplaceSecondary)] =
       force || (is_mirrored && !is_online(placement.secondary));
   source.relaxed[index_of(ReplaceAndFailover)] = force;
+  source.least_price = least_price(id);
+  read_tag_offsets(instance, placement.primary, source);
+  if (instance.is_forthcoming) return source;
   if (is_mirrored) read_possible(ends, source);
   read_offsets(ends, source);
   return source;
@@ -206,34 +306,14 @@ void SourceReader::read_possible(const Ends& ends, Source& source) const {
   rule_out(ReplaceSecondary, stays);
 }
 
-double SourceReader::tag_change(const Instance& instance, NodeId from, NodeId to) const {
-  if (instance.exclusion_tags.empty()) return 0;
-  std::map<TagId, std::int64_t> times;
-  for (const TagId tag : instance.exclusion_tags) ++times[tag];
-  std::int64_t change = 0;
-  for (const auto& [tag, count] : times) {
-    if (is_online(from)) {
-      change += conflict_change(primaries_with(state_[from], tag), -count);
-    }
-    if (!to.is_none() && is_online(to)) {
-      change += conflict_change(primaries_with(state_[to], tag), count);
-    }
-  }
-  return as_double(change);
-}
-
-double SourceReader::pair_change(const Instance& instance, NodeId from, NodeId to) const {
-  if (!layout_.has_location_tags || instance.exclusion_tags.empty()) return 0;
-  TagPairs shifts;
-  const auto shift = [&](NodeId node, std::int64_t by) {
-    if (node.is_none() || !is_online(node)) return;
-    for (const TagId location : cluster_[node].location_tags) {
-      for (const TagId tag : instance.exclusion_tags) shifts.add({location, tag}, by);
-    }
-  };
-  shift(from, -1);
-  shift(to, 1);
-  return as_double(pairs_.change_by(shifts));
+void SourceReader::read_tag_offsets(const Instance& instance, NodeId primary,
+                                    Source& source) const {
+  if (instance.exclusion_tags.empty()) return;
+  const double change = kTags * as_double(tags_.on_node(instance, primary, -1)) +
+                        kPairs * as_double(tags_.on_leaving(instance, primary));
+  for (const MoveKind kind :
+       {ReplaceAndFailover, ReplacePrimary, FailoverToAny, FailoverAndReplace, Failover})
+    source.offset[index_of(kind)] += change;
 }
 
 // Location score that goes with the instance from its primary.
@@ -279,14 +359,6 @@ void SourceReader::read_offsets(const Ends& ends, Source& source) const {
   } else if (ends.secondary != nullptr) {
     for (const MoveKind kind : {ReplaceSecondary, ReplaceAndFailover}) add(kind, -kOfflineAll);
   }
-  const bool has_tags = !ends.instance.exclusion_tags.empty();
-  if (has_tags) {
-    const double tags = kTags * tag_change(ends.instance, placement.primary, {}) +
-                        kPairs * pair_change(ends.instance, placement.primary, {});
-    for (const MoveKind kind :
-         {ReplaceAndFailover, ReplacePrimary, FailoverToAny, FailoverAndReplace, Failover})
-      add(kind, tags);
-  }
   if (layout_.has_location_tags || !ends.instance.desired_locations.empty()) {
     const double gone = kLocation * leaving(ends.instance, placement);
     for (const MoveKind kind :
@@ -297,38 +369,41 @@ void SourceReader::read_offsets(const Ends& ends, Source& source) const {
   }
 }
 
-double SourceReader::target_offset(InstanceId id, MoveKind kind, NodeId target) const {
+double SourceReader::location_offset(InstanceId id, MoveKind kind, NodeId target) const {
   const Instance& instance = cluster_[id];
   const Placement& placement = state_[id];
-  const bool has_locations = layout_.has_location_tags || !instance.desired_locations.empty();
-  if (instance.exclusion_tags.empty() && !has_locations) return 0;
-  if (kind == ReplaceSecondary) {
-    if (!has_locations || !is_online(placement.primary)) return 0;
-    return kLocation *
-           as_double(common_location_tags(cluster_[placement.primary], cluster_[target]));
-  }
+  if (instance.is_forthcoming || (!layout_.has_location_tags && instance.desired_locations.empty()))
+    return 0;
   const auto [primary, secondary] =
       ends_after(kind, placement.primary, placement.secondary, target);
-  double offset = 0;
-  if (!instance.exclusion_tags.empty()) {
-    offset += kTags * (tag_change(instance, placement.primary, primary) -
-                       tag_change(instance, placement.primary, {}));
-    offset += kPairs * (pair_change(instance, placement.primary, primary) -
-                        pair_change(instance, placement.primary, {}));
-  }
-  if (has_locations && is_online(primary)) {
-    const bool keeps = kind == FailoverToAny || kind == Failover;
-    offset += kLocation * as_double(location_deficit(instance, cluster_[primary]));
-    offset +=
-        kLocation * as_double(keeps ? placement.location_score
-                                    : common_location_tags(cluster_[primary], cluster_[secondary]));
-  }
-  return offset;
+  if (!is_online(primary)) return 0;
+  const bool keeps = kind == FailoverToAny || kind == Failover;
+  const std::int64_t shared = keeps ? placement.location_score
+                                    : common_location_tags(cluster_[primary], cluster_[secondary]);
+  if (kind == ReplaceSecondary) return kLocation * as_double(shared);
+  return kLocation * as_double(shared + location_deficit(instance, cluster_[primary])) +
+         kPairs * as_double(tags_.on_arriving(instance, placement.primary, primary));
+}
+
+double SourceReader::target_offset(InstanceId id, MoveKind kind, NodeId target) const {
+  const Instance& instance = cluster_[id];
+  double offset = location_offset(id, kind, target);
+  if (instance.exclusion_tags.empty() && instance.rules.empty()) return offset;
+  const Placement placed = after(state_[id], {kind, target});
+  if (kind != ReplaceSecondary)
+    offset += kTags * as_double(tags_.on_node(instance, placed.primary, 1));
+  if (instance.rules.empty()) return offset;
+  const double price =
+      price_change(cluster_, {id, &instance, state_[id], placed, false}, view_of(state_));
+  return offset + price - kPriceMargin * std::abs(price);
 }
 
 bool SourceReader::is_refused(InstanceId id, MoveKind kind, NodeId target, bool relaxed) const {
   const Instance& instance = cluster_[id];
   const Placement& placement = state_[id];
+  if (!instance.rules.empty() &&
+      check_pins(cluster_, {id, &instance, placement, after(placement, {kind, target}), false}))
+    return true;
   const bool becomes_primary =
       kind == ReplaceAndFailover || kind == ReplacePrimary || kind == FailoverToAny;
   if (!becomes_primary) return false;
@@ -336,7 +411,7 @@ bool SourceReader::is_refused(InstanceId id, MoveKind kind, NodeId target, bool 
     const NodeId from = kind == ReplacePrimary ? placement.secondary : placement.primary;
     if (check_migration(cluster_, from, target)) return true;
   }
-  if (relaxed) return false;
+  if (relaxed || instance.is_forthcoming) return false;
   return std::any_of(instance.exclusion_tags.begin(), instance.exclusion_tags.end(),
                      [&](TagId tag) { return primaries_with(state_[target], tag) > 0; });
 }

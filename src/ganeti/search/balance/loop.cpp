@@ -20,9 +20,14 @@ bool is_worth_it(double current, double next, const BalanceOptions& options) {
 /// Makes the moves, tells the finder and whoever watches.
 class StepMaker {
  public:
-  StepMaker(StepFinder& finder, const Cluster& cluster, const BalanceOptions& options,
-            const StepSeen& seen, BalanceResult& result)
-      : finder_(finder), cluster_(cluster), options_(options), seen_(seen), result_(result) {}
+  StepMaker(StepFinder& finder, CompanionFinder& companions, const Cluster& cluster,
+            const BalanceOptions& options, const StepSeen& seen, BalanceResult& result)
+      : finder_(finder),
+        companions_(companions),
+        cluster_(cluster),
+        options_(options),
+        seen_(seen),
+        result_(result) {}
 
   void make(InstanceId instance, Move move, double score) {
     const Placement before = result_.state[instance];
@@ -31,6 +36,7 @@ class StepMaker {
     result_.score_after = score;
     result_.steps.push_back({instance, move, before, result_.state[instance], score});
     finder_.moved(instance, before);
+    companions_.moved(instance, before);
     if (seen_)
       finder_.get_ready_during([this] { seen_(result_.steps.back(), result_.steps.size() - 1); });
   }
@@ -45,6 +51,7 @@ class StepMaker {
 
  private:
   StepFinder& finder_;
+  CompanionFinder& companions_;
   const Cluster& cluster_;
   const BalanceOptions& options_;
   const StepSeen& seen_;
@@ -61,16 +68,22 @@ std::int64_t steps_left(const BalanceResult& result, const BalanceOptions& optio
 
 void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
                   const BalanceOptions& options, const StepSeen& seen, BalanceResult& result) {
+  balance_with(finder, cluster, part, options, seen, {}, result);
+}
+
+void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
+                  const BalanceOptions& options, const StepSeen& seen,
+                  const Cancelled& is_cancelled, BalanceResult& result) {
   result.score_before = full_score(cluster, result.state, part.nodes);
   result.score_after = result.score_before;
   result.lower_bound = score_lower_bound(cluster, result.state, part.nodes);
   const double stop = result.lower_bound + options.min_score;
-  const CompanionFinder companions(cluster, part, options);
+  CompanionFinder companions(cluster, result.state, part, options);
   const bool is_joint = companions.is_needed();
-  StepMaker maker(finder, cluster, options, seen, result);
+  StepMaker maker(finder, companions, cluster, options, seen, result);
   for (;;) {
     const double current = result.score_after;
-    if (is_length_reached(result, options)) {
+    if (is_length_reached(result, options) || (is_cancelled && is_cancelled())) {
       result.stop = BalanceStop::LengthLimit;
       return;
     }
@@ -81,7 +94,7 @@ void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
     const StepChoice choice = finder.best(current);
     if (is_joint && choice.kind != StepChoice::Kind::ReferenceWouldDie) {
       const double limit = choice.kind == StepChoice::Kind::Found ? choice.score : current;
-      const auto joint = companions.best(result.state, limit, steps_left(result, options));
+      const auto joint = companions.best(limit, steps_left(result, options));
       if (joint && is_worth_it(current, joint->score, options)) {
         maker.make(*joint, part);
         continue;

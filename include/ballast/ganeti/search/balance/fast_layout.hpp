@@ -40,6 +40,9 @@ struct Amounts {
   double forth_own_spindles = 0;  ///< the same in the shadow figures
   bool knows_spindles = true;
   bool is_mirrored = false;  ///< drbd: four kinds of moves; else failover to any node
+  /// 0 for a forthcoming instance in a layout for the screens: it does not count for N+1, and the
+  /// screens leave its capacity checks to the model.
+  double residents = 1;
   friend bool operator==(const Amounts&, const Amounts&) = default;
 };
 
@@ -63,14 +66,22 @@ struct Layout {
   bool has_migration_tags = false;
   bool has_location_tags = false;
   bool has_exclusive_storage = false;  ///< on a target
+  bool is_for_screens = false;         ///< see make_screen_layout
+
+  /// Whether the amounts of the storage channels and Amounts::spindles count the disks' spindles.
+  [[nodiscard]] bool counts_spindles() const { return is_for_screens && has_exclusive_storage; }
 };
 
-/// Whether all figures are such that sums, fractions and bounds behave: positive totals, no
-/// exclusive storage, nothing infinite or huge, and each mirrored instance has a secondary. The
-/// rare cluster where this fails is searched candidate by candidate.
+/// Whether the bounds of the fast search are valid: totals are positive, nothing is infinite or
+/// huge, all online nodes or none have exclusive storage, and each mirrored instance has a
+/// secondary. Other clusters are searched candidate by candidate.
 bool is_ordinary(const Cluster& cluster, const State& state, const Part& part);
 
 Layout make_layout(const Cluster& cluster, const State& state, const Part& part);
+/// The layout for the screens of the greedy search. Its amounts are the same on every node, also
+/// with exclusive storage, and its arrays close the targets that rules exclude.
+/// Precondition: is_ordinary.
+Layout make_screen_layout(const Cluster& cluster, const State& state, const Part& part);
 
 /// Whether nodes with exclusive storage count this deviation in spindles.
 bool is_in_spindles(const Cluster& cluster, const Channel& channel);

@@ -37,6 +37,21 @@ class StepFinder {
 void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
                   const BalanceOptions& options, const StepSeen& seen, BalanceResult& result);
 
+/// Asked before each step. If it returns true, the search ends with BalanceStop::LengthLimit.
+using Cancelled = std::function<bool()>;
+void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
+                  const BalanceOptions& options, const StepSeen& seen,
+                  const Cancelled& is_cancelled, BalanceResult& result);
+
+/// How the fast search rules out candidates (docs/screens.md). It never changes the plan. A group
+/// of fewer than 16 online nodes always uses chords.
+enum class Screen : std::uint8_t { Automatic, Chords, GainCache };
+
+/// balance(), but it can be cancelled between steps. The steps made so far are a valid plan.
+BalanceResult balance_until(const Cluster& cluster, const State& state, const Part& part,
+                            const BalanceOptions& options, const StepSeen& seen,
+                            const Cancelled& is_cancelled, Screen screen = Screen::Automatic);
+
 /// Every candidate is evaluated on the model and scored from scratch: slow, and the truth that the
 /// fast search is tested against.
 BalanceResult balance_plainly(const Cluster& cluster, const State& state, const Part& part,
