@@ -172,10 +172,34 @@ def _(n):
     return case("hbal -t @ --make-room memory=60g,disk=1g --max-steps 2", f=text(None, on_two(n)))
 
 
-@grows("asked: squeeze", 20)  # each node that may be switched off is a search of its own
+def spread(n, template, tags=lambda i: ""):
+    """Ten instances for each of n nodes, unevenly placed."""
+    places = [(i * i + i // 7) % n for i in range(10 * n)]
+    return [instance(i, tags(i), primary=p, secondary=(p + 1 + i % (n - 1)) % n, template=template) for i, p in enumerate(places)]
+
+
+# The job of hsqueeze is a whole plan for each node that it tries, so its time still grows faster than the cluster.
+@grows("asked: squeeze", 10)
 def _(n):
     nodes = [node(i, tags="htools:standby:a") for i in range(n)]
-    return case("hsqueeze -t @ --target-resources=0.1 --minimal-resources=0.1 --json", f=text(nodes, [instance(i, template="sharedfile") for i in range(8)]))
+    instances = [instance(i, primary=i % n, template="sharedfile") for i in range(10 * n)]
+    return case("hsqueeze -t @ --target-resources=0.1 --minimal-resources=0.1 --json", f=text(nodes, instances))
+
+
+@grows("asked: pairs together", 20)
+def _(n):
+    instances = spread(n, "drbd", lambda i: f"pair:{i // 2}" if i < 3 * n else "")
+    return case("hbal -t @ --together pair", f=text([node(i) for i in range(n)], instances))
+
+
+@grows("asked: explain a group", 40)
+def _(n):
+    return case("hbal -t @ --explain group", f=text([node(i) for i in range(n)], spread(n, "drbd")))
+
+
+@grows("asked: nodes that leave", 50)
+def _(n):
+    return case("hcheck -t @ --what-if=leave=3", f=text([node(i) for i in range(n)], spread(n, "drbd")))
 
 
 @grows("asked: a page", 500)

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 
+#include "ballast/ganeti/model/units_of.hpp"
 #include "ballast/ganeti/score/node_values.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
@@ -24,11 +25,15 @@ class Fractions {
  public:
   Fractions(const Cluster& cluster, const State& state, const std::vector<NodeId>& nodes,
             StorageKeyId unit)
-      : cluster_(cluster), unit_(unit), values_(cluster.nodes.size(), kNone) {
+      : cluster_(cluster),
+        unit_(unit),
+        values_(cluster.nodes.size(), kNone),
+        per_mib_(cluster.nodes.size()) {
     for (const NodeId node : nodes) {
       values_[node.index()] = read(node, state[node]);
       if (values_[node.index()] == kNone) continue;
       count_ += 1;
+      per_mib_[node.index()] = share_of_mib(node, state[node]);
       add(values_[node.index()], 1);
     }
   }
@@ -47,11 +52,23 @@ class Fractions {
     }
     return deviation_of(sum, squares);
   }
+  /// The variance after `mib` of this unit have moved, without asking the model. None if a node's
+  /// fraction does not simply follow the space that is used.
+  [[nodiscard]] std::optional<double> variance_after(NodeId from, NodeId to, double mib) const {
+    const double freed = mib * per_mib_[from.index()];
+    const double taken = mib * per_mib_[to.index()];
+    if (taken == 0 || (on(from) != kNone && (freed == 0 || on(from) + freed > 1)))
+      return std::nullopt;
+    const double mean = (sum_ + freed - taken) / count_;
+    const double squares = squares_ + freed * (2 * on(from) + freed) + taken * (taken - 2 * on(to));
+    return squares / count_ - mean * mean;
+  }
   void update(NodeId node, const NodeState& state) {
     double& value = values_[node.index()];
     if (value == kNone) return;
     add(value, -1);
     value = read(node, state);
+    per_mib_[node.index()] = share_of_mib(node, state);
     add(value, 1);
   }
 
@@ -61,6 +78,13 @@ class Fractions {
   [[nodiscard]] double read(NodeId node, const NodeState& state) const {
     const auto fraction = unit_fraction(cluster_, cluster_[node], state, unit_);
     return fraction ? fraction->now : kNone;
+  }
+  [[nodiscard]] double share_of_mib(NodeId node, const NodeState& state) const {
+    const Capacity& capacity =
+        state.capacities[static_cast<std::size_t>(find_unit(cluster_[node], unit_)->capacity)];
+    const bool is_plain = !cluster_[node].has_exclusive_storage && !capacity.is_shared &&
+                          capacity.total_mib > 0 && capacity.excess_mib == 0;
+    return is_plain ? 1 / static_cast<double>(capacity.total_mib) : 0;
   }
   void add(double value, double sign) {
     sum_ += sign * value;
@@ -74,7 +98,8 @@ class Fractions {
 
   const Cluster& cluster_;
   StorageKeyId unit_;
-  std::vector<double> values_;  ///< by NodeId
+  std::vector<double> values_;   ///< by NodeId
+  std::vector<double> per_mib_;  ///< by NodeId: what one MiB changes; 0 if that is not constant
   double count_ = 0;
   double sum_ = 0;
   double squares_ = 0;
@@ -84,6 +109,25 @@ bool uses(const Instance& instance, StorageKeyId unit) {
   return has_secondary(instance.disk_template) &&
          std::any_of(instance.disks.begin(), instance.disks.end(),
                      [&](const Disk& disk) { return disk.unit == unit; });
+}
+
+/// MiB that the instance takes from the unit. None if it also takes from another unit of the same
+/// name, which may be the same volume group.
+std::optional<double> taken_from(const Cluster& cluster, const Instance& instance,
+                                 StorageKeyId unit) {
+  if (instance.is_forthcoming) return 0;
+  double mib = 0;
+  for (const Disk& disk : instance.disks) {
+    for (const auto& [asked, size] :
+         {std::pair(disk.unit, disk.taken_mib), std::pair(disk.meta_unit, disk.meta_mib)}) {
+      if (asked == unit) {
+        mib += static_cast<double>(std::max<std::int64_t>(0, size));
+      } else if (!asked.is_none() && cluster[asked].key == cluster[unit].key) {
+        return std::nullopt;
+      }
+    }
+  }
+  return mib;
 }
 
 /// The node whose copy a move of this kind gives up.
@@ -147,10 +191,20 @@ class Leveller {
       if (!uses(cluster_[id], unit_) || !is_considered(cluster_, state_, options_, id)) continue;
       MoveKinds kinds = move_kinds(cluster_, state_, options_, id);
       kinds.failover = false;  // it moves no disks
-      for_each_move(kinds, state_[id], targets_,
-                    [&](Move move) { consider(id, move, limit, best); });
+      const auto mib = taken_from(cluster_, cluster_[id], unit_);
+      for_each_move(kinds, state_[id], targets_, [&](Move move) {
+        if (!mib || may_reach(limit, id, move, *mib)) consider(id, move, limit, best);
+      });
     }
     return best;
+  }
+
+  [[nodiscard]] bool may_reach(double limit, InstanceId id, Move move, double mib) const {
+    constexpr double kMargin = 1e-10;  // of a variance of fractions; far above its rounding
+    const NodeId from = left_by(state_[id], move.kind);
+    const auto variance =
+        from.is_none() ? std::nullopt : fractions_.variance_after(from, move.target, mib);
+    return !variance || *variance <= limit * limit + kMargin;
   }
 
   void consider(InstanceId id, Move move, double& limit, std::optional<Choice>& best) const {

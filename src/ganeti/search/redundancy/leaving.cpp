@@ -39,20 +39,45 @@ class LeavingSearch {
   }
 
  private:
+  using Cost = std::tuple<std::int64_t, std::size_t, NodeId>;  ///< MiB copied, steps, node
+
   std::optional<LeavingNode> best_next(std::vector<KeptNode>& kept) {
     std::optional<LeavingNode> best;
     const auto key = [](const LeavingNode& one) {
       return std::tuple(one.copied_mib, one.steps.size(), one.node);
     };
-    for (const NodeId node : node_ids(cluster_)) {
-      if (cluster_[node].is_offline) continue;
+    for (const Cost& least : least_costs()) {
+      if (best && key(*best) < least) break;
+      const NodeId node = std::get<NodeId>(least);
       State after;
       auto leaving = without(node, after, kept);
       if (!leaving || (best && !(key(*leaving) < key(*best)))) continue;
       best = std::move(leaving);
       after_ = std::move(after);
     }
+    std::ranges::sort(kept, {}, &KeptNode::node);
     return best;
+  }
+
+  /// What emptying each online node costs at least, cheapest first. Every resident needs a step,
+  /// and every mirrored one a copy of its disks.
+  [[nodiscard]] std::vector<Cost> least_costs() const {
+    std::vector<Cost> costs;
+    for (const NodeId node : node_ids(cluster_)) costs.emplace_back(0, 0, node);
+    for (const InstanceId id : instance_ids(cluster_)) {
+      const Placement& at = state_[id];
+      const std::int64_t mib =
+          has_secondary(cluster_[id].disk_template) ? cluster_[id].disk_mib : 0;
+      for (const NodeId node : {at.primary, at.secondary == at.primary ? NodeId() : at.secondary}) {
+        if (node.is_none()) continue;
+        std::get<0>(costs[node.index()]) += mib;
+        ++std::get<1>(costs[node.index()]);
+      }
+    }
+    std::erase_if(costs,
+                  [&](const Cost& cost) { return cluster_[std::get<NodeId>(cost)].is_offline; });
+    std::ranges::sort(costs);
+    return costs;
   }
 
   /// Empties the node; the state afterwards, or why it stays.
