@@ -5,6 +5,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/report/plan_json.hpp"
+#include "busy_line.hpp"
 #include "heap.hpp"
 
 #include <fmt/format.h>
@@ -25,6 +26,7 @@ namespace {
 
 /// 0, or errno of the write that failed.
 int write_all(int descriptor, std::string_view text) {
+  const auto lock = BusyLine::make_way(descriptor, text);
   while (!text.empty()) {
     const ssize_t count = ::write(descriptor, text.data(), text.size());
     if (count >= 0) {
@@ -131,6 +133,7 @@ int run_main(int argc, char** argv, const Tool& tool) {
     invocation.words.assign(argv + 1, argv + argc);
   }
   Streams streams;
+  const BusyLine busy(invocation.program);
   return run_tool(invocation, streams, tool);
 }
 

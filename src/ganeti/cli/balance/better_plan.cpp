@@ -8,10 +8,12 @@
 #include "ballast/ganeti/report/explain/bound.hpp"
 #include "ballast/ganeti/rules/prices.hpp"
 #include "ballast/ganeti/score/node_values.hpp"
+#include "ballast/ganeti/search/balance/slow_search.hpp"
 #include "ballast/ganeti/search/improve/level_unit.hpp"
 #include "ballast/ganeti/search/planning/balance_replay.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/window.hpp"
+#include "closed_output.hpp"
 #include "early_steps.hpp"
 #include "held.hpp"
 #include "progress.hpp"
@@ -31,6 +33,15 @@ namespace {
 constexpr const char* kNotSearched =
     "No better plan was sought: the step-by-step one took most of the time (--search=SECONDS gives "
     "more)";
+
+constexpr const char* kCutShort =
+    "The time limit ended the greedy search, so this plan is incomplete. Run hbal again after it, "
+    "or "
+    "raise --search=SECONDS";
+
+const char* no_time_text(const ImproveResult& improved) {
+  return improved.is_cut_short ? kCutShort : kNotSearched;
+}
 
 std::string weakest_text(const Cluster& cluster, const WeakestMoment& weakest) {
   if (weakest.node.is_none()) return "";
@@ -71,7 +82,7 @@ std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
                           const SearchWish& wish) {
   std::string text;
   if (improved.had_no_time) {
-    text = fmt::format("{}.\n", kNotSearched);
+    text = fmt::format("{}.\n", no_time_text(improved));
   } else if (!improved.is_better) {
     text = wish.improve.max_steps
                ? "No better plan found.\n"
@@ -96,9 +107,11 @@ plan::CodedText bound_note(const Cluster& cluster, const ImproveResult& improved
                                fmt::join(bound_text(cluster, improved.at_least), "; "))};
 }
 
-Clock started_clock() {
+/// Once the search is cancelled, any time limit has passed.
+Clock started_clock(Cancelled is_cancelled) {
   const auto start = std::chrono::steady_clock::now();
-  return [start] {
+  return [start, is_cancelled = std::move(is_cancelled)] {
+    if (is_cancelled && is_cancelled()) return std::numeric_limits<double>::max();
     return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   };
 }
@@ -127,8 +140,8 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     options.seen = [&](double score, std::int64_t trials) {
       progress.search(score, trials, wish.improve);
     };
-    ImproveResult improved =
-        improve(snapshot.cluster, start, part, settings.balance, options, started_clock());
+    ImproveResult improved = improve(snapshot.cluster, start, part, settings.balance, options,
+                                     started_clock(when_output_closes(settings)));
     fit_into(snapshot.cluster, start, part, settings.balance, window, improved.plan);
     improved.figures.score = improved.plan.score_after;
     improved.figures.breaches = price_of_breaches(snapshot.cluster, improved.plan.state);
@@ -137,7 +150,7 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     std::vector<plan::CodedText> notes;
     for (const LeftOut& one : improved.left_out)
       notes.push_back({"LEFT_OUT", left_out_text(snapshot.cluster, one)});
-    if (improved.had_no_time) notes.push_back({"NOT_SEARCHED", kNotSearched});
+    if (improved.had_no_time) notes.push_back({"NOT_SEARCHED", no_time_text(improved)});
     if (wish.explains_bound) notes.push_back(bound_note(snapshot.cluster, improved));
     std::string comparison = comparison_of(snapshot.cluster, improved, wish);
     FoundPlan found;
@@ -147,9 +160,10 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     found.notes = std::move(notes);
     return found;
   }
-  BalanceResult result =
-      balance(snapshot.cluster, start, part, settings.balance,
-              [&progress](const BalanceStep& step, std::size_t) { progress.step(step.score); });
+  BalanceResult result = balance_until(
+      snapshot.cluster, start, part, settings.balance,
+      [&progress](const BalanceStep& step, std::size_t) { progress.step(step.score); },
+      when_output_closes(settings));
   stop_at(snapshot.cluster, start, part, settings.balance, wish.stop_at_percent, result);
   fit_into(snapshot.cluster, start, part, settings.balance, window, result);
   FoundPlan found;
@@ -295,8 +309,13 @@ OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part,
 
 OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
                             const HbalSettings& settings, const SearchWish& wish, Output& output) {
+  if (settings.output.verbosity > 1 && !wish.has_other_aim()) {
+    for (const std::string& cause :
+         slow_search_causes(snapshot.cluster, snapshot.state, part, settings.balance))
+      output.hint(cause);
+  }
   if (are_steps_final(snapshot.cluster, settings, wish) && output.is_text())
-    return plan_aloud(snapshot, part, settings.balance, output);
+    return plan_aloud(snapshot, part, settings, output);
   OrExit<FoundPlan> found = plan_for_aim(snapshot, part, settings, wish, output);
   if (!found) return found;
   const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,

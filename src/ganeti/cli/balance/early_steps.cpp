@@ -5,6 +5,7 @@
 
 #include "ballast/ganeti/cli/tables/steps.hpp"
 #include "ballast/ganeti/search/planning/balance_replay.hpp"
+#include "closed_output.hpp"
 #include "progress.hpp"
 
 namespace ballast::ganeti::cli {
@@ -16,8 +17,9 @@ bool are_steps_final(const Cluster& cluster, const Settings& settings, const Sea
          !tells_reasons;
 }
 
-OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part,
-                             const BalanceOptions& options, Output& output) {
+OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part, const Settings& settings,
+                             Output& output) {
+  const BalanceOptions& options = settings.balance;
   FoundPlan found;
   found.is_said = true;
   output.say(found.heading);
@@ -32,7 +34,8 @@ OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part,
     progress.say(lines.line(step, index + 1) + "\n");
     progress.step(step.score);
   };
-  found.result = balance(snapshot.cluster, snapshot.state, part, options, say);
+  found.result = balance_until(snapshot.cluster, snapshot.state, part, options, say,
+                               when_output_closes(settings));
   if (holds && replay) holds = replay->finish();
   if (holds) return found;
   return tl::unexpected(output.fail(fmt::format(

@@ -10,7 +10,7 @@ namespace ballast::ganeti::cli {
 bool are_steps_final(const Cluster& cluster, const Settings& settings, const SearchWish& wish);
 
 /// Says the heading, and each step once a replay has accepted it.
-OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part,
-                             const BalanceOptions& options, Output& output);
+OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part, const Settings& settings,
+                             Output& output);
 
 }  // namespace ballast::ganeti::cli

@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "ballast/core/side_by_side.hpp"
+#include "ballast/ganeti/search/balance/step_finder.hpp"
 #include "plan.hpp"
 #include "rounds.hpp"
 #include "unpaid.hpp"
@@ -39,13 +40,35 @@ Cost limits_of(const PlanFigures& whole, const BalanceOptions& options,
   return most;
 }
 
-/// Where the clock ends the search, the bound takes a fifth of its time at most.
-std::int64_t bound_work_of(const ImproveOptions& wish) {
-  constexpr double kWorkPerSecond = 25e6;
-  constexpr double kShare = 0.2;
+constexpr double kBoundWorkPerSecond = 25e6;
+
+/// The time that is set aside for the bound: a tenth of the limit at most.
+double bound_seconds(const ImproveOptions& wish) {
+  constexpr double kShare = 0.1;
+  return std::min(kShare * wish.seconds,
+                  static_cast<double>(wish.bound_work) / kBoundWorkPerSecond);
+}
+
+/// The bound is limited by work and not by the clock, so it gets less if the search has overrun.
+std::int64_t bound_work_of(const ImproveOptions& wish, double now) {
+  constexpr double kGrace = 1.05;
   if (wish.trials > 0) return wish.bound_work;
-  const double most = kShare * wish.seconds * kWorkPerSecond;
-  return std::min(wish.bound_work, static_cast<std::int64_t>(std::min(most, 1e15)));
+  const double left = std::clamp(kGrace * wish.seconds - now, 0.0, bound_seconds(wish));
+  return std::min(wish.bound_work,
+                  static_cast<std::int64_t>(std::min(left * kBoundWorkPerSecond, 1e15)));
+}
+
+/// The greedy plan, or as much of it as the time limit allows.
+void plan_greedily(const Cluster& cluster, const State& state, const Part& part,
+                   const BalanceOptions& options, const ImproveOptions& wish, const Clock& clock,
+                   ImproveResult& result) {
+  const auto seen = [&](const BalanceStep& step, std::size_t) {
+    if (wish.seen) wish.seen(step.score, 0);
+  };
+  result.plan = balance_until(cluster, state, part, options, seen, [&] {
+    result.is_cut_short = wish.trials <= 0 && clock() >= wish.seconds;
+    return result.is_cut_short;
+  });
 }
 
 void prove(const Cluster& cluster, const State& state, const Part& part, int threads,
@@ -80,7 +103,7 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
                       const BalanceOptions& options, const ImproveOptions& wish,
                       const Clock& clock) {
   ImproveResult result;
-  result.plan = balance(cluster, state, part, options);
+  plan_greedily(cluster, state, part, options, wish, clock, result);
   const PlanFigures whole = figures_of(cluster, result.plan);
   const Cost most = limits_of(whole, options, wish);
   limit_data(cluster, state, part, options, most.mib, result.plan);
@@ -91,7 +114,8 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
   const double score = result.plan.score_before;
   const bool is_priced = wish.move_price.value_or(0) > 0 || wish.data_price.value_or(0) > 0;
   const Prices own_prices{wish.move_price.value_or(0), wish.data_price.value_or(0) / kMibPerGib};
-  const double seconds = wish.trials > 0 ? std::numeric_limits<double>::max() : wish.seconds;
+  const double seconds =
+      wish.trials > 0 ? std::numeric_limits<double>::max() : wish.seconds - bound_seconds(wish);
   const auto is_over = [&] { return clock() >= seconds; };
   if (is_priced) {
     result.left_out =
@@ -137,7 +161,7 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
   }
   result.figures.weakest = weakest_moment(cluster, state, part, options, result.plan.steps);
   result.limits = {most.steps, most.mib};
-  prove(cluster, state, part, options.threads, bound_work_of(wish), result);
+  prove(cluster, state, part, options.threads, bound_work_of(wish, clock()), result);
   return result;
 }
 

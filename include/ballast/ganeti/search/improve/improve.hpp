@@ -19,8 +19,7 @@
 namespace ballast::ganeti {
 
 struct ImproveOptions {
-  double seconds = 10;  ///< ends by then, earlier by itself where it can; the bound takes up to a
-                        ///< fifth of it more
+  double seconds = 10;      ///< for everything: the greedy plan, the search and the bound
   std::int64_t trials = 0;  ///< work limit, which then is the only one: the plan depends on nothing
                             ///< else; 0: by the cluster's size
   std::int64_t bound_work = 50'000'000;  ///< for the bound; a second has some 25 million
@@ -70,7 +69,8 @@ struct ImproveResult {
   bool is_better = false;    ///< plan is not the step-by-step one
   bool had_no_time = false;  ///< the step-by-step plan left too little of it: nothing was searched
   std::vector<LeftOut>
-      left_out;  ///< with prices: moves that do not pay, in the order of leaving out
+      left_out;               ///< with prices: moves that do not pay, in the order of leaving out
+  bool is_cut_short = false;  ///< the time ended before the greedy plan did; `plan` is its start
 };
 
 /// `options` holds what shapes steps (length limit, kinds of moves, soft errors, threads).
