@@ -2,18 +2,24 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Writes a random cluster in the text format to standard output: same arguments, same bytes.
 
-make_cluster.py NODES INSTANCES [--seed N] [--kind KIND] [--storage]
+make_cluster.py NODES INSTANCES [--seed N] [--kind KIND] [--storage] [--varied] [--racks N] [--exclusive] [--loads FILE]
 
 Kinds: drbd (all mirrored, placed at random), mixed (a fair mix of templates and node sizes, exclusion tags on some),
 new (a tenth of the nodes is empty), half (half of the nodes is empty), skewed (three node sizes), drained (two nodes
-are offline), paired (three in ten instances share a tag pair:N with another), grouped (groups of 200 nodes).
+are offline), paired (three in ten instances share a tag pair:N with another), grouped (groups of 200 nodes), shared (all on
+rbd), light (the same on nodes four times as large).
 Memory is filled to 60 per cent or less and disk to 55, and no node fails N+1.
 """
 import argparse
+import math
 import sys
 
 SIZES = [(1024, 10240, 1), (2048, 20480, 1), (4096, 51200, 2), (8192, 102400, 4)]
 WEIGHTS = [45, 30, 17, 8]
+VARIED_SIZES = [(512, 10240, 1), (1024, 20480, 1), (2048, 20480, 2), (4096, 40960, 2), (8192, 81920, 4), (16384, 163840, 8),
+                (12288, 307200, 4)]
+VARIED_WEIGHTS = [22, 24, 22, 14, 9, 6, 3]
+EXCLUSIVE_SPINDLES = 48
 
 
 class Random:
@@ -31,6 +37,10 @@ class Random:
 
     def below(self, bound):
         return self.next() % bound
+
+    def share(self):
+        """Above 0 and below 1."""
+        return (self.below(2**32) + 0.5) / 2**32
 
     def weighted(self, weights):
         point = self.below(sum(weights))
@@ -50,6 +60,7 @@ class Node:
         self.offline = False
         self.memory_used = 0
         self.disk_used = 0
+        self.disks = 0
         self.cpus_used = 1
         self.peers = {}
         self.units_used = {}
@@ -69,15 +80,35 @@ def make_nodes(args, rnd):
 
 
 def template_of(args, rnd):
+    if args.kind in ("shared", "light"):
+        return "rbd"
     if args.kind != "mixed":
         return "drbd"
     return ("drbd", "plain", "rbd", "sharedfile")[rnd.weighted([70, 10, 12, 8])]
 
 
+def size_of(args, rnd):
+    if not args.varied:
+        return SIZES[rnd.weighted(WEIGHTS)]
+    memory, disk, cpus = VARIED_SIZES[rnd.weighted(VARIED_WEIGHTS)]
+    if rnd.below(4) == 0:
+        return memory + 256 * (1 + rnd.below(4)), disk * (2, 3, 4, 6)[rnd.below(4)] // 2, cpus
+    return memory, disk, cpus
+
+
+def write_loads(path, instances, rnd):
+    """CPU and memory load follow the instance's size; disk and network load are exponentially distributed."""
+    with open(path, "w") as file:
+        for inst in instances:
+            loads = (inst["cpus"] * rnd.share() * rnd.share(), inst["memory"] / 1024 * math.sqrt(rnd.share()),
+                     -math.log(rnd.share()), -math.log(rnd.share()) / 2)
+            file.write(inst["name"] + "".join(f" {load:.3f}" for load in loads) + "\n")
+
+
 def make_instances(args, rnd):
     instances = []
     for index in range(args.instances):
-        memory, disk, cpus = SIZES[rnd.weighted(WEIGHTS)]
+        memory, disk, cpus = size_of(args, rnd)
         tags = ""
         if args.kind == "mixed" and rnd.below(10) < 2:
             tags = f"svc:{rnd.below(max(1, args.instances // 8))}"
@@ -114,9 +145,11 @@ def place(args, rnd, nodes, instances, total_memory, total_disk):
         primary.memory_used += inst["memory"]
         primary.cpus_used += inst["cpus"]
         primary.disk_used += local
+        primary.disks += local > 0
         primary.units_used[inst["unit"]] = primary.units_used.get(inst["unit"], 0) + local
         if secondary is not None:
             secondary.disk_used += local
+            secondary.disks += 1
             secondary.units_used[inst["unit"]] = secondary.units_used.get(inst["unit"], 0) + local
             secondary.peers[primary.name] = secondary.peers.get(primary.name, 0) + inst["memory"]
         inst["primary"], inst["secondary"] = primary, secondary
@@ -136,8 +169,13 @@ def main():
     parser.add_argument("nodes", type=int)
     parser.add_argument("instances", type=int)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--kind", default="drbd", choices=["drbd", "mixed", "new", "half", "skewed", "drained", "paired", "grouped"])
+    parser.add_argument("--kind", default="drbd",
+                        choices=["drbd", "mixed", "new", "half", "skewed", "drained", "paired", "grouped", "shared", "light"])
     parser.add_argument("--storage", action="store_true")
+    parser.add_argument("--varied", action="store_true", help="about a hundred instance sizes instead of four")
+    parser.add_argument("--racks", type=int, default=0, help="number of location tags")
+    parser.add_argument("--exclusive", action="store_true", help="exclusive storage, one spindle per disk")
+    parser.add_argument("--loads", metavar="FILE", help="also write measured loads, for hbal -U")
     args = parser.parse_args()
     rnd = Random(args.seed)
     nodes = make_nodes(args, rnd)
@@ -151,28 +189,35 @@ def main():
         for node in nodes[g::len(groups)]:
             node.group = group
         place(args, rnd, nodes[g::len(groups)], instances[g::len(groups)], total_memory, total_disk)
+    if args.loads:
+        write_loads(args.loads, instances, rnd)
     if args.kind == "drained":
         for node in nodes[:2]:
             node.offline = True
     out = [f"{group}|uuid-{group}|preferred||" for group in groups] + [""]
-    for node in nodes:
-        memory = int(total_memory * node.factor)
+    for index, node in enumerate(nodes):
+        growth = 4 if args.kind == "light" else 1
+        memory = int(total_memory * node.factor) * growth
         disk = int(total_disk * node.factor)
+        tags = f"rack:{index % args.racks}" if args.racks else ""
+        spindles = f"{EXCLUSIVE_SPINDLES}|{tags}|Y|{EXCLUSIVE_SPINDLES - node.disks}" if args.exclusive else f"8|{tags}|N|0"
         line = (f"{node.name}|{memory}|0|{memory - node.memory_used}|{disk}|{disk - node.disk_used}|"
-                f"{int(16 * node.factor)}|{'Y' if node.offline else 'N'}|uuid-{node.group}|8||N|0|1|1.0")
+                f"{int(16 * node.factor) * growth}|{'Y' if node.offline else 'N'}|uuid-{node.group}|{spindles}|1|1.0")
         out.append(line + (storage_column(node, disk) if args.storage else ""))
     out.append("")
     types = {"drbd": "drbd8", "plain": "lvm-vg", "rbd": "rados", "sharedfile": "sharedfile"}
     for inst in instances:
         secondary = inst["secondary"].name if inst["secondary"] else ""
         line = (f"{inst['name']}|{inst['memory']}|{inst['disk']}|{inst['cpus']}|running|Y|{inst['primary'].name}|"
-                f"{secondary}|{inst['template']}|{inst['tags']}|1|-|N")
+                f"{secondary}|{inst['template']}|{inst['tags']}|1|{1 if args.exclusive else '-'}|N")
         if args.storage:
             line += f"|{inst['disk']},{types[inst['template']]},{inst['unit']}"
         out.append(line)
     out.append("")
     if args.kind == "mixed":
         out.append("htools:iextags:svc")
+    if args.racks:
+        out.append("htools:nlocation:rack")
     out += ["", "|128,1,1024,1,1,1|128,1,1024,1,1,1;32768,8,1048576,16,8,12|"
             "diskless,file,sharedfile,plain,blockdev,drbd,rbd,ext,gluster|4.0|32.0"]
     sys.stdout.write("\n".join(out) + "\n")
