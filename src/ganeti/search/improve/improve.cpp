@@ -62,11 +62,15 @@ std::int64_t bound_work_of(const ImproveOptions& wish, double now) {
 void plan_greedily(const Cluster& cluster, const State& state, const Part& part,
                    const BalanceOptions& options, const ImproveOptions& wish, const Clock& clock,
                    ImproveResult& result) {
+  // An empty plan would say that there is nothing to do, so the first steps are always made.
+  constexpr std::size_t kLeastSteps = 8;
+  std::size_t steps = 0;
   const auto seen = [&](const BalanceStep& step, std::size_t) {
+    ++steps;
     if (wish.seen) wish.seen(step.score, 0);
   };
   result.plan = balance_until(cluster, state, part, options, seen, [&] {
-    result.is_cut_short = wish.trials <= 0 && clock() >= wish.seconds;
+    result.is_cut_short = steps >= kLeastSteps && wish.trials <= 0 && clock() >= wish.seconds;
     return result.is_cut_short;
   });
 }
