@@ -67,7 +67,7 @@ float GainCache::evaluate_kind(std::size_t index, MoveKind kind, Examiner& exami
   if (places_[index].amounts < 0 || !movable_[index].source.possible[index_of(kind)]) return kNever;
   if (kind == MoveKind::Failover) return rounded_down(examiner.examine(index, kind, 0));
   const std::span<float> row = table_.row(index, kind);
-  float rest = gains::least_of(row.data(), row.size());
+  float rest = gains::row_minimum(row.data(), row.size());
   if (rest > limit_of(examiner)) return rest;
   float examined = kNever;
   bool has_rejected = false;
@@ -81,18 +81,18 @@ float GainCache::evaluate_kind(std::size_t index, MoveKind kind, Examiner& exami
   // The most promising target comes first, because it lowers the limit for the others.
   examine(*std::ranges::find(row, rest));
   float limit = limit_of(examiner);
-  rest = gains::least_of(row.data(), row.size());
+  rest = gains::row_minimum(row.data(), row.size());
   if (rest <= limit) {
     for (float& bound : row) {
       if (bound > limit) continue;
       examine(bound);
       limit = limit_of(examiner);
     }
-    rest = gains::least_of(row.data(), row.size());
+    rest = gains::row_minimum(row.data(), row.size());
   }
   for (int i = 0; has_rejected && i < kMostRetries && rest < std::min(examined, kNever / 2); ++i) {
     examine(*std::ranges::find(row, rest));
-    rest = gains::least_of(row.data(), row.size());
+    rest = gains::row_minimum(row.data(), row.size());
   }
   return std::min(examined, rest);
 }
@@ -137,7 +137,7 @@ void GainCache::search(std::span<const std::size_t> sources, std::span<const std
   std::fill(least_.begin() + std::ssize(movable_), least_.end(), kNever);
   for (const std::size_t index : sources) least_[index] = kNever;
 
-  const auto first = std::ranges::find(least_, gains::least_of(least_.data(), least_.size()));
+  const auto first = std::ranges::find(least_, gains::row_minimum(least_.data(), least_.size()));
   if (first != least_.end() && *first <= limit_of(examiner)) {
     revisit(static_cast<std::size_t>(first - least_.begin()), targets, examiner);
     *first = kNever;

@@ -181,7 +181,7 @@ BALLAST_WIDE_VECTORS void lower_to(const float* __restrict a, const float* __res
   for (std::size_t i = 0; i < count; ++i) least[i] = lesser(least[i], lesser(a[i], b[i]));
 }
 
-BALLAST_WIDE_VECTORS float least_of(const float* values, std::size_t count) {
+BALLAST_WIDE_VECTORS float row_minimum(const float* values, std::size_t count) {
   constexpr std::size_t kWide = 4 * kFloatLanes;
   std::array<float, kWide> low;
   low.fill(kNever);

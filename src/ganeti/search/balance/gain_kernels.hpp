@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The vector loops of the gain cache. They work in single precision and return lower bounds that
-// allow for their own rounding (docs/screens.md, section 3). No rule of the model is known here.
+// allow for their own rounding (docs/screens.md, section 7). No rule of the model is known here.
 #pragma once
 
 #include <cstddef>
@@ -89,7 +89,7 @@ void lower_to_sum(const Summands& rows, std::size_t count, float* fresh);
 /// least = min(least, a, b).
 void lower_to(const float* a, const float* b, std::size_t count, float* least);
 /// `count` is a multiple of 8.
-float least_of(const float* values, std::size_t count);
+float row_minimum(const float* values, std::size_t count);
 
 /// The range of scale * (lean - shift), 0 included, and the largest magnitude of lean - shift.
 struct Slopes {

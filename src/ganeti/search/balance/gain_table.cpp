@@ -145,7 +145,7 @@ void GainTable::read_room(std::size_t target) {
 void GainTable::follow(std::span<const std::size_t> targets) {
   for (ChannelView& view : views_) view.follow();
   for (const std::size_t target : targets) read_room(target);
-  for (Check& check : checks_) check.least_room = least_of(check.room.data(), arrays_.stride);
+  for (Check& check : checks_) check.least_room = row_minimum(check.room.data(), arrays_.stride);
   row_owner_.fill(movable_.size());
 }
 
