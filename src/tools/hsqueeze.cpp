@@ -2,6 +2,7 @@
 // hsqueeze: which nodes can be switched off, or must be switched on.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -101,6 +102,20 @@ SqueezeOptions squeeze_options(const HsqueezeSettings& settings, bool keeps_rese
           settings.execute && settings.source.luxi_socket};
 }
 
+/// The default text repeats what htools says. A plan that is run must not power off a node that is
+/// reserved for a forthcoming instance, nor take a powered-off node for a full one, which would
+/// power all standby nodes on again right after a squeeze.
+SqueezePlan safe_plan(const Snapshot& snapshot, const HsqueezeSettings& settings,
+                      SqueezePlan plan) {
+  SqueezeOptions options = squeeze_options(settings, false);
+  options.ignores_powered_off = std::ranges::any_of(snapshot.cluster.nodes, [](const Node& node) {
+    return node.is_offline && node.total_mem == 0;
+  });
+  if (options.ignores_powered_off) plan = plan_squeeze(snapshot.cluster, snapshot.state, options);
+  options.keeps_reserved = takes_reserved_places(plan, snapshot.state);
+  return options.keeps_reserved ? plan_squeeze(snapshot.cluster, snapshot.state, options) : plan;
+}
+
 std::string_view saved_when(SqueezeAction action) {
   switch (action) {
     case SqueezeAction::Expand:
@@ -156,11 +171,7 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
                                                  saved_when(plan.action), output);
     if (!saved) return saved.error();
   }
-  // The text is the reference's; the plan switches nothing off that something was promised to.
-  const SqueezePlan own =
-      takes_reserved_places(plan, snapshot.state)
-          ? plan_squeeze(snapshot.cluster, snapshot.state, squeeze_options(settings, true))
-          : plan;
+  const SqueezePlan own = executes ? plan : safe_plan(snapshot, settings, plan);
   const int planned = ganeti::cli::deliver_plan(
       snapshot, whole_part(snapshot.cluster), settings, false,
       [&] {
