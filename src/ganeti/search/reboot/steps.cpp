@@ -4,8 +4,8 @@
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 
-#include "reboot_order.hpp"
 #include "set_places.hpp"
+#include "waits.hpp"
 #include "words.hpp"
 
 #include "ballast/core/contains.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "reboot_order.hpp"
+#include "waits.hpp"
 
 #include <algorithm>
 
