@@ -124,8 +124,8 @@ Loaded load_some(const Folder& folder, const StateFiles& files, Random& random,
 
 int main(int argc, char** argv) {
   // Loading a cluster costs more than planning, so each one gets several edits.
-  constexpr std::uint64_t kEditsPerCluster = 20;
-  const std::uint64_t clusters = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 20;
+  constexpr std::uint64_t kEditsPerCluster = 50;
+  const std::uint64_t clusters = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 10;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
   const Folder folder("fdb-edits");
   int planned = 0;
@@ -159,9 +159,12 @@ int main(int argc, char** argv) {
         continue;
       }
       ++planned;
-      const Planned result = make_plan(loaded.snapshot, desired, options, 1);
+      // Warnings and remedies take most of the time, so only one edit of each cluster gets them.
+      const Simulation simulation = i == 0
+                                        ? make_plan(loaded.snapshot, desired, options, 1).simulation
+                                        : simulate(loaded.snapshot, desired, options);
       const auto problems =
-          find_broken_rules({loaded.snapshot, desired, options, result.simulation.steps});
+          find_broken_rules({loaded.snapshot, desired, options, simulation.steps});
       if (problems.empty()) continue;
       ++broken;
       fmt::print(

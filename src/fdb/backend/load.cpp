@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "assume_running.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/edit.hpp"
@@ -85,6 +86,7 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     if (is_bare_manifest(*object)) assume_running(cluster, result_.desired);
     settle_missing_pods(expects_pods);
+    settle_missing_status(*object);
     settle_configured();
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
@@ -290,6 +292,20 @@ class Loader {
            cluster.uid.empty() && cluster.groups.empty() && !cluster.given.database;
   }
 
+  /// A manifest from version control has no status. Its pods show that the database exists, so the
+  /// plan must not create a new one.
+  void settle_missing_status(const Tree& object) {
+    Cluster& cluster = result_.snapshot;
+    if (object.find("status") != nullptr || !cluster.uid.empty() || cluster.groups.empty() ||
+        cluster.status.is_configured || cluster.given.database)
+      return;
+    cluster.status.is_configured = true;
+    if (cluster.config_map && cluster.config_map->contains("cluster-file"))
+      cluster.status.connection_string = cluster.config_map->at("cluster-file");
+    cluster.assumptions.push_back(
+        {"cluster-assumed", "the given pods run a configured database (--current has no status)"});
+  }
+
   /// A list without pods means either that all pods are gone or that pods were not requested.
   void settle_missing_pods(bool has_empty_list) {
     Cluster& cluster = result_.snapshot;
@@ -364,6 +380,7 @@ class Loader {
     result_.desired = read_spec(&result_.desired_spec, cluster.name, cluster.is_v1beta1,
                                 request_.is_seed, context);
     if (found.empty()) check_limits(result_.desired_spec, &result_.current_spec, context);
+    if (found.empty()) check_id_label(found);
     for (const Diagnostic& error : found.sorted()) blame(error);
     for (const UnknownKey& key : unknown) {
       const bool is_new =
@@ -400,6 +417,26 @@ class Loader {
                  path)});
       }
     }
+  }
+
+  /// The operator reads each pod's process group ID from the first label, and crashes on a pod that
+  /// lacks it.
+  void check_id_label(Diagnostics& errors) const {
+    const Cluster& cluster = result_.snapshot;
+    const std::string& label = result_.desired.id_labels.front();
+    if ((cluster.groups.empty() && !request_.desired) || contains(cluster.spec.id_labels, label))
+      return;
+    const auto has_label = [&](const ProcessGroup& group) {
+      return !group.pod || std::ranges::find(group.pod->labels, label, &Pairs::value_type::first) !=
+                               group.pod->labels.end();
+    };
+    if (cluster.given.pods && std::ranges::all_of(cluster.groups, has_label)) return;
+    const Tree* labels = result_.desired_spec.at({"labels", "processGroupIDLabels"});
+    errors.add("F009", "spec.labels.processGroupIDLabels",
+               quoted(label) +
+                   ": the pods do not have this label yet, which crashes the operator; add it as "
+                   "the second entry first",
+               (labels != nullptr ? *labels : result_.desired_spec).place());
   }
 
   /// The last --set that reaches `path`, as it was given; null where none does.

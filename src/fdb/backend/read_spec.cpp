@@ -285,7 +285,9 @@ DatabaseConfiguration read_configuration(const doc::Tree* node, std::string path
         "perpetual_storage_wiggle_locality", "perpetual_storage_wiggle_engine"}) {
     std::string value;
     reader.any_text(knob, value);
-    if (!value.empty()) base.knobs[std::string(knob)] = value;
+    // The operator treats a version flag of 0 as not set.
+    if (!value.empty() && !(knob.starts_with("log_") && value == "0"))
+      base.knobs[std::string(knob)] = value;
   }
   reader.ignore({"excluded_servers", "coordinators_count"});
   if (reader.has("regions")) base.regions.clear();

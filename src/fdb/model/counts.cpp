@@ -175,7 +175,16 @@ DatabaseConfiguration comparable_configuration(const DatabaseConfiguration& live
   sort_regions(configuration.regions);
   std::erase_if(configuration.knobs,
                 [&](const auto& knob) { return !wanted.knobs.contains(knob.first); });
-  for (const auto& knob : wanted.knobs) configuration.knobs.insert(knob);
+  // A setting that neither the status nor the current spec names has the database's default.
+  constexpr auto kDefaults = std::to_array<std::pair<const char*, const char*>>(
+      {{"log_spill", "2"},
+       {"storage_migration_type", "disabled"},
+       {"perpetual_storage_wiggle", "0"},
+       {"perpetual_storage_wiggle_locality", "0"},
+       {"perpetual_storage_wiggle_engine", "none"}});
+  for (const auto& [key, value] : kDefaults) {
+    if (wanted.knobs.contains(key)) configuration.knobs.try_emplace(key, value);
+  }
   return configuration;
 }
 
