@@ -124,6 +124,10 @@ def of_operator(scenario):
             if action in NOT_EFFECTS:
                 continue
             action = REMOVAL if action in PARTS_OF_REMOVAL else action
+            if action == "update-configmap" and effects and effects[-1].action == "create-configmap":
+                # The operator creates a new map and fills it in the same pass, which a plan shows as one step.
+                effects[-1] = effects[-1]._replace(reconciler="UpdateConfigMap")
+                continue
             if action == "update-pod-metadata" and detail == ";" + NODE_OF_A_NEW_POD:
                 continue
             name = reconciler[:1].upper() + reconciler[1:]
