@@ -70,7 +70,8 @@ constexpr std::array kPodSpec = std::to_array<Field>({{"activeDeadlineSeconds"},
                                                       {"terminationGracePeriodSeconds"},
                                                       {"tolerations"},
                                                       {"topologySpreadConstraints"},
-                                                      {"volumes"}});
+                                                      {"volumes"},
+                                                      {"workloadRef"}});
 constexpr std::array kContainer =
     std::to_array<Field>({{"args"},
                           {"command"},
