@@ -14,6 +14,11 @@ std::string conversion_volume_group(const Cluster& cluster) {
   return groups.size() == 1 ? *groups.begin() : std::string();
 }
 
+std::int64_t copied_while_down(const TierCost& cost, const Placement& before,
+                               const Placement& after) {
+  return cost.local_mib + (before.secondary == after.secondary ? cost.mirror_mib : 0);
+}
+
 std::vector<Disk> data_disks(const Instance& instance) {
   std::vector<Disk> disks = instance.disks;
   if (instance.disk_template == DiskTemplate::Drbd)

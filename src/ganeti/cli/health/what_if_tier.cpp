@@ -9,6 +9,7 @@
 
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
+#include "ballast/ganeti/moves/tier_route.hpp"
 #include "ballast/ganeti/report/explain/tier.hpp"
 
 namespace ballast::ganeti::cli {
@@ -25,12 +26,12 @@ std::string move_lines(const Cluster& cluster, const TierMove& move,
   const std::string& name = cluster[move.instance].name;
   if (!move.why.empty()) return fmt::format("  {} stays: {}\n", name, move.why);
   const auto [local, mirror] = move.cost;
+  const std::int64_t down = copied_while_down(move.cost, move.before, move.after);
   const bool is_running = cluster[move.instance].is_running();
   std::string text = fmt::format("  {}: {} MiB copied", name, local + mirror);
   text +=
-      is_running ? fmt::format(", {} of them while it is down", local) : "; it is already stopped";
-  if (rate_mib && is_running)
-    text += fmt::format(" (at least {} s)", seconds_for(local, *rate_mib));
+      is_running ? fmt::format(", {} of them while it is down", down) : "; it is already stopped";
+  if (rate_mib && is_running) text += fmt::format(" (at least {} s)", seconds_for(down, *rate_mib));
   text += "\n";
   for (const std::string& command : move.commands) text += "    " + command + "\n";
   return text;

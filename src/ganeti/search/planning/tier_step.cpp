@@ -7,6 +7,7 @@
 
 #include "ballast/core/bytes.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/ganeti/moves/tier_route.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "tier_script.hpp"
 
@@ -181,7 +182,8 @@ plan::Step tier_step(const Cluster& cluster, int n, InstanceId id, const Placeme
   step.cost = cost_of(cluster, after, cost);
   add_dangers(instance, cost, step);
   if (instance.is_running())
-    step.system = Value::map().set("stopped_bytes", cost.local_mib * kBytesPerMib);
+    step.system =
+        Value::map().set("stopped_bytes", copied_while_down(cost, before, after) * kBytesPerMib);
   return step;
 }
 
