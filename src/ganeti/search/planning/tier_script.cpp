@@ -74,7 +74,7 @@ class TierScriptWriter {
 
   /// Prints the volume group of each disk, one per line. No field of `gnt-instance list` has it.
   [[nodiscard]] std::string volume_groups() const {
-    return info() + " | sed -n '/_meta$/d; s|^ *logical_id: \\([^/]*\\)/.*|\\1|p'";
+    return info() + R"sh( | sed -n '/_meta$/d; s|^ *logical_id: \([^/]*\)/.*|\1|p')sh";
   }
 
   /// Succeeds if the instance has these nodes and this template. If the template alone does not
