@@ -9,7 +9,6 @@ Usage: scripts_live.py --bin DIR [--name NAME] [--keep]      Exit status: 0 pass
 import hashlib
 import json
 import os
-import pathlib
 import re
 import shlex
 import sys
@@ -75,11 +74,6 @@ class Live:
         self.cluster.gnt("gnt-cluster", "modify", "--node-parameters", f"oob_program={self.work / 'power'}")
         # The cluster was set up without Ganeti's SSH configuration, so it does not know its own host key yet.
         (folder / "node1/var/lib/ganeti/known_hosts").write_text("cluster " + (folder / "host_key.pub").read_text())
-        shared = "srv/ganeti/shared-file-storage"
-        for node in ("node2", "node3"):
-            if not (folder / node / shared).is_symlink():
-                (folder / node / shared).rmdir()
-                (folder / node / shared).symlink_to(folder / "node1" / shared)
 
     def add(self, name, *words, start=False):
         done = self.cluster.add_instance(name, *words)
@@ -127,7 +121,8 @@ class Live:
         return [line.split(":")[2] for line in self.cluster.gnt("gnt-instance", "activate-disks", name).split()]
 
     def file_of(self, device):
-        return self.cluster.folder / device.lstrip("/") if device.startswith("/dev/") else pathlib.Path(device)
+        """The cluster has private mounts of /dev and /srv."""
+        return self.cluster.folder / device.lstrip("/")
 
     def fill_disks(self, name):
         for device in self.devices(name):
