@@ -205,7 +205,7 @@ def without_idle_ends(operator, plan):
 def circle_of_a_batch(record, plan):
     """Pods that leave together, one of which never can: the operator goes round for ever, and the plan says so before it begins."""
     return record["end"] == record["end"] | {"how": "endless", "error": "max-replicas"} and is_parallel(record, "tikv") \
-        and any(b["code"] == "B-TIKV-MAXREPLICAS" and "for ever" in b.get("observed", "") for b in plan["blocked"])
+        and any(b["code"] == "B-TIKV-MAXREPLICAS" and "forever" in b.get("observed", "") for b in plan["blocked"])
 
 
 def is_begin_of_each(c, begun, whole):

@@ -41,15 +41,15 @@ std::string groups(const char* pd, const char* tikv) {
 TEST_CASE("too few stores: one more set, or slots that name what is down") {
   const Outcome all_up = plan_cluster(scaled(3, 2));
   CHECK(way_out(all_up) ==
-        "B-TIKV-MAXREPLICAS: more stores first: a set tikv-2 with 1 replica beside it; stay at 3 "
-        "replicas; fewer copies of each region, max-replicas 2");
-  CHECK(all_up.remedies.back().cost == "2 copies: the loss of no store can be survived");
+        "B-TIKV-MAXREPLICAS: add stores first: a set tikv-2 with 1 replica beside it; stay at 3 "
+        "replicas; lower max-replicas to 2");
+  CHECK(all_up.remedies.back().cost == "with 2 replicas, a Region tolerates no store failure");
   CHECK(all_up.remedies.front().set ==
         std::vector<std::string>{"tikv.extra=[{name: tikv-2, replicas: 1}]"});
   Input input = scaled(4, 3);
   input.live.stores[1].state = StoreState::Down;
   input.live.stores_known = true;
-  CHECK(way_out(plan_cluster(input)).starts_with("B-TIKV-MAXREPLICAS: take out the pods"));
+  CHECK(way_out(plan_cluster(input)).starts_with("B-TIKV-MAXREPLICAS: remove the pods"));
 }
 
 TEST_CASE("fewer copies: as many as possible, and never one alone") {
@@ -60,7 +60,7 @@ TEST_CASE("fewer copies: as many as possible, and never one alone") {
   CHECK(candidates(scaled(5, 1)).back().remedy.text == "stay at 3 replicas");
   Input five = scaled(5, 3);
   five.max_replicas = 5;
-  CHECK(candidates(five).back().remedy.text == "fewer copies of each region, max-replicas 3");
+  CHECK(candidates(five).back().remedy.text == "lower max-replicas to 3");
 }
 
 TEST_CASE("PD without a majority: bring the members back, or the right template") {
@@ -69,16 +69,16 @@ TEST_CASE("PD without a majority: bring the members back, or the right template"
   for (Member& member : input.live.members) member.healthy = member.name == "demo-pd-0";
   const Outcome outcome = plan_cluster(input);
   CHECK(way_out(outcome) ==
-        "B-PD-NO-QUORUM: no edit helps: bring back demo-pd-1, demo-pd-2; where their data is lost: "
+        "B-PD-NO-QUORUM: no edit helps: bring back demo-pd-1, demo-pd-2; if their data is lost, "
         "rebuild PD with pd-recover");
   Input changed = input_from(request_for(values(3), values(3, "", "v2.2.0")));
   changed.live.members_known = true;
   for (Member& member : changed.live.members) member.healthy = false;
   changed.live.of(Component::Pd).front().pods[2].waiting_reason = "CrashLoopBackOff";
   CHECK(way_out(plan_cluster(changed)) ==
-        "B-PD-NO-QUORUM: bring back demo-pd-0, demo-pd-1, demo-pd-2; where the template is the "
-        "cause: the corrected template with the force-upgrade annotation; where their data is "
-        "lost: rebuild PD with pd-recover");
+        "B-PD-NO-QUORUM: bring back demo-pd-0, demo-pd-1, demo-pd-2; if the template is the cause, "
+        "correct it and set the force-upgrade annotation; if their data is lost, rebuild PD with "
+        "pd-recover");
 }
 
 TEST_CASE("PD in use cannot go, and emptying TiKV is no way out") {
@@ -114,9 +114,8 @@ TEST_CASE("a restarted pod that is not well: the old values, else a corrected te
   input.live.of(Component::Pd).front().spec = *input.desired.find(Component::Pd, "default");
   const Outcome outcome = plan_cluster(input);
   const std::string corrected =
-      "B-UPGRADED-NOT-WELL: a template that works: the pod is then an outdated one, and is "
-      "restarted in its turn";
-  CHECK(way_out(outcome) == corrected + "; the old value of what changed last (image)");
+      "B-UPGRADED-NOT-WELL: correct the template, so that the operator restarts the pod again";
+  CHECK(way_out(outcome) == corrected + "; revert the last change (image)");
   CHECK(outcome.remedies.back().set == std::vector<std::string>{"tikv.image=pingcap/tikv:v2.1.0"});
   input.current = input.desired;
   CHECK(way_out(plan_cluster(input)) == corrected);
@@ -128,13 +127,13 @@ TEST_CASE("a claim that may be a store's is passed over, and never deleted") {
   left.name = "tikv-demo-tikv-3";
   input.live.claims = {left};
   const std::string kept =
-      "B-STALE-CLAIM: pass over the claim, another pod comes in its place: annotation "
-      "tikv.tidb.pingcap.com/delete-slots='[3]' with replicas 4 (feature AdvancedStatefulSet); the "
-      "new pods as a set of their own, tikv-2 with 1 replica; default stays at 3; stay at 3 "
+      "B-STALE-CLAIM: skip the ordinal of the PVC: annotation "
+      "tikv.tidb.pingcap.com/delete-slots='[3]' with replicas 4 (feature AdvancedStatefulSet); add "
+      "the new pods as a separate set, tikv-2 with 1 replica; default stays at 3; stay at 3 "
       "replicas";
   CHECK(way_out(plan_cluster(input)) == kept);
   input.live.stores_known = true;
-  CHECK(way_out(plan_cluster(input)).starts_with(kept + "; PD knows no store there any more"));
+  CHECK(way_out(plan_cluster(input)).starts_with(kept + "; PD lists no store for the pod"));
   Store store;
   store.id = 9;
   store.pod = "demo-tikv-3";
@@ -147,7 +146,7 @@ TEST_CASE("another directory: as it was") {
   Input input = scaled(3, 3);
   input.desired.of(Component::Tikv).front().data_sub_dir = "new";
   const Outcome outcome = plan_cluster(input);
-  CHECK(way_out(outcome) == "U-DATA-SUBDIR: dataSubDir as it was");
+  CHECK(way_out(outcome) == "U-DATA-SUBDIR: revert dataSubDir");
   CHECK(outcome.remedies.front().set == std::vector<std::string>{"tikv.dataSubDir=null"});
 }
 
@@ -156,13 +155,13 @@ TEST_CASE("what passes by itself or is asked for by an annotation") {
   request.sets = {"pd.replicas=5"};
   Input unsynced = input_from(request);
   unsynced.live.synced[index_of(Component::Pd)] = false;
-  CHECK(way_out(plan_cluster(unsynced)).starts_with("B-NOT-SYNCED: give fresh data"));
+  CHECK(way_out(plan_cluster(unsynced)).starts_with("B-NOT-SYNCED: pass current pd-ctl output"));
 
   Input stores = input_from(request_for(values(3), values(3, "", "v2.2.0")));
   stores.desired.check_stores_up = true;
   stores.live.stores[0].state = StoreState::Down;
   CHECK(way_out(plan_cluster(stores)) ==
-        "B-STORES-NOT-UP: repair the store; take the check annotation off");
+        "B-STORES-NOT-UP: repair the store; remove the check annotation");
 
   Input members = input_from(request_for(values(3), values(3, "", "v2.2.0")));
   members.desired.check_pd_quorum = true;
@@ -197,7 +196,8 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
                    "[{type: Ready, status: \"True\"}]}\n"}};
   const Outcome bigger = plan_cluster(input_from(request));
   CHECK(way_out(bigger) ==
-        "U-CAPACITY: 1 more node with 6 cpu, 2Gi memory; requests that fit the smallest node, a");
+        "U-CAPACITY: 1 more node with 6 cpu, 2Gi memory; lower the requests to fit the smallest "
+        "node, a");
   CHECK(bigger.remedies.back().set.front() == "tikv.resources.requests.cpu=4");
 }
 
@@ -205,8 +205,8 @@ TEST_CASE("groups: an older component before keeps a newer version back") {
   const Outcome outcome =
       plan_cluster(input_from(request_for(groups("v8.5.1", "v8.5.1"), groups("v8.5.1", "v8.5.2"))));
   CHECK(way_out(outcome) ==
-        "B-GATE: the same version for the components before it; Cluster spec.upgradePolicy: "
-        "NoConstraints, which drops the order");
+        "B-GATE: upgrade the earlier components to the same version; set the Cluster's "
+        "spec.upgradePolicy to NoConstraints, which disables the order");
   CHECK(outcome.remedies.front().set ==
         std::vector<std::string>{"pd.template.spec.version=v8.5.2"});
 }

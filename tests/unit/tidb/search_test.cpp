@@ -62,7 +62,8 @@ TEST_CASE("a sick member makes a smaller PD wait for its repair") {
   REQUIRE(outcome.first_block() != nullptr);
   CHECK(outcome.first_block()->code == "U-PD-QUORUM");
   REQUIRE(outcome.remedies.size() == 3);
-  CHECK(outcome.remedies.front().text == "the same edit after demo-pd-0 is repaired or replaced");
+  CHECK(outcome.remedies.front().text ==
+        "apply the same edit after demo-pd-0 is repaired or replaced");
 }
 
 TEST_CASE("a lost quorum is a finding without any wished change") {

@@ -28,15 +28,14 @@ void add_assumptions(const Input& input, Outcome& outcome) {
     outcome.assumptions.push_back({code, text});
   };
   if (!live.of(Component::Tikv).empty() && !live.stores_known)
-    assume("A-STORES", "store states not given, all stores taken as Up");
+    assume("A-STORES", "all stores are Up (no store states were given)");
   if (!live.of(Component::Pd).empty() && !live.members_known)
-    assume("A-MEMBERS", "PD members not given, all taken as healthy");
+    assume("A-MEMBERS", "all PD members are healthy (no member list was given)");
   if (!live.of(Component::Pd).empty() && live.leader.empty())
-    assume("A-LEADER", "PD leader not known: transfers are conditional");
-  if (!live.pods_known)
-    assume("A-PODS", "pods not given, all pods of the specification taken as running and Ready");
+    assume("A-LEADER", "any PD member may be the leader (no leader was given)");
+  if (!live.pods_known) assume("A-PODS", "all pods are running and Ready (no pod list was given)");
   if (live.nodes_known && !live.volumes_known)
-    assume("A-VOLUMES", "volumes not given: no limit on claims");
+    assume("A-VOLUMES", "every new PVC gets a volume (no volume list was given)");
 }
 
 void warn_totals(const Input& input, Outcome& outcome) {
@@ -53,15 +52,15 @@ void warn_totals(const Input& input, Outcome& outcome) {
     }
     if (pd < 3) {
       add_warning(outcome, "W-PD-SMALL", "pd",
-                  counted(pd, "PD member") + ": the loss of one stops PD");
+                  counted(pd, "PD member") + " cannot tolerate any failure");
     }
   }
   const std::int64_t tikv = total_replicas(input.desired.of(Component::Tikv));
   if (changes_total(Component::Tikv) && tikv < input.max_replicas) {
     add_warning(
         outcome, "W-TIKV-BELOW-REPLICAS", "tikv",
-        fmt::format("{} {} wished, {} copies of each region are wanted", counted(tikv, "TiKV pod"),
-                    of_count(tikv, "is", "are"), input.max_replicas));
+        fmt::format("only {} {} desired, but each Region needs {} replicas",
+                    counted(tikv, "TiKV pod"), of_count(tikv, "is", "are"), input.max_replicas));
   }
 }
 
@@ -74,8 +73,8 @@ void warn_downgrades(const Input& input, Outcome& outcome) {
       const auto to = parse_version(spec.version);
       if (!from || !to || *to >= *from) continue;
       add_warning(outcome, "W-DOWNGRADE", live->statefulset,
-                  fmt::format("{} -> {} goes back: no downgrade is supported, the older program "
-                              "may not start on what the newer one wrote",
+                  fmt::format("{} -> {} is a downgrade, which TiDB does not support. The older "
+                              "version may not start on the newer data",
                               live->spec.version, spec.version));
     }
   }

@@ -39,7 +39,7 @@ std::string stuck_because(const LivePod& pod, std::optional<Time> since,
   if (!is_stuck_reason(pod.waiting_reason) && pod.scheduled && !too_long) return "";
   if (!pod.waiting_reason.empty()) return pod.waiting_reason;
   if (!pod.scheduled) return "it is not scheduled";
-  return fmt::format("it is not well for longer than {} s", options.stuck_after_s);
+  return fmt::format("it has been unhealthy for more than {} s", options.stuck_after_s);
 }
 
 bool has_lost_majority(const Live& live) {

@@ -74,12 +74,12 @@ bool PdRules::before_resume(const SetSpec& spec) {
   const std::int64_t before = total_replicas(input_.current->of(component_));
   const std::int64_t after = total_replicas(input_.desired.of(component_));
   if (before == 0 || after >= majority_of(before)) return true;
-  return journal_.reject(at(spec.name, pod_name(spec.statefulset, after)),
-                         {"U-PD-QUORUM",
-                          fmt::format("more than half of the {} members that were suspended must "
-                                      "come again, fewer replicas are for afterwards",
-                                      before),
-                          fmt::format("{} {}", after, of_count(after, "comes", "come"))});
+  return journal_.reject(
+      at(spec.name, pod_name(spec.statefulset, after)),
+      {"U-PD-QUORUM",
+       fmt::format("more than half of the {} suspended members must resume before PD can scale in",
+                   before),
+       fmt::format("only {} {}", after, of_count(after, "resumes", "resume"))});
 }
 
 bool PdRules::before_add(const LiveSet& live, Line& step) {
@@ -107,24 +107,25 @@ bool PdRules::require_unused(const Target& target) {
   if (pods == 0 && !contains(input_.desired.others_running, true)) return true;
   return journal_.block(
       target,
-      {"B-PD-IN-USE", "PD can go to 0 only when TiKV, TiFlash, TiDB, TiCDC and Pump are gone",
+      {"B-PD-IN-USE", "PD can scale to 0 only after TiKV, TiFlash, TiDB, TiCDC and Pump have",
        fmt::format("{} of them still {}", counted(pods, "pod"), of_count(pods, "runs", "run"))});
 }
 
 bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int64_t remaining) {
   if (remaining <= 0 || healthy >= majority_of(remaining)) return true;
   return journal_.reject(target, {"U-PD-QUORUM",
-                                  fmt::format("after its removal {} of {} members must be healthy",
+                                  fmt::format("{} of the remaining {} members must be healthy",
                                               majority_of(remaining), remaining),
                                   fmt::format("only {} would be", healthy)});
 }
 
 bool PdRules::check_restart(const Target& target, std::int64_t healthy, std::string_view cause) {
   if (members() < 3 || healthy >= majority_of(members())) return true;
-  return journal_.reject(target, {"U-PD-QUORUM",
-                                  fmt::format("while it restarts {} of {} members must be healthy",
-                                              majority_of(members()), members()),
-                                  fmt::format("only {} would be{}", healthy, cause)});
+  return journal_.reject(target,
+                         {"U-PD-QUORUM",
+                          fmt::format("{} of {} members must stay healthy during the restart",
+                                      majority_of(members()), members()),
+                          fmt::format("only {} would be{}", healthy, cause)});
 }
 
 bool PdRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
@@ -140,9 +141,9 @@ bool PdRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
                            });
     step.awaits_majority = remaining > 0 && healthy < majority_of(remaining) && !is_forced;
     if (step.awaits_majority) {
-      step.waits.push_back(wait_for(
-          "PD has a majority of healthy members: it answers nobody before",
-          fmt::format("{} of {}", majority_of(remaining), remaining), fmt::format("{}", healthy)));
+      step.waits.push_back(wait_for("PD has a majority of healthy members and responds again",
+                                    fmt::format("{} of {}", majority_of(remaining), remaining),
+                                    fmt::format("{}", healthy)));
     }
   }
   if (is_v16() && (live_.leader == pod.name || live_.leader.empty()))
@@ -179,9 +180,10 @@ void PdRules::hand_over_before_removal(const LiveSet& live, const LivePod& pod, 
     const auto better = std::ranges::find_if(live.pods, [&](const LivePod& other) {
       return !contains(leaving, other.ordinal) && is_healthy_member(other.name);
     });
-    std::string text = fmt::format("leadership goes to {}, which is not healthy", to);
+    std::string text =
+        fmt::format("the operator transfers the leadership to {}, which is unhealthy", to);
     if (better != live.pods.end())
-      text += fmt::format("; transfer it by hand to {} before the edit is applied", better->name);
+      text += fmt::format("; transfer it to {} before you apply the edit", better->name);
     journal_.warn("W-TRANSFER-SICK", to, std::move(text));
   }
   transfer_leader(pod.name, to, step);
@@ -218,10 +220,11 @@ bool PdRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, L
   const Target target = at(spec.name, pod.name);
   if (input_.desired.check_pd_quorum && live_.healthy_members() <= majority_of(members())) {
     if (!journal_.block_or_wait(
-            target, {"B-PD-CHECK",
-                     fmt::format("more than {} healthy members before a restart (annotation)",
-                                 majority_of(members())),
-                     fmt::format("{} are healthy", live_.healthy_members())}))
+            target,
+            {"B-PD-CHECK",
+             fmt::format("the quorum check annotation requires more than {} healthy members",
+                         majority_of(members())),
+             fmt::format("{} are healthy", live_.healthy_members())}))
       return false;
     for (Member& member : live_.members) member.healthy = true;
   }
@@ -229,7 +232,7 @@ bool PdRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, L
     return false;
   if (members() > 0 && members() < 3) {
     journal_.warn("W-PD-SMALL", "pd",
-                  fmt::format("{} cannot do without one: PD is away while a pod restarts",
+                  fmt::format("with only {}, PD is unavailable during each restart",
                               counted(members(), "PD member")));
   }
   if (live_.leader == pod.name || (live_.leader.empty() && members() > 1)) {
@@ -238,12 +241,12 @@ bool PdRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, L
     } else if (live_.leader == pod.name) {
       journal_.warn(
           "W-NO-TRANSFER", pod.name,
-          "it is the leader and no other member can take over: PD is away while it restarts");
+          "no other member can take over from this leader, so PD is unavailable while it restarts");
     }
   }
   step.substeps.push_back(release_pod(live, pod.ordinal));
-  step.waits.push_back(ready_wait(fmt::format("pod {} is Ready, its member healthy{}", pod.name,
-                                              is_v16() ? ", its ready endpoint says ready" : "")));
+  step.waits.push_back(ready_wait(fmt::format("pod {} is Ready and its member is healthy{}",
+                                              pod.name, is_v16() ? " and ready" : "")));
   register_pod(pod.name);
   return true;
 }
@@ -267,7 +270,7 @@ std::set<std::string> PdRules::fail_over() {
       if (!is_recorded) {
         Line& step =
             record_failure(*live, pod.name, member->id,
-                           fmt::format("the member is unhealthy for longer than {} s", period),
+                           fmt::format("the member has been unhealthy for more than {} s", period),
                            fmt::format("member {}", member->id));
         step.substeps = {"record the member in status.pd.failureMembers, memberDeleted false"};
         step.commands = {pdctl(CommandUse::Watch, "health")};
@@ -281,7 +284,7 @@ std::set<std::string> PdRules::fail_over() {
 
 void PdRules::replace_member(LiveSet& live, LivePod& pod, Failure& failure) {
   Line& step = emit(Action::FailoverReplace, at(live.name, pod.name), "PEER_FAILED",
-                    "the member gets an empty claim and joins anew under the same ordinal",
+                    "the pod is recreated with an empty PVC and rejoins as a new member",
                     fmt::format("member {}", failure.id));
   step.ordinal = pod.ordinal;
   step.substeps = {fmt::format("delete member {}", failure.id),
@@ -289,7 +292,7 @@ void PdRules::replace_member(LiveSet& live, LivePod& pod, Failure& failure) {
   for (const std::string& claim_template : live.spec.claim_templates)
     step.substeps.push_back(fmt::format("delete claim {}", claim_name(claim_template, pod.name)));
   step.substeps.emplace_back("set memberDeleted: true");
-  step.waits = {wait_for(fmt::format("pod {} is there again and its member has joined", pod.name))};
+  step.waits = {wait_for(fmt::format("pod {} is recreated and its member has joined", pod.name))};
   step.commands = {pdctl(CommandUse::Watch, "member"),
                    pdctl(CommandUse::Hand, "member delete id {}", failure.id),
                    kubectl(CommandUse::Hand, "delete pod {}", pod.name)};
@@ -304,13 +307,13 @@ void PdRules::review_spec() {
       std::ranges::find_if(sets(), [](const SetSpec& spec) { return spec.replicas > 0; });
   if (first != sets().end()) {
     journal_.note("N-PD-BOOTSTRAP",
-                  fmt::format("{} forms the cluster alone, told to start by the last of its pods "
-                              "to contact discovery; other PD sets join",
+                  fmt::format("PD set {} bootstraps the cluster once all its pods have contacted "
+                              "discovery; the other PD sets then join",
                               first->get().name));
   }
   if (const SetSpec* spec = desired(kDefaultSet); spec != nullptr && spec->replicas == 0) {
     journal_.warn("W-PD-BOOTSTRAP-EXTRA", spec->statefulset,
-                  "the default PD set has 0 replicas in a new cluster: an extra set forms it");
+                  "the default PD set has 0 replicas, so another set bootstraps the cluster");
   }
 }
 

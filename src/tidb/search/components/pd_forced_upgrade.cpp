@@ -34,16 +34,17 @@ bool PdRules::force_template(const SetSpec& spec, LiveSet& live) {
   // outnumber the others.
   const std::int64_t left = members() - std::ssize(removed);
   if (!removed.empty() && left < majority_of(members()) &&
-      !journal_.reject(at(spec.name, pod_name(spec.statefulset, removed.front())),
-                       {"U-PD-QUORUM",
-                        fmt::format("a forced update deletes no members: {} of {} pods must stay",
-                                    majority_of(members()), members()),
-                        fmt::format("only {} would", left)})) {
+      !journal_.reject(
+          at(spec.name, pod_name(spec.statefulset, removed.front())),
+          {"U-PD-QUORUM",
+           fmt::format("a forced update does not delete members, so {} of {} pods must stay",
+                       majority_of(members()), members()),
+           fmt::format("only {} would", left)})) {
     return false;
   }
 
   Line& step = emit(Action::UpdateTemplate, at(spec.name, live.statefulset), "TEMPLATE_CHANGED",
-                    "forced: PD does not answer, all pods of the set may restart at once",
+                    "PD does not respond, so the update is forced and all pods may restart at once",
                     fmt::format("partition 0 fields {}", join(fields, ",")));
   step.partition = 0;
   step.forced = true;
@@ -53,15 +54,13 @@ bool PdRules::force_template(const SetSpec& spec, LiveSet& live) {
     step.substeps.push_back(
         fmt::format("the same update sets its replicas to {}", target(spec.name)));
   step.changes = template_changes(live.spec, spec, input_.desired.form);
-  step.waits = {wait_for("PD answers again")};
+  step.waits = {wait_for("PD responds again")};
   step.commands = {watch_set(live.statefulset)};
-  journal_.warn(
-      "W-FORCE-UPGRADE", live.statefulset,
-      live.pods.size() == 1
-          ? "the template is changed with partition 0: the only PD pod of the set restarts"
-          : fmt::format("the template is changed with partition 0: all {} PD pods of the set may "
-                        "restart at once",
-                        live.pods.size()));
+  journal_.warn("W-FORCE-UPGRADE", live.statefulset,
+                live.pods.size() == 1
+                    ? "the forced update restarts the only PD pod of the set"
+                    : fmt::format("the forced update may restart all {} PD pods of the set at once",
+                                  live.pods.size()));
 
   live.spec = spec;
   live.current_revision = live.update_revision;
@@ -80,7 +79,7 @@ void PdRules::force_replicas(const SetSpec& spec, LiveSet& live) {
     Line& step = journal_.emit(scale_step(live, ordinal, change));
     step.batch = batch;
     step.reason_code = change > 0 ? "REPLICAS_RAISED" : "REPLICAS_LOWERED";
-    step.reason = "replicas are written with the forced template, past the rules of scaling";
+    step.reason = "the forced update also sets the replicas, without the usual checks";
     step.commands = {watch_pod(step.object)};
     return step;
   };
@@ -103,8 +102,8 @@ void PdRules::force_replicas(const SetSpec& spec, LiveSet& live) {
   }
   if (orphans.empty()) return;
   journal_.warn("W-MEMBER-LEFT", live.statefulset,
-                fmt::format("a forced update deletes no members: {} {} in PD without a pod, {} of "
-                            "{} members run; once PD answers: {}",
+                fmt::format("a forced update does not delete members, so {} {} in PD without a pod "
+                            "and only {} of {} members run. When PD responds, run: {}",
                             join(orphans, ", "), of_count(orphans.size(), "stays", "stay"),
                             live_.healthy_members(), members(), join(commands, "; ")));
 }

@@ -43,7 +43,7 @@ void PdRules::remove_instance(const InstanceRef& instance, Line& step) {
 bool PdRules::restart_instance(const InstanceRef& instance, Line& step) {
   if (members() > 0 && members() < 3) {
     journal_.warn("W-PD-SMALL", "pd",
-                  fmt::format("{} cannot do without one: PD is away while one restarts",
+                  fmt::format("with only {}, PD is unavailable during each restart",
                               counted(members(), "PD member")));
   }
   Member* member = member_of(instance.group, instance.pod);
@@ -63,11 +63,11 @@ std::string PdRules::danger_of_removing(std::int64_t count) const {
   const std::int64_t after = members();
   const std::int64_t before = after + count;
   return fmt::format(
-      "{} PD members leave in one pass, {} -> {}: {} of {} make the majority, and {} would stay if "
-      "all of them went before PD has let go of them; {}",
+      "{} PD members are removed at once ({} -> {}). Until PD has deleted them, its quorum is {} "
+      "of {}, and only {} keep running; {}",
       count, before, after, majority_of(before), before, after,
-      after < 3 ? "what stays survives no loss"
-                : fmt::format("{} of {} are needed then", majority_of(after), after));
+      after < 3 ? "afterwards PD tolerates no failure"
+                : fmt::format("afterwards the quorum is {} of {}", majority_of(after), after));
 }
 
 }  // namespace ballast::tidb

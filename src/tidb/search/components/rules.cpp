@@ -72,14 +72,14 @@ bool ComponentRules::await_healthy(const LiveSet& live, LivePod& pod) {
   if (std::string cause = stuck_because(pod, since, input_.options); !cause.empty()) {
     if (!journal_.block_or_wait(
             at(live.name, pod.name),
-            {"B-UPGRADED-NOT-WELL", "a restarted pod must be well before the next one is touched",
+            {"B-UPGRADED-NOT-WELL", "a restarted pod must be healthy before the rollout continues",
              std::move(cause)}))
       return false;
   } else {
     Line& step = emit(Action::Wait, at(live.name, pod.name), "ROLLING_CONTINUES",
-                      "it was restarted and is not well yet", "ready");
+                      "the pod was restarted and is not healthy yet", "ready");
     step.until_ready = true;
-    step.waits = {wait_for(fmt::format("pod {} is Ready and well", pod.name))};
+    step.waits = {wait_for(fmt::format("pod {} is Ready and healthy", pod.name))};
     step.commands = {watch_pod(pod.name)};
   }
   mark_healthy(pod);
@@ -95,10 +95,12 @@ void ComponentRules::await_min_ready(const LiveSet& live, const LivePod& pod) {
   if (ready_for > required) return;
   Line& step = emit(
       Action::Wait, at(live.name, pod.name), "ROLLING_CONTINUES",
-      fmt::format("it is Ready for {} s, {} s are asked for (annotation)", ready_for, required),
+      fmt::format(
+          "the pod has been Ready for {} s, and the min-ready-seconds annotation requires {} s",
+          ready_for, required),
       "ready");
   step.until_ready = true;
-  step.waits = {wait_for(fmt::format("pod {} is Ready for {} s", pod.name, required),
+  step.waits = {wait_for(fmt::format("pod {} has been Ready for {} s", pod.name, required),
                          fmt::format("{} s", required), fmt::format("{} s", ready_for),
                          required - ready_for)};
   step.commands = {watch_pod(pod.name)};
@@ -140,7 +142,7 @@ bool ComponentRules::is_failover_limit_reached(const SetSpec& spec, const std::s
   });
   journal_.warn(
       "W-FAILOVER-LIMIT", spec.statefulset,
-      fmt::format("failover pods used: {} of {}; {} {} failed, nothing more is replaced by itself",
+      fmt::format("failover has added {} of at most {} pods, so {} {} failed without a replacement",
                   used, spec.max_failover, join(pods, ", "),
                   of_count(pods.size(), "stays", "stay")));
   return true;

@@ -55,8 +55,7 @@ bool StoreRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
   } else if (pod.store_label && store->id != 0 && *pod.store_label != store->id) {
     return journal_.block(
         at(live.name, pod.name),
-        {"B-STORE-UNKNOWN",
-         fmt::format("the pod's store id label must be that of {}", describe(*store)),
+        {"B-STORE-UNKNOWN", fmt::format("the pod's store-id label must name {}", describe(*store)),
          fmt::format("it is {}", *pod.store_label)});
   }
   return true;
@@ -71,16 +70,16 @@ bool StoreRules::remove_without_store(const LiveSet& live, const LivePod& pod) {
     if (is_past_grace(pod.created)) return true;
     Line& step =
         emit(Action::Wait, at(live.name, pod.name), "REPLICAS_LOWERED",
-             "it has no store yet and is younger than 150 s: it may still get one", "ready");
-    step.waits = {wait_for("150 s since its creation have passed", "150", "", kGraceS)};
+             "the pod has no store yet but is less than 150 s old, so it may still register one",
+             "ready");
+    step.waits = {wait_for("the pod is 150 s old", "150", "", kGraceS)};
     step.commands = {watch_pod(pod.name)};
     return true;
   }
   if (is_v16() && is_past_grace(pod.no_store_since)) return true;
   return journal_.block(
       at(live.name, pod.name),
-      {"B-STORE-UNKNOWN", "PD must know a store of the pod, or the pod must not be Ready",
-       "the pod is Ready and PD knows no store of it"});
+      {"B-STORE-UNKNOWN", "a Ready pod must have a store in PD", "PD lists no store for this pod"});
 }
 
 void StoreRules::drain(const Store& store, const LivePod& /*pod*/, Line& step) {
@@ -115,7 +114,7 @@ std::set<std::string> StoreRules::fail_over() {
         continue;
       Line& step = record_failure(
           *live, store.pod, store.id,
-          fmt::format("store {} is Down for longer than {} s", store.id, failover_period_s()),
+          fmt::format("store {} has been Down for more than {} s", store.id, failover_period_s()),
           fmt::format("store {}", store.id));
       step.store = store.id;
       step.substeps = {fmt::format("record the store in status.{}.failureStores of set {}",

@@ -13,7 +13,7 @@ class TidbRules final : public ComponentRules {
   explicit TidbRules(Simulation& simulation) : ComponentRules(simulation, Component::Tidb) {}
 
   bool before_remove(LiveSet& /*live*/, const LivePod& /*pod*/, Line& step) override {
-    step.risks.emplace_back("open connections to it are cut");
+    step.risks.emplace_back("open connections to this pod are closed");
     return true;
   }
 
@@ -34,10 +34,11 @@ class TidbRules final : public ComponentRules {
 
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override {
     if (is_v16() && pod_count() < 2)
-      journal_.warn("W-TIDB-SINGLE", pod.name, "the only TiDB: SQL is away while it restarts");
+      journal_.warn("W-TIDB-SINGLE", pod.name,
+                    "this is the only TiDB pod, so SQL is unavailable while it restarts");
     if (!is_v16() && pod_count() > 1 && pod.healthy)
       step.substeps.emplace_back("ask it to resign DDL ownership, up to 3 tries");
-    step.risks.emplace_back("open connections to it are cut");
+    step.risks.emplace_back("open connections to this pod are closed");
     return ComponentRules::before_restart(spec, live, pod, step);
   }
 
@@ -56,17 +57,15 @@ class TidbRules final : public ComponentRules {
         if (!pod.scheduled) {
           journal_.note(
               "N-NOT-SCHEDULED",
-              fmt::format(
-                  "{} has failed but has no node: one more pod would not help, nothing is added",
-                  pod.name));
+              fmt::format("{} is not scheduled, so failover adds no pod for it", pod.name));
           continue;
         }
         if (is_failover_limit_reached(spec, pod.name)) continue;
         Line& step = record_failure(
             *live, pod.name, 0,
             pod.unhealthy_since
-                ? fmt::format("the member is unhealthy for longer than {} s", period)
-                : "the member is unhealthy, and its record has no time, so it counts at once",
+                ? fmt::format("the member has been unhealthy for more than {} s", period)
+                : "the member is unhealthy and has no transition time, so failover starts at once",
             "-");
         step.substeps = {"record the pod in status.tidb.failureMembers"};
         step.commands = {watch_pod(pod.name)};
@@ -92,8 +91,8 @@ class TidbRules final : public ComponentRules {
     const auto& all = input_.desired.of(component_);
     if (all.size() < 2 || input_.desired.form == Form::Hetero) return;
     journal_.warn("W-MAIN-SERVICE-MIXES", client_service(input_.desired.name, component_),
-                  "the main service still spreads over all TiDB pods: move clients to the services "
-                  "of the sets to isolate them");
+                  "the main Service still selects all TiDB pods. To isolate clients, point them at "
+                  "the Services of the sets");
     const auto type = all.front().service.find("type");
     if (type != all.front().service.end() &&
         (type->second.find("NodePort") != std::string::npos ||
@@ -116,8 +115,7 @@ class TidbRules final : public ComponentRules {
       const LiveSet* live = initial(spec.name);
       if (is_v16() && live != nullptr && spec.version != live->spec.version &&
           smooth_upgrade(live->spec.version, spec.version)) {
-        journal_.note("N-SMOOTH",
-                      "from operator v1.6.6 on, DDL is paused for the length of the TiDB upgrade");
+        journal_.note("N-SMOOTH", "operator v1.6.6 and later pause DDL during the TiDB upgrade");
       }
     }
   }

@@ -36,12 +36,12 @@ bool TikvRules::before_scale_in(const LiveSet& live, std::span<const std::int64_
       return journal_.block(
           at(live.name, pod),
           {"B-TIKV-MAXREPLICAS",
-           fmt::format("every pod of a batch of {} (scaleInParallelism) must pass the guard of {} "
-                       "copies, for their replicas are lowered together",
+           fmt::format("all {} pods of a batch (scaleInParallelism) are removed together, so {} Up "
+                       "stores must remain after it",
                        batch.size(), input_.max_replicas),
            fmt::format(
-               "{} would be emptied and stay as {} without data for ever: {} Up stores are left "
-               "then, and {} could never leave; lower to {} pods, or scaleInParallelism to 1",
+               "{} would be drained and remain as {} without data forever, because with {} Up "
+               "stores {} cannot be removed. Scale in to {} pods, or set scaleInParallelism to 1",
                join(drained, ", "), of_count(drained.size(), "a pod", "pods"), up, pod,
                live.pods.size() - drained.size())});
     }
@@ -62,19 +62,19 @@ bool TikvRules::check_max_replicas(const LiveSet& live, const LivePod& pod) {
     return journal_.reject(
         at(live.name, pod.name),
         {"U-TIKV-MAXREPLICAS",
-         fmt::format("at least {} Up stores must stay for {} copies of each region", replicas,
+         fmt::format("at least {} Up stores must remain, because max-replicas is {}", replicas,
                      replicas),
-         fmt::format("{}: the regions of {} would have nowhere to go, and the wait for Tombstone "
-                     "would never end",
-                     counted(up, "Up store"), pod.name)});
+         fmt::format(
+             "with {}, the Regions of {} have nowhere to go, so its store never becomes Tombstone",
+             counted(up, "Up store"), pod.name)});
   }
   return journal_.block(
       at(live.name, pod.name),
       {"B-TIKV-MAXREPLICAS",
-       fmt::format("more than {} Up stores for {} copies of each region, or a store that is not Up",
-                   replicas, replicas),
-       fmt::format("{}, {} copies wanted; {} could never finish moving its regions: lower "
-                   "max-replicas first or stay at {}",
+       fmt::format("at least {} Up stores must remain, because max-replicas is {}", replicas,
+                   replicas),
+       fmt::format("with {} for {} replicas per Region, the Regions of {} have nowhere to go. "
+                   "Lower max-replicas first, or stay at {} pods",
                    counted(up, "Up store"), replicas, pod.name, live.pods.size())});
 }
 
@@ -138,7 +138,8 @@ bool TikvRules::check_other_stores(const SetSpec& spec, const LivePod& pod) {
   if (down != live_.stores.end() && input_.desired.check_stores_up && uses_partition()) {
     if (!journal_.block_or_wait(
             at(spec.name, pod.name),
-            {"B-STORES-NOT-UP", "every store Up or Tombstone before a restart (annotation)",
+            {"B-STORES-NOT-UP",
+             "the store check annotation requires every store to be Up or Tombstone",
              fmt::format("store {} of {} is {}", down->id, down->pod, name_of(down->state))}))
       return false;
     for (Store& store : live_.stores) {
@@ -160,10 +161,10 @@ bool TikvRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod,
   const std::vector<std::string> added = std::exchange(just_added_, {});
   if (!uses_partition()) {
     journal_.warn("W-SINGLE-TIKV", pod.name,
-                  "the only TiKV: its leaders have nowhere to go, TiKV is away while it restarts");
+                  "this is the only TiKV pod, so the database is unavailable while it restarts");
     step.substeps.push_back(release_pod(live, 0) + ", without eviction");
     step.partition = 0;
-    step.waits.push_back(ready_wait(fmt::format("pod {} is Ready, its store Up", pod.name)));
+    step.waits.push_back(ready_wait(fmt::format("pod {} is Ready and its store is Up", pod.name)));
     return true;
   }
   if (const Store* store = active_store(pod.name)) {
@@ -202,9 +203,9 @@ bool TikvRules::may_remove_instance(const InstanceRef& instance) {
   return journal_.reject(
       at(instance.group.name, instance.pod),
       {"U-TIKV-MAXREPLICAS",
-       fmt::format("more than {} Up stores for {} copies of each region, or a store that is not Up",
-                   replicas, replicas),
-       fmt::format("{}, {} copies wanted; its regions would have nowhere to go",
+       fmt::format("at least {} Up stores must remain, because max-replicas is {}", replicas,
+                   replicas),
+       fmt::format("with {} for {} replicas per Region, its Regions have nowhere to go",
                    counted(up, "Up store"), replicas)});
 }
 
@@ -221,8 +222,8 @@ bool TikvRules::restart_instance(const InstanceRef& instance, Line& step) {
 std::string TikvRules::danger_of_removing(std::int64_t count) const {
   const std::int64_t up = live_.up_stores();
   return fmt::format(
-      "{} stores go offline in one pass, {} Up stores -> {}, with {} copies of each region: up to "
-      "{} copies of a region are on stores that leave at the same time",
+      "{} stores go offline at once ({} -> {} Up stores). Of the {} replicas of a Region, up to {} "
+      "are on these stores",
       count, up + count, up, input_.max_replicas, std::min(count, input_.max_replicas));
 }
 

@@ -29,12 +29,12 @@ void TikvRules::serve_eviction_annotation(const LiveSet& live, LivePod& pod) {
   if (pod.asked_eviction.empty()) {
     if (!contains(live_.asked_evictions, pod.name)) return;
     Line& step = emit(Action::Wait, at(live.name, pod.name), "EVICTION_ASKED",
-                      "its leaders were taken away for an annotation that it has no longer",
+                      "the evict-leader annotation is gone, so the operator ends the eviction",
                       "eviction ends");
     step.store = store->id;
     step.substeps = {"remove the eviction scheduler"};
     step.waits = {
-        wait_for(fmt::format("pod {} is Ready, its eviction scheduler is gone", pod.name))};
+        wait_for(fmt::format("pod {} is Ready and its eviction scheduler is removed", pod.name))};
     step.commands = {pdctl(CommandUse::Watch, "scheduler show")};
     return;
   }
@@ -44,24 +44,24 @@ void TikvRules::serve_eviction_annotation(const LiveSet& live, LivePod& pod) {
   if (!is_stable) {
     journal_.warn(
         "W-EVICT-LEADER", pod.name,
-        fmt::format("its annotation evict-leader: {} is served only once every store is Up",
-                    pod.asked_eviction));
+        fmt::format(
+            "the operator acts on the annotation evict-leader: {} only when every store is Up",
+            pod.asked_eviction));
   } else if (pod.asked_eviction != "delete-pod") {
-    journal_.warn(
-        "W-EVICT-LEADER", pod.name,
-        "its annotation evict-leader: none keeps all leaders away from its store until somebody "
-        "takes it off; a restart of the pod loses it, and the leaders come back");
+    journal_.warn("W-EVICT-LEADER", pod.name,
+                  "the annotation evict-leader: none keeps all leaders off this store until you "
+                  "remove it. A restart of the pod also removes it");
   } else {
-    Line& step =
-        emit(Action::Wait, at(live.name, pod.name), "EVICTION_ASKED",
-             "its annotation evict-leader: delete-pod asks for it; beside whatever else is done",
-             "evicted, deleted, back");
+    Line& step = emit(Action::Wait, at(live.name, pod.name), "EVICTION_ASKED",
+                      "the pod has the annotation evict-leader: delete-pod; this runs concurrently "
+                      "with the other steps",
+                      "evicted, deleted, back");
     step.until_ready = true;
     step.store = store->id;
     step.substeps = {fmt::format("evict leaders of store {} (begun already)", store->id),
                      fmt::format("delete pod {} once it leads no region", pod.name),
                      "remove the eviction scheduler"};
-    step.waits = {wait_for(fmt::format("pod {} is Ready again, its store Up", pod.name))};
+    step.waits = {wait_for(fmt::format("pod {} is Ready again and its store is Up", pod.name))};
     step.commands = {
         pdctl(CommandUse::Watch, "store {}", id_argument(*store)),
         kubectl(CommandUse::Undo, "annotate pod {} tidb.pingcap.com/evict-leader-", pod.name)};
@@ -125,7 +125,7 @@ void TikvRules::evict_and_restart(const SetSpec& spec, const LiveSet& live, cons
   if (!is_v16()) step.substeps.emplace_back("remove the eviction scheduler");
   step.substeps.push_back(release_pod(live, pod.ordinal));
   step.waits.push_back(ready_wait(
-      fmt::format("pod {} is {}, its store Up", pod.name, is_v16() ? "Ready" : "Running")));
+      fmt::format("pod {} is {} and its store is Up", pod.name, is_v16() ? "Ready" : "Running")));
   if (is_v16()) {
     step.substeps.emplace_back("remove the eviction scheduler");
     const std::int64_t leaders =
@@ -151,11 +151,11 @@ void TikvRules::end_eviction(const std::string& set, LivePod& pod) {
   if (is_evicting(pod)) {
     Store& store = *active_store(pod.name);
     Line& step = emit(Action::Wait, at(set, pod.name), "ROLLING_CONTINUES",
-                      "its leaders were taken away for a restart that is done, or no longer needed",
+                      "the leaders were evicted for a restart that is finished or no longer needed",
                       "eviction ends");
     step.store = store.id;
     step.substeps = {"remove the eviction scheduler"};
-    step.waits = {wait_for("its eviction scheduler is gone")};
+    step.waits = {wait_for("its eviction scheduler is removed")};
     step.commands = {pdctl(CommandUse::Watch, "scheduler show")};
     store.leaders_before.reset();
   }
@@ -197,7 +197,7 @@ bool TikvRules::await_leaders(const SetSpec& spec, const LivePod& pod) {
   const std::string observed = store->leaders ? fmt::format("{}", *store->leaders) : "?";
   const std::string required = is_unknown ? "?" : fmt::format("{}", needed);
   Line& step = emit(Action::Wait, at(spec.name, pod.name), "ROLLING_CONTINUES",
-                    "leaders come back to the restarted store before the next pod is touched",
+                    "the leaders must return to the restarted store before the next pod restarts",
                     fmt::format("leaders {}/{}", observed, required));
   const std::string condition =
       is_unknown

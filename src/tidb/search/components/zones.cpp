@@ -61,12 +61,12 @@ std::string slots_advice(const Input& input, const std::map<std::string, std::st
     pods.erase(best);
   }
   return fmt::format(
-      "; better: annotation tikv.tidb.pingcap.com/delete-slots: '[{}]' with replicas {}, which "
-      "leaves {}{}",
+      ". To keep the zones even, set the annotation tikv.tidb.pingcap.com/delete-slots: '[{}]' "
+      "with {} replicas, which leaves {}{}",
       fmt::join(slots, ","), spec->replicas, counts_text(counts),
       input.options.advanced_statefulset()
           ? ""
-          : " (needs the feature AdvancedStatefulSet; without it, a set per zone)");
+          : " (this needs the feature AdvancedStatefulSet; without it, use one set per zone)");
 }
 
 /// Follows the stores per zone through the steps, and reports the first zone that a step empties.
@@ -111,8 +111,8 @@ void warn_emptied_zone(const Input& input, const ZoneFinder& zones, Journal& jou
   if (counts.contains("") || emptied.empty() || left == 0) return;
   journal.warn(
       "W-ZONE-EMPTIED", emptied,
-      fmt::format("after step {} {} is empty: {} copies over {}, a zone loss may take {} of {} "
-                  "copies; {}: {}{}",
+      fmt::format("after step {}, zone {} has no store. With {} replicas in {}, a zone failure can "
+                  "take {} of a Region's {} replicas. Stores in {}: {}{}",
                   emptied_at, emptied, input.max_replicas, counted(left, "zone"),
                   most_per_zone(input.max_replicas, left), input.max_replicas, zones_text(counts),
                   join(history, ", "), slots_advice(input, zone_of, initial, default_removals)));
@@ -131,20 +131,19 @@ void review_tikv_zones(Simulation& simulation) {
   const std::int64_t replicas = input.max_replicas;
   const std::int64_t most = most_per_zone(replicas, std::ssize(counts));
   if (!counts.empty() && replicas - most < replicas / 2 + 1) {
-    journal.warn(
-        "W-ZONE-LOSS", "tikv",
-        fmt::format(
-            "{}, {} copies: one zone holds {}, its loss leaves {} of the {} needed ({}: {})",
-            counted(counts.size(), "zone"), replicas, most, replicas - most, replicas / 2 + 1,
-            zones_text(counts), counts_text(counts)));
+    journal.warn("W-ZONE-LOSS", "tikv",
+                 fmt::format("with {} and {} replicas, one zone holds {} replicas of a Region. Its "
+                             "failure leaves {}, and a majority is {} (stores in {}: {})",
+                             counted(counts.size(), "zone"), replicas, most, replicas - most,
+                             replicas / 2 + 1, zones_text(counts), counts_text(counts)));
   }
   const bool is_pinned =
       std::ranges::any_of(input.desired.of(Component::Tikv),
                           [&](const SetSpec& spec) { return !zones.pinned_to(spec).empty(); });
   if (is_pinned && !zones.location_labels().empty() && zones.label_key().empty()) {
     journal.warn("W-NO-LOCATION-LABEL", "tikv",
-                 fmt::format("sets are pinned to zones, but location-labels ({}) name no zone: PD "
-                             "does not spread copies over zones",
+                 fmt::format("sets are pinned to zones, but location-labels ({}) name no zone, so "
+                             "PD does not spread replicas over zones",
                              join(zones.location_labels(), ",")));
   }
   for (const Machine& node : input.live.nodes) {
@@ -166,8 +165,8 @@ void review_pd_zones(Simulation& simulation) {
   if (all - most >= all / 2 + 1) return;
   simulation.journal.warn(
       "W-PD-ZONE-LOSS", "pd",
-      fmt::format("{} holds {} of {} PD members: its loss leaves {}, {} are needed", zone, most,
-                  all, all - most, all / 2 + 1));
+      fmt::format("zone {} holds {} of {} PD members. Its failure leaves {}, and the quorum is {}",
+                  zone, most, all, all - most, all / 2 + 1));
 }
 
 }  // namespace ballast::tidb

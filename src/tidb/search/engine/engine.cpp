@@ -29,7 +29,7 @@ class MemberManager : public Reconciler {
     journal_ = before.journal;
     simulation_.capacity = before.capacity;
     journal_.block(at(""), {"B-COMPONENT-DOWN",
-                            fmt::format("{} must be available before {} is handled",
+                            fmt::format("{} must be available before the operator reconciles {}",
                                         unavailable->name, row_.name),
                             fmt::format("{} is not available", unavailable->name)});
   }
@@ -40,7 +40,8 @@ class MemberManager : public Reconciler {
       if (!row_.is_optional)
         journal_.assume(
             "A-COMPONENT-NOT-GIVEN",
-            fmt::format("{} is named by neither side: not planned, taken as available", row_.name));
+            fmt::format("{} is available (neither the current nor the desired spec has it)",
+                        row_.name));
     } else if (row_.drains_when_dropped) {
       Scaler scaler(simulation_, rules_);
       for (const LiveSet& set : live_.of(component_)) {
@@ -48,8 +49,8 @@ class MemberManager : public Reconciler {
       }
     } else {
       journal_.warn("W-COMPONENT-DROPPED", std::string(row_.name),
-                    fmt::format("{} is no longer named: its {} {} on as before, the operator "
-                                "neither changes nor removes anything of it",
+                    fmt::format("{} is removed from the spec, but its {} still {}, because the "
+                                "operator does not delete a component. Scale it to 0 first",
                                 row_.name, counted(pod_count(), "pod"),
                                 of_count(pod_count(), "runs", "run")));
     }
@@ -95,7 +96,7 @@ void create_discovery(Simulation& simulation) {
   step.object = simulation.input.desired.name + "-discovery";
   step.bytes = 0;
   step.reason_code = "NEW_CLUSTER";
-  step.reason = "PD pods ask it how to start";
+  step.reason = "PD pods ask the discovery service whether to bootstrap or join";
   step.commands = {{CommandUse::Watch, kubectl(simulation.input, "get deployment " + step.object)}};
   simulation.journal.emit(std::move(step));
 }

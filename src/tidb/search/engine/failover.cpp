@@ -25,8 +25,8 @@ bool Failover::recover() {
     if (cleared == 0) continue;
     const bool has_recovered = remaining.empty() && rules_.are_desired_pods_healthy(spec, *live);
     Line& step = emit(Action::FailoverClear, at(spec.name, live->statefulset), "FAILOVER_ENDED",
-                      has_recovered ? "all wished pods are well again"
-                                    : "their pods are well again or no longer wished",
+                      has_recovered ? "all desired pods are healthy again"
+                                    : "the failed pods are healthy again or no longer desired",
                       fmt::format("records {}", cleared));
     step.count = cleared;
     for (const Failure& failure : live->failures) {

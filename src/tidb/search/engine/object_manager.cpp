@@ -27,20 +27,21 @@ void ObjectManager::create_services() {
       service(Action::CreateService, "", client,
               fmt::format("clients reach {} through it", row_.title));
       service(Action::CreateService, "", peer,
-              fmt::format("headless, gives {} pods their names", row_.title));
+              fmt::format("the headless Service gives the {} pods their DNS names", row_.title));
     } else {
-      service(Action::CreateService, "", peer, "headless, gives the pods their names");
+      service(Action::CreateService, "", peer,
+              "the headless Service gives the pods their DNS names");
     }
     if (row_.services == ServiceLayout::PerSet)
       service(Action::CreateService, "", client,
-              fmt::format("the main service, over all {} pods", row_.title));
+              fmt::format("the main Service selects all {} pods", row_.title));
   }
   if (!has_set_services(sets().size())) return;
   if (before.size() == 1) label_default_set();
   for (const SetSpec& spec : sets()) {
     if (before.size() > 1 && running(spec.name) != nullptr) continue;
     service(Action::CreateService, spec.name, set_service(cluster, spec.name),
-            fmt::format("one service per {} set, besides the main one", row_.title));
+            fmt::format("each {} set gets its own Service", row_.title));
   }
 }
 
@@ -49,8 +50,7 @@ void ObjectManager::label_default_set() {
   if (live == nullptr || live->pods.empty() || desired(kDefaultSet) == nullptr) return;
   Line& step =
       emit(Action::LabelPods, at(live->name, live->statefulset), "NEW_SET",
-           "the service of the default set must tell its pods from those of the new set; patched, "
-           "so nothing restarts",
+           "the Service of the default set selects its pods by this label; the pods do not restart",
            fmt::format("pods {}-{}", live->pods.front().ordinal, live->pods.back().ordinal));
   step.commands = {kubectl(
       CommandUse::Watch,
@@ -88,26 +88,25 @@ void ObjectManager::create_for_set(const SetSpec& spec) {
   if (input_.desired.form == Form::Hetero && spec.name != kDefaultSet) {
     // A separate TidbCluster has its own Services.
     service(Action::CreateService, spec.name, spec.statefulset + "-peer",
-            "headless, gives the pods their names");
+            "the headless Service gives the pods their DNS names");
     if (row_.services != ServiceLayout::Peer)
       service(Action::CreateService, spec.name, spec.statefulset,
               "clients reach its pods through it");
   }
-  Line& step =
-      emit(Action::CreateConfigMap, at(spec.name, spec.config_map),
-           live_.exists ? "NEW_SET" : "NEW_CLUSTER",
-           spec.config_rollout
-               ? "one ConfigMap per set; the real name gets a digest of its content (+digest)"
-               : "one ConfigMap per set");
+  Line& step = emit(Action::CreateConfigMap, at(spec.name, spec.config_map),
+                    live_.exists ? "NEW_SET" : "NEW_CLUSTER",
+                    spec.config_rollout
+                        ? "each set has a ConfigMap; its name ends in a digest of the content"
+                        : "each set has a ConfigMap");
   step.commands = {kubectl(CommandUse::Watch, "get configmap {}", spec.config_map)};
 }
 
 void ObjectManager::delete_for_set(const LiveSet& live) {
   if (has_set_services(input_.live.of(component_).size()))
     service(Action::DeleteService, live.name, set_service(input_.desired.name, live.name),
-            "its set is gone");
+            "its set is deleted");
   emit(Action::DeleteConfigMap, at(live.name, live.spec.config_map), "SET_REMOVED",
-       "its set is gone");
+       "its set is deleted");
 }
 
 void ObjectManager::delete_last_set_service() {
@@ -116,7 +115,7 @@ void ObjectManager::delete_last_set_service() {
     return;
   const std::string& set = sets().front().get().name;
   service(Action::DeleteService, set, set_service(input_.desired.name, set),
-          "one set is left: the main service is enough");
+          "only one set remains, so the main Service is enough");
 }
 
 }  // namespace ballast::tidb

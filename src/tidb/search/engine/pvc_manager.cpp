@@ -21,13 +21,14 @@ bool PvcManager::delete_leftovers(const SetSpec& spec, Line& step) {
       return journal_.block(
           at(spec.name, step.object),
           {"B-STALE-CLAIM",
-           fmt::format("no claim {} without the deferred-deletion mark may be left", name),
-           fmt::format("claim {} exists and is not marked", name)});
+           fmt::format("the leftover PVC {} must be deleted or marked for deferred deletion", name),
+           fmt::format("PVC {} exists and is not marked", name)});
     } else {
-      journal_.warn("W-CLAIM-REUSED", name,
-                    row_.membership == Membership::PdMember
-                        ? "is left over and reused; a PD that finds old member data may not join"
-                        : "is left over and reused");
+      journal_.warn(
+          "W-CLAIM-REUSED", name,
+          row_.membership == Membership::PdMember
+              ? "the new pod reuses this leftover PVC, and PD may fail to join with old member data"
+              : "the new pod reuses this leftover PVC");
     }
   }
   return true;
@@ -39,8 +40,8 @@ void PvcManager::warn_reused(const SetSpec& spec, const std::vector<std::int64_t
       const std::string name = claim_name(claim_template, pod_name(spec.statefulset, ordinal));
       if (std::ranges::find(live_.claims, name, &Claim::name) == live_.claims.end()) continue;
       journal_.warn("W-CLAIM-REUSED", name,
-                    "exists already, from a set of the same name; a TiKV that starts on the data "
-                    "of a Tombstone store refuses to run");
+                    "the new pod reuses this PVC of an earlier set. A pod cannot start on the data "
+                    "of a Tombstone store");
     }
   }
 }
@@ -71,7 +72,7 @@ bool PvcManager::is_class_changed(const SetSpec& spec, const LiveSet& live) cons
 
 void PvcManager::expand() {
   constexpr std::string_view kWorkaround =
-      "; the other way: a new set with the wished storage, then drain the old one";
+      ". Instead, add a set with the desired storage and scale the old one to 0";
   const auto shown = [](const std::string& name) { return name.empty() ? "(default)" : name; };
   for (const SetSpec& spec : sets()) {
     LiveSet* live = running(spec.name);
@@ -79,7 +80,7 @@ void PvcManager::expand() {
     if (is_class_changed(spec, *live) && !input_.desired.replace_volumes) {
       journal_.warn(
           "W-CLASS-IGNORED", live->statefulset,
-          fmt::format("storageClassName {} -> {} of an existing set is ignored{}",
+          fmt::format("the operator ignores the change of storageClassName from {} to {}{}",
                       shown(live->spec.storage_class), shown(spec.storage_class), kWorkaround));
     }
     const std::optional<std::int64_t> bytes = live->spec.storage_bytes;
@@ -91,13 +92,14 @@ void PvcManager::expand() {
     });
     if (spec.storage_bytes < bytes) {
       journal_.warn("W-STORAGE-SHRINK", live->statefulset,
-                    fmt::format("storage {} is refused by the operator, nothing changes{}", change,
-                                kWorkaround));
+                    fmt::format("volumes cannot shrink, so the operator ignores the change {}{}",
+                                change, kWorkaround));
     } else if (is_local) {
       journal_.warn("W-STORAGE-IGNORED", live->statefulset,
-                    fmt::format("storage {}: local volumes cannot grow{}", change, kWorkaround));
+                    fmt::format("local volumes cannot grow, so the change {} has no effect{}",
+                                change, kWorkaround));
     } else {
-      journal_.assume("A-EXPANSION", fmt::format("StorageClass {} is taken as allowing expansion",
+      journal_.assume("A-EXPANSION", fmt::format("StorageClass {} allows volume expansion",
                                                  shown(spec.storage_class)));
       expand_set(spec, *live, change);
     }
@@ -115,7 +117,7 @@ void PvcManager::expand_set(const SetSpec& spec, LiveSet& live, const std::strin
     if (!is_last && known != live_.claims.end() && known->request_bytes >= spec.storage_bytes)
       continue;
     Line& step = emit(Action::ExpandVolume, at(spec.name, name), "STORAGE_RAISED",
-                      "the claim is enlarged in place, lowest ordinal first", change);
+                      "the PVC is expanded in place, lowest ordinal first", change);
     step.ordinal = pod.ordinal;
     step.changes = {{name + ".spec.resources.requests.storage",
                      kube::format_bytes(*live.spec.storage_bytes), size}};

@@ -43,11 +43,12 @@ class ComponentReview : public ComponentView {
       if (unused.empty()) continue;
       journal_.warn(
           "W-SLOT-UNUSED", spec.statefulset,
-          fmt::format("no pod leaves for delete-slot{} {}: {}; pods that come later pass over {}",
-                      of_count(unused.size(), "", "s"), fmt::join(unused, ", "),
-                      pods.empty() ? "the set has no pods"
-                                   : "its highest pod is " + pod_name(spec.statefulset, highest),
-                      of_count(unused.size(), "it", "them")));
+          fmt::format(
+              "no pod is removed for delete slot{} {}, because {}. A later scale-out skips {}",
+              of_count(unused.size(), "", "s"), fmt::join(unused, ", "),
+              pods.empty() ? "the set has no pods"
+                           : "its highest pod is " + pod_name(spec.statefulset, highest),
+              of_count(unused.size(), "it", "them")));
     }
   }
 
@@ -57,18 +58,19 @@ class ComponentReview : public ComponentView {
       if (live == nullptr) continue;
       if (spec.name != kDefaultSet && live_.exists && target(spec.name) == 0) {
         journal_.warn("W-SET-EMPTY", spec.statefulset,
-                      fmt::format("{} stays as an empty set; its entry can be deleted", spec.name));
+                      fmt::format("{} remains as an empty set, which you can delete from the spec",
+                                  spec.name));
       }
       if (spec.name == kDefaultSet && spec.replicas == 0 && sets().size() > 1) {
         journal_.note(
             "N-DEFAULT-ZERO",
-            fmt::format("{}: the default set cannot be removed, only set to 0", row_.name));
+            fmt::format("{}: the default set can be scaled to 0, but not removed", row_.name));
       }
       if (!is_v16() && spec.storage_bytes && live->spec.storage_bytes &&
           spec.storage_bytes != live->spec.storage_bytes) {
         journal_.warn("W-STORAGE-IGNORED", live->statefulset,
-                      "storage of an existing set cannot change; the other way: a new set with the "
-                      "wished storage, then drain the old one");
+                      "storage of an existing set cannot change. Instead, add a set with the "
+                      "desired storage and scale the old one to 0");
       }
     }
     for (const std::string& set : removed_sets()) check_rename(*initial(set));
@@ -105,18 +107,17 @@ class ComponentReview : public ComponentView {
  private:
   void check_rename(const LiveSet& old) const {
     if (old.name == old.statefulset) {
-      journal_.warn("W-DEFAULT-RENAMED", old.statefulset,
-                    "the name style of the default set differs from the running one: a new "
-                    "StatefulSet, and a drain of the old one");
+      journal_.warn(
+          "W-DEFAULT-RENAMED", old.statefulset,
+          "the default set gets another StatefulSet name, so a new StatefulSet replaces this one");
     }
     for (const SetSpec& spec : sets()) {
       if (initial(spec.name) == nullptr && spec.replicas == old.spec.replicas &&
           spec.storage_bytes == old.spec.storage_bytes && restart_fields(old.spec, spec).empty()) {
-        journal_.warn(
-            "W-RENAME", spec.statefulset,
-            fmt::format(
-                "{} and {} differ in name only: data is moved by draining, a set cannot be renamed",
-                old.name, spec.name));
+        journal_.warn("W-RENAME", spec.statefulset,
+                      fmt::format("{} and {} differ only in name. A set cannot be renamed, so all "
+                                  "its pods are replaced",
+                                  old.name, spec.name));
       }
     }
   }
@@ -136,12 +137,12 @@ class ComponentReview : public ComponentView {
     if (before == 0) return;
     journal_.warn(
         "W-OUTDATED-NOT-READY", pod.name,
-        fmt::format("it is not well on the old template{}, and {} of {} that {} a pod away {} "
-                    "before its own restart; deleting the pod by hand, once the partition is at {} "
-                    "or lower, brings it to the new template",
-                    pod.waiting_reason.empty() ? "" : fmt::format(" ({})", pod.waiting_reason),
-                    counted(before, "step"), row_.name, of_count(before, "takes", "take"),
-                    of_count(before, "comes", "come"), pod.ordinal));
+        fmt::format(
+            "this outdated pod is unhealthy{}, and {} of {} that {} another pod down {} before its "
+            "restart. When the partition is {} or lower, you can delete the pod to update it",
+            pod.waiting_reason.empty() ? "" : fmt::format(" ({})", pod.waiting_reason),
+            counted(before, "step"), row_.name, of_count(before, "takes", "take"),
+            of_count(before, "comes", "come"), pod.ordinal));
   }
 
   void check_marked_pvcs() const {
@@ -155,10 +156,11 @@ class ComponentReview : public ComponentView {
         claims.push_back(claim_name(claim_template, step.object));
     }
     if (claims.empty()) return;
-    journal_.warn("W-CLAIM-LEFT", std::string(row_.name),
-                  fmt::format("claims stay, marked, and their volumes with them: local disk is not "
-                              "free for others: {}",
-                              join(claims, ", ")));
+    journal_.warn(
+        "W-CLAIM-LEFT", std::string(row_.name),
+        fmt::format(
+            "these PVCs are marked for deletion but kept, so their disk space stays in use: {}",
+            join(claims, ", ")));
   }
 
   /// A pod whose PVC is missing starts without its data.
@@ -177,7 +179,7 @@ class ComponentReview : public ComponentView {
         journal_.warn(
             "W-CLAIM-MISSING", claim_name(claim_template, pod.name),
             fmt::format(
-                "{} has lost its claim: it is made again with an empty one{}", pod.name,
+                "{} has lost its PVC and is recreated with an empty one{}", pod.name,
                 holds_address
                     ? fmt::format(", and cannot join while store {} has its address", store->id)
                     : ""));
@@ -191,19 +193,16 @@ class ComponentReview : public ComponentView {
     for (const LiveSet& set : live_.of(component_)) {
       for (const Failure& failure : set.failures) {
         if (row_.is_store() && failure.store_deleted) {
-          journal_.note(
-              "N-AUTO-RECOVERY",
-              fmt::format("{}: its store was deleted and its claims removed", failure.pod));
+          journal_.note("N-AUTO-RECOVERY",
+                        fmt::format("{}: its store and its PVCs were deleted", failure.pod));
         } else if (row_.is_store() || !failure.member_deleted) {
-          journal_.note(
-              "N-AUTO-RECOVERY",
-              fmt::format("auto-failure-recovery is on: {} {}, and 10 minutes later its {} is "
-                          "deleted and its claims removed, where it has not come back",
-                          failure.pod,
-                          failure.host_down
-                              ? "(its node is down) is deleted by force"
-                              : "is deleted by force where its node is found to be down",
-                          row_.is_store() ? "store" : "member"));
+          journal_.note("N-AUTO-RECOVERY",
+                        fmt::format("auto-failure-recovery is on: {} {}. If it has not recovered "
+                                    "10 minutes later, its {} and its PVCs are deleted",
+                                    failure.pod,
+                                    failure.host_down ? "is force-deleted, because its node is down"
+                                                      : "is force-deleted if its node is down",
+                                    row_.is_store() ? "store" : "member"));
         }
       }
     }
@@ -232,34 +231,33 @@ class ComponentReview : public ComponentView {
     if (row_.is_store()) {
       journal_.warn(
           "W-FAILOVER-PODS-KEPT", spec.statefulset,
-          fmt::format("{} {} after the failed stores are back{}", join(extra, ", "),
+          fmt::format("{} {} after the failed stores recover{}", join(extra, ", "),
                       of_count(extra.size(), "stays", "stay"),
-                      is_v16() ? ", unless recoverFailover or failover.recoverByUID says otherwise"
-                               : ": the status is edited by hand"));
+                      is_v16() ? ", unless you set recoverFailover or failover.recoverByUID"
+                               : ", until you remove the records from the status"));
       if (is_v16()) later(pods + " Ready and Up, and recoverFailover is true", removal);
     } else {
       later(pods + " Ready and healthy", removal);
     }
     if (!is_v16() && row_.membership != Membership::None) {
-      later(fmt::format("one more peer of {} fails", spec.name),
-            "one more pod is added: this profile has no limit, failover can breed failover");
+      later(fmt::format("another pod of {} fails", spec.name),
+            "another pod is added, because operator v1.0 does not limit failover");
     }
   }
 
   void advise_on_unscheduled(const SetSpec& spec, const std::string& pod) const {
     const std::string recovery =
-        !row_.is_store() ? "the failed pods well again"
+        !row_.is_store() ? "repair the failed pods"
         : spec.recover_failover
-            ? "the failed stores Up again"
-            : fmt::format("the failed stores Up again and {}.recoverFailover=true", row_.name);
-    later(
-        fmt::format("the failover pod {} stays without a node", pod),
-        fmt::format("one of these helps: one more node; {}, which drops their records; the failed "
-                    "pod deleted and made again on another node (the pod alone{})",
-                    recovery,
-                    row_.is_store()
-                        ? ": with its claim its data would go, and its old store keeps the address"
-                        : ""));
+            ? "repair the failed stores"
+            : fmt::format("repair the failed stores and set {}.recoverFailover=true", row_.name);
+    later(fmt::format("the failover pod {} stays unscheduled", pod),
+          fmt::format("add a node; or {}, which clears their failure records; or delete the failed "
+                      "pod so that it starts on another node (keep its PVC{})",
+                      recovery,
+                      row_.is_store()
+                          ? ", because it holds the data and the old store keeps its address"
+                          : ""));
   }
 };
 
@@ -275,13 +273,13 @@ void note_ordering(Journal& journal) {
   }
   if (std::ranges::any_of(changed_sets, [](const auto& sets) { return sets.size() > 1; })) {
     journal.note("N-SET-ORDER",
-                 "the operator promises no order between sets; the order printed is the planner's, "
-                 "and --stages writes files that enforce it");
+                 "the operator does not guarantee this order between sets. Use --stages to write "
+                 "files that enforce it");
   }
   if (scaled.size() > 1)
     journal.note("N-OVERLAP",
-                 "the plan is serial; in reality scaling of a later component may overlap with "
-                 "that of an earlier one");
+                 "the steps are listed one after another, but the operator may scale several "
+                 "components at the same time");
 }
 
 void copy_remarks(const Input& input, Journal& journal) {
@@ -310,23 +308,24 @@ void review_input(Simulation& simulation) {
   copy_remarks(input, journal);
   const bool ignores_slots = desired.slots_given && !input.options.advanced_statefulset();
   if (ignores_slots)
-    journal.warn("W-SLOTS-IGNORED", desired.name,
-                 "delete-slots need the feature AdvancedStatefulSet (--features): ignored");
+    journal.warn(
+        "W-SLOTS-IGNORED", desired.name,
+        "delete-slots is ignored without the feature AdvancedStatefulSet (see --features)");
   for (const Component c : kAllComponents) {
     const ComponentReview review(simulation, c);
     if (!ignores_slots) review.check_slots();
     if (review.has_extra_sets() && desired.form != Form::Hetero)
       journal.note("N-PROPOSAL",
-                   "no released v1 operator has several sets of one component: real rules of one "
-                   "set, applied to sets as proposed");
+                   "no released v1 operator accepts several sets per component. The plan applies "
+                   "its rules to each proposed set");
   }
   if (desired.paused)
     journal.warn("W-PAUSED", desired.name,
-                 "the cluster is paused; the plan is made as if it were not");
+                 "the cluster is paused. The plan shows what happens when it is resumed");
   if (desired.form == Form::Hetero)
     journal.note("N-HETERO",
-                 "the operator reconciles each TidbCluster on its own: one pod at a time over all "
-                 "sets is not kept by it");
+                 "the operator reconciles each TidbCluster independently, so pods of different "
+                 "TidbClusters may be down at the same time");
   if (input.options.names.config_map == ConfigMapName::Short)
     journal.warn("W-CM-SHORT", desired.name,
                  "short ConfigMap names clash between clusters of one namespace");

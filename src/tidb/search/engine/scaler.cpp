@@ -15,7 +15,7 @@ constexpr std::int64_t kUnlimited = std::numeric_limits<std::int32_t>::max();
 /// Completes "every pod is ...".
 std::string_view healthy_text(const ComponentRow& row) {
   if (row.membership == Membership::PdMember) return "a healthy member";
-  return row.is_store() ? "Ready and its store Up" : "Ready and healthy";
+  return row.is_store() ? "Ready and its store is Up" : "Ready and healthy";
 }
 
 }  // namespace
@@ -87,9 +87,9 @@ bool Scaler::create_set(const SetSpec& spec) {
                     resumes        ? "RESUMED"
                     : live_.exists ? "NEW_SET"
                                    : "NEW_CLUSTER",
-                    resumes ? "resumed: its pods start again on their volumes"
-                    : ramps ? "created empty, pods are added one by one"
-                            : "all pods start together, as the operator creates a set",
+                    resumes ? "the component is resumed, so its pods start on their old volumes"
+                    : ramps ? "the set is created empty, and pods are added one at a time"
+                            : "all pods of a new set start at once",
                     fmt::format("replicas {}", pods.size()));
   step.count = std::ssize(pods);
   if (!resumes) {
@@ -135,8 +135,8 @@ bool Scaler::remove_sets() {
     if (live.pods.empty()) continue;
     journal_.warn(
         "W-REMOVE-UNDRAINED", live.statefulset,
-        fmt::format("{} still has {}: better lower it to 0 first and remove the entry afterwards",
-                    set, counted(live.pods.size(), "pod")));
+        fmt::format("{} still has {}. Scale it to 0 first, and remove it in a second edit", set,
+                    counted(live.pods.size(), "pod")));
     if (!scale_in(set)) return false;
   }
   ObjectManager objects(simulation_, rules_);
@@ -144,7 +144,7 @@ bool Scaler::remove_sets() {
     const LiveSet& live = *running(set);
     assert(live.pods.empty());
     emit(Action::DeleteStatefulSet, at(set, live.statefulset), "SET_REMOVED",
-         fmt::format("{} is no longer wished and has no pods", set))
+         fmt::format("{} is no longer in the spec and has no pods", set))
         .commands = {watch_set(live.statefulset)};
     objects.delete_for_set(live);
     erase_set(live);
@@ -163,9 +163,9 @@ bool Scaler::scale_out(const SetSpec& spec) {
   if (is_v16() && !live.pods.empty() && (is_changed || live.gives_old_template())) {
     journal_.warn("W-SCALE-OLD-TEMPLATE", spec.statefulset,
                   is_changed ? "new pods start on the old template and are restarted afterwards; "
-                               "apply the upgrade first, then raise replicas"
-                             : "a roll-out goes on: new pods start on the old template and are "
-                               "restarted afterwards; let it end first, then raise replicas");
+                               "upgrade first, then scale out"
+                             : "during a rollout, new pods start on the old template and are "
+                               "restarted afterwards; scale out when the rollout has finished");
   }
   const auto size = static_cast<std::size_t>(parallelism(spec.name, Action::ScaleOut));
   for (std::size_t i = 0; i < added.size(); ++i) {
@@ -208,8 +208,8 @@ void Scaler::explain_scale_out(const SetSpec& spec, const LiveSet& live, Line& s
   const std::int64_t record = std::ranges::find(all, step.ordinal) - all.begin() - spec.replicas;
   if (record < 0) {
     step.reason_code = initial(spec.name) == nullptr ? "NEW_SET" : "REPLICAS_RAISED";
-    step.reason = fmt::format("{} is raised to {}; lowest ordinal first, {}", spec.name, all.size(),
-                              pace(spec.name, Action::ScaleOut));
+    step.reason = fmt::format("set {} scales out to {} replicas, lowest ordinal first, {}",
+                              spec.name, all.size(), pace(spec.name, Action::ScaleOut));
     return;
   }
   step.reason_code = "FAILOVER_RECORDED";
@@ -243,12 +243,13 @@ bool Scaler::scale_in_pod(LiveSet& live, std::int64_t ordinal) {
     const bool has_recovered = before != nullptr && !before->failures.empty() &&
                                live.failures.empty() && before->spec.replicas == spec->replicas;
     step.reason_code = has_recovered ? "FAILOVER_ENDED" : "REPLICAS_LOWERED";
-    step.reason = fmt::format("{} is lowered to {}; {}highest ordinal first, {}", live.name,
-                              target(live.name), spec->slots.empty() ? "" : "slots left out, ",
-                              pace(live.name, Action::ScaleIn));
+    step.reason =
+        fmt::format("set {} scales in to {} replicas, {}highest ordinal first, {}", live.name,
+                    target(live.name), spec->slots.empty() ? "" : "without the delete slots, ",
+                    pace(live.name, Action::ScaleIn));
   } else {
     step.reason_code = "SET_REMOVED";
-    step.reason = fmt::format("{} is no longer wished: drained first", live.name);
+    step.reason = fmt::format("{} is no longer in the spec, so it is scaled to 0", live.name);
   }
   step.commands = {watch_pod(step.object)};
   if (!rules_.before_remove(live, *live.pod(ordinal), step)) return false;

@@ -45,8 +45,8 @@ void Suspender::suspend_all() {
   }
   if (names.empty()) return;
   journal.warn("W-SUSPEND", simulation_.input.desired.name,
-               fmt::format("{} {} suspended: all of their pods are deleted, the service is down "
-                           "from step {} on until it is resumed; claims and volumes stay",
+               fmt::format("{} {} suspended. The pods are deleted, so the service is unavailable "
+                           "from step {} until you resume it. The PVCs are kept",
                            join(names, ", "), of_count(names.size(), "is", "are"), first));
 }
 
@@ -62,22 +62,22 @@ void Suspender::suspend(const ComponentRow& row) {
       return step.component == row.component && step.set == spec.name;
     });
     if (!has_steps && is_changing(phase)) {
-      Line& wait = journal.emit(
-          make_step(Action::Wait, target, "SUSPENDED",
-                    fmt::format("it is in phase {}: it is suspended once that has ended", phase),
-                    "phase Normal"));
+      Line& wait = journal.emit(make_step(
+          Action::Wait, target, "SUSPENDED",
+          fmt::format("the component is in phase {}, and it is suspended when that ends", phase),
+          "phase Normal"));
       wait.waits = {wait_for(fmt::format("{} is in phase Normal", row.name), "Normal", phase)};
     }
     Line& step = journal.emit(
         make_step(Action::DeleteStatefulSet, target, "SUSPENDED",
-                  "suspended: its pods are deleted with it, its claims and volumes stay"));
+                  "suspension deletes the StatefulSet and its pods, and keeps the PVCs"));
     step.count = std::ssize(live->pods);
     step.waits = {wait_for(fmt::format("{} and all of its pods are gone", step.object))};
     step.commands = {
         {CommandUse::Watch, kubectl(simulation_.input, "get statefulset " + step.object)}};
     if (control.has_changes(spec))
       journal.warn("W-SUSPEND-WITH-CHANGES", live->statefulset,
-                   "other changes of it are wished as well: they are there when it is resumed");
+                   "the other changes to this set take effect when it is resumed");
     control.erase_set(*live);
   }
 }

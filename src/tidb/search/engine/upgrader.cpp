@@ -40,10 +40,9 @@ bool Upgrader::upgrade() {
     if (!needs_upgrade(spec)) continue;
     if (!busy.empty()) {
       // Only the upgrade waits. The rest of the component is still reconciled.
-      journal_.block(
-          at(spec.name),
-          {"B-GATE", fmt::format("{} must be done with scaling and upgrading first", busy),
-           "it is not"});
+      journal_.block(at(spec.name),
+                     {"B-GATE", fmt::format("{} must finish scaling and upgrading first", busy),
+                      fmt::format("{} is still busy", busy)});
     } else if (!roll_out(spec, *running(spec.name))) {
       return false;
     }
@@ -81,11 +80,10 @@ void Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
   step.changes = config_changes(live.spec, spec, input_.desired.form);
   step.commands = {kubectl(CommandUse::Watch, "get configmap {}", spec.config_map)};
   if (!row_.reloads_config)
-    journal_.note(
-        "N-CONFIG-NEEDS-RESTART",
-        fmt::format(
-            "{}: the new content is read when a pod restarts, and no pod is restarted for it",
-            spec.config_map));
+    journal_.note("N-CONFIG-NEEDS-RESTART",
+                  fmt::format("{}: the new configuration takes effect when a pod restarts, and the "
+                              "operator restarts none for it",
+                              spec.config_map));
   live.spec.config = spec.config;
 }
 
@@ -100,11 +98,12 @@ bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
       manual || !rules_.uses_partition() ? 0 : held + std::ssize(spec.slots);
   const bool restarts_now = !live.pods.empty() && live.pods.back().ordinal >= partition;
 
-  Line& step = emit(Action::UpdateTemplate, at(spec.name, live.statefulset), "TEMPLATE_CHANGED",
-                    manual         ? "pods are not restarted; delete them by hand"
-                    : restarts_now ? "the partition holds nothing back: pods restart at once"
-                                   : "the partition holds all pods back, so nothing restarts yet",
-                    fmt::format("partition {} fields {}", partition, join(fields, ",")));
+  Line& step =
+      emit(Action::UpdateTemplate, at(spec.name, live.statefulset), "TEMPLATE_CHANGED",
+           manual         ? "the pods restart only when you delete them"
+           : restarts_now ? "no partition holds the pods back, so Kubernetes starts to restart them"
+                          : "the partition holds all pods back, so nothing restarts yet",
+           fmt::format("partition {} fields {}", partition, join(fields, ",")));
   step.partition = partition;
   if (contains(fields, "config"))
     step.substeps.push_back(fmt::format("write ConfigMap {} (+digest)", spec.config_map));
@@ -128,7 +127,7 @@ bool Upgrader::roll_out(const SetSpec& spec, LiveSet& live) {
   if (is_v16() && !live.rolling()) return rules_.end_rollout(live, live.pods, false);
   if (is_manual(spec, live)) {
     journal_.warn("W-ONDELETE", live.statefulset,
-                  "updateStrategy OnDelete: pods are not restarted; delete them by hand");
+                  "updateStrategy OnDelete: the pods restart only when you delete them");
     return true;
   }
   // A rollback to the current revision ends with the last outdated pod. The operator does not check
@@ -163,7 +162,7 @@ bool Upgrader::restart(const SetSpec& spec, LiveSet& live, LivePod& pod) {
   Line step =
       make_step(Action::RestartPod, at(spec.name, pod.name),
                 before != nullptr && before->rolling() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
-                "still on the old template; highest ordinal first, one pod at a time",
+                "the pod runs the old template; pods restart one at a time, highest ordinal first",
                 row_.has_partition ? fmt::format("partition {}", pod.ordinal) : "-");
   step.ordinal = pod.ordinal;
   step.partition = pod.ordinal;

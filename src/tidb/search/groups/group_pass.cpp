@@ -137,12 +137,13 @@ bool GroupUpdater::wait_until_available() {
     if (!pod.ready || !pod.ready_since || instance.marked) continue;
     const std::int64_t ready_for = input_.options.now - *pod.ready_since;
     if (ready_for >= required) continue;
-    Line& step = emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
-                      fmt::format("it is Ready for {} s; nothing is done to the group before {} s",
-                                  ready_for, required),
-                      "ready");
+    Line& step =
+        emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
+             fmt::format("the instance has been Ready for {} s, and the operator waits for {} s",
+                         ready_for, required),
+             "ready");
     step.until_ready = true;
-    step.waits = {wait_for(fmt::format("{} is Ready for {} s", pod.name, required),
+    step.waits = {wait_for(fmt::format("{} has been Ready for {} s", pod.name, required),
                            fmt::format("{} s", required), fmt::format("{} s", ready_for),
                            required - ready_for)};
   }
@@ -168,14 +169,16 @@ bool GroupUpdater::wait_for_broken(std::size_t first) {
           {"B-UPGRADED-NOT-WELL",
            counts.outdated == 0
                ? "every instance must be Ready before the group is done"
-               : fmt::format("more than {} instances must be available before one is taken away",
-                             counts.minimum()),
+               : fmt::format(
+                     "more than {} instances must be available before the next one restarts",
+                     counts.minimum()),
            cause});
     }
-    Line& step = emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
-                      cause.empty() ? "it is not Ready yet, and nothing is taken away meanwhile"
-                                    : fmt::format("taken as passing by itself: {}", cause),
-                      "ready");
+    Line& step =
+        emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
+             cause.empty() ? "the operator waits for this instance before it stops another one"
+                           : fmt::format("assumed to clear by itself: {}", cause),
+             "ready");
     step.until_ready = true;
     step.waits = {wait_for(fmt::format("{} is Ready", pod.name))};
     step.commands = {watch(pod.name)};
@@ -197,7 +200,7 @@ bool GroupUpdater::finish(std::size_t first) {
   group_.done = true;
   if (group_.desired == nullptr)
     emit(Action::DeleteStatefulSet, on(group_.live->statefulset), "SET_REMOVED",
-         "the group is no longer wished and has no instances; its services go with it");
+         "the group is no longer desired and has no instances; its Services are deleted too");
   return true;
 }
 

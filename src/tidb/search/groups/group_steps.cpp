@@ -50,14 +50,14 @@ void GroupUpdater::create() {
   if (row_.group_has_client_service)
     emit(Action::CreateService, on(spec.statefulset), code, "clients reach the group through it");
   emit(Action::CreateService, on(spec.statefulset + "-peer"), code,
-       "headless, gives the instances their names");
+       "the headless Service gives the instances their DNS names");
   emit(Action::CreateConfigMap, on(spec.statefulset), code,
-       "one per instance, from the group's config");
+       "each instance gets a ConfigMap with the group's config");
   const bool bootstraps =
       row_.membership == Membership::PdMember && !spec.bootstrapped && !input_.live.exists;
   Line& step = emit(Action::CreateStatefulSet, on(spec.statefulset), code,
-                    bootstraps ? "starts a new PD cluster with its replicas as initial number"
-                               : "instances are created and join",
+                    bootstraps ? "the instances bootstrap a new PD cluster"
+                               : "the instances are created and join the cluster",
                     fmt::format("replicas {}", spec.replicas));
   step.count = spec.replicas;
   for (const Capacity::Placed& pod : group_.placed)
@@ -75,7 +75,7 @@ void GroupUpdater::create() {
 
 void GroupUpdater::update_template() {
   Line& step = emit(Action::UpdateTemplate, on(group_.spec().statefulset), "TEMPLATE_CHANGED",
-                    "a new revision of the group; instances follow one by one",
+                    "the group gets a new revision, and its instances are updated one at a time",
                     fmt::format("fields {}", join(group_.fields, ",")));
   step.changes = template_changes(group_.live->spec, group_.spec(), Form::Groups);
   step.commands = {kubectl(CommandUse::Watch, "get {}group {}", row_.name, group_.spec().name)};
@@ -112,15 +112,16 @@ void GroupUpdater::expand() {
   const std::string change =
       fmt::format("{}->{}", kube::format_bytes(*before), kube::format_bytes(*after));
   if (after < before) {
-    return journal_.warn("W-STORAGE-SHRINK", group_.spec().statefulset,
-                         fmt::format("storage {} is refused, nothing changes; the other way: a new "
-                                     "group with the wished storage, then drain the old one",
-                                     change));
+    return journal_.warn(
+        "W-STORAGE-SHRINK", group_.spec().statefulset,
+        fmt::format("volumes cannot shrink, so the change {} has no effect. Instead, add a group "
+                    "with the desired storage and scale the old one to 0",
+                    change));
   }
   for (const Instance& instance : group_.instances) {
     const std::string claim = claim_name("data", instance.pod.name);
     Line& step = emit(Action::ExpandVolume, on(claim), "STORAGE_RAISED",
-                      "the claim is enlarged in place, where its StorageClass allows it", change);
+                      "the PVC is expanded in place if its StorageClass allows it", change);
     step.changes = {{claim + ".spec.resources.requests.storage", kube::format_bytes(*before),
                      kube::format_bytes(*after)}};
     if (!claim.ends_with('?')) step.commands = {kubectl(CommandUse::Watch, "get pvc {}", claim)};
@@ -136,7 +137,7 @@ bool GroupUpdater::add() {
     leaving->pod.updated = leaving->fresh = true;
     Line& step =
         emit(Action::ScaleOut, on(leaving->pod.name), "REPLICAS_RAISED",
-             "its store has not left yet: the removal is taken back", "offline taken back");
+             "the store is still Offline, so its removal is cancelled", "offline taken back");
     step.replicas_before = step.replicas_after = count;
     step.substeps = {"set spec.offline: false on the instance"};
     step.commands = {watch(step.object)};
@@ -148,11 +149,12 @@ bool GroupUpdater::add() {
   const bool surges = counts.outdated > 0 && counts.actual() >= group_.target();
   Instance& instance = group_.instances.emplace_back(new_instance());
   instance.fresh = true;
-  Line& step =
-      emit(Action::ScaleOut, on(instance.pod.name), surges ? "TEMPLATE_CHANGED" : "REPLICAS_RAISED",
-           surges ? "the surge of the roll-out: one more instance until it is done"
-                  : "one instance more, on the newest template; all new ones are created at once",
-           fmt::format("replicas {}->{}", count, count + 1));
+  Line& step = emit(
+      Action::ScaleOut, on(instance.pod.name), surges ? "TEMPLATE_CHANGED" : "REPLICAS_RAISED",
+      surges
+          ? "the rollout adds a new instance before it removes an old one"
+          : "the group scales out; all new instances are created at once from the newest template",
+      fmt::format("replicas {}->{}", count, count + 1));
   step.replicas_before = count;
   step.replicas_after = count + 1;
   if (instance.topology) {
@@ -174,7 +176,7 @@ bool GroupUpdater::mark(std::size_t index) {
   Line& step =
       emit(Action::MarkInstance, on(instance.pod.name),
            group_.live->replicas <= group_.target() ? "TEMPLATE_CHANGED" : "REPLICAS_LOWERED",
-           "one too many and outdated: marked now, deleted when the roll-out is done");
+           "this outdated instance is surplus, and it is deleted when the rollout has finished");
   step.substeps = {"annotate the instance with core.pingcap.com/defer-delete"};
   step.commands = {watch(step.object)};
   return true;
@@ -187,15 +189,16 @@ bool GroupUpdater::remove(std::size_t index) {
   if (!rules_.may_remove_instance(ref)) return false;
   const std::int64_t count = group_.existing();
   const bool was_surge = instance.marked && group_.live->replicas <= group_.target();
-  Line& step = emit(Action::ScaleIn, on(instance.pod.name),
-                    group_.desired == nullptr ? "SET_REMOVED"
-                    : was_surge               ? "TEMPLATE_CHANGED"
-                                              : "REPLICAS_LOWERED",
-                    instance.marked    ? "marked before; the roll-out is done"
-                    : instance.offline ? "its store is offline already"
-                                       : "weakest instance first: fullest topology, not leader, "
-                                         "not running, not Ready; all that leave go at once",
-                    fmt::format("replicas {}->{}", count, count - 1));
+  Line& step =
+      emit(Action::ScaleIn, on(instance.pod.name),
+           group_.desired == nullptr ? "SET_REMOVED"
+           : was_surge               ? "TEMPLATE_CHANGED"
+                                     : "REPLICAS_LOWERED",
+           instance.marked    ? "the instance was marked for deletion, and the rollout has finished"
+           : instance.offline ? "its store is already Offline"
+                              : "the group scales in at once. The operator prefers the fullest "
+                                "topology, then followers, then unhealthy instances",
+           fmt::format("replicas {}->{}", count, count - 1));
   step.replicas_before = count;
   step.replicas_after = count - 1;
   rules_.remove_instance(ref, step);
@@ -209,10 +212,11 @@ bool GroupUpdater::remove(std::size_t index) {
 
 bool GroupUpdater::update(bool broken) {
   Instance& instance = group_.instances[weakest_of(false, false)];
-  Line step = make_step(Action::RestartPod, on(instance.pod.name),
-                        group_.fields.empty() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
-                        broken ? "outdated and not running: updated at once"
-                               : "outdated; updated in place, those that are not well first");
+  Line step =
+      make_step(Action::RestartPod, on(instance.pod.name),
+                group_.fields.empty() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
+                broken ? "the instance is outdated and not running, so it is updated at once"
+                       : "the instance is outdated; unhealthy instances are updated first");
   if (!rules_.restart_instance(refer_to(instance), step)) return false;
   step.waits.push_back(ready_wait("the instance is Ready"));
   step.commands.push_back(watch(step.object));

@@ -35,9 +35,9 @@ class GroupPlanner {
  private:
   void review_input() {
     const ClusterSpec& desired = input_.desired;
-    journal_.note("N-PARALLEL",
-                  "groups of one component proceed at the same time, and in a group the operator "
-                  "does at once all that leaves enough instances available (steps of one phase)");
+    journal_.note(
+        "N-PARALLEL",
+        "groups are reconciled concurrently, and the steps of one phase run at the same time");
     for (const Remark& remark : desired.remarks)
       journal_.warn(remark.code, remark.subject, remark.text);
     if (desired.of(Component::Pd).size() > 1 && !input_.options.features.contains("MultiPDGroup")) {
@@ -46,7 +46,7 @@ class GroupPlanner {
     }
     if (desired.paused)
       journal_.warn("W-PAUSED", desired.name,
-                    "the cluster is paused; the plan is made as if it were not");
+                    "the cluster is paused. The plan shows what happens when it is resumed");
     warn_not_planned(input_, journal_.outcome);
     const auto is_down = [](const Store& store) {
       return !store.tiflash &&
@@ -55,8 +55,7 @@ class GroupPlanner {
     if (!std::ranges::all_of(input_.live.members, &Member::healthy) ||
         std::ranges::any_of(input_.live.stores, is_down)) {
       journal_.note("N-NO-FAILOVER",
-                    "operator v2 has no failover: what has failed is not replaced by adding a "
-                    "peer, and failure records do not count");
+                    "operator v2 has no failover, so it adds no instance for a failed one");
     }
     add_assumptions(input_, journal_.outcome);
   }
@@ -126,7 +125,7 @@ class GroupPlanner {
             {"B-GATE",
              fmt::format("{}/{} must be at {} or newer first", name_of(c), other.desired->name,
                          group.desired->version),
-             fmt::format("it {} at {}", other.gated ? "stays" : "is wished", reached.version)});
+             fmt::format("it {} at {}", other.gated ? "stays" : "is specified", reached.version)});
         group.gated = group.done = true;
         return;
       }

@@ -36,12 +36,11 @@ Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
   const std::int64_t total = total_replicas(input.desired.of(spec.component)) - spec.replicas + n;
   if (spec.component == Component::Pd) return {Loss::Redundancy, pd_tolerance(total)};
   if (spec.component == Component::Tikv && total < input.max_replicas) {
-    return {Loss::Redundancy, fmt::format("{} for {} copies of each region: the copies that "
-                                          "are wanted find no place",
+    return {Loss::Redundancy, fmt::format("{} cannot hold {} replicas of each Region",
                                           counted(total, "store"), input.max_replicas)};
   }
-  if (total == 1) return {Loss::Redundancy, "1 pod: its loss stops the service"};
-  return {Loss::Wish, counted(spec.replicas - n, "pod") + " fewer than wished"};
+  if (total == 1) return {Loss::Redundancy, "with 1 pod, any failure stops the service"};
+  return {Loss::Wish, counted(spec.replicas - n, "pod") + " fewer than desired"};
 }
 
 void fewer_pods(Candidates& into, const Input& input, const SetSpec& spec) {
@@ -97,7 +96,7 @@ void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
   if (!set.empty())
     set.push_back(set_key(input.desired, spec.component, spec.name, "replicas") + "=0");
   Remedy& remedy = into.add(
-      fmt::format("a new set {} with the wished resources and {}, {} at 0", beside.name,
+      fmt::format("a new set {} with the desired resources and {}, {} at 0", beside.name,
                   counted(beside.replicas, "replica"), spec.name),
       {Loss::Effort, spec.component == Component::Tikv ? "all data of the set is copied"
                                                        : "every pod of the set is replaced"},
@@ -127,8 +126,8 @@ void smaller_requests(Candidates& into, const Input& input, const SetSpec& spec)
                                : input.desired.form == Form::Values ? "resources.requests"
                                                                     : "requests";
   const std::string key = set_key(input.desired, spec.component, spec.name, requests);
-  into.add(fmt::format("requests that fit the smallest node, {}", smallest->name),
-           {Loss::Wish, "pods with less than wished"},
+  into.add(fmt::format("lower the requests to fit the smallest node, {}", smallest->name),
+           {Loss::Wish, "the pods get fewer resources than desired"},
            {fmt::format("{}.cpu={}", key, kube::format_cpu(cpu)),
             fmt::format("{}.memory={}", key, kube::format_bytes(memory))},
            {}, [c = spec.component, set = spec.name, cpu, memory](Input& tried) {
@@ -213,7 +212,7 @@ void uncordoned(Candidates& into, const Input& input) {
   std::vector<std::string> commands;
   commands.reserve(cordoned.size());
   for (const std::string& name : cordoned) commands.push_back("kubectl uncordon " + name);
-  into.add(fmt::format("uncordon {}, where the work on {} is over", join(cordoned, ", "),
+  into.add(fmt::format("uncordon {}, if the maintenance of {} has finished", join(cordoned, ", "),
                        of_count(cordoned.size(), "it", "them")),
            {Loss::Effort, ""}, {}, std::move(commands), apply(cordoned));
 }

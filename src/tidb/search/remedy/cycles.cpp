@@ -23,11 +23,11 @@ std::vector<std::string> scale_in_of_store(const Input& input, const Line& block
   });
   if (down != input.live.stores.end() && failover_waits(input)) {
     return {removal, stores, fmt::format("a failover pod for {}", down->pod),
-            fmt::format("{}/{} at its wished number", name_of(Component::Tikv), block.set)};
+            fmt::format("{}/{} at its desired replica count", name_of(Component::Tikv), block.set)};
   }
   return {removal, stores, "one more TiKV pod",
-          fmt::format("{}/{} at its wished number, which is lower", name_of(Component::Tikv),
-                      block.set)};
+          fmt::format("{}/{} at its desired replica count, which is lower",
+                      name_of(Component::Tikv), block.set)};
 }
 
 std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
@@ -38,8 +38,8 @@ std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
       std::ranges::any_of(input.live.members, [](const Member& m) { return !m.healthy; });
   if (!leaves || !sick || !failover_waits(input)) return {};
   return {fmt::format("scale-in of {}", block.object), "a majority of healthy members",
-          "the sick members replaced by failover",
-          fmt::format("{}/{} at its wished number", name_of(Component::Pd), block.set)};
+          "the unhealthy members replaced by failover",
+          fmt::format("{}/{} at its desired replica count", name_of(Component::Pd), block.set)};
 }
 
 /// A failover pod that finds no node is wanted until the failed pod is well, which is restarted
@@ -56,10 +56,10 @@ std::vector<std::string> failover_pod_without_node(const Input& input, const Lin
   for (const Failure& failure : live->failures) {
     const auto failed = std::ranges::find(live->pods, failure.pod, &LivePod::name);
     if (failed == live->pods.end() || failed->updated) continue;
-    return {fmt::format("restart of {}", failed->name), fmt::format("{} well", block.object),
-            fmt::format("a node for {}, or its end", block.object),
+    return {fmt::format("restart of {}", failed->name), fmt::format("{} healthy", block.object),
+            fmt::format("a node for {}, or its removal", block.object),
             fmt::format("the failure record of {} dropped", failed->name),
-            fmt::format("{} well", failed->name)};
+            fmt::format("{} healthy", failed->name)};
   }
   return {};
 }
@@ -72,16 +72,16 @@ std::vector<std::string> cycle_of(const Input& input, const Line& block) {
     return scale_in_of_store(input, block);
   if (code == "U-PD-QUORUM") return quorum_cycle(input, block);
   if (code == "B-PD-NO-QUORUM" && failover_waits(input)) {
-    return {"a majority of healthy members", "the sick members replaced by failover"};
+    return {"a majority of healthy members", "the unhealthy members replaced by failover"};
   }
   if (code == "B-STALE-CLAIM") {
     // Only the scale-in of a pod marks its claims.
-    return {fmt::format("scale-out to {}", block.object), "its left-over claim deleted",
-            "the claim marked for deletion", fmt::format("a scale-in of {}", block.object)};
+    return {fmt::format("scale-out to {}", block.object), "its leftover PVC deleted",
+            "the PVC marked for deletion", fmt::format("a scale-in of {}", block.object)};
   }
   if (auto circle = failover_pod_without_node(input, block); !circle.empty()) return circle;
   if (code == "B-UPGRADED-NOT-WELL" && input.options.profile == Profile::V10) {
-    return {"every further restart", fmt::format("{} well", block.object),
+    return {"every further restart", fmt::format("{} healthy", block.object),
             fmt::format("{} replaced by failover", block.object), "the end of the upgrade"};
   }
   return {};

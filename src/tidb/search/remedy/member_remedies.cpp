@@ -16,13 +16,13 @@ constexpr std::string_view kForce = "tidb.pingcap.com/force-upgrade=true";
 void quorum(Candidates& into, const Input& input, const Line& block) {
   const std::vector<std::string> sick = sick_members(input);
   if (!sick.empty()) {
-    into.add(fmt::format("the same edit after {} {} repaired or replaced", join(sick, ", "),
+    into.add(fmt::format("apply the same edit after {} {} repaired or replaced", join(sick, ", "),
                          of_count(sick.size(), "is", "are")),
              {}, {}, {}, heal_members);
-    add_slots(into, input, block, sick, "take out the sick members");
+    add_slots(into, input, block, sick, "remove the unhealthy members instead");
   }
   if (input.options.profile == Profile::V2) {
-    into.add(fmt::format("the PD groups one after the other: {} first, the others in a later edit",
+    into.add(fmt::format("change one PD group at a time: {} first, and the others in later edits",
                          block.set),
              {Loss::Effort, "two edits"}, {}, {}, [set = block.set](Input& changed) {
                for (SetSpec& other : changed.desired.of(Component::Pd)) {
@@ -53,17 +53,15 @@ void no_quorum(Candidates& into, const Input& input) {
              {Loss::None, ""}, {}, {}, heal_members);
   };
   const auto force = [&] {
-    into.add(
-        "where the template is the cause: the corrected template with the force-upgrade "
-        "annotation",
-        {Loss::Service, "all PD pods of the set may restart at once"}, {},
-        {annotate(input, std::string(kForce))},
-        [](Input& changed) { changed.desired.force_upgrade = true; });
+    into.add("if the template is the cause, correct it and set the force-upgrade annotation",
+             {Loss::Service, "all PD pods of the set may restart at once"}, {},
+             {annotate(input, std::string(kForce))},
+             [](Input& changed) { changed.desired.force_upgrade = true; });
   };
   bring_back();
   if (template_helps) force();
-  into.add("where their data is lost: rebuild PD with pd-recover",
-           {Loss::Service, "PD is away meanwhile, and its settings are made anew"}, {}, {},
+  into.add("if their data is lost, rebuild PD with pd-recover",
+           {Loss::Service, "PD is unavailable meanwhile, and its settings are reset"}, {}, {},
            heal_members);
 }
 
@@ -76,8 +74,8 @@ void in_use(Candidates& into, const Input& input, const Line& block) {
       if (set.replicas > 0) keys.push_back(set_key(input.desired, c, set.name, "replicas") + "=0");
     }
   }
-  into.add("two edits: the other components to 0 first, then PD",
-           {Loss::Data, "the cluster ends, and what TiKV holds with it"}, std::move(keys), {},
+  into.add("scale the other components to 0 first, and PD in a second edit",
+           {Loss::Data, "the cluster and all its data are lost"}, std::move(keys), {},
            [pd = component_of(block)](Input& changed) {
              for (SetSpec& set : changed.desired.of(pd)) {
                const LiveSet* live = changed.live.find(pd, set.name);
@@ -91,8 +89,8 @@ void in_use(Candidates& into, const Input& input, const Line& block) {
 }
 
 void check(Candidates& into, const Input& input) {
-  into.add("take the check annotation off",
-           {Loss::Redundancy, "PD restarts a member with none to spare"}, {},
+  into.add("remove the check annotation",
+           {Loss::Redundancy, "PD tolerates no further failure during a restart"}, {},
            {annotate(input, "tidb.pingcap.com/pd-check-quorum-before-upgrade-")},
            [](Input& changed) { changed.desired.check_pd_quorum = false; });
   into.add("repair the member", {}, {}, {}, heal_members);
@@ -108,8 +106,8 @@ void member_remedies(Candidates& into, const Input& input, const Line& block) {
   if (code == "B-PD-UNHEALTHY") into.add("repair the named member first", {}, {}, {}, heal_members);
   if (code == "B-PD-CHECK") check(into, input);
   if (code == "B-NOT-SYNCED") {
-    into.add("give fresh data of PD with --pd; else wait until the operator has synced", {}, {}, {},
-             [](Input& changed) {
+    into.add("pass current pd-ctl output with --pd, or wait until the operator has synced", {}, {},
+             {}, [](Input& changed) {
                changed.live.synced = {};
                changed.live.optional_synced = {};
              });

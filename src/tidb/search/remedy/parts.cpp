@@ -101,7 +101,7 @@ void add_slots(Candidates& into, const Input& input, const Line& block,
   }
   std::ranges::sort(named);
   add_slots_of(into, input, block, named, why,
-               {Loss::Effort, "the pods named leave in place of the highest ordinals"});
+               {Loss::Effort, "these pods are removed instead of the highest ordinals"});
 }
 
 void add_slots_of(Candidates& into, const Input& input, const Line& block,
@@ -126,8 +126,8 @@ void add_slots_of(Candidates& into, const Input& input, const Line& block,
 
 std::string pd_tolerance(std::int64_t members) {
   const std::int64_t lost = (members - 1) / 2;
-  return lost <= 0 ? counted(members, "member") + ": no loss can be survived"
-                   : fmt::format("{} members: the loss of {} can be survived", members, lost);
+  return lost <= 0 ? counted(members, "member") + ": PD tolerates no failure"
+                   : fmt::format("{} members: PD tolerates the loss of {}", members, lost);
 }
 
 namespace {
@@ -157,7 +157,7 @@ void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
   if (by_copies) replicas = std::max(wished + 1, replicas - (up - input.max_replicas));
   if (replicas == 0) return;  // nothing is no way out
   into.add("stay at " + counted(replicas, "replica"),
-           {Loss::Wish, "the wished number is not reached"},
+           {Loss::Wish, "the desired replica count is not reached"},
            {fmt::format("{}={}", set_key(input.desired, c, block.set, "replicas"), replicas)}, {},
            [c, set = block.set, replicas](Input& tried) {
              if (SetSpec* changed = wished_set(tried, c, set)) changed->replicas = replicas;

@@ -73,7 +73,7 @@ void without_node(Candidates& into, const Input& input, const Line& block) {
   const Component c = component_of(block);
   const SetSpec* spec = input.desired.find(c, block.set);
   const LiveSet* live = input.live.find(c, block.set);
-  into.add(fmt::format("one more node that takes {} ({} cpu, {} memory)", block.object,
+  into.add(fmt::format("add a node that fits {} ({} cpu, {} memory)", block.object,
                        kube::format_cpu(spec->placement.cpu_milli),
                        kube::format_bytes(spec->placement.memory_bytes)),
            {Loss::Effort, "a machine"}, {}, {},
@@ -82,8 +82,8 @@ void without_node(Candidates& into, const Input& input, const Line& block) {
            });
   if (!row_of(c).is_store() || live == nullptr || live->failures.empty() || spec->recover_failover)
     return;
-  into.add("the failed stores repaired, and their records dropped, so that the failover pod goes",
-           {Loss::Effort, "the operator drops them once all wished pods are well"},
+  into.add("repair the failed stores and set recoverFailover, so that the failover pod is removed",
+           {Loss::Effort, "the operator removes it only when all desired pods are healthy"},
            {set_key(input.desired, c, block.set, "recoverFailover") + "=true"}, {},
            [c, set = block.set](Input& changed) {
              LiveSet* repaired = changed.live.find(c, set);
@@ -103,8 +103,8 @@ void not_well(Candidates& into, const Input& input, const Line& block) {
   if (!pod->scheduled) without_node(into, input, block);
   const auto fields = now == nullptr ? std::vector<std::string>{} : restart_fields(*now, *spec);
   if (now != nullptr && !fields.empty()) {
-    into.add(fmt::format("the old value of what changed last ({})", join(fields, ", ")),
-             {Loss::Wish, "the change is taken back"}, old_values(input, *now, *spec), {},
+    into.add(fmt::format("revert the last change ({})", join(fields, ", ")),
+             {Loss::Wish, "the change is not applied"}, old_values(input, *now, *spec), {},
              [c, old = *now](Input& changed) {
                if (SetSpec* set = wished_set(changed, c, old.name)) {
                  const std::int64_t replicas = set->replicas;
@@ -115,7 +115,7 @@ void not_well(Candidates& into, const Input& input, const Line& block) {
   }
   // Any other template makes the stuck pod an outdated one, which is restarted in its turn.
   if (pod->scheduled) {
-    into.add("a template that works: the pod is then an outdated one, and is restarted in its turn",
+    into.add("correct the template, so that the operator restarts the pod again",
              {Loss::Effort, "the cause must be found"}, {}, {},
              [c, set = block.set](Input& changed) {
                if (SetSpec* wished = wished_set(changed, c, set))
@@ -124,8 +124,8 @@ void not_well(Candidates& into, const Input& input, const Line& block) {
   }
   // The same template again: only where it is not the template that keeps the pod down.
   if (pod->waiting_reason.empty() && pod->scheduled) {
-    into.add("where the template is right: delete the pod, it is made again",
-             {Loss::Service, fmt::format("{} is away meanwhile, as it is now", block.object)}, {},
+    into.add("if the template is correct, delete the pod so that it is recreated",
+             {Loss::Service, fmt::format("{} stays unavailable meanwhile", block.object)}, {},
              {kubectl(input, "delete pod " + block.object)},
              [c, set = block.set, name = block.object](Input& changed) {
                make_well(changed, c, set, name);
@@ -137,7 +137,7 @@ void data_sub_dir(Candidates& into, const Input& input, const Line& block) {
   const Component c = component_of(block);
   const LiveSet* live = input.live.find(c, block.set);
   const std::string old = live == nullptr ? "" : live->spec.data_sub_dir;
-  into.add("dataSubDir as it was", {Loss::Wish, "the folder stays"},
+  into.add("revert dataSubDir", {Loss::Wish, "the data directory does not change"},
            {fmt::format("{}={}", set_key(input.desired, c, block.set, "dataSubDir"),
                         old.empty() ? "null" : old)},
            {}, [c, set = block.set, old](Input& changed) {
@@ -160,7 +160,7 @@ void version_gate(Candidates& into, const Input& input, const Line& block) {
                                    held->version));
     }
   }
-  into.add("the same version for the components before it",
+  into.add("upgrade the earlier components to the same version",
            {Loss::Effort, "they are upgraded, too"}, std::move(keys), {},
            [before = held->component, version = held->version](Input& changed) {
              for (const Component c : kAllComponents) {
@@ -171,15 +171,15 @@ void version_gate(Candidates& into, const Input& input, const Line& block) {
                }
              }
            });
-  into.add("Cluster spec.upgradePolicy: NoConstraints, which drops the order",
-           {Loss::Service, "versions run together that may not fit"}, {}, {},
+  into.add("set the Cluster's spec.upgradePolicy to NoConstraints, which disables the order",
+           {Loss::Service, "incompatible versions may run together"}, {}, {},
            [](Input& changed) { changed.desired.no_constraints = true; });
 }
 
 void in_the_way(Candidates& into, const Input& input, const Line& block) {
   if (block.code == "B-GATE" && input.options.profile == Profile::V2)
     return version_gate(into, input, block);
-  into.add("wait until the component that is in the way is done, or repair it", {}, {}, {},
+  into.add("wait until the earlier component has finished, or repair it", {}, {}, {},
            [blocked = component_of(block)](Input& changed) {
              heal_members(changed);
              changed.live.other_phases.clear();

@@ -33,10 +33,10 @@ void more_stores(Candidates& into, const Input& input, const Line& block) {
       tried.desired.of(Component::Tikv).push_back(beside);
     };
     if (n < live->replicas && !gets_through(input, apply)) continue;
-    into.add(fmt::format("more stores first: a set {} with {} beside it", beside.name,
+    into.add(fmt::format("add stores first: a set {} with {} beside it", beside.name,
                          counted(n, "replica")),
-             {Loss::Effort, "a set more, with its volumes"}, set_first_extra(input, beside), {},
-             apply);
+             {Loss::Effort, "an additional set and its volumes"}, set_first_extra(input, beside),
+             {}, apply);
     return;
   }
 }
@@ -47,9 +47,10 @@ void fewer_copies(Candidates& into, const Input& input) {
     const auto apply = [copies](Input& tried) { tried.max_replicas = copies; };
     if (!gets_through(input, apply)) continue;
     const std::int64_t lost = (copies - 1) / 2;
-    into.add(fmt::format("fewer copies of each region, max-replicas {}", copies),
-             {Loss::Redundancy, fmt::format("{} copies: the loss of {} can be survived", copies,
-                                            lost == 0 ? "no store" : counted(lost, "store"))},
+    into.add(fmt::format("lower max-replicas to {}", copies),
+             {Loss::Redundancy,
+              fmt::format("with {} replicas, a Region tolerates {}", copies,
+                          lost == 0 ? "no store failure" : counted(lost, "store failure"))},
              {}, {pdctl(input, fmt::format("config set max-replicas {}", copies))}, apply);
     return;
   }
@@ -60,7 +61,7 @@ void max_replicas(Candidates& into, const Input& input, const Line& block) {
   for (const Store& store : input.live.stores) {
     if (store.state != StoreState::Up && !store.tiflash) sick.push_back(store.pod);
   }
-  add_slots(into, input, block, sick, "take out the pods whose stores are not Up");
+  add_slots(into, input, block, sick, "remove the pods whose stores are not Up instead");
   more_stores(into, input, block);
   add_old_replicas(into, input, block);
   fewer_copies(into, input);
@@ -92,8 +93,8 @@ void pass_over_claims(Candidates& into, const Input& input, const Line& block) {
     slots.push_back(split->second);
     std::ranges::sort(slots);
   }
-  add_slots_of(into, input, block, slots, "pass over the claim, another pod comes in its place",
-               {Loss::Effort, "the claim and its volume stay"});
+  add_slots_of(into, input, block, slots, "skip the ordinal of the PVC",
+               {Loss::Effort, "the PVC and its volume stay"});
 }
 
 /// The pods that are to come as a set of their own, whose names no claim has.
@@ -110,9 +111,9 @@ void set_for_new_pods(Candidates& into, const Input& input, const Line& block) {
   std::vector<std::string> set = set_first_extra(input, beside);
   if (!set.empty())
     set.push_back(fmt::format("{}={}", set_key(input.desired, c, block.set, "replicas"), stay));
-  into.add(fmt::format("the new pods as a set of their own, {} with {}; {} stays at {}",
+  into.add(fmt::format("add the new pods as a separate set, {} with {}; {} stays at {}",
                        beside.name, counted(beside.replicas, "replica"), block.set, stay),
-           {Loss::Effort, "a set more; the claim and its volume stay"}, std::move(set), {},
+           {Loss::Effort, "an additional set; the PVC and its volume stay"}, std::move(set), {},
            [c, name = block.set, stay, beside](Input& tried) {
              if (SetSpec* old = wished_set(tried, c, name)) old->replicas = stay;
              tried.desired.of(c).push_back(beside);
@@ -145,9 +146,9 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
   // What may be the data of a store is never given away.
   if (holds_a_store) return;
   into.add(
-      "PD knows no store there any more: delete the left-over claim after making sure that its "
-      "data is not needed, or mark it with tidb.pingcap.com/pvc-defer-deleting",
-      {Loss::Data, "what the claim holds is lost"}, {}, std::move(commands),
+      "PD lists no store for the pod: check that the data is not needed, then delete the leftover "
+      "PVC or mark it with tidb.pingcap.com/pvc-defer-deleting",
+      {Loss::Data, "the data on the PVC is lost"}, {}, std::move(commands),
       [claims](Input& changed) {
         std::erase_if(changed.live.claims,
                       [&](const Claim& claim) { return contains(claims, claim.name); });
@@ -166,8 +167,7 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
   const LivePod* pod = pod_of(copy);
   const std::uint64_t id = pod == nullptr ? 0 : pod->store_label.value_or(0);
   into.add(
-      "wait until the pod is known not to have a store: not Ready, or its no-active-store "
-      "annotation, for 150 s",
+      "wait until the pod has been unready, or has had the no-active-store annotation, for 150 s",
       {}, {}, {}, [pod_of](Input& changed) {
         LivePod* known = pod_of(changed);
         if (known != nullptr) known->no_store_since = changed.options.now - 1000;
@@ -182,7 +182,7 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
   if (id != 0 && input.live.stores_known && !is_its_own) return;
   into.add(id == 0 ? "find the store of the pod by its address, and delete it by hand"
                    : "delete the store by hand",
-           {Loss::Redundancy, "its regions have one copy fewer until they are copied anew"}, {},
+           {Loss::Redundancy, "its Regions lack one replica until PD restores it"}, {},
            {pdctl(input, id == 0 ? "store" : fmt::format("store delete {}", id))},
            [c, name = block.object, id](Input& changed) {
              std::erase_if(changed.live.stores, [&](const Store& s) { return s.pod == name; });
@@ -193,9 +193,9 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
 }
 
 void stores_not_up(Candidates& into, const Input& input) {
-  into.add("take the check annotation off",
+  into.add("remove the check annotation",
            {Loss::Redundancy,
-            "pods restart while a store is away: two copies of some regions are down at once"},
+            "pods restart while a store is down, so some Regions lose two replicas at once"},
            {}, {annotate(input, "tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade-")},
            [](Input& changed) { changed.desired.check_stores_up = false; });
   into.add("repair the store", {}, {}, {}, [](Input& changed) {

@@ -36,7 +36,7 @@ bool Journal::block_or_wait(Target target, Violation violation) {
   if (!input_->options.assume_healthy) return block(std::move(target), std::move(violation));
   Line& step = emit(make_step(
       Action::Wait, std::move(target), "ROLLING_CONTINUES",
-      fmt::format("taken as passing by itself ({}): {}", violation.code, violation.observed),
+      fmt::format("assumed to clear by itself ({}): {}", violation.code, violation.observed),
       "ready"));
   step.until_ready = true;
   step.waits = {wait_for(violation.required, violation.required, violation.observed)};
@@ -54,7 +54,7 @@ bool Journal::reject(Target target, Violation violation) {
 
 void Journal::defer(Target target, const std::string& code) {
   Line step = make_step(Action::Deferred, std::move(target), "",
-                        fmt::format("not handled while {} is blocked", code), code);
+                        fmt::format("not reconciled until the block {} is resolved", code), code);
   step.code = code;
   outcome.steps.push_back(std::move(step));
 }

@@ -29,8 +29,8 @@ bool StatefulSetControl::check_template(const SetSpec& spec, const LiveSet& live
   const std::vector<std::string> fields = changed_fields(spec.name);
   if (contains(fields, "dataSubDir") &&
       !journal_.reject(at(spec.name, live.pods.empty() ? "-" : live.pods.back().name),
-                       {"U-DATA-SUBDIR", "dataSubDir must stay as it is",
-                        "it changes, and the pods would start on an empty directory"})) {
+                       {"U-DATA-SUBDIR", "dataSubDir must not change",
+                        "the pods would start on an empty directory"})) {
     return false;
   }
 
