@@ -75,7 +75,8 @@ ballast_bundle(ganeti_search ballast_ganeti_capacity ballast_ganeti_room ballast
 ballast_library(ganeti_explain ganeti/report/explain ballast_ganeti_loading ballast_ganeti_room ballast_ganeti_planning ballast_ganeti_bound)
 ballast_library(ganeti_doctor ganeti/report/doctor ballast_ganeti_explain)
 ballast_bundle(ganeti_report ballast_ganeti_doctor)
-ballast_bundle(ganeti ballast_ganeti_search ballast_ganeti_report ballast_ganeti_backend)  # all that a program needs to embed them
+ballast_library(ganeti_embedding ganeti/embedding ballast_ganeti_planning ballast_ganeti_loading ballast_ganeti_text ballast_cli)
+ballast_bundle(ganeti ballast_ganeti_embedding ballast_ganeti_search ballast_ganeti_report ballast_ganeti_backend)  # all that a program needs to embed them
 # What the Ganeti tools share: words and tables, options, sources of snapshots, delivery of plans.
 ballast_library(ganeti_tables ganeti/cli/tables ballast_ganeti_balance ballast_cli)
 ballast_library(ganeti_options ganeti/cli/options ballast_ganeti_loading ballast_ganeti_tables ballast_ganeti_rules_file ballast_ganeti_transport)
@@ -107,6 +108,7 @@ ballast_library(fdb_plan fdb/search/plan ballast_fdb_warn ballast_fdb_remedy bal
 ballast_library(fdb_ask fdb/search/ask ballast_fdb_simulate ballast_fdb_moments)
 ballast_bundle(fdb_search ballast_fdb_plan ballast_fdb_ask)
 ballast_library(fdb_cli fdb/cli ballast_fdb_search ballast_fdb_backend ballast_operators_cli)
+ballast_bundle(fdb ballast_fdb_cli)
 
 ballast_library(tidb_table tidb/components ballast_core)
 ballast_library(tidb_model tidb/model ballast_tidb_table ballast_kube)
@@ -124,6 +126,7 @@ ballast_library(tidb_answer tidb/search/answer ballast_tidb_remedy)
 ballast_library(tidb_replay tidb/search/replay ballast_tidb_basis)
 ballast_bundle(tidb_search ballast_tidb_answer ballast_tidb_replay)
 ballast_library(tidb_cli tidb/cli ballast_tidb_search ballast_tidb_backend ballast_operators_cli)
+ballast_bundle(tidb ballast_tidb_cli)
 
 # The kubectl plugin reads a live cluster and runs the planner for its kind.
 ballast_library(kubectl kubectl ballast_fdb_cli ballast_tidb_cli CLI11::CLI11)

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""embed.py BUILD_DIR: installs into an empty folder, builds examples/embed against that alone, and runs it: it must find hbal's steps."""
+"""embed.py BUILD_DIR: installs into an empty folder, builds examples/embed against that alone, and compares its plans with the tools'."""
+import json
 import pathlib
 import re
 import subprocess
@@ -9,6 +10,11 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SNAPSHOT = ROOT / "data/ganeti/office.data"
+EDITS = {"fdb": (ROOT / "data/fdb/density/cluster.yaml", "processCounts.storage=9"), "tidb": (ROOT / "data/tidb/examples/04-current.yaml", "tikv.replicas=7")}
+
+
+def actions(plan):
+    return [(step["action"], step["subject"]["name"]) for step in plan["steps"]]
 
 
 def run(*command):
@@ -32,6 +38,12 @@ def main():
         run("cmake", "-S", ROOT / "examples/embed", "-B", example, f"-DCMAKE_PREFIX_PATH={prefix}", *flags)
         run("cmake", "--build", example)
         said = run(example / "embed", SNAPSHOT)
+        for system, (manifest, edit) in EDITS.items():
+            ours = json.loads(run(example / f"embed-{system}", manifest, edit))
+            tools = json.loads(run(build / f"bin/h{system}", "plan", "--current", manifest, "--set", edit, "--json"))
+            if not ours["steps"] or actions(ours) != actions(tools):
+                print(f"embed-{system} finds {actions(ours)}, h{system} {actions(tools)}")
+                return 1
     steps = [line.split()[-1] for line in said.splitlines() if re.match(r"\d+\. ", line)]
     listed = run(build / "bin/hbal", "-t", SNAPSHOT, "--min-disk=0")
     wanted = [line.split()[1] for line in listed.splitlines() if re.match(r"\s+\d+\. ", line)]

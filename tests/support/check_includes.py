@@ -58,7 +58,7 @@ def problems_of(path, folder):
         where = f"{path.relative_to(ROOT)}:{number}"
         if target.startswith("ballast/"):
             used = folder_of(target.removeprefix("ballast/"))
-            if used != folder and used not in ALLOWED[folder]:
+            if used not in (folder, ".") and used not in ALLOWED[folder]:
                 yield f"{where}: {folder} may not include {used} ({target})"
         elif target.startswith("../"):  # a header that neighboring folders share but that is not installed
             used = posixpath.dirname(posixpath.normpath(f"{folder}/{target}"))
@@ -120,7 +120,7 @@ def main():
     for top in ("include/ballast", "src"):
         for path in sorted((ROOT / top).rglob("*.[ch]pp")):
             folder = folder_of(path.relative_to(ROOT / top).as_posix())
-            if folder == "tools":
+            if folder in ("tools", "."):  # programs and the top-level headers may use everything
                 continue
             if folder not in ALLOWED:
                 problems.append(f"{path.relative_to(ROOT)}: the table of src/CMakeLists.txt has no line for {folder}")

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Prints the plan for one edit as JSON: embed-fdb cluster.yaml processCounts.storage=9
+#include "ballast/fdb.hpp"
+
+#include <iostream>
+
+int main(int argc, char** argv) {
+  if (argc != 3) return 2;
+  const auto plan = ballast::fdb::plan_change({.current = {argv[1]}, .set = {argv[2]}});
+  if (!plan) {
+    std::cerr << plan.error().message << '\n';
+    return 1;
+  }
+  std::cout << ballast::render(*plan, ballast::Format::Json);
+}

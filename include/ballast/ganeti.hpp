@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Balances a Ganeti cluster. Link Ballast::ganeti.
+//
+//   const auto snapshot = ballast::ganeti::load_text_file("cluster.data");
+//   if (!snapshot) return 1;
+//   const auto plans = ballast::ganeti::plan_balancing(*snapshot);
+//   if (plans) std::cout << ballast::render(plans->front());
+#pragma once
+
+#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ballast/render.hpp"
+
+#include <string>
+#include <vector>
+
+namespace ballast::ganeti {
+
+/// Reads a file that hscan wrote, and prepares it with the default options of hbal.
+Result<Snapshot> load_text_file(const std::string& path);
+
+/// The plan of hbal's greedy search for each node group. Each plan has passed replay.
+Result<std::vector<plan::Plan>> plan_balancing(const Snapshot& snapshot);
+
+}  // namespace ballast::ganeti
