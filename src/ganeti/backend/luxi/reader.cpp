@@ -271,7 +271,7 @@ Status LuxiReader::read_cluster(Value info) {
   if (!e) e = read_into(master, data, "master", json::to_string);
   if (!e) e = read_into(hypervisor, data, "default_hypervisor", to_hypervisor);
   if (e) return fail(std::move(*e));
-  return builder_.set_cluster(std::move(hypervisor), master);
+  return builder_.set_cluster(hypervisor, master);
 }
 
 }  // namespace ballast::ganeti

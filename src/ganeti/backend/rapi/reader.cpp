@@ -68,7 +68,7 @@ Status RapiReader::read_info(Value object) {
   if (!e) e = read_into(builder_.cluster().policy, data, "ipolicy", to_instance_policy);
   if (!e) e = read_into(hypervisor, data, "default_hypervisor", to_hypervisor);
   if (e) return fail(std::move(*e));
-  return builder_.set_cluster(std::move(hypervisor), master);
+  return builder_.set_cluster(hypervisor, master);
 }
 
 MaybeError RapiReader::read_node_into(Node& node, const Owned& data) {
