@@ -263,8 +263,9 @@ operators::Answer answer(const operators::CommonSettings& settings, cli::Streams
       plan, input, [&](const plan::Blocked& block) { return ways_out(input, block); },
       [](const Input& changed) { return Search(changed).run(); });
   operators::fill_head(plan, sides, settings, notes);
-  plan.headline = fmt::format("{}: {} to {} pods, {}", input.name, input.pods.size(),
-                              input.desired.replicas, counted(plan.totals.steps, "step"));
+  plan.headline =
+      fmt::format("Reconcile {} from {} to {} pods in {}.", input.name, input.pods.size(),
+                  input.desired.replicas, counted(plan.totals.steps, "step"));
   std::map<std::string, bool> ready;
   for (const auto& [i, pod] : input.pods) ready[fmt::format("{}-{}", input.name, i)] = pod.is_ready;
   operators::PodState state(std::move(ready), std::max<std::int64_t>(input.least(), 1));

@@ -6,7 +6,6 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 
-#include "ballast/core/contains.hpp"
 #include "command_line.hpp"
 #include "option_set.hpp"
 #include "scan.hpp"
@@ -15,7 +14,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
 
 namespace ballast::cli {
 namespace {
@@ -38,18 +36,14 @@ std::string value_error(const Usage& usage, const Option& option, const Error& e
   return fmt::format("{}: option --{}: {}\n", usage.tool, option.name, error.message);
 }
 
-/// Syntax errors in the reference's words, what may have been meant, and the help.
-std::string syntax_error(const Usage& usage, const std::vector<Option>& options, const Scan& scan) {
+/// Syntax errors in the words of htools, what may have been meant, and a hint.
+std::string syntax_error(const Usage& usage, const Scan& scan) {
   std::string message = "Command line error: ";
   for (const auto* errors : {&scan.errors, &scan.unrecognized}) {
     for (const std::string& error : *errors) message += error + "\n";
   }
   for (const std::string& suggestion : scan.suggestions) message += suggestion + "\n";
-  return message + "\n" + help_text(usage, options);
-}
-
-bool takes(const Option& option, std::string_view command) {
-  return command.empty() || option.commands.empty() || contains(option.commands, command);
+  return message + fmt::format("\nRun '{} --help' for the options and examples.\n", usage.tool);
 }
 
 /// The first argument where it is a subcommand.
@@ -59,20 +53,6 @@ std::string command_of(const Usage& usage, const Scan& scan) {
     return command.name == scan.arguments.front();
   });
   return is_known ? scan.arguments.front() : "";
-}
-
-/// What the tool or its subcommand does, and which subcommands there are.
-std::string description_lines(const Usage& usage, std::string_view command) {
-  std::string text;
-  if (command.empty() && !usage.description.empty()) text += usage.description + "\n";
-  std::size_t width = 0;
-  for (const Subcommand& one : usage.commands) width = std::max(width, one.name.size());
-  if (command.empty() && !usage.commands.empty()) text += "Subcommands:\n";
-  for (const Subcommand& one : usage.commands) {
-    if (command == one.name) text += one.help + "\n";
-    if (command.empty()) text += fmt::format("  {}  {}\n", pad_right(one.name, width), one.help);
-  }
-  return text;
 }
 
 std::optional<std::string> config_file_of(const Scan& scan) {
@@ -140,8 +120,9 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
   const auto option_of = [&](const Setting& setting) {
     return std::ranges::find(table, setting.name, key_of);
   };
-  std::ranges::copy_if(*site, std::back_inserter(settings),
-                       [&](const Setting& setting) { return takes(*option_of(setting), command); });
+  std::ranges::copy_if(*site, std::back_inserter(settings), [&](const Setting& setting) {
+    return belongs_to(*option_of(setting), command);
+  });
   const auto chosen = chosen_settings(table, settings);
   if (!chosen) return told(chosen.error());
   for (const Setting& setting : *chosen) {
@@ -160,12 +141,12 @@ Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Opti
   Scan scan =
       usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words);
   if (!scan.errors.empty() || !scan.unrecognized.empty())
-    return fail(Error{syntax_error(usage, options, scan), {}, Fault::Usage});
+    return fail(Error{syntax_error(usage, scan), {}, Fault::Usage});
   const ParsedLine::Wish wish = wish_of(scan);
   std::string command = command_of(usage, scan);
   if (wish == ParsedLine::Wish::Run) {
     for (const Found& found : scan.found) {
-      if (takes(*found.option, command)) continue;
+      if (belongs_to(*found.option, command)) continue;
       return fail(Error{fmt::format("{}: --{} belongs to {} {}\n", usage.tool, found.option->name,
                                     usage.tool, fmt::join(found.option->commands, " and ")),
                         {},
@@ -210,53 +191,11 @@ bool is_json_wanted(const std::vector<Option>& options, const std::vector<std::s
   });
 }
 
-namespace {
-
-/// Ends that no answer can need are none.
-std::string range_text(const Range& range) {
-  constexpr std::int64_t kAny = std::numeric_limits<std::int32_t>::max();
-  return range.most < kAny ? fmt::format(", from {} to {}", range.least, range.most)
-                           : fmt::format(", at least {}", range.least);
-}
-
-}  // namespace
-
-std::string help_text(const Usage& usage, const std::vector<Option>& options,
-                      std::string_view command) {
-  std::vector<Option> table = complete_table(options);
-  std::vector<const Option*> lines;
-  lines.reserve(table.size());
-  for (Option& option : table) {
-    if (!takes(option, command)) continue;
-    if (command.empty() && !option.commands.empty())
-      option.help = fmt::format("{}: {}", fmt::join(option.commands, ", "), option.help);
-    if (option.range) option.help += range_text(*option.range);
-    lines.push_back(&option);
-  }
-  const auto group_rank = [&](const Option* option) {
-    return std::ranges::find(table, option->group, &Option::group) - table.begin();
-  };
-  std::ranges::stable_sort(lines, [&](const Option* a, const Option* b) {
-    if (a->group.empty() || b->group.empty()) return a->group.empty() && !b->group.empty();
-    return group_rank(a) < group_rank(b);
-  });
-  const std::string version = version_text(usage.tool);
-  std::string text = version.substr(0, version.find('\n') + 1);
-  text += "Usage: " +
-          (!command.empty()         ? fmt::format("{} {} [OPTION...]", usage.tool, command)
-           : usage.synopsis.empty() ? usage.tool + " [OPTION...]"
-                                    : usage.synopsis) +
-          "\n";
-  text += description_lines(usage, command) + option_lines(lines, Headings::Shown);
-  for (const std::string& line : usage.footer) text += line + "\n";
-  return text;
-}
-
 std::string completion_text(const Usage& usage, const std::vector<Option>& options,
                             std::string_view arguments, std::string_view command) {
   std::string text;
   for (const Option& option : complete_table(options)) {
-    if (!takes(option, command)) continue;
+    if (!belongs_to(option, command)) continue;
     if (option.letter != 0) text += fmt::format("-{}", option.letter);
     if (option.letter != 0 && !option.name.empty()) text += ',';
     if (!option.name.empty()) text += "--" + option.name;

@@ -9,10 +9,9 @@
 namespace ballast::cli {
 std::vector<Option> plan_file_options(PlanFiles& files) {
   return {
-      text_option("save-plan", "FILE", "file",
-                  "write the plan in JSON to FILE, whatever is printed", files.plan),
-      text_option("metrics", "FILE", "file", "write figures for Prometheus to FILE", files.metrics),
-      flag_option("quiet-if-nothing", "say nothing at all where there is nothing to do",
+      text_option("save-plan", "FILE", "file", "also save the plan as JSON in FILE", files.plan),
+      text_option("metrics", "FILE", "file", "write Prometheus metrics to FILE", files.metrics),
+      flag_option("quiet-if-nothing", "print nothing if there is nothing to do",
                   [&files] { files.quiet_if_nothing = true; })};
 }
 

@@ -8,6 +8,7 @@
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/render.hpp"
+#include "ballast/report/summary.hpp"
 
 #include <fmt/format.h>
 
@@ -34,7 +35,7 @@ std::string_view word_of(PlanFormat format) {
 
 std::vector<Option> format_options(PlanFormat& into) {
   return {choice_option("format", {kFormatWords.begin(), kFormatWords.end()},
-                        "how the answer is printed (default text)",
+                        "output format (default text)",
                         [&into](std::size_t i) { into = static_cast<PlanFormat>(i); }),
           json_option(into)};
 }
@@ -55,6 +56,21 @@ std::string render_plan(const plan::Plan& plan, PlanFormat format, bool colour) 
       return report::plan_to_html(plan);
   }
   return "";
+}
+
+std::string display_plan(const plan::Plan& plan, PlanFormat format, const PlanStyle& style) {
+  if (format == PlanFormat::Text || format == PlanFormat::Brief) {
+    return style.verbose ? render_plan(plan, PlanFormat::Text, style.colour)
+                         : report::plan_to_summary(plan, style.colour);
+  }
+  if (format == PlanFormat::Markdown && style.summary) return report::plan_to_comment(plan);
+  return render_plan(plan, format, style.colour);
+}
+
+Option summary_option(bool& into) {
+  return flag_option("summary",
+                     "with --format markdown: print a pull-request comment under 60,000 characters",
+                     [&into] { into = true; });
 }
 
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
@@ -81,26 +97,30 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
     options.push_back(flag_option(std::string(word), fmt::format("the same as --format {}", word),
                                   [&output, format = format_of(word)] { output.format = format; }));
   }
+  options.push_back(summary_option(output.summary));
+  options.push_back(flag_option("verbose", "print every step with its reason and commands",
+                                [&output] { output.verbose = true; }));
+  options.back().letter = 'v';
   options.push_back(value_option("output", "FILE", "file",
-                                 "write to FILE in place of standard output",
+                                 "write to FILE instead of standard output",
                                  [&output](std::string_view file) -> Status {
                                    output.file = std::string(file);
                                    return {};
                                  }));
   options.push_back(value_option("rate", "MIB", "float",
-                                 "estimate times with MIB MiB/s for one transfer",
+                                 "estimate times, assuming MIB MiB/s for each transfer",
                                  [&output](std::string_view text) -> Status {
                                    const auto rate = parse_positive(text);
                                    if (!rate) return fail(rate.error());
                                    output.rate_mib = *rate;
                                    return {};
                                  }));
-  options.push_back(integer_option("parallel", "N", "with --rate: N transfers at a time (1)", 1,
-                                   std::numeric_limits<int>::max(),
-                                   [&output](std::int64_t count) { output.parallel = count; }));
+  options.push_back(integer_option(
+      "parallel", "N", "with --rate: N transfers run at a time (default 1)", 1,
+      std::numeric_limits<int>::max(), [&output](std::int64_t count) { output.parallel = count; }));
   options.push_back(flag_option(
       "detailed-exit-code",
-      "exit with 2 where there is something to do, 3 where it is blocked, 1 on wrong usage",
+      "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error",
       [&output] { output.detailed_exit_code = true; }));
   return options;
 }
@@ -117,8 +137,8 @@ int write_output(std::string_view text, const PlanOutput& output, std::string_vi
 
 int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams) {
   if (output.rate_mib) plan::estimate_time(plan, {output.rate_mib, output.parallel});
-  const int status = write_output(
-      render_plan(plan, output.format, !output.file && is_colour_wanted()), output, tool, streams);
+  const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary};
+  const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
   if (status != kDone || !output.detailed_exit_code) return status;
   if (plan.result == plan::Outcome::Blocked) return kBlocked;
   return plan.steps.empty() && plan::unplanned_names(plan).empty() ? kDone : kHasChanges;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "scan.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/utf8.hpp"
 #include "ballast/core/words.hpp"
@@ -38,6 +39,22 @@ std::string long_cell(const Option& option) {
       return fmt::format("--{}[={}]", option.name, option.value_name);
   }
   return "";
+}
+
+/// The candidates for an ambiguous option, laid out as htools does it.
+std::string option_lines(const std::vector<const Option*>& options) {
+  std::size_t short_width = 0;
+  std::size_t long_width = 0;
+  for (const Option* option : options) {
+    short_width = std::max(short_width, utf8_length(short_cell(*option)));
+    long_width = std::max(long_width, utf8_length(long_cell(*option)));
+  }
+  std::string text;
+  for (const Option* option : options) {
+    text += fmt::format("  {}  {}  {}\n", pad_right(short_cell(*option), short_width),
+                        pad_right(long_cell(*option), long_width), option->help);
+  }
+  return text;
 }
 
 class Scanner {
@@ -165,7 +182,7 @@ Option config_option() {
   option.takes = Takes::Value;
   option.value_name = "FILE";
   option.completion = "file";
-  option.help = "take the usual options of the site from FILE";
+  option.help = "read default options from FILE";
   return option;
 }
 
@@ -188,9 +205,9 @@ std::vector<Option> complete_table(const std::vector<Option>& options) {
                          [&](const Option& option) { return option.is_reference == is_reference; });
   };
   append(has_reference);
-  table.push_back(generic('V', "version", "print the version and end"));
-  table.push_back(generic('h', "help", "print this text and end"));
-  table.push_back(generic(0, "help-completion", "print the options for shell completion and end"));
+  table.push_back(generic('V', "version", "print the version and exit"));
+  table.push_back(generic('h', "help", "print this help and exit"));
+  table.push_back(generic(0, "help-completion", "print the options for shell completion and exit"));
   table.push_back(config_option());
   if (has_reference) append(false);
   return table;
@@ -204,22 +221,8 @@ Scan scan_words(const std::vector<Option>& table, const std::vector<std::string>
   return Scanner(table, words).run();
 }
 
-std::string option_lines(const std::vector<const Option*>& options, Headings headings) {
-  std::size_t short_width = 0;
-  std::size_t long_width = 0;
-  for (const Option* option : options) {
-    short_width = std::max(short_width, utf8_length(short_cell(*option)));
-    long_width = std::max(long_width, utf8_length(long_cell(*option)));
-  }
-  std::string text;
-  std::string_view group;
-  for (const Option* option : options) {
-    if (headings == Headings::Shown && option->group != group)
-      text += fmt::format("{}:\n", group = option->group);
-    text += fmt::format("  {}  {}  {}\n", pad_right(short_cell(*option), short_width),
-                        pad_right(long_cell(*option), long_width), option->help);
-  }
-  return text;
+bool belongs_to(const Option& option, std::string_view command) {
+  return command.empty() || option.commands.empty() || contains(option.commands, command);
 }
 
 }  // namespace ballast::cli

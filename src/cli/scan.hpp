@@ -35,11 +35,7 @@ struct Scan {
 
 Scan scan_words(const std::vector<Option>& table, const std::vector<std::string>& words);
 
-enum class Headings { None, Shown };
-
-/// One line per option, columns padded to the widest cell of this set; with headings, the name of
-/// the group before each run of options of one group.
-std::string option_lines(const std::vector<const Option*>& options,
-                         Headings headings = Headings::None);
+/// Whether the subcommand takes the option. An empty `command` takes all of them.
+bool belongs_to(const Option& option, std::string_view command);
 
 }  // namespace ballast::cli

@@ -79,7 +79,7 @@ std::vector<std::string> misspelt_variables(const std::vector<Option>& table) {
     const std::string_view name = text.substr(0, text.find('='));
     if (!name.starts_with(kHead) || contains(known, name) || contains(kLookAlikes, name)) continue;
     if (const auto meant = nearest(name, known, most_slips(name)))
-      notes.push_back(fmt::format("{} is not read; did you mean {}?", name, *meant));
+      notes.push_back(fmt::format("the variable {} is ignored; did you mean {}?", name, *meant));
   }
   std::ranges::sort(notes);  // the order of the environment says nothing
   return notes;

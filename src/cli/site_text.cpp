@@ -89,7 +89,7 @@ void SiteText::add(Row row) {
 Status SiteText::check() const {
   for (const Row& row : rows_) {
     if (!row.is_closed)
-      return fail(Error{fmt::format("[{}: expected ] behind it", row.section), at(row)});
+      return fail(Error{fmt::format("[{}: expected ] after it", row.section), at(row)});
     if (row.is_nameless) return fail(Error{"expected the name of an option before =", at(row)});
     if (const std::string_view lack = lack_of(row.value); !lack.empty()) {
       return fail(Error{
@@ -97,8 +97,9 @@ Status SiteText::check() const {
     }
     const Place first = place_of(row.section, row.key);
     if (!row.key.empty() && !row.value.empty() && first.line != row.line) {
-      return fail(Error{
-          fmt::format("{}: stands twice, first in line {}", quoted(row.key), first.line), at(row)});
+      return fail(
+          Error{fmt::format("{}: is given twice, first in line {}", quoted(row.key), first.line),
+                at(row)});
     }
   }
   return {};

@@ -122,7 +122,7 @@ std::string place_in_path(std::string_view path) {
 
 Result<std::size_t> element_index(const Tree& list, const PathPart& step, std::string_view parent) {
   if (list.is_null())
-    return fail(fmt::format("{} is not there: expected a list", place_in_path(parent)));
+    return fail(fmt::format("{} does not exist: expected a list", place_in_path(parent)));
   if (!list.is_list()) {
     return fail(
         fmt::format("{} is {}: expected a list", place_in_path(parent), to_string(list.kind())));

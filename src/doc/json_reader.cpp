@@ -223,7 +223,7 @@ class JsonReader {
       node = Tree();
     } else if (!read_number(word, node)) {
       return refuse(start, word.empty() ? "expected a value"
-                                        : "expected a value (a text stands in double quotes)");
+                                        : "expected a value (a string needs double quotes)");
     }
     at_ = end;
     return true;

@@ -111,9 +111,9 @@ bool KeySet::add(const std::vector<Tree::Entry>& entries, std::string_view key) 
 
 Error duplicate_key(const Source& source, std::string_view key, Position second,
                     const Tree& first) {
-  return {fmt::format("key {} is given twice: it stands at line {} already", quoted(key),
-                      first.key_place().line),
-          source.place(second), Fault::Input};
+  return {
+      fmt::format("key {} is given twice, first at line {}", quoted(key), first.key_place().line),
+      source.place(second), Fault::Input};
 }
 
 Error too_deep(Place place) {

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kCoreTag = "tag:yaml.org,2002:";
 constexpr std::string_view kBlanks = " \t";
-constexpr std::string_view kNoTabs = "expected blanks for indentation, not a tab";
+constexpr std::string_view kNoTabs = "expected spaces for indentation, not a tab";
 
 std::size_t line_start(std::string_view text, std::size_t offset) {
   const std::size_t newline = offset == 0 ? std::string_view::npos : text.rfind('\n', offset - 1);
@@ -194,14 +194,14 @@ std::string with_whole_escapes(std::string_view text) {
 Error foreign_error(const Source& source, std::size_t offset, std::string_view message) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kWords{{
       {"illegal map value",
-       "expected no mapping here (wrong indentation, or a text that needs quotes?)"},
+       "expected no mapping here (wrong indentation, or a string that needs quotes?)"},
       {"illegal tab", kNoTabs},
       {"end of sequence flow", "expected a comma or a closing bracket"},
       {"end of map flow", "expected a comma or a closing brace"},
       {"end of map not found", "expected a key at this indentation, or the end of the mapping"},
       {"end of sequence not found", "expected \"- \" at this indentation, or the end of the list"},
-      {"anchor is not defined", "expected an alias to an anchor that stands before it"},
-      {"unknown token", "expected a value (this character starts none: put the text in quotes)"},
+      {"anchor is not defined", "expected an alias to an anchor that is defined earlier"},
+      {"unknown token", "a YAML value cannot start with this character; put the value in quotes"},
   }};
   const std::string_view text = source.text();
   offset = std::min(offset, text.size());

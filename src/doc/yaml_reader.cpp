@@ -69,7 +69,7 @@ class Builder : public YAML::EventHandler {
     if (expects_key()) stop(source_.error_at(offset(mark), "expected a key"));
     const bool follows_key = !frames_.empty() && frames_.back().has_key;
     if (follows_key && !frames_.back().is_flow && frames_.back().key_offset == offset(mark)) {
-      stop(source_.error_at(offset(mark), "expected a colon behind the key"));
+      stop(source_.error_at(offset(mark), "expected a colon after the key"));
     }
     const bool is_written =
         std::string_view("~nN").find(char_at(offset(mark))) != std::string_view::npos;
@@ -78,7 +78,7 @@ class Builder : public YAML::EventHandler {
   }
 
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
-    if (expects_key()) stop(source_.error_at(offset(mark), "expected a key that is a text"));
+    if (expects_key()) stop(source_.error_at(offset(mark), "expected a key that is a string"));
     const Anchor& target = anchors_.at(anchor);
     if (!target.complete)
       stop(source_.error_at(offset(mark), "expected an alias to something outside of itself"));
@@ -167,7 +167,7 @@ class Builder : public YAML::EventHandler {
             YAML::EmitterStyle::value style) {
     if (expects_key()) {
       stop(source_.error_at(offset(mark),
-                            "expected a key that is a text (or is a bracket not closed?)"));
+                            "expected a key that is a string (or is a bracket not closed?)"));
     }
     if (frames_.size() >= kMaxNesting) stop(too_deep(source_.place_at(offset(mark))));
     node.set_origin(source_.file(), position(mark));
@@ -235,7 +235,7 @@ class Builder : public YAML::EventHandler {
     }
     const bool is_map_list = value.is_list() && std::ranges::all_of(value.items(), &Tree::is_map);
     if (!value.is_map() && !is_map_list) {
-      stop({fmt::format("{} behind the merge key: expected a mapping or a list of mappings",
+      stop({fmt::format("{} after the merge key: expected a mapping or a list of mappings",
                         to_string(value.kind())),
             value.key_place(), Fault::Input});
     }

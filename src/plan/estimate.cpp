@@ -49,10 +49,10 @@ void tell_downtime(Step& step, const Transfer& transfer) {
 
 std::string assumption(const Transfer& transfer) {
   if (!transfer.rate_mib)
-    return "times are only the waits that rules impose: without --rate, copies are not counted";
+    return "times include only mandatory waits; add --rate to include copying";
   return fmt::format(
-      "times count {} MiB/s for one transfer, {} at a time, and the waits that rules impose; other "
-      "load comes on top",
+      "times assume {} MiB/s for each transfer, {} at a time, plus mandatory waits; other load "
+      "makes them longer",
       *transfer.rate_mib, transfer.parallel);
 }
 

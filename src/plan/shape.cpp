@@ -33,7 +33,7 @@ class Inspector {
     const Step& step = plan_.steps[index];
     const int number = static_cast<int>(index) + 1;
     if (step.n != number)
-      add(index, "n", fmt::format("step {} stands where step {} is expected", step.n, number));
+      add(index, "n", fmt::format("found step {}, but expected step {}", step.n, number));
     const int last_phase = index == 0 ? 1 : plan_.steps[index - 1].phase;
     if (step.phase < last_phase) {
       add(index, "phase", fmt::format("phase {} follows phase {}", step.phase, last_phase));
@@ -43,14 +43,14 @@ class Inspector {
     for (const Wait& wait : step.waits_for) {
       if (wait.step && (*wait.step < 1 || *wait.step >= number)) {
         add(index, "waits_for",
-            fmt::format("waits for step {}, which is no earlier step", *wait.step));
+            fmt::format("waits for step {}, which is not an earlier step", *wait.step));
       }
     }
     for (const Unprotected& unprotected : step.unprotected) {
       if (!unprotected.until_step) continue;
       if (*unprotected.until_step < number || *unprotected.until_step > count_) {
         add(index, "unprotected",
-            fmt::format("until step {}, which is no later step", *unprotected.until_step));
+            fmt::format("until step {}, which is not a later step", *unprotected.until_step));
       }
     }
   }

@@ -31,16 +31,16 @@ std::string object_text(const plan::Drift& drift) {
   const bool is_bytes = drift.figure.find("_bytes") != std::string::npos;
   switch (plan::change_of(drift)) {
     case plan::DriftChange::Came:
-      return fmt::format("{} came: {}", name, sized_text(drift.found));
+      return fmt::format("{} was added: {}", name, sized_text(drift.found));
     case plan::DriftChange::Went:
-      return fmt::format("{} went: it had {}", name, sized_text(drift.planned));
+      return fmt::format("{} was removed; it had {}", name, sized_text(drift.planned));
     case plan::DriftChange::Moved:
       return fmt::format("{} moved: {} {} -> {}", name, drift.figure,
                          figure_text(is_bytes, drift.planned), figure_text(is_bytes, drift.found));
     case plan::DriftChange::Changed:
       break;
   }
-  return fmt::format("{} changed: {} {} -> {}", name, drift.figure,
+  return fmt::format("{} changed: {} {} -> {}", name, words_of_key(drift.figure),
                      figure_text(is_bytes, drift.planned), figure_text(is_bytes, drift.found));
 }
 
@@ -51,7 +51,7 @@ std::string drift_text(const plan::Drift& drift, std::string_view before) {
     if (drift.found.is_null()) return drift.name + ": not in the snapshot";
   }
   const bool is_bytes = drift.figure.find("_bytes") != std::string::npos;
-  const std::string figure = drift.figure.empty() ? "" : drift.figure + ": ";
+  const std::string figure = drift.figure.empty() ? "" : words_of_key(drift.figure) + ": ";
   return fmt::format("{}: {}{} {}, now {}", drift.name, figure,
                      figure_text(is_bytes, drift.planned), before,
                      figure_text(is_bytes, drift.found));

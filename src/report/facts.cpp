@@ -3,6 +3,7 @@
 
 #include "ballast/report/figures.hpp"
 #include "ballast/report/words.hpp"
+#include "sentences.hpp"
 
 #include <fmt/format.h>
 
@@ -85,6 +86,7 @@ std::string_view word_of(FactKind kind) {
     case FactKind::Why:
       return "why";
     case FactKind::Detail:
+      return "detail";
     case FactKind::Substep:
       return "";
     case FactKind::Wait:
@@ -92,7 +94,7 @@ std::string_view word_of(FactKind kind) {
     case FactKind::Cost:
       return "cost";
     case FactKind::Unprotected:
-      return "unprotected";
+      return "at risk";
     case FactKind::Risk:
       return "risk";
   }
@@ -108,12 +110,9 @@ std::string_view command_word(plan::System system, plan::CommandUse use) {
 
 std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {
   std::vector<std::string> lines;
-  if (!blocked.cycle.empty()) {
-    lines.push_back(fmt::format("wait for each other: {} -> {}", fmt::join(blocked.cycle, " -> "),
-                                blocked.cycle.front()));
-  }
+  if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
   for (const plan::Remedy& remedy : blocked.remedies) {
-    lines.push_back("remedy: " + remedy.text);
+    lines.push_back("Fix: " + remedy.text);
     for (const std::string& assignment : remedy.set) lines.push_back("  set " + assignment);
     for (const std::string& command : remedy.commands) lines.push_back("  " + command);
   }
@@ -140,7 +139,7 @@ std::vector<std::string> figure_lines(const plan::Plan& plan) {
                                 score_text(plan.score->after)));
   }
   for (const plan::Weakest& weakest : plan.weakest)
-    lines.push_back("Weakest moment " + weakest_text(weakest));
+    lines.push_back("Lowest margin " + weakest_text(weakest));
   if (plan.totals.peak) {
     const std::string peak = peak_text(*plan.totals.peak);
     if (!peak.empty()) lines.push_back("Peak: " + peak);
@@ -153,9 +152,9 @@ std::vector<std::string> change_lines(const plan::Plan& plan) {
   for (const FigureSection& section : figure_sections(plan)) {
     for (const FigureRow& row : section.rows) {
       if (!row.is_changed()) continue;
-      lines.push_back(fmt::format("{}: {} {} -> {}", row.name, section.title,
-                                  figure_text(section.is_bytes, row.before),
-                                  figure_text(section.is_bytes, row.after)));
+      lines.push_back(fmt::format(
+          "{}: {}{} -> {}", row.name, section.title == kPlainFigure ? "" : section.title + " ",
+          figure_text(section.is_bytes, row.before), figure_text(section.is_bytes, row.after)));
     }
   }
   return lines;

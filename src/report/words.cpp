@@ -49,15 +49,6 @@ std::string bytes_text(const plan::Plan& plan) {
   return fmt::format("{}{} to copy", is_least ? "at least " : "", size_text(*bytes));
 }
 
-bool is_in_bytes(const plan::Weakest& weakest) {
-  return weakest.what == "free memory" || weakest.what == "free space";
-}
-
-std::string figure(const plan::Weakest& weakest, const Value& value) {
-  const auto* number = value.get<std::int64_t>();
-  return number != nullptr && is_in_bytes(weakest) ? size_text(*number) : value_text(value);
-}
-
 }  // namespace
 
 bool is_of_bytes(std::string_view key) { return key.ends_with("_bytes"); }
@@ -69,6 +60,9 @@ std::string key_words(std::string_view key) {
   if (is_of_bytes(key)) key.remove_suffix(std::string_view("_bytes").size());
   std::string words = key_in_words(key);
   if (const auto at = words.find("n1"); at != std::string::npos) words.replace(at, 2, "N+1");
+  // Ganeti spells this key in its own way.
+  if (const auto at = words.find("evacuateable"); at != std::string::npos)
+    words.replace(at, std::string_view("evacuateable").size(), "evacuable");
   return words;
 }
 
@@ -102,7 +96,7 @@ std::string_view phase_word(plan::System system) {
     case plan::System::Ganeti:
       return "job set";
     case plan::System::Fdb:
-      return "pass";
+      return "reconcile";
     case plan::System::Tidb:
     case plan::System::Kubernetes:
       return "phase";
@@ -132,7 +126,9 @@ std::string placement_text(const plan::Step& step) {
 
 std::string change_text(const plan::Change& change) {
   const auto side = [](const Value& value) {
-    return value.is_null() ? std::string("not set") : value_text(value);
+    if (value.is_null()) return std::string("not set");
+    const std::string text = value_text(value);
+    return text.empty() ? std::string("empty") : text;
   };
   return fmt::format("{}: {} -> {}", change.path, side(change.from), side(change.to));
 }
@@ -162,7 +158,7 @@ std::string wait_text(const plan::Wait& wait) {
   if (!wait.observed.is_null()) append_part(facts, "observed " + value_text(wait.observed));
   if (wait.seconds_at_least)
     append_part(facts, "at least " + duration_text(*wait.seconds_at_least));
-  if (wait.ok) append_part(facts, *wait.ok ? "holds now" : "does not hold yet");
+  if (wait.ok) append_part(facts, *wait.ok ? "met now" : "not met yet");
   if (!facts.empty()) text += fmt::format(" ({})", facts);
   return text;
 }
@@ -240,27 +236,6 @@ std::vector<std::string> unprotected_texts(const std::vector<plan::Unprotected>&
   return texts;
 }
 
-std::string weakest_text(const plan::Weakest& weakest) {
-  if (weakest.what == "redundancy" && weakest.step && weakest.left.is_null()) {
-    return fmt::format("during step {}: least redundancy: {}", *weakest.step, weakest.where);
-  }
-  std::string text =
-      weakest.step ? fmt::format("after step {}: ", *weakest.step) : "before the first step: ";
-  text += weakest.what;
-  if (weakest.left.is_string())
-    return fmt::format("{}: {}, {}", text, weakest.where, value_text(weakest.left));
-  if (const auto* zones = weakest.left.get<std::int64_t>(); zones && weakest.what == "redundancy") {
-    return fmt::format(
-        "{}: {} down, {}", text, weakest.where,
-        *zones < 0 ? "more than may fail" : counted(*zones, "more zone") + " may fail");
-  }
-  if (!weakest.where.empty()) text += " on " + weakest.where;
-  if (!weakest.left.is_null()) text += ": " + figure(weakest, weakest.left) + " left";
-  if (!weakest.required.is_null() && weakest.required != Value(0))
-    text += ", " + figure(weakest, weakest.required) + " required";
-  return text;
-}
-
 std::string peak_text(const plan::Peak& peak) {
   std::string text;
   if (peak.pods) append_part(text, counted(*peak.pods, "pod"));
@@ -278,7 +253,6 @@ std::string totals_text(const plan::Plan& plan) {
   const plan::Totals& totals = plan.totals;
   std::string text = counted(totals.steps, "step");
   if (totals.phases > 0) text += " in " + counted(totals.phases, phase_word(plan.system));
-  if (plan.system == plan::System::Fdb && totals.phases > 1) text.replace(text.size() - 1, 1, "es");
   append_part(text, bytes_text(plan));
   if (totals.seconds_at_least)
     append_part(text, "at least " + duration_text(*totals.seconds_at_least));
@@ -312,9 +286,13 @@ std::string_view outcome_text(plan::Outcome outcome) {
 std::string headline_text(const plan::Plan& plan) {
   if (!plan.headline.empty()) return plan.headline;
   if (plan.steps.empty() && plan.result == plan::Outcome::NoChange) return "Nothing to do.";
-  std::string text = totals_text(plan);
-  if (plan.result == plan::Outcome::Blocked) text += "; blocked";
-  if (plan.result == plan::Outcome::Skipped) text += "; skipped";
+  if (plan.result == plan::Outcome::Skipped) return "The cluster is skipped.";
+  if (plan.steps.empty()) return "The plan has no steps.";
+  std::string text = "Apply " + counted(plan.steps.size(), "step");
+  if (plan.score) {
+    text += fmt::format("; the score goes from {} to {}", fixed(plan.score->before, 2),
+                        fixed(plan.score->after, 2));
+  }
   return text + ".";
 }
 
@@ -333,19 +311,17 @@ std::string blocked_text(const plan::Blocked& blocked) {
   if (blocked.step) text = fmt::format("step {}: ", *blocked.step);
   if (!blocked.subject.name.empty()) text += subject_text(blocked.subject) + ": ";
   text += blocked.text.empty() ? blocked.code : blocked.text;
-  std::string facts;
-  if (!blocked.gate.empty()) append_part(facts, "gate " + blocked.gate);
-  if (!blocked.required.is_null()) append_part(facts, "required " + value_text(blocked.required));
-  if (!blocked.observed.is_null()) append_part(facts, "observed " + value_text(blocked.observed));
-  if (!facts.empty()) text += fmt::format(" ({})", facts);
+  if (!blocked.required.is_null()) text += "; required: " + value_text(blocked.required);
+  if (!blocked.observed.is_null()) text += "; found: " + value_text(blocked.observed);
+  if (!blocked.gate.empty()) text += fmt::format(" (precondition {})", blocked.gate);
   return text;
 }
 
 std::string queue_text(const plan::Queue& queue) {
-  std::string text = fmt::format("{}: {} running", queue.name, queue.running);
-  if (queue.limit) text += fmt::format(" of at most {}", *queue.limit);
+  std::string text = fmt::format("{}: {} in the first batch", queue.name, queue.running);
+  if (queue.limit) text += fmt::format(" (limit {})", *queue.limit);
   if (!queue.waiting.empty()) {
-    text += fmt::format(", {} waiting: {}", queue.waiting.size(), fmt::join(queue.waiting, ", "));
+    text += fmt::format(", {} later: {}", queue.waiting.size(), fmt::join(queue.waiting, ", "));
   }
   return text;
 }

@@ -41,8 +41,9 @@ const Frame& frame() {
        "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "storage-from",
        "ignore-storage", "state-of-record", "corrected-n1", "default-storage", "reserve",
        "worst-load", "add-node", "rules", "pin", "apart", "together", "exclude-nodes",
-       "forbid-unit", "json", "format", "output", "save-plan", "metrics", "quiet-if-nothing",
-       "report", "rate", "parallel", "explain", "detailed-exit-code", "threads"},
+       "forbid-unit", "json", "format", "summary", "output", "save-plan", "metrics",
+       "quiet-if-nothing", "report", "rate", "parallel", "explain", "detailed-exit-code",
+       "threads"},
       ""};
   return kFrame;
 }

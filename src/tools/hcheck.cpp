@@ -34,7 +34,7 @@ const Frame& frame() {
   static const Frame kFrame{
       {"hcheck",
        "hcheck -t FILE [OPTION...]",
-       "Checks the health of a cluster and whether rebalancing would mend it. Nothing is executed.",
+       "Checks the health of a cluster and whether rebalancing would fix it. Nothing is executed.",
        {}},
       {"text-data", "no-disk-moves", "dynu-file", "ignore-dynu", "evac-mode", "exclude-instances",
        "exclusion-tags", "ialloc-src", "no-instance-moves", "luxi", "machine-readable", "max-cpu",
@@ -45,8 +45,8 @@ const Frame& frame() {
        "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "doctor", "what-if",
        "storage-from", "ignore-storage", "state-of-record", "corrected-n1", "default-storage",
        "reserve", "add-node", "rules", "pin", "apart", "together", "exclude-nodes", "forbid-unit",
-       "threads", "json", "format@health", "output", "save-plan", "metrics", "report@document",
-       "rate", "parallel", "detailed-exit-code", "quiet-if-nothing"},
+       "threads", "json", "format@health", "summary", "output", "save-plan", "metrics",
+       "report@document", "rate", "parallel", "detailed-exit-code", "quiet-if-nothing"},
       ""};
   return kFrame;
 }

@@ -13,6 +13,7 @@
 #include "ballast/report/plan_json.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/report/summary.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 
@@ -217,7 +218,9 @@ class Run {
     page.nodes.after = plan.after;
     page.nodes.objects = plan.objects;
     const report::Document document = report::check_document(plan, found);
-    return cli::render_document(document, page, wishes_.output.format);
+    std::string text = cli::render_document(document, page, wishes_.output.format);
+    if (!wishes_.output.summary || wishes_.output.format != cli::PlanFormat::Markdown) return text;
+    return report::fit_to_comment(std::move(text));
   }
 
   const Wishes& wishes_;

@@ -35,7 +35,7 @@ const Frame& frame() {
   static const Frame kFrame{{"hroller",
                              "hroller -t FILE [OPTION...]",
                              "Splits the nodes into groups that can be rebooted at the same time, "
-                             "with the moves that empty them first.",
+                             "with the moves that evacuate them first.",
                              {}},
                             {"luxi",
                              "master",
@@ -76,6 +76,7 @@ const Frame& frame() {
                              "shared-movable",
                              "json",
                              "format",
+                             "summary",
                              "output",
                              "save-plan",
                              "report",

@@ -23,8 +23,8 @@ const Frame& frame() {
   static const Frame kFrame{
       {"hspace",
        "",
-       "Says how many more instances fit on a cluster, with sizes that shrink and with a fixed "
-       "one.",
+       "Counts how many more instances fit on a cluster, with decreasing sizes and with a fixed "
+       "size.",
        {}},
       {"print-nodes", "text-data", "disk-template", "spindle-use", "simulate", "master", "luxi",
        "ialloc-src", "verbose", "quiet", "independent-groups", "accept-existing-errors", "offline",

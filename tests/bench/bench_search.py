@@ -95,8 +95,8 @@ def measure(hbal, path, limit, threads):
         sys.exit("bench: hbal failed")
     plain, better = runs
     lines = {line.split(":")[0].strip(): line for line in better.output.decode().splitlines() if line.startswith("  ")}
-    least = max(map(float, re.findall(r"\d+\.\d+", lines["at least"])))
-    return shown(lines["step by step"], plain, least), shown(lines["this plan"], better, least), f"{least:.3f}"
+    least = max(map(float, re.findall(r"\d+\.\d+", lines["lower bound"])))
+    return shown(lines["greedy plan"], plain, least), shown(lines["this plan"], better, least), f"{least:.3f}"
 
 
 def without_limits(hbal, path, threads):

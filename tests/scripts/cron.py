@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The lines for cron of README and hbal(1), run as cron runs them: by sh, in an empty environment, from / and without a terminal.
+"""The lines for cron of docs/automation.md and hbal(1), run as cron runs them: by sh, in an empty environment, from / and without a terminal.
 
 What is said would be mailed: something where there is something to do, nothing where there is not; the files are written in both cases. The cluster
 is a file in place of the local socket, the files go to a folder of the test.
@@ -17,7 +17,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # What cron gives a job, and no more; PATH has our tools as if they were installed.
-PLACES = {"README.md": r"^    (hbal -L .*--quiet-if-nothing.*)$", "man/hbal.1": r"^0 6 \* \* 1 root (hbal -L .*--quiet-if-nothing.*)$"}
+PLACES = {"docs/automation.md": r"^    0 6 \* \* 1 root (hbal -L .*--quiet-if-nothing.*)$", "man/hbal.1": r"^0 6 \* \* 1 root (hbal -L .*--quiet-if-nothing.*)$"}
 
 
 def run(command, bin_folder):

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The exit status of each tool for each kind of wrong call, against the one table of the README.
+"""The exit status of each tool for each kind of wrong call, against the table in docs/automation.md.
 
 0 done; 1 bad input, and what the reference refuses of its own options; 2 wrong usage, which is 1 with --detailed-exit-code, where 2 means that there
 is something to do; 3 blocked. Wrong usage is also told before any input is read: each call names inputs that are not there.
@@ -115,10 +115,10 @@ def check_variables(table, good):
         foreign = set().union(*every.values()) - own
         noted = table.run(tool, good[tool], {name: "1" for name in foreign}).stderr
         table.rows += 1
-        if "is not read" in noted:
+        if "is ignored" in noted:
             table.problems.append(f"{tool}: a variable of another tool is taken for a slip: {noted[:200]}")
     plain, slip = table.run("hbal", good["hbal"]), table.run("hbal", good["hbal"], {"BALLAST_MAX_CPUS": "1"})
-    line = "hbal: BALLAST_MAX_CPUS is not read; did you mean BALLAST_MAX_CPU?\n"
+    line = "hbal: the variable BALLAST_MAX_CPUS is ignored; did you mean BALLAST_MAX_CPU?\n"
     table.rows += 1
     if (slip.returncode, slip.stdout, slip.stderr) != (plain.returncode, plain.stdout, line + plain.stderr):
         table.problems.append(f"a misspelt variable: status {slip.returncode}: {slip.stderr[:200]!r}")

@@ -30,6 +30,18 @@ std::vector<Option> format_options(PlanFormat& into);
 
 std::string render_plan(const plan::Plan& plan, PlanFormat format, bool colour);
 
+struct PlanStyle {
+  bool colour = false;
+  bool verbose = false;  ///< text and brief: every step in full instead of the summary
+  bool summary = false;  ///< Markdown: a pull-request comment instead of the full report
+};
+
+/// What the tools print. render_plan() always prints every step.
+std::string display_plan(const plan::Plan& plan, PlanFormat format, const PlanStyle& style);
+
+/// --summary. `into` must outlive the parsing.
+Option summary_option(bool& into);
+
 /// An answer that is no plan. It has no shell form; its text is the tool's own: both are empty.
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
                             PlanFormat format);
@@ -40,6 +52,8 @@ struct PlanOutput {
   std::optional<double> rate_mib;   ///< MiB/s of one transfer
   std::int64_t parallel = 1;
   bool detailed_exit_code = false;
+  bool verbose = false;  ///< text: every step in full
+  bool summary = false;  ///< Markdown: short enough for a pull-request comment
 
   [[nodiscard]] bool is_json() const { return format == PlanFormat::Json; }
 };

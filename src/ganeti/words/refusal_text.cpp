@@ -70,8 +70,9 @@ class Teller {
         return fmt::format("{} needs {} MiB of {}, {} MiB free{}", disk_name(), wanted(),
                            unit_name(), available(), where());
       case Rule::ForthcomingUnitFull:
-        return fmt::format("{} needs {} MiB of {}, {} MiB free{} beside forthcoming instances",
-                           disk_name(), wanted(), unit_name(), available(), where());
+        return fmt::format(
+            "{} needs {} MiB of {}, {} MiB free{} after counting forthcoming instances",
+            disk_name(), wanted(), unit_name(), available(), where());
       case Rule::UnitUnknown:
         return fmt::format("the storage unit of {} is not known", disk_name());
       default:
@@ -86,20 +87,20 @@ class Teller {
         refusal_.node.is_none() ? "" : " of group " + cluster_[node().group].name;
     const auto range = [&](std::string_view what) {
       const std::string_view side = refusal_.wanted < refusal_.available ? "at least" : "at most";
-      return fmt::format("policy{}: {} {}, {} {} is allowed", whose, what, wanted(), side,
+      return fmt::format("policy{}: {} is {}, but must be {} {}", whose, what, wanted(), side,
                          available());
     };
     switch (refusal_.rule) {
       case Rule::PolicyMemory:
-        return range("memory MiB");
+        return range("the memory in MiB");
       case Rule::PolicyDiskSize:
-        return range(fmt::format("MiB of {}", disk_name()));
+        return range(fmt::format("the size of {} in MiB", disk_name()));
       case Rule::PolicyCpu:
-        return range("vcpus");
+        return range("the number of vCPUs");
       case Rule::PolicySpindleUse:
-        return range("spindles");
+        return range("the spindle use");
       case Rule::PolicyDiskCount:
-        return range("disks");
+        return range("the number of disks");
       default:
         return fmt::format("policy{}: disk template {} is not allowed", whose,
                            text_of(instance_.disk_template));
@@ -203,8 +204,9 @@ class Teller {
         return fmt::format("memory: {}{} MiB to reserve, {} MiB unallocated{}", more_than(),
                            wanted(), available(), where());
       default:
-        return fmt::format("N+1: {} MiB would be unallocated{}, more than {} MiB must be: {}",
-                           available(), where(), wanted(), reservation_reason());
+        return fmt::format(
+            "N+1: {} MiB would be unallocated{}, but more than {} MiB is needed, because {}",
+            available(), where(), wanted(), reservation_reason());
     }
   }
 
@@ -213,7 +215,7 @@ class Teller {
       case Rule::DiskFree:
         return fmt::format("disk: needs {} MiB, {} MiB free{}", wanted(), available(), where());
       case Rule::ForthcomingDisk:
-        return fmt::format("disk: needs {} MiB, {} MiB free{} beside forthcoming instances",
+        return fmt::format("disk: needs {} MiB, {} MiB free{} after counting forthcoming instances",
                            wanted(), available(), where());
       case Rule::NodeReserve:
         return fmt::format("reserve: {} MiB of disk would be left{}, {} MiB must stay free",
@@ -266,9 +268,9 @@ class Teller {
       case Rule::GlobalNPlusOne:
         return "N+1: some node could no longer be evacuated";
       case Rule::Network:
-        return "network is not there" + where();
+        return "its network is not connected" + where();
       default:
-        return "it has no secondary to work with";
+        return "it has no secondary node";
     }
   }
 

@@ -104,16 +104,17 @@ std::string rule_text(const Cluster& cluster, const Refusal& refusal, std::strin
       return fmt::format("{}: pinned to {}, not{}", name,
                          allowed_text(cluster, refusal.placement_rule), where);
     case Rule::KeptApart:
-      return fmt::format("{}: {} to be kept apart from {}{}{}", name, wanted,
-                         is_one ? "runs" : "run", where, whom);
+      return fmt::format("{}: {} of the instances that it must stay apart from {}{}{}", name,
+                         wanted, is_one ? "runs" : "run", where, whom);
     case Rule::KeptTogether:
-      return fmt::format("{}: {} to be kept together with {}{}{}, {} where it would go", name,
-                         wanted, is_one ? "runs" : "run", where, whom, available);
+      return fmt::format(
+          "{}: {} of the instances that it must stay with {}{}{}, and {} on the target", name,
+          wanted, is_one ? "runs" : "run", where, whom, available);
     case Rule::NodeExcluded:
       return fmt::format("{}: nothing moves to {}", name, cluster[refusal.node].alias);
     case Rule::UnitForbidden:
-      return fmt::format("disk {}: {} keeps {} unused{}, {} MiB wanted", refusal.disk, name,
-                         to_string(cluster[refusal.unit]), where, wanted);
+      return fmt::format("disk {}: {} keeps {} unused{}, but the disk needs {} MiB there",
+                         refusal.disk, name, to_string(cluster[refusal.unit]), where, wanted);
     default:
       return name + " keeps it where it is" + where;
   }
@@ -126,10 +127,10 @@ std::string breach_text(const Cluster& cluster, const State& state, const Breach
       return fmt::format("{}: {} on {}, pinned to {}", name, names_of(cluster, breach.instances),
                          cluster[breach.node].alias, allowed_text(cluster, breach.rule));
     case RuleKind::Apart:
-      return fmt::format("{}: {} on {}, to be kept apart", name,
+      return fmt::format("{}: {} on {} must be kept apart", name,
                          names_of(cluster, breach.instances), place_text(cluster, breach));
     case RuleKind::Together:
-      return fmt::format("{}: {}, to be kept together", name,
+      return fmt::format("{}: {} must be kept together", name,
                          parted_text(cluster, state, breach.instances));
     case RuleKind::ReserveMemory:
       return fmt::format("{}: {} MiB of memory unallocated on {}, {} MiB must stay free",

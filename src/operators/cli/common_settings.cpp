@@ -71,6 +71,7 @@ std::vector<Option> time_options(CommonSettings& s) {
 std::vector<Option> output_options(CommonSettings& s, const std::vector<std::string>& planning,
                                    std::string verbose_help) {
   std::vector<Option> options = cli::format_options(s.format);
+  options.push_back(cli::only_for(planning, cli::summary_option(s.summary)));
   options.push_back(cli::text_option("output", "FILE", "file",
                                      "write to FILE in place of standard output", s.output));
   options.push_back(cli::only_for(

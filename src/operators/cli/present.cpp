@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include <system_error>
 
 #include "ballast/core/file.hpp"
@@ -44,12 +46,16 @@ void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan
 std::string rendered(const CommonSettings& settings, const plan::Plan& plan, const OwnForms& own) {
   if (settings.format == PlanFormat::Brief && own.brief) return own.brief();
   const bool is_file = !settings.output.empty();
-  std::string text = cli::render_plan(
-      plan, settings.format, settings.colour.value_or(!is_file && cli::is_colour_wanted()));
+  const cli::PlanStyle style{settings.colour.value_or(!is_file && cli::is_colour_wanted()),
+                             settings.verbosity > 0, settings.summary};
+  std::string text = cli::display_plan(plan, settings.format, style);
   if (settings.format != PlanFormat::Text) return text;
-  const std::size_t below_headline = text.find('\n', text.find('\n') + 1) + 1;
-  text.insert(below_headline, own.below_headline);
-  return own.opening + text + own.ending;
+  // The verdict stays first. It ends at the first empty line.
+  std::string own_head = style.verbose ? own.below_headline : "";
+  if (!own.opening.empty()) own_head += "\n" + own.opening;
+  while (own_head.ends_with("\n\n")) own_head.pop_back();
+  text.insert(std::min(text.find("\n\n"), text.size() - 1) + 1, own_head);
+  return text + own.ending;
 }
 
 }  // namespace

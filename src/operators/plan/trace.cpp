@@ -23,7 +23,8 @@ bool is_refusal(std::string_view code) { return code.starts_with("U-"); }
 std::string block_text(std::string_view code) {
   return fmt::format(
       "{} {}",
-      is_refusal(code) ? "refused by the planner:" : "blocked by the operator's rules:", code);
+      is_refusal(code) ? "rejected by the planner as unsafe:" : "the operator does not proceed:",
+      code);
 }
 
 plan::Step& Trace::emit(std::string action, plan::Subject subject, plan::CodedText reason,
@@ -70,7 +71,7 @@ void Trace::refuse(Block block, bool is_waved_through) {
   if (is_waved_through) {
     plan_.warnings.push_back({std::move(block.code),
                               plan::Severity::Danger,
-                              "waved through: " + block.demand,
+                              "overridden by --allow-unsafe: " + block.demand,
                               {},
                               std::move(block.subject)});
   } else {

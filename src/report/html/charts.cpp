@@ -78,15 +78,17 @@ std::string gauge_chart(const FigureSection& section, const ShortNames& names) {
   for (std::size_t i = 0; i < (is_long ? kMostShown : changed.size()); ++i) {
     if (i == kMostShown) {
       text += fmt::format(
-          "</ul>\n<details class=\"more\"><summary>{} change less</summary><ul class=\"rows\">\n",
+          "</ul>\n<details class=\"more\"><summary>{} more with smaller changes</summary><ul "
+          "class=\"rows\">\n",
           grouped(static_cast<std::int64_t>(changed.size() - i)));
     }
     text += gauge_row(section, *changed[i], names);
   }
   text += changed.size() > kMostShown && !is_long ? "</ul></details>\n" : "</ul>\n";
   if (is_long) {
-    text += fmt::format("<p class=\"faint\">{} change less: see the table below</p>\n",
-                        grouped(static_cast<std::int64_t>(changed.size() - kMostShown)));
+    text +=
+        fmt::format("<p class=\"faint\">The table below has {} more with smaller changes.</p>\n",
+                    grouped(static_cast<std::int64_t>(changed.size() - kMostShown)));
   }
   const std::size_t others = section.rows.size() - changed.size();
   if (others > 0) {
@@ -97,14 +99,14 @@ std::string gauge_chart(const FigureSection& section, const ShortNames& names) {
 }
 
 void add_metric(const plan::MetricRow& row, bool is_unit, HtmlTable& table) {
-  const std::string change = row.before == row.after ? "" : score_text(row.after - row.before);
+  const std::string change = row.before == row.after ? "" : fixed(row.after - row.before, 3);
   const ganeti::MetricWords* words = is_unit ? nullptr : find_metric_words(row.name);
   const std::string name =
       words == nullptr ? html_text(row.name)
                        : fmt::format(R"(<abbr title="{}">{}</abbr> <span class="faint">{}</span>)",
                                      words->meaning, words->title, html_text(row.name));
-  table.add({name, is_unit ? "" : fixed(row.weight, 2), score_text(row.before),
-             score_text(row.after), change},
+  table.add({name, is_unit ? "" : fixed(row.weight, 2), fixed(row.before, 3), fixed(row.after, 3),
+             change},
             is_unit ? "unit" : "");
 }
 
@@ -147,7 +149,7 @@ std::string html_score(const plan::Plan& plan) {
     for (const plan::MetricRow& unit : row.units) add_metric(unit, true, table);
   }
   return "<h2 id=\"score\">Score by metric</h2>\n<p class=\"faint\">Lower is better; the score is "
-         "the sum of weight times value. What changes it most stands first.</p>\n" +
+         "the sum of weight times value. The largest change comes first.</p>\n" +
          table.text() + legend_of(*plan.score);
 }
 

@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 namespace ballast::report {
 namespace {
@@ -24,13 +25,36 @@ constexpr std::size_t kMostOpenRows = 50;
 
 std::string figure_words(std::string_view key, const Value& value) {
   if (const auto* is = value.get<bool>()) return *is ? "yes" : "no";
+  if (const auto* fraction = value.get<double>()) return fixed(*fraction, 3);
   return big_figure_text(is_of_bytes(key), value);
 }
 
-/// As above, but fractions with four places: a headline is no place for all of them.
-std::string card_words(std::string_view key, const Value& value) {
-  const auto* fraction = value.get<double>();
-  return fraction == nullptr ? figure_words(key, value) : fixed(*fraction, 4);
+std::string_view tone_of(const Document& document) {
+  const auto has = [&](Severity severity) {
+    return std::ranges::find(document.findings, severity, &Finding::severity) !=
+           document.findings.end();
+  };
+  std::optional<bool> passes;
+  for (const std::string_view key : {"healthy", "is_healthy", "holds"}) {
+    const Value* value = document.summary.find(key);
+    if (const auto* flag = value == nullptr ? nullptr : value->get<bool>()) passes = *flag;
+  }
+  if (has(Severity::Error) || !passes.value_or(true)) return "unsafe";
+  if (has(Severity::Warning)) return "caution";
+  return passes ? "safe" : "neutral";
+}
+
+/// Advice that consists of Ganeti commands gets a line for each, so that it can be pasted.
+std::string advice_html(std::string action) {
+  if (!action.starts_with("gnt-") || action.find(", gnt-") == std::string::npos)
+    return "<div>What to do: " + html_text(action) + "</div>";
+  std::string lines;
+  for (std::size_t at = action.find(", gnt-"); at != std::string::npos;
+       at = action.find(", gnt-")) {
+    lines += html_text(action.substr(0, at)) + "\n";
+    action.erase(0, at + 2);
+  }
+  return "<pre>" + lines + html_text(action) + "</pre>";
 }
 
 bool is_number(const Value& value) {
@@ -43,13 +67,8 @@ class DocumentPrinter {
       : document_(document), wish_(wish), page_(wish.nodes) {}
 
   std::string run() {
-    out_ = html_head(document_.tool + ": " + wish_.headline, "found", "to what was found");
-    const std::size_t end = wish_.headline.find("; ");
-    out_ += fmt::format("<header>\n<p class=\"origin\">{}</p>\n<h1>{}</h1>\n",
-                        html_text(document_.tool), html_text(wish_.headline.substr(0, end)));
-    if (end != std::string::npos)
-      out_ += fmt::format("<p class=\"lead\">{}</p>\n", html_text(wish_.headline.substr(end + 2)));
-    out_ += "</header>\n";
+    out_ = html_head(document_.tool + ": " + wish_.headline, "found", "Skip to the findings");
+    out_ += html_verdict(document_.tool, tone_of(document_), wish_.headline);
     print_cards();
     print_summary_table();
     print_findings();
@@ -66,7 +85,7 @@ class DocumentPrinter {
     out_ += "<ul class=\"cards\" aria-label=\"headline figures\">\n";
     for (const auto& [key, value] : *summary) {
       if (value.is_map() || value.get<ValueList>() != nullptr) continue;
-      out_ += fmt::format("<li><b>{}</b>{}</li>\n", html_text(card_words(key, value)),
+      out_ += fmt::format("<li><b>{}</b>{}</li>\n", html_text(figure_words(key, value)),
                           html_text(key_words(key)));
     }
     out_ += "</ul>\n";
@@ -105,25 +124,25 @@ class DocumentPrinter {
       out_ += "<span id=\"found\" tabindex=\"-1\"></span>\n";
       return;
     }
-    out_ += "<h2 id=\"found\" tabindex=\"-1\">What was found</h2>\n";
+    out_ += "<h2 id=\"found\" tabindex=\"-1\">Findings</h2>\n";
     if (document_.findings.empty())
       out_ += fmt::format("<p>{}</p>\n", html_text(wish_.no_findings));
+    std::vector<Box> boxes;
     for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
       for (const Finding& finding : document_.findings) {
-        if (finding.severity == severity) print_finding(finding);
+        if (finding.severity == severity) boxes.push_back(box_of(finding));
       }
     }
+    out_ += html_boxes(boxes);
   }
 
-  void print_finding(const Finding& finding) {
+  [[nodiscard]] Box box_of(const Finding& finding) const {
     const std::string word = severity_word(finding.severity);
-    out_ +=
-        fmt::format(R"(<div class="box {}" data-find><b>{}</b> {} <span class="where">{}</span>)",
-                    finding.severity == Severity::Error ? "danger" : word, word,
+    std::string text =
+        fmt::format(R"(<b>{}</b> {} <span class="where">{}</span>)", word,
                     html_text(page_.names.shorten(finding.text)), html_text(finding.code));
-    if (!finding.action.empty())
-      out_ += fmt::format("<br>what to do: {}", html_text(finding.action));
-    out_ += "</div>\n";
+    if (!finding.action.empty()) text += advice_html(finding.action);
+    return {finding.severity == Severity::Error ? "danger" : word, finding.code, std::move(text)};
   }
 
   void print_table(const DataTable& data) {
@@ -155,15 +174,15 @@ class DocumentPrinter {
   }
 
   void print_origin() {
-    out_ += "<footer class=\"faint\">\n<h2>Made from</h2>\n<p>";
+    out_ += "<footer class=\"faint\">\n<h2>Inputs</h2>\n<p>";
     out_ += html_text(document_.tool);
     if (!document_.fingerprint.empty())
       out_ += "<br>snapshot <code>" + html_text(document_.fingerprint) + "</code>";
     if (document_.options.is_map() && document_.options != Value::map())
       out_ += "<br>options: " + html_text(value_text(document_.options));
     if (!page_.names.ending().empty())
-      out_ += fmt::format("<br>names are shown without their ending {}",
-                          html_text(page_.names.ending()));
+      out_ +=
+          fmt::format("<br>Names are shown without the domain {}", html_text(page_.names.ending()));
     out_ += "</p>\n</footer>\n";
   }
 

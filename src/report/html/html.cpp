@@ -4,10 +4,12 @@
 #include "ballast/report/render.hpp"
 
 #include "ballast/report/facts.hpp"
+#include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "charts.hpp"
 #include "map.hpp"
 #include "names.hpp"
+#include "overview.hpp"
 #include "page.hpp"
 #include "steps.hpp"
 #include "timeline.hpp"
@@ -24,15 +26,17 @@ class HtmlPrinter {
   explicit HtmlPrinter(const plan::Plan& plan) : page_(plan), plan_(plan) {}
 
   std::string run() {
-    const std::string headline = headline_text(plan_);
-    out_ = html_head(plan_.tool + ": " + headline);
-    print_header(in_larger_units(with_arrows(headline)));
-    print_cards();
-    print_warnings("dangers", "Dangers", dangers_of(plan_));
-    print_blocked();
-    print_warnings("warnings", "Warnings", other_warnings_of(plan_));
+    const Verdict verdict = verdict_of(plan_);
+    out_ = html_head(plan_.tool + ": " + verdict.goal);
+    out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
+                         verdict.assessment, in_larger_units(verdict.effort));
     const std::string map = html_map(page_);
     print_navigation(!map.empty());
+    print_warnings("dangers", "Dangers", dangers_of(plan_));
+    print_blocked();
+    out_ += html_overview(page_);
+    print_warnings("warnings", "Warnings", other_warnings_of(plan_));
+    print_cards();
     out_ += map;
     out_ += html_timeline(page_);
     print_figures();
@@ -54,14 +58,10 @@ class HtmlPrinter {
     return plan_.now.empty() ? line : line + " · " + plan_.now;
   }
 
-  /// The first clause stands out; what follows it is read second.
-  void print_header(const std::string& headline) {
-    const std::size_t end = headline.find("; ");
-    out_ += fmt::format("<header>\n<p class=\"origin\">{}</p>\n<h1>{}</h1>\n",
-                        html_text(subject_line()), html_text(headline.substr(0, end)));
-    if (end != std::string::npos)
-      out_ += fmt::format("<p class=\"lead\">{}</p>\n", html_text(headline.substr(end + 2)));
-    out_ += "</header>\n";
+  static std::string_view tone_of(const Verdict& verdict) {
+    if (verdict.assessment.empty()) return "neutral";
+    if (verdict.safety == Safety::Safe) return "safe";
+    return verdict.safety == Safety::Caution ? "caution" : "unsafe";
   }
 
   void card(std::string_view word, std::string_view figure) {
@@ -73,14 +73,10 @@ class HtmlPrinter {
   }
   void print_cards() {
     const plan::Totals& totals = plan_.totals;
-    out_ += "<ul class=\"cards\" aria-label=\"headline figures\">\n";
-    card("result", outcome_text(plan_.result));
+    out_ += "<h2>Totals</h2>\n<ul class=\"cards\" aria-label=\"totals\">\n";
     card(of_count(totals.steps, "step", "steps"), grouped(totals.steps));
     if (totals.phases > 0) {
-      card(fmt::format("{}{}", phase_word(plan_.system),
-                       totals.phases == 1                  ? ""
-                       : plan_.system == plan::System::Fdb ? "es"
-                                                           : "s"),
+      card(fmt::format("{}{}", phase_word(plan_.system), of_count(totals.phases, "", "s")),
            grouped(totals.phases));
     }
     if (totals.bytes.value_or(0) > 0) card("to copy", big_size_text(*totals.bytes));
@@ -93,7 +89,7 @@ class HtmlPrinter {
     count_card("moved", totals.moved);
     if (plan_.score) {
       card("score",
-           fmt::format("{} → {}", fixed(plan_.score->before, 3), fixed(plan_.score->after, 3)));
+           fmt::format("{} → {}", fixed(plan_.score->before, 2), fixed(plan_.score->after, 2)));
     }
     out_ += "</ul>\n";
     print_moments();
@@ -104,7 +100,7 @@ class HtmlPrinter {
     if (plan_.weakest.empty() && !plan_.totals.peak) return;
     out_ += "<dl class=\"moments\">\n";
     if (!plan_.weakest.empty()) {
-      out_ += of_count(plan_.weakest.size(), "<dt>Weakest moment</dt>", "<dt>Weakest moments</dt>");
+      out_ += of_count(plan_.weakest.size(), "<dt>Lowest margin</dt>", "<dt>Lowest margins</dt>");
       for (const plan::Weakest& weakest : plan_.weakest) {
         const auto* left = weakest.left.get<std::int64_t>();
         out_ += fmt::format("<dd{}>{}</dd>", left != nullptr && *left < 0 ? " class=\"alarm\"" : "",
@@ -136,54 +132,45 @@ class HtmlPrinter {
                       const std::vector<plan::Warning>& warnings) {
     if (warnings.empty()) return;
     out_ += fmt::format("<h2 id=\"{}\">{}</h2>\n", id, title);
+    std::vector<Box> boxes;
     for (const plan::Warning& warning : warnings) {
-      out_ += fmt::format("<div class=\"box {}\"><b>{}</b> ", to_string(warning.severity),
-                          to_string(warning.severity));
-      out_ += html_text(page_.names.shorten(warning_text(plan_.system, warning)));
+      const std::string severity(to_string(warning.severity));
+      std::string text =
+          fmt::format("<b>{}</b> {}", severity,
+                      html_text(page_.names.shorten(warning_text(plan_.system, warning))));
       if (!warning.steps.empty())
-        out_ += "<span class=\"where\">" + step_links(warning.steps) + "</span>";
-      out_ += "</div>\n";
+        text += "<span class=\"where\">" + step_links(warning.steps) + "</span>";
+      boxes.push_back({severity, warning.code, std::move(text)});
     }
+    std::stable_partition(boxes.begin(), boxes.end(),
+                          [](const Box& box) { return box.look != "note"; });
+    out_ += html_boxes(boxes);
   }
 
   void print_blocked() {
     if (plan_.blocked.empty()) return;
-    out_ += "<h2 id=\"blocked\">What could not be done</h2>\n";
+    std::vector<Box> boxes;
     for (const plan::Blocked& blocked : plan_.blocked) {
-      out_ += fmt::format("<div class=\"box danger\" data-find>{}",
-                          html_text(page_.names.shorten(blocked_text(blocked))));
-      if (!blocked.cycle.empty()) {
-        out_ += fmt::format("<br>wait for each other: {}",
-                            html_text(fmt::format("{} -> {}", fmt::join(blocked.cycle, " -> "),
-                                                  blocked.cycle.front())));
+      std::string text = html_text(page_.names.shorten(blocked_text(blocked)));
+      for (const std::string& line : blocked_lines(blocked)) {
+        // Settings and commands are the indented lines.
+        text += line.starts_with("  ") ? "<pre>" + html_text(line.substr(2)) + "</pre>"
+                                       : "<div>" + html_text(line) + "</div>";
       }
-      if (!blocked.remedies.empty()) out_ += "<ul>\n";
-      for (const plan::Remedy& remedy : blocked.remedies) {
-        out_ += "<li>" + html_text(remedy.text);
-        for (const std::string& assignment : remedy.set)
-          out_ += "<pre>" + html_text(assignment) + "</pre>";
-        for (const std::string& command : remedy.commands)
-          out_ += "<pre>" + html_text(command) + "</pre>";
-        out_ += "</li>\n";
-      }
-      out_ += blocked.remedies.empty() ? "</div>\n" : "</ul></div>\n";
+      boxes.push_back({"danger", blocked.code, std::move(text)});
     }
+    out_ += "<h2 id=\"blocked\">Why the plan is blocked</h2>\n" + html_boxes(boxes);
   }
 
   void print_navigation(bool has_map) {
     out_ += R"(<div class="find"><nav aria-label="parts of the page">)";
     if (has_map) out_ += "<a href=\"#map\">Nodes</a> ";
-    if (plan_.steps.size() > 1) out_ += "<a href=\"#timeline\">When</a> ";
+    if (plan_.steps.size() > 1) out_ += "<a href=\"#timeline\">Timeline</a> ";
     if (plan_.before.is_map() || plan_.after.is_map())
       out_ += "<a href=\"#figures\">Before and after</a> ";
     out_ += "<a href=\"#steps\">Steps</a> ";
     if (plan_.score && !plan_.score->metrics.empty()) out_ += "<a href=\"#score\">Score</a>";
     out_ += "</nav>" + html_filter(plan_) + "</div>\n";
-    if (!page_.names.ending().empty()) {
-      out_ += fmt::format(
-          "<p class=\"faint\">Names are shown without their ending {}, except in commands.</p>\n",
-          html_text(page_.names.ending()));
-    }
   }
 
   void print_figures() {
@@ -197,14 +184,14 @@ class HtmlPrinter {
           "class=\"is\"></i>after</p>\n" +
           histograms;
     }
-    out_ += charts.empty() ? std::string("<p>No figure changes.</p>\n") : charts;
+    out_ += charts.empty() ? std::string("<p>The counts and sizes stay the same.</p>\n") : charts;
   }
 
   void print_steps() {
     out_ += "<h2 id=\"steps\" tabindex=\"-1\">Steps</h2>\n";
     if (plan_.steps.empty()) {
       out_ += plan_.blocked.empty() ? "<p>There is nothing to do.</p>\n"
-                                    : "<p>No step can be made.</p>\n";
+                                    : "<p>No step is possible.</p>\n";
     }
     out_ += html_steps(page_);
   }
@@ -216,13 +203,15 @@ class HtmlPrinter {
     out_ += "</ul>\n";
   }
   void print_origin() {
-    out_ += "<footer class=\"faint\">\n<h2>Made from</h2>\n<p>";
+    out_ += "<footer class=\"faint\">\n<h2>Inputs</h2>\n<p>";
     out_ += html_text(origin_text(plan_));
     if (!plan_.fingerprint.empty() &&
         origin_text(plan_).find(plan_.fingerprint) == std::string::npos)
       out_ += "<br>snapshot <code>" + html_text(plan_.fingerprint) + "</code>";
     if (plan_.options.is_map() && plan_.options != Value::map())
       out_ += "<br>options: " + html_text(value_text(plan_.options));
+    if (!page_.names.ending().empty())
+      out_ += "<br>Only commands show the domain " + html_text(page_.names.ending());
     out_ += "</p>\n</footer>\n";
   }
 

@@ -34,7 +34,7 @@ std::string level_word(const Value& value) {
 
 std::string percent_text(const Value& value) {
   const auto gauge = gauge_of(value);
-  return gauge ? fmt::format("{:.0f} %", share_of(*gauge)) : std::string("not there");
+  return gauge ? fmt::format("{:.0f} %", share_of(*gauge)) : std::string("absent");
 }
 
 /// Group and location of a node; empty where the plan does not tell.
@@ -100,7 +100,7 @@ std::string radio(std::string_view group, const std::string& id, std::string_vie
 }
 
 std::vector<const FigureSection*> gauges_of(const PageView& page) {
-  // The switch knows that many (style.cpp).
+  // The switch knows that many (report.css).
   constexpr std::size_t kMostGauges = 12;
   std::vector<const FigureSection*> gauges;
   for (const FigureSection& section : page.sections) {
@@ -113,7 +113,7 @@ std::string colour_key() {
   std::string text = R"(<p class="scale" aria-hidden="true">empty<span>)";
   for (int level = 0; level <= 9; ++level)
     text += fmt::format("<i class=\"b{0} a{0}\"></i>", level);
-  return text + "</span>full <i class=\"b10 a10\"></i>more than there is</p>\n";
+  return text + "</span>full <i class=\"b10 a10\"></i>overcommitted</p>\n";
 }
 
 struct Histogram {
@@ -159,7 +159,7 @@ std::string histogram_svg(const FigureSection& section) {
     }
   }
   return fmt::format(
-      "<figure><figcaption>{} <span>most: {}</span></figcaption><svg viewBox=\"0 0 220 76\" "
+      "<figure><figcaption>{} <span>tallest bar: {}</span></figcaption><svg viewBox=\"0 0 220 76\" "
       "role=\"img\" "
       "aria-label=\"{}\"><title>{}</title>{}<path class=\"axis\" d=\"M0 {}.5h220\"/><text x=\"0\" "
       "y=\"73\">0 %</text><text x=\"100\" y=\"73\" text-anchor=\"middle\">50</text><text x=\"200\" "
@@ -172,7 +172,7 @@ std::string histogram_svg(const FigureSection& section) {
 std::string html_map(const PageView& page) {
   const std::vector<const FigureSection*> gauges = gauges_of(page);
   if (gauges.empty()) return "";
-  std::string text = "<h2 id=\"map\">Nodes at a glance</h2>\n<div class=\"maps\">\n";
+  std::string text = "<h2 id=\"map\">Node utilisation</h2>\n<div class=\"maps\">\n";
   for (std::size_t i = 0; i < gauges.size(); ++i) {
     text += radio("gauge", fmt::format("gauge{}", i), gauges[i]->title, i == 0);
   }
@@ -189,7 +189,7 @@ std::string html_map(const PageView& page) {
 std::string html_histograms(const PageView& page) {
   const std::vector<const FigureSection*> gauges = gauges_of(page);
   if (gauges.empty()) return "";
-  std::string text = "<h3>How many nodes are how full</h3>\n<div class=\"figures\">\n";
+  std::string text = "<h3>Nodes by utilisation</h3>\n<div class=\"figures\">\n";
   for (const FigureSection* section : gauges) text += histogram_svg(*section);
   return text + "</div>\n";
 }

@@ -75,47 +75,6 @@ double share_of(const Gauge& gauge) {
   return 100 * static_cast<double>(gauge.used) / static_cast<double>(gauge.total);
 }
 
-ShortNames::ShortNames(const std::vector<std::string>& names) {
-  if (names.size() < 2) return;
-  std::string_view common = names.front();
-  for (const std::string_view name : names) {
-    std::size_t length = 0;
-    while (length < common.size() && length < name.size() &&
-           common[common.size() - 1 - length] == name[name.size() - 1 - length])
-      ++length;
-    common.remove_prefix(common.size() - length);
-  }
-  const std::size_t dot = common.find('.');
-  if (dot == std::string_view::npos) return;
-  common.remove_prefix(dot);
-  // A name that is nothing but the ending keeps it.
-  if (std::ranges::any_of(names, [&](const std::string& name) { return name == common; })) return;
-  ending_ = common;
-}
-
-std::string_view ShortNames::shown(std::string_view name) const {
-  if (!ending_.empty() && name.size() > ending_.size() && name.ends_with(ending_))
-    name.remove_suffix(ending_.size());
-  return name;
-}
-
-std::string ShortNames::shorten(std::string text) const {
-  if (ending_.empty()) return text;
-  const auto goes_on = [&](std::size_t at) {
-    const char next = at < text.size() ? text[at] : ' ';
-    return next == '.' || next == '-' || (next >= '0' && next <= '9') ||
-           (next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z');
-  };
-  for (std::size_t at = text.find(ending_); at != std::string::npos; at = text.find(ending_, at)) {
-    if (at == 0 || text[at - 1] == ' ' || goes_on(at + ending_.size())) {
-      ++at;
-    } else {
-      text.erase(at, ending_.size());
-    }
-  }
-  return text;
-}
-
 PageView::PageView(const plan::Plan& whole)
     : plan(whole), sections(figure_sections(whole)), names(names_of(sections)) {}
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ballast/report/figures.hpp"
+#include "ballast/report/short_names.hpp"
 
 #include <cstdint>
 #include <string>
@@ -25,20 +26,6 @@ std::string big_figure_text(bool is_bytes, const Value& value);
 
 /// Used of total in per cent; a total of 0 counts as full where something is used.
 double share_of(const Gauge& gauge);
-
-/// Names without the ending, from a dot on, that all of them have.
-class ShortNames {
- public:
-  explicit ShortNames(const std::vector<std::string>& names);
-  [[nodiscard]] std::string_view shown(std::string_view name) const;
-  /// A text in which the ending is left out wherever a name ends.
-  [[nodiscard]] std::string shorten(std::string text) const;
-  /// ".example.com"; empty: none.
-  [[nodiscard]] const std::string& ending() const { return ending_; }
-
- private:
-  std::string ending_;
-};
 
 /// What all parts of a page look at, computed once.
 struct PageView {

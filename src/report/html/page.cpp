@@ -3,9 +3,6 @@
 
 #include "ballast/core/sha256.hpp"
 
-#include "script.hpp"
-#include "style.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,6 +11,15 @@
 
 namespace ballast::report {
 namespace {
+
+// The build writes these from report.css and report.js.
+constexpr std::string_view kStyle{
+#include <report.css.inc>
+};
+constexpr std::string_view kScript{
+#include <map>
+#include <report.js.inc>
+};
 
 unsigned digit_of(char hex) {
   return static_cast<unsigned>(hex <= '9' ? hex - '0' : hex - 'a' + 10);
@@ -48,18 +54,57 @@ std::string html_head(std::string_view title, std::string_view main_part,
       "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src {}; "
       "script-src {}; img-src data:; base-uri 'none'; form-action 'none'\">\n"
       "<link rel=\"icon\" href=\"data:,\">\n<title>",
-      hash_source(html_style()), hash_source(html_script()));
+      hash_source(kStyle), hash_source(kScript));
   page += html_text(title);
   page += "</title>\n<style>";
-  page += html_style();
+  page += kStyle;
   page += fmt::format("</style>\n</head>\n<body>\n<a class=\"skip\" href=\"#{}\">{}</a>\n<main>\n",
                       main_part, skip_words);
   return page;
 }
 
+std::string html_verdict(std::string_view origin, std::string_view tone,
+                         const std::string& headline, std::string_view assessment,
+                         std::string_view effort) {
+  const auto paragraph = [](std::string_view look, std::string_view text) {
+    return text.empty() ? "" : fmt::format("<p class=\"{}\">{}</p>\n", look, html_text(text));
+  };
+  // Only the first sentence or clause is the heading.
+  const std::size_t end = std::min(headline.find(". "), headline.find("; "));
+  std::string rest = end == std::string::npos ? "" : headline.substr(end + 2);
+  if (rest.starts_with("the ")) rest.front() = 'T';
+  return fmt::format("<header class=\"verdict {}\">\n{}<h1>{}</h1>\n{}{}{}</header>\n", tone,
+                     paragraph("origin", origin), html_text(headline.substr(0, end)),
+                     paragraph("lead", rest), paragraph("assessment", assessment),
+                     paragraph("effort", effort));
+}
+
+std::string html_boxes(const std::vector<Box>& boxes) {
+  std::vector<std::vector<const Box*>> groups;
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> index;
+  for (const Box& box : boxes) {
+    const auto [at, is_new] = index.try_emplace({box.look, box.code}, groups.size());
+    if (is_new) groups.emplace_back();
+    groups[at->second].push_back(&box);
+  }
+  std::string text;
+  for (const std::vector<const Box*>& group : groups) {
+    text +=
+        fmt::format("<div class=\"box {}\" data-find>{}", group.front()->look, group.front()->html);
+    if (group.size() > 1) {
+      text += fmt::format("<details class=\"more\"><summary>{} more of this kind</summary><ul>\n",
+                          group.size() - 1);
+      for (std::size_t i = 1; i < group.size(); ++i) text += "<li>" + group[i]->html + "</li>\n";
+      text += "</ul></details>";
+    }
+    text += "</div>\n";
+  }
+  return text;
+}
+
 std::string html_foot() {
   std::string page = "</main>\n<script>";
-  page += html_script();
+  page += kScript;
   return page + "</script>\n</body>\n</html>\n";
 }
 

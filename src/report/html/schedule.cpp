@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "schedule.hpp"
 
+#include "ballast/core/words.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/report/words.hpp"
 
@@ -47,7 +48,7 @@ std::set<std::string> lanes_of(const plan::Plan& plan, const plan::Step& step) {
     if (names.empty()) add_names(place_of(plan, step.subject), names);
   }
   const auto add_group = [&](const plan::Subject& subject) {
-    names.insert(subject.group.empty() ? subject.kind : subject.group);
+    names.insert(subject.group.empty() ? key_in_words(subject.kind) : subject.group);
   };
   if (names.empty()) {
     add_group(step.subject);
@@ -68,7 +69,8 @@ class Scheduler {
     for (const plan::Step& step : plan.steps) sum += known_width(step);
     if (timeline_.is_seconds)
       sum = std::max(sum, static_cast<double>(plan.totals.seconds_at_least.value_or(0)));
-    least_ = sum > 0 ? sum / 200 : 1;
+    // Together, the minimum widths must not distort the axis much.
+    least_ = sum > 0 ? sum / std::max(120.0, 4 * static_cast<double>(plan.steps.size())) : 1;
   }
 
   Timeline run() {
@@ -76,10 +78,13 @@ class Scheduler {
     for (const PhaseRange& range : phases_of(plan_)) {
       if (timeline_.is_seconds) {
         const plan::Step& first = plan_.steps[range.first];
-        now = std::max(now, static_cast<double>(plan::earliest_seconds(first)));
+        const auto earliest = static_cast<double>(plan::earliest_seconds(first));
+        add_wait(range.first, now, earliest);
+        now = std::max(now, earliest);
       }
       double end = now;
-      for (std::size_t i = range.first; i < range.last; ++i) end = std::max(end, place(i, now));
+      for (std::size_t i = range.first; i < range.last; ++i)
+        end = std::max(end, place(i, plan_.system == plan::System::Fdb ? end : now));
       now = end;
     }
     const auto total = static_cast<double>(plan_.totals.seconds_at_least.value_or(0));
@@ -94,19 +99,27 @@ class Scheduler {
                                                     : step.cost.bytes.value_or(0));
   }
 
-  /// Gives the end of the step.
+  void add_wait(std::size_t step, double begin, double end) {
+    if (timeline_.is_seconds && end > begin) timeline_.waits.push_back({step, begin, end});
+  }
+
+  /// Returns the end of the step.
   double place(std::size_t i, double now) {
     const plan::Step& step = plan_.steps[i];
-    double width = known_width(step);
-    double begin = now;
-    // An operator's wait is a step of its own, as long as the wait.
-    if (timeline_.is_seconds && step.action != "wait")
-      begin += static_cast<double>(wait_seconds(step));
-    const double end = begin + std::max(width, least_);
-    if (step.action != "wait") {
-      for (const std::string& name : lanes_of(plan_, step))
-        lanes_[name].push_back({i, begin, end, !step.unprotected.empty()});
+    const double wait = timeline_.is_seconds ? static_cast<double>(wait_seconds(step)) : 0;
+    if (step.action == "wait") {
+      // If the planner gives the start of a wait, its end does not depend on the drawn widths.
+      const auto start = static_cast<double>(plan::earliest_seconds(step));
+      const double length = std::max(wait, known_width(step));
+      const double end = std::max(now, (plan_.system == plan::System::Fdb ? start : now) + length);
+      add_wait(i, now, end);
+      return end;
     }
+    const double begin = now + wait;
+    add_wait(i, now, begin);
+    const double end = begin + std::max(known_width(step), least_);
+    for (const std::string& name : lanes_of(plan_, step))
+      lanes_[name].push_back({i, begin, end, !step.unprotected.empty()});
     return end;
   }
 

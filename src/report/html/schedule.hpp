@@ -26,13 +26,14 @@ struct Timeline {
   bool is_seconds = false;  ///< begin and end are seconds; else bytes
   double length = 0;
   std::vector<Lane> lanes;       ///< those with most to do first, at most kMostLanes
+  std::vector<Span> waits;       ///< in seconds only; `step` is the one that waits
   std::size_t hidden_lanes = 0;  ///< lanes beyond
   static constexpr std::size_t kMostLanes = 40;
 };
 
-/// Phases follow each other, none before the planner says that it can begin; steps of a phase begin
-/// together, each behind its own waits. A step of which nothing is known is drawn half a hundredth
-/// of the whole wide.
+/// Phases follow each other, and none begins before the planner says that it can. Steps of a phase
+/// begin together, each after its own waits; those of one FoundationDB reconcile follow each other.
+/// A step of unknown length is drawn just wide enough to be seen.
 Timeline timeline_of(const plan::Plan& plan);
 
 }  // namespace ballast::report

@@ -3,6 +3,7 @@
 
 #include "ballast/core/words.hpp"
 #include "ballast/report/facts.hpp"
+#include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
 #include "page.hpp"
 
@@ -32,8 +33,7 @@ std::string phases_text(const plan::Plan& plan, int first, int last) {
   std::string word(phase_word(plan.system));
   word.front() = static_cast<char>(word.front() - 'a' + 'A');
   if (first == last) return fmt::format("{} {}", word, first);
-  const std::string_view plural = plan.system == plan::System::Fdb ? "es" : "s";
-  return fmt::format("{}{} {} to {}", word, plural, first, last);
+  return fmt::format("{}s {} to {}", word, first, last);
 }
 
 class StepsPrinter {
@@ -50,8 +50,8 @@ class StepsPrinter {
     const std::size_t together = is_folded ? (phases.size() + kFolds - 1) / kFolds : 1;
     if (!has_checks_) {
       out_ +=
-          "<p class=\"faint\">Commands that only look (checks, and what a step waits for) are left "
-          "out here; the plan's shell form has them.</p>\n";
+          "<p class=\"faint\">This report omits the commands that check and wait. "
+          "Use --format shell to see them.</p>\n";
     }
     if (!is_folded && plan_.steps.size() > 1 && phases.size() == plan_.steps.size())
       return single_steps();
@@ -69,10 +69,7 @@ class StepsPrinter {
  private:
   /// Where each step is a phase of its own, headings between them would say nothing.
   std::string single_steps() {
-    out_ += fmt::format(
-        "<p class=\"faint\">One after the other: each is a {} of its own.</p>\n<ol "
-        "class=\"steps\">\n",
-        phase_word(plan_.system));
+    out_ += "<p class=\"faint\">The steps run one after another.</p>\n<ol class=\"steps\">\n";
     for (const plan::Step& step : plan_.steps) print(step);
     out_ += "</ol>\n";
     return std::move(out_);
@@ -103,9 +100,10 @@ class StepsPrinter {
     out_ += "</ol></section>\n";
   }
 
-  /// Instances are what most steps are about: they need no word before their name.
-  static std::string shown_subject(const plan::Subject& subject) {
-    return subject.kind == "instance" ? subject.name : subject_text(subject);
+  /// Instances need no noun, and neither does a subject whose action has one: "restart-pod".
+  static std::string shown_subject(const plan::Step& step) {
+    if (step.subject.kind == "instance") return step.subject.name;
+    return step_title(step, step.subject).substr(step.action.size() + 1);
   }
 
   /// The subject stands for its targets.
@@ -122,7 +120,7 @@ class StepsPrinter {
         "<li id=\"s{0}\" data-k=\"{1}\"><details><summary><b>{0}</b> <span>{2} "
         "<b>{3}</b>{4}</span>",
         step.n, kind, html_text(key_in_words(step.action)),
-        html_text(names_.shorten(shown_subject(step.subject))), others_text(step));
+        html_text(names_.shorten(shown_subject(step))), others_text(step));
     if (const std::string placement = placement_text(step); !placement.empty()) {
       out_ += fmt::format(" <span>{}</span>", html_text(with_arrows(names_.shorten(placement))));
     }

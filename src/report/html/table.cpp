@@ -72,7 +72,7 @@ bool is_sparse(const Sections& sections, const std::vector<Cells>& rows) {
 
 HtmlTable list_of_changes(const PageView& page, const Sections& sections,
                           const std::vector<std::string>& names, const std::vector<Cells>& rows) {
-  HtmlTable table({"what", "figure", "before", "after"}, {true, true, true, true});
+  HtmlTable table({"name", "metric", "before", "after"}, {true, true, true, true});
   for (std::size_t n = 0; n < rows.size(); ++n) {
     for (std::size_t c = 0; c < sections.size(); ++c) {
       const FigureRow* row = rows[n][c];
@@ -142,10 +142,10 @@ std::string html_figure_table(const PageView& page, const Sections& sections,
   const HtmlTable table = is_sparse(sections, rows) ? list_of_changes(page, sections, names, rows)
                                                     : crossed(page, sections, names, rows);
   if (names.size() <= most_open)
-    return "<div class=\"chart\"><h3>Other figures that change</h3>\n" + table.text() + "</div>\n";
+    return "<div class=\"chart\"><h3>Other changes</h3>\n" + table.text() + "</div>\n";
   return fmt::format(
-      "<details class=\"more chart\"><summary>All figures of {} that "
-      "change</summary>{}</details>\n",
+      "<details class=\"more chart\"><summary>All changes ({} "
+      "rows)</summary>{}</details>\n",
       grouped(static_cast<std::int64_t>(names.size())), table.text());
 }
 

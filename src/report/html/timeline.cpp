@@ -6,6 +6,7 @@
 #include "schedule.hpp"
 
 #include "ballast/core/words.hpp"
+#include "ballast/report/outline.hpp"
 
 #include <fmt/format.h>
 
@@ -23,32 +24,45 @@ constexpr std::size_t kMostLinked = 400;
 /// As many as the style has.
 constexpr std::size_t kColours = 12;
 
-/// Kinds of steps in the order of their first appearance; each has a colour.
+/// Each kind of step has a colour, in the order of first appearance. Bookkeeping shares one.
 class Kinds {
  public:
   explicit Kinds(const plan::Plan& plan) {
     for (const plan::Step& step : plan.steps) {
-      if (step.action != "wait") number_of_.try_emplace(step.action, number_of_.size());
+      if (step.action == "wait") continue;
+      has_minor_ = has_minor_ || is_bookkeeping(step.action);
+      if (!is_bookkeeping(step.action)) number_of_.try_emplace(step.action, number_of_.size());
+      ++(step.unprotected.empty() ? protected_steps_ : unprotected_steps_);
     }
   }
-  /// From 0 to kColours - 1.
-  [[nodiscard]] std::size_t colour(const std::string& action) const {
-    return number_of_.at(action) % kColours;
+  /// The CSS class.
+  [[nodiscard]] std::string colour(const std::string& action) const {
+    const auto known = number_of_.find(action);
+    return known == number_of_.end() ? "minor" : fmt::format("k{}", known->second % kColours);
   }
+  /// A mark on every bar would say nothing.
+  [[nodiscard]] bool marks_redundancy() const { return protected_steps_ > 0; }
+
   [[nodiscard]] std::string key() const {
-    std::vector<std::pair<std::size_t, std::string>> all;
-    for (const auto& [action, number] : number_of_) all.emplace_back(number, action);
-    std::ranges::sort(all);
-    std::string text = "<p class=\"key-line\">";
-    for (const auto& [number, action] : all) {
-      text += fmt::format("<span><i class=\"k{}\"></i>{}</span> ", number % kColours,
-                          html_text(key_in_words(action)));
+    const auto entry = [](const std::string& look, const std::string& words) {
+      return fmt::format("<span><i class=\"{}\"></i>{}</span> ", look, html_text(words));
+    };
+    std::vector<std::string> entries(number_of_.size());
+    for (const auto& [action, number] : number_of_)
+      entries[number] = entry(colour(action), key_in_words(action));
+    if (has_minor_) entries.push_back(entry("minor", "bookkeeping"));
+    if (unprotected_steps_ > 0) {
+      entries.push_back(marks_redundancy() ? entry("bare-key", "reduced redundancy")
+                                           : "Every step reduces redundancy while it runs.");
     }
-    return text + "<span><i class=\"bare-key\"></i>without redundancy meanwhile</span></p>\n";
+    return fmt::format("<p class=\"key-line\">{}</p>\n", fmt::join(entries, ""));
   }
 
  private:
   std::map<std::string, std::size_t> number_of_;
+  bool has_minor_ = false;
+  std::size_t protected_steps_ = 0;
+  std::size_t unprotected_steps_ = 0;
 };
 
 class Drawing {
@@ -64,6 +78,16 @@ class Drawing {
     return is_linked_ ? linked(lane) : merged(lane);
   }
 
+  [[nodiscard]] std::string waits(const std::vector<Span>& spans) const {
+    std::string text;
+    for (const Span& span : spans) {
+      text += fmt::format(
+          R"(<rect class="waiting" {} y="2" height="10"><title>step {} waits</title></rect>)",
+          box(span), plan_.steps[span.step].n);
+    }
+    return text;
+  }
+
  private:
   [[nodiscard]] std::string box(const Span& span) const {
     return fmt::format(R"(x="{:.1f}" width="{:.1f}")", span.begin * scale_,
@@ -76,12 +100,12 @@ class Drawing {
       const plan::Step& step = plan_.steps[span.step];
       const std::string cost = cost_text(step.cost);
       text += fmt::format(
-          "<a href=\"#s{0}\"><title>step {0}: {1} {2}{3}{4}</title><rect class=\"k{5}\" {6} "
+          "<a href=\"#s{0}\"><title>step {0}: {1} {2}{3}{4}</title><rect class=\"{5}\" {6} "
           "y=\"2\" "
           "height=\"10\"/>",
           step.n, html_text(key_in_words(step.action)), html_text(subject_text(step.subject)),
           cost.empty() ? "" : ": ", html_text(cost), kinds_.colour(step.action), box(span));
-      if (span.is_unprotected)
+      if (span.is_unprotected && kinds_.marks_redundancy())
         text += fmt::format(R"(<rect class="bare" {} y="12" height="2"/>)", box(span));
       text += "</a>";
     }
@@ -89,18 +113,18 @@ class Drawing {
   }
 
   [[nodiscard]] std::string merged(const Lane& lane) const {
-    std::map<std::size_t, std::string> paths;
+    std::map<std::string, std::string> paths;
     std::string bare;
     for (const Span& span : lane.spans) {
       const double width = std::max(1.0, (span.end - span.begin) * scale_ - 0.6);
       paths[kinds_.colour(plan_.steps[span.step].action)] +=
           fmt::format("M{0:.1f} 2h{1:.1f}v10h-{1:.1f}z", span.begin * scale_, width);
-      if (span.is_unprotected)
+      if (span.is_unprotected && kinds_.marks_redundancy())
         bare += fmt::format("M{0:.1f} 12h{1:.1f}v2h-{1:.1f}z", span.begin * scale_, width);
     }
     std::string text;
     for (const auto& [colour, path] : paths)
-      text += fmt::format(R"(<path class="k{}" d="{}"/>)", colour, path);
+      text += fmt::format(R"(<path class="{}" d="{}"/>)", colour, path);
     if (!bare.empty()) text += fmt::format(R"(<path class="bare" d="{}"/>)", bare);
     return text;
   }
@@ -111,15 +135,34 @@ class Drawing {
   bool is_linked_ = true;
 };
 
-/// What the drawing ends with, as the plan's totals tell it; short steps are drawn wider than they
-/// are, so its own length says less.
-std::string end_text(const plan::Plan& plan, const Timeline& timeline) {
-  if (!timeline.is_seconds) {
-    const std::int64_t bytes = plan.totals.bytes.value_or(0);
-    return bytes > 0 ? big_size_text(bytes) + " copied" : "end";
+/// Labels at the start, the quarters and the end. They follow the plan's total, because short steps
+/// are drawn wider than they are.
+std::string axis_labels(const plan::Plan& plan, const Timeline& timeline) {
+  const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0);
+  if (!timeline.is_seconds || seconds <= 0)
+    return fmt::format("<span>step 1</span><span>step {}</span>", plan.steps.back().n);
+  std::string text;
+  for (std::int64_t quarter = 0; quarter <= 4; ++quarter) {
+    const std::int64_t at = seconds / 4 * quarter + seconds % 4 * quarter / 4;
+    text += fmt::format("<span>{}</span>", duration_text(at));
   }
-  const auto seconds = plan.totals.seconds_at_least;
-  return seconds ? "at least " + duration_text(*seconds) : std::string("end");
+  return text;
+}
+
+std::string lane_row(std::string_view name, const std::string& label, const std::string& drawing) {
+  return fmt::format(
+      R"(<li><span title="{0}">{0}</span><svg viewBox="0 0 {1} {2}" preserveAspectRatio="none" )"
+      R"(role="img" aria-label="{3}"><path class="grid" d="M250 0v{2}M500 0v{2}M750 0v{2}"/>)"
+      "{4}</svg></li>\n",
+      html_text(name), kWidth, kLane, label, drawing);
+}
+
+std::string_view caption_of(const plan::Plan& plan, const Timeline& timeline) {
+  if (timeline.is_seconds)
+    return "Times are lower bounds. Short steps are drawn wider than they are.";
+  if (plan.totals.bytes.value_or(0) > 0)
+    return "The width of a step shows the data that it copies. Add --rate for a time axis.";
+  return "The steps are drawn in order. Their durations are not known.";
 }
 
 }  // namespace
@@ -131,27 +174,19 @@ std::string html_timeline(const PageView& page) {
   if (timeline.lanes.empty()) return "";
   const Kinds kinds(plan);
   const Drawing drawing(plan, timeline, kinds);
-  std::string text = fmt::format(
-      "<h2 id=\"timeline\">When what happens</h2>\n<p class=\"faint\">{}; a lane for each {} that "
-      "takes part.</p>\n",
-      timeline.is_seconds
-          ? "Left to right as long as each step takes at least, short ones wide enough to be seen"
-          : "Left to right in the order of the plan, as wide as what is copied",
-      plan::has_operator(plan.system) ? "kind of thing" : "node");
+  std::string text = fmt::format("<h2 id=\"timeline\">Timeline</h2>\n<p class=\"faint\">{}</p>\n",
+                                 caption_of(plan, timeline));
   text += kinds.key() + "<ol class=\"lanes\">\n";
-  for (const Lane& lane : timeline.lanes) {
-    text += fmt::format(
-        "<li><span title=\"{0}\">{0}</span><svg viewBox=\"0 0 {1} {2}\" "
-        "preserveAspectRatio=\"none\" role=\"img\" "
-        "aria-label=\"{3}\">{4}</svg></li>\n",
-        html_text(page.names.shown(lane.name)), kWidth, kLane, counted(lane.spans.size(), "step"),
-        drawing.lane(lane));
-  }
-  text += fmt::format(
-      "<li class=\"axis-line\"><span></span><p><span>start</span><span>{}</span></p></li>\n</ol>\n",
-      html_text(end_text(plan, timeline)));
+  for (const Lane& lane : timeline.lanes)
+    text += lane_row(page.names.shown(lane.name), counted(lane.spans.size(), "step"),
+                     drawing.lane(lane));
+  if (!timeline.waits.empty())
+    text +=
+        lane_row("waiting", counted(timeline.waits.size(), "wait"), drawing.waits(timeline.waits));
+  text += fmt::format("<li class=\"axis-line\"><span></span><p>{}</p></li>\n</ol>\n",
+                      axis_labels(plan, timeline));
   if (timeline.hidden_lanes > 0) {
-    text += fmt::format("<p class=\"faint\">{} more take part in less.</p>\n",
+    text += fmt::format("<p class=\"faint\">{} less busy rows are not shown.</p>\n",
                         grouped(static_cast<std::int64_t>(timeline.hidden_lanes)));
   }
   return text;

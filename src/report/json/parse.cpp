@@ -68,7 +68,7 @@ Result<Tree> document_of(std::string_view text, const std::string& file) {
   if (!documents) return fail(documents.error());
   if (documents->empty()) return fail("end of the file: expected a JSON document", {file, 1, 1});
   if (documents->size() > 1)
-    return fail("expected the end of the file behind the first value", (*documents)[1].place());
+    return fail("expected the end of the file after the first value", (*documents)[1].place());
   return std::move(documents->front());
 }
 

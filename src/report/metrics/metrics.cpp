@@ -70,27 +70,27 @@ std::string gauge_name(std::string name) {
 void add_score(const plan::Plan& plan, Metrics& metrics) {
   if (!plan.score) return;
   const plan::Score& score = *plan.score;
-  metrics.add("score", "Score of the cluster as it is", {}, score.before);
-  metrics.add("score_reachable", "Score once the plan is made", {}, score.after);
+  metrics.add("score", "Current score of the cluster", {}, score.before);
+  metrics.add("score_reachable", "Score after the plan", {}, score.after);
   for (const plan::MetricRow& row : score.metrics) {
     metrics.add("score_metric", "A metric of the score before it is weighted",
                 {{"metric", row.name}}, row.before);
-    metrics.add("score_metric_reachable", "The same once the plan is made", {{"metric", row.name}},
+    metrics.add("score_metric_reachable", "The same metric after the plan", {{"metric", row.name}},
                 row.after);
   }
 }
 
 void add_totals(const plan::Plan& plan, Metrics& metrics) {
-  metrics.add("plan_steps", "Steps that the plan wants", {},
+  metrics.add("plan_steps", "Number of steps in the plan", {},
               static_cast<double>(plan.steps.size()));
-  metrics.add("plan_blocked", "What could not be done", {},
+  metrics.add("plan_blocked", "Number of blocked changes", {},
               static_cast<double>(plan.blocked.size()));
   if (plan.totals.bytes) {
     metrics.add("plan_copy_bytes", "Bytes that the plan copies", {},
                 static_cast<double>(*plan.totals.bytes));
   }
   if (plan.totals.seconds_at_least) {
-    metrics.add("plan_duration_seconds", "How long the plan takes at least", {},
+    metrics.add("plan_duration_seconds", "Minimum duration of the plan", {},
                 static_cast<double>(*plan.totals.seconds_at_least));
   }
   std::map<std::pair<std::string, std::string>, int> warnings;
@@ -143,11 +143,11 @@ void add_figures(const plan::Plan& plan, Metrics& metrics) {
       if (!section.unit.empty()) labels.emplace_back("unit", section.unit);
       add_figure(name, section, row.before, labels, "", metrics);
       if (!is_ganeti)
-        add_figure("wanted_" + name, section, row.after, labels, " once the plan is made", metrics);
+        add_figure("wanted_" + name, section, row.after, labels, " after the plan", metrics);
     }
   }
   if (is_ganeti) {
-    metrics.add("nplus1_failures", "Nodes whose failure the others could not take", {},
+    metrics.add("nplus1_failures", "Nodes that fail N+1", {},
                 static_cast<double>(nodes_without_n1(plan.before)));
   }
 }

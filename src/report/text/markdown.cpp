@@ -4,6 +4,7 @@
 #include "ballast/report/facts.hpp"
 #include "ballast/report/figures.hpp"
 #include "ballast/report/html_text.hpp"
+#include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
 
 #include "markdown_text.hpp"
@@ -36,7 +37,7 @@ class MarkdownPrinter {
   explicit MarkdownPrinter(const plan::Plan& plan) : plan_(plan) {}
 
   std::string run() {
-    line("# " + escaped(headline_text(plan_)));
+    out_ = verdict_markdown(verdict_of(plan_), "#");
     line("");
     line(escaped(origin_text(plan_)));
     line("");
@@ -83,7 +84,7 @@ class MarkdownPrinter {
   void print_steps() {
     if (plan_.steps.empty()) return;
     heading("Steps");
-    line("| # | step | from, to | why | what else |");
+    line("| # | Step | From and to | Reason | Details |");
     line("|---:|---|---|---|---|");
     for (const PhaseRange& range : phases_of(plan_)) {
       line(fmt::format("| | **{} {}** | | | |", phase_word(plan_.system), range.phase));
@@ -105,12 +106,12 @@ class MarkdownPrinter {
       cell +=
           is_told_by_column ? escaped(fact.text) : fmt::format("{}: {}", word, escaped(fact.text));
     }
-    line(fmt::format("| {} | {} {}{} | {} | {} | {} |", step.n, escaped(step.action),
-                     escaped(subject_text(step.subject)), targets, escaped(placement_text(step)),
-                     why, others));
+    line(fmt::format("| {} | {}{} | {} | {} | {} |", step.n,
+                     escaped(step_title(step, step.subject)), targets,
+                     escaped(placement_text(step)), why, others));
   }
 
-  /// Folded: a reviewer opens what he wants to see.
+  /// Folded: reviewers open what they want to see.
   void print_commands(const plan::Step& step) {
     std::vector<std::string> lines;
     for (const plan::Command& command : step.commands) {
@@ -125,8 +126,8 @@ class MarkdownPrinter {
     }
     if (lines.empty()) return;
     line("");
-    line(fmt::format("<details><summary>{}. {} {}</summary>", step.n, html_text(step.action),
-                     html_text(subject_text(step.subject))));
+    line(fmt::format("<details><summary>{}. {}</summary>", step.n,
+                     html_text(step_title(step, step.subject))));
     line("");
     out_ += code_block(lines);
     line("");
@@ -137,7 +138,7 @@ class MarkdownPrinter {
     const auto sections = figure_sections(plan_);
     if (sections.empty()) return;
     heading("Before and after");
-    line("| name | figure | before | after |");
+    line("| Name | Metric | Before | After |");
     line("|---|---|---:|---:|");
     for (const FigureSection& section : sections) {
       for (const FigureRow& row : section.rows) {
@@ -153,6 +154,16 @@ class MarkdownPrinter {
 };
 
 }  // namespace
+
+std::string verdict_markdown(const Verdict& verdict, std::string_view hashes) {
+  // Only the first sentence is the heading.
+  const std::size_t stop = verdict.goal.find(". ");
+  std::string text = fmt::format("{} {}\n", hashes, escaped(verdict.goal.substr(0, stop)));
+  if (stop != std::string::npos) text += "\n" + escaped(verdict.goal.substr(stop + 2)) + "\n";
+  if (!verdict.assessment.empty()) text += "\n**" + escaped(verdict.assessment) + "**\n";
+  if (!verdict.effort.empty()) text += "\n" + escaped(verdict.effort) + "\n";
+  return text;
+}
 
 std::string plan_to_markdown(const plan::Plan& plan) { return MarkdownPrinter(plan).run(); }
 

@@ -49,7 +49,7 @@ std::string table_text(const DataTable& table) {
 std::string finding_text(const Finding& finding) {
   std::string text = fmt::format("- **{}**: {} ({})\n", severity_word(finding.severity),
                                  escaped(finding.text), escaped(finding.code));
-  if (!finding.action.empty()) text += fmt::format("  - what to do: {}\n", escaped(finding.action));
+  if (!finding.action.empty()) text += fmt::format("  - What to do: {}\n", escaped(finding.action));
   return text;
 }
 
@@ -63,7 +63,7 @@ std::string document_to_markdown(const Document& document, const DocumentPage& p
       text += fmt::format("- {}: {}\n", escaped(key_words(key)), figure_words(key, value));
   }
   if (!document.findings.empty()) {
-    text += "\n## What was found\n\n";
+    text += "\n## Findings\n\n";
     for (const Finding& finding : document.findings) text += finding_text(finding);
   } else if (!page.no_findings.empty()) {
     text += fmt::format("\n{}\n", escaped(page.no_findings));

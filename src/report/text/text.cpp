@@ -4,8 +4,11 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/report/facts.hpp"
+#include "ballast/report/outline.hpp"
+#include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "fold.hpp"
+#include "ink.hpp"
 
 #include <fmt/format.h>
 
@@ -14,21 +17,21 @@
 namespace ballast::report {
 namespace {
 
-enum class Ink { Plain, Strong, Faint, Good, Alarm };
-
 class TextPrinter {
  public:
   TextPrinter(const plan::Plan& plan, const TextOptions& options)
       : plan_(plan), options_(options) {}
 
   std::string run() {
-    line(0, headline_text(plan_),
-         plan_.result == plan::Outcome::Blocked ? Ink::Alarm : Ink::Strong);
+    const Verdict verdict = verdict_of(plan_);
+    line(0, verdict.goal, Ink::Strong);
+    if (!verdict.assessment.empty()) line(0, verdict.assessment, ink_of(verdict.safety));
+    if (!verdict.effort.empty()) line(0, verdict.effort);
     line(0, origin_text(plan_), Ink::Faint);
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
-    print_steps();
     print_blocked();
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
+    print_steps();
     print_lines("Before and after", change_lines(plan_));
     for (const Section& section : sections_of(plan_)) print_lines(section.title, section.lines);
     print_closing();
@@ -37,30 +40,8 @@ class TextPrinter {
 
  private:
   void line(std::size_t indent, std::string_view text, Ink ink = Ink::Plain) {
-    const char* code = "";
-    if (options_.colour) {
-      switch (ink) {
-        case Ink::Plain:
-          break;
-        case Ink::Strong:
-          code = "\x1b[1m";
-          break;
-        case Ink::Faint:
-          code = "\x1b[2m";
-          break;
-        case Ink::Good:
-          code = "\x1b[32m";
-          break;
-        case Ink::Alarm:
-          code = "\x1b[31m";
-          break;
-      }
-    }
     out_.append(indent, ' ');
-    out_ += code;
-    out_ += one_line(text);
-    if (*code != '\0') out_ += "\x1b[0m";
-    out_ += '\n';
+    out_ += in_ink(one_line(text), ink, options_.colour) + '\n';
   }
   void heading(std::string_view text) {
     out_ += '\n';
@@ -89,7 +70,12 @@ class TextPrinter {
     for (const Line& fact : lines_of(step)) line(6, fact.text, fact.ink);
   }
   void print_head(const plan::Step& step) {
-    std::string head = fmt::format("{:4}. {} {}", step.n, step.action, touched_texts(step).front());
+    plan::Subject subject = step.subject;
+    for (const plan::Subject& target : step.targets) {
+      if (target.kind != subject.kind || target.group != subject.group) break;
+      subject.name += ", " + target.name;
+    }
+    std::string head = fmt::format("{:4}. {}", step.n, step_title(step, subject));
     if (const std::string placement = placement_text(step); !placement.empty())
       head += ": " + placement;
     line(0, head, Ink::Good);

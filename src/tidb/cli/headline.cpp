@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "headline.hpp"
 
+#include "goal.hpp"
+
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
@@ -17,11 +19,6 @@ namespace ballast::tidb {
 namespace {
 
 constexpr std::size_t kMostNames = 4;  // in one line
-
-std::string counted(std::int64_t n, std::string_view one, std::string_view many,
-                    std::string_view verb) {
-  return fmt::format("{} {} {}", n, of_count(n, one, many), verb);
-}
 
 std::string names_of(std::vector<std::string> names) {
   const std::size_t all = names.size();
@@ -62,7 +59,7 @@ class Ailments {
   void unreached() {
     const bool runs = !input_.live.of(Component::Pd).empty();
     if (runs && !input_.live.synced[index_of(Component::Pd)].value_or(true))
-      found_.emplace_back("the operator does not reach PD (status.pd.synced is false)");
+      found_.emplace_back("the operator cannot reach PD (status.pd.synced is false)");
   }
 
   void members() {
@@ -77,7 +74,7 @@ class Ailments {
     const auto all = static_cast<std::int64_t>(input_.live.members.size());
     const std::int64_t healthy = all - static_cast<std::int64_t>(sick.size());
     std::string text =
-        fmt::format("{} of {} PD members not healthy ({})", sick.size(), all, names_of(sick));
+        fmt::format("{} of {} PD members unhealthy ({})", sick.size(), all, names_of(sick));
     if (healthy * 2 > all && (healthy - 1) * 2 <= all) text += ", one more loss stops PD";
     found_.push_back(std::move(text));
   }
@@ -112,8 +109,8 @@ class Ailments {
     std::string text =
         fmt::format("{} Offline ({})", ballast::counted(names.size(), "store"), names_of(names));
     if (up < input_.max_replicas) {
-      text += fmt::format(", never Tombstone with {} Up for {} copies of each region", up,
-                          input_.max_replicas);
+      text += fmt::format(", which cannot become Tombstone with {} Up and {} replicas per Region",
+                          up, input_.max_replicas);
     }
     found_.push_back(std::move(text));
   }
@@ -128,9 +125,8 @@ class Ailments {
     const std::int64_t survived = (input_.max_replicas - 1) / 2;
     if (away <= survived) return;
     found_.push_back(
-        fmt::format("{} copies of a region survive the loss of {}: regions may be without a "
-                    "majority, which new "
-                    "pods do not bring back",
+        fmt::format("{} replicas tolerate the loss of {}, so Regions may have lost their majority, "
+                    "which new pods do not restore",
                     input_.max_replicas, survived));
   }
 
@@ -146,8 +142,7 @@ class Ailments {
     }
     if (names.empty()) return;
     found_.push_back(
-        fmt::format("leaders kept away from {}, by an eviction that was begun and has not ended",
-                    names_of(names)));
+        fmt::format("an unfinished eviction keeps Region leaders off {}", names_of(names)));
   }
 
   void pods() {
@@ -176,7 +171,7 @@ class Ailments {
       for (const LiveSet& set : input_.live.of(c)) {
         const SetSpec* spec = input_.desired.find(c, set.name);
         if (spec == nullptr || set.failures.empty() || set.replicas <= spec->replicas) continue;
-        found_.push_back(fmt::format("{}/{} runs {} pods where {} are wished, for {}", name_of(c),
+        found_.push_back(fmt::format("{}/{} runs {} pods instead of {} because of {}", name_of(c),
                                      set.name, set.replicas, spec->replicas,
                                      ballast::counted(set.failures.size(), "failover record")));
       }
@@ -246,34 +241,26 @@ std::string without_end(const Outcome& outcome) {
     if (warning.code == "W-DRAIN-NO-ROOM") pods.push_back(warning.subject.name);
   }
   if (pods.empty()) return "";
-  return fmt::format(
-      " May never end: the removal of {}, whose data the other stores have no room for.",
-      names_of(pods));
+  return fmt::format(" The removal of {} may never finish: the other stores lack free capacity.",
+                     names_of(pods));
 }
 
 }  // namespace
 
-std::string headline(const Input& input, const Counts& counts, const Outcome& outcome) {
+std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
   const std::string ill = join(Ailments(input, outcome).find(), "; ");
   const std::string refused = join(never_reached(outcome), ", ");
   const std::string never =
-      refused.empty() ? "" : fmt::format(" Never reached: the wished storage of {}.", refused);
-  if (!outcome.steps.empty()) {
-    return fmt::format("Plan: {}, {}, {} to remove, {} to restart, {}, {} blocked.{}{}{}",
-                       counted(counts.created, "set", "sets", "to create"),
-                       counted(counts.added, "pod", "pods", "to add"), counts.removed,
-                       counts.restarted, counted(counts.deleted, "set", "sets", "to delete"),
-                       counts.blocked, never, without_end(outcome),
-                       ill.empty() ? "" : fmt::format(" Not well now: {}.", ill));
-  }
-  if (is_short_of_wish(outcome)) {
-    return fmt::format("No steps. Not all that is wished is planned: see the warnings.{}{}", never,
-                       ill.empty() ? "" : fmt::format(" Not well: {}.", ill));
-  }
-  if (!ill.empty()) return fmt::format("No steps, but not all is well: {}.", ill);
+      refused.empty() ? "" : fmt::format(" The storage change of {} is never applied.", refused);
+  const std::string unhealthy = ill.empty() ? "" : fmt::format(" Unhealthy now: {}.", ill);
+  if (!outcome.steps.empty())
+    return goal_text(input, outcome, plan) + never + without_end(outcome) + unhealthy;
+  if (is_short_of_wish(outcome))
+    return "No steps, but the desired state is not reached: see the warnings." + never + unhealthy;
+  if (!ill.empty()) return fmt::format("No steps, but the cluster is unhealthy: {}.", ill);
   const auto& suspended = input.live.suspended;
-  if (contains(suspended, true)) return "No changes. The cluster is suspended, as wished.";
-  return "No changes. The cluster matches the wished state.";
+  if (contains(suspended, true)) return "No changes. The cluster is suspended, as its spec says.";
+  return "No changes. The cluster matches the desired state.";
 }
 
 }  // namespace ballast::tidb

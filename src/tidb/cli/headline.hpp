@@ -31,6 +31,6 @@ std::vector<std::string> never_reached(const Outcome& outcome);
 
 /// The first line: what is done, and what is not well whether or not something is done about it.
 /// "No changes" only where nothing is wished and nothing is broken.
-std::string headline(const Input& input, const Counts& counts, const Outcome& outcome);
+std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan);
 
 }  // namespace ballast::tidb

@@ -54,7 +54,7 @@ operators::OwnForms own_forms(const plan::Plan& plan, const Outcome& outcome, bo
   own.is_blocked = !never_reached(outcome).empty();
   if (!outcome.snippet.empty()) own.ending += "\nThe workaround, as values:\n" + outcome.snippet;
   if (is_verbose && !outcome.leftovers.empty()) {
-    own.ending += "\nLeft on the nodes at the end:\n";
+    own.ending += "\nFree capacity of the nodes at the end:\n";
     for (const std::string& line : outcome.leftovers) own.ending += "  " + line + "\n";
   }
   return own;

@@ -32,8 +32,7 @@ std::string text_head(const std::vector<SetSummary>& sets, const plan::Plan& pla
   }
   if (std::ranges::any_of(plan.steps, has_command_by_hand)) {
     text +=
-        "A running operator undoes direct edits of StatefulSets: by hand, apply the wished file in "
-        "stages (--stages).\n";
+        "The operator reverts direct edits of StatefulSets. To control the pace, use --stages.\n";
   }
   return text;
 }

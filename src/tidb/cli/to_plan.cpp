@@ -124,7 +124,8 @@ std::optional<plan::Unprotected> unprotected_by(const Line& step, int n) {
   const bool restarts = step.action == Action::RestartPod || step.action == Action::FailoverReplace;
   if (!restarts) return std::nullopt;
   return plan::Unprotected{
-      membership == Membership::PdMember ? "PD member" : "one copy of its regions", step.object, n};
+      membership == Membership::PdMember ? "PD member" : "one replica of each of its Regions",
+      step.object, n};
 }
 
 /// Numbers of the lines as steps of the plan: those that are blocked or deferred are none (0).
@@ -266,7 +267,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
     plan.warnings.push_back(std::move(warning));
   }
   const Counts counts = count(outcome);
-  plan.headline = headline(input, counts, outcome);
+  plan.headline = headline(input, outcome, plan);
   flag_edits(input.desired.edits, plan);
   plan.weakest = std::move(weakest);
   plan.before = sets_value(outcome, false);

@@ -49,11 +49,11 @@ struct Fixture {
     REQUIRE_FALSE(parsed);
     return parsed.error().message;
   }
-  /// The error lines without the usage text.
+  /// The error lines without the hint.
   std::string syntax_error(const std::vector<std::string>& words) {
     const std::string text = error(words);
     CHECK(log.empty());
-    const std::string help = "\n" + help_text(usage, options);
+    const std::string help = "\nRun 'hbal --help' for the options and examples.\n";
     REQUIRE(text.ends_with(help));
     return text.substr(0, text.size() - help.size());
   }
@@ -152,27 +152,22 @@ TEST_CASE_FIXTURE(Fixture, "help wins over version over completion") {
   CHECK(parse({"--help-completion", "-V", "-h"})->wish == ParsedLine::Wish::Help);
 }
 
-TEST_CASE_FIXTURE(Fixture, "help lists the reference's options, the generic ones, then ours") {
-  usage.footer = {"last line"};
-  CHECK(help_text(usage, options) ==
-        "hbal (ganeti) version 3.0.2-3, Ballast " + std::string(kVersion) +
-            "\n"
-            "Usage: hbal [OPTION...]\n"
-            "  -p[FIELDS]  --print-nodes[=FIELDS]  does it\n"
-            "  -l N        --max-length=N          does it\n"
-            "  -v          --verbose               does it\n"
-            "  -q          --quiet                 does it\n"
-            "              --no-disk-moves         does it\n"
-            "              --no-instance-moves     does it\n"
-            "              --mond[=CHOICE]         does it\n"
-            "              --mond-data=FILE        does it\n"
-            "  -V          --version               print the version and end\n"
-            "  -h          --help                  print this text and end\n"
-            "              --help-completion       print the options for shell completion and end\n"
-            "              --config=FILE           take the usual options of the site from FILE\n"
-            "              --maximum=N             does it\n"
-            "              --json                  does it\n"
-            "last line\n");
+TEST_CASE_FIXTURE(Fixture,
+                  "help groups the options, wraps at 100 columns and ends with the footer") {
+  usage.footer = {"Examples:", "  hbal -L"};
+  options.front().group = "Print and save";
+  options.back().group = "Read the cluster";
+  for (int i = 0; i < 30; ++i) options.front().help += " and more";
+  const std::string text = help_text(usage, options);
+  CHECK(text.starts_with("hbal (ganeti) version 3.0.2-3, Ballast " + std::string(kVersion) +
+                         "\nUsage: hbal [OPTION...]\n\nRead the cluster:\n"));
+  CHECK(text.find("\nPrint and save:\n  -p, --print-nodes[=FIELDS]      does it and more") !=
+        std::string::npos);
+  CHECK(text.find("\nOther options:\n  -l, --max-length=N              does it\n") !=
+        std::string::npos);
+  CHECK(text.ends_with("\n\nExamples:\n  hbal -L\n"));
+  for (std::size_t begin = 0; begin < text.size(); begin = text.find('\n', begin) + 1)
+    CHECK(text.find('\n', begin) - begin <= 100);
 }
 
 TEST_CASE_FIXTURE(Fixture, "completion names the forms and the kind of value") {

@@ -134,7 +134,7 @@ TEST_CASE("aliases and merge keys are followed; keys of the map itself win") {
   CHECK(yaml("{&k 1: a, b: &v [*k], c: *v}") == yaml("{1: a, b: [1], c: [1]}"));
   CHECK(yaml_error("&a a: *a a: *a") != "");
   CHECK(yaml_error("a:\n  <<: 1\n") ==
-        "f:2:3: whole number behind the merge key: expected a mapping or a list of mappings");
+        "f:2:3: whole number after the merge key: expected a mapping or a list of mappings");
 }
 
 TEST_CASE("what no document can begin with is an error, wherever it stands") {
@@ -146,10 +146,9 @@ TEST_CASE("what no document can begin with is an error, wherever it stands") {
 }
 
 TEST_CASE("YAML that is refused, with its place") {
-  CHECK(yaml_error("a: 1\nb: 2\na: 3\n") ==
-        "f:3:1: key \"a\" is given twice: it stands at line 1 already");
+  CHECK(yaml_error("a: 1\nb: 2\na: 3\n") == "f:3:1: key \"a\" is given twice, first at line 1");
   CHECK(yaml_error("a:\n\tb: 1\n") ==
-        "f:2:1: \"\\x09b: 1\": expected blanks for indentation, not a tab");
+        "f:2:1: \"\\x09b: 1\": expected spaces for indentation, not a tab");
   CHECK(yaml_error("a:\n  - x\n  \t- y\n").starts_with("f:3:3: \"\\x09- y\": expected blanks"));
   CHECK(yaml_error("a: 1\n\tb: 2\n").starts_with("f:2:1: \"\\x09b: 2\": expected blanks"));
   CHECK(yaml_error(std::string_view("a: \0b", 5)) ==
@@ -157,15 +156,15 @@ TEST_CASE("YAML that is refused, with its place") {
   CHECK(yaml_error("a: b\n\x04\n") == "f:2:1: control character \"\\x04\": expected text");
   CHECK(yaml_error("a: b\nc: \xFF\n") == "f:2:4: byte \"\\xff\": expected UTF-8");
   CHECK(yaml_error("a: b: c\n").starts_with("f:1:5: \": c\": expected no mapping here"));
-  CHECK(yaml_error("a: 1\nfoo\n") == "f:2:1: \"foo\": expected a colon behind the key");
+  CHECK(yaml_error("a: 1\nfoo\n") == "f:2:1: \"foo\": expected a colon after the key");
   CHECK(yaml_error("a: \"x\nb: 1\n") == "f:1:4: \"\\\"x\": expected a closing quote");
   CHECK(yaml_error("a: 'it''s\n") == "f:1:4: \"'it''s\": expected a closing quote");
   CHECK(yaml_error("a: [1, 2\n") != "");
   CHECK(yaml_error("{a: 1} x\n") == "f:1:8: \"x\": expected the end of the document");
   CHECK(yaml_error("[a]: 1\n") ==
-        "f:1:1: \"[a]: 1\": expected a key that is a text (or is a bracket not closed?)");
+        "f:1:1: \"[a]: 1\": expected a key that is a string (or is a bracket not closed?)");
   CHECK(yaml_error("a: *nope\n") ==
-        "f:1:4: \"*nope\": expected an alias to an anchor that stands before it");
+        "f:1:4: \"*nope\": expected an alias to an anchor that is defined earlier");
   CHECK(yaml_error("a: &x {b: *x}\n") ==
         "f:1:11: \"*x}\": expected an alias to something outside of itself");
   CHECK(yaml_error("a: !thing 1\n") ==
@@ -181,13 +180,12 @@ TEST_CASE("a tab is no error in flow style, in a block of text or behind a colon
 }
 
 TEST_CASE("JSON that is refused, with its place") {
-  CHECK(json_error("{\"a\": 1,\n \"a\": 2}") ==
-        "f:2:2: key \"a\" is given twice: it stands at line 1 already");
+  CHECK(json_error("{\"a\": 1,\n \"a\": 2}") == "f:2:2: key \"a\" is given twice, first at line 1");
   CHECK(json_error("{\"a\": 1") == "f:1:8: end of the file: expected a comma or a closing brace");
   CHECK(json_error("{\"a\": 1,}") == "f:1:9: \"}\": expected a key in double quotes");
   CHECK(json_error("[1,]") == "f:1:4: \"]\": expected a value");
   CHECK(json_error("[1 2]") == "f:1:4: \"2]\": expected a comma or a closing bracket");
-  CHECK(json_error("[01]") == "f:1:2: \"01]\": expected a value (a text stands in double quotes)");
+  CHECK(json_error("[01]") == "f:1:2: \"01]\": expected a value (a string needs double quotes)");
   CHECK(json_error("[1.]") != "");
   CHECK(json_error("[-]") != "");
   CHECK(json_error("[1e]") != "");

@@ -38,10 +38,11 @@ TEST_CASE("a refusal blocks, or is a danger once it is waved through") {
   REQUIRE(plan.warnings.size() == 1);
   CHECK(plan.warnings.front().severity == plan::Severity::Danger);
   trace.refuse({"U-BUDGET", pod("a-0"), "two pods are there"}, false);
-  CHECK(plan.blocked.front().text == "refused by the planner: U-BUDGET: two pods are there");
+  CHECK(plan.blocked.front().text ==
+        "rejected by the planner as unsafe: U-BUDGET: two pods are there");
   CHECK(plan.blocked.front().gate == "budget");
   trace.block({"B-NOT-READY", pod("a-0"), "Ready"});
-  CHECK(plan.blocked.back().text == "blocked by the operator's rules: B-NOT-READY: Ready");
+  CHECK(plan.blocked.back().text == "the operator does not proceed: B-NOT-READY: Ready");
   CHECK(plan.blocked.back().gate == "not-ready");
   CHECK(gate_of("exclude-budget") == "exclude-budget");
 }

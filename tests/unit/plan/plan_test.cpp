@@ -73,7 +73,7 @@ TEST_CASE("estimate_time: copies of a phase share the transfers, phases add up")
     estimate_time(plan, {10, 1});
     CHECK(plan.steps[1].cost.seconds_at_least == 30);
     CHECK(plan.totals.seconds_at_least == 45);
-    CHECK(plan.assumptions.back().text.find("10 MiB/s for one transfer, 1 at a time") !=
+    CHECK(plan.assumptions.back().text.find("10 MiB/s for each transfer, 1 at a time") !=
           std::string::npos);
   }
   SUBCASE("the longest copy decides when there are transfers enough") {

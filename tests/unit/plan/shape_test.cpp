@@ -40,7 +40,7 @@ TEST_CASE("each flaw is found") {
   Plan plan = two_steps();
   SUBCASE("number") {
     plan.steps[1].n = 3;
-    CHECK(flaw_of(plan) == "n: step 3 stands where step 2 is expected");
+    CHECK(flaw_of(plan) == "n: found step 3, but expected step 2");
     CHECK(find_flaws(plan).front().step == 1U);
   }
   SUBCASE("phase goes back") {
@@ -61,11 +61,11 @@ TEST_CASE("each flaw is found") {
   }
   SUBCASE("waits for itself") {
     plan.steps[0].waits_for.push_back({1, "", "", {}, {}, {}, {}});
-    CHECK(flaw_of(plan) == "waits_for: waits for step 1, which is no earlier step");
+    CHECK(flaw_of(plan) == "waits_for: waits for step 1, which is not an earlier step");
   }
   SUBCASE("unprotected until a step that never comes") {
     plan.steps[0].unprotected.push_back({"mirror", "web", 3});
-    CHECK(flaw_of(plan) == "unprotected: until step 3, which is no later step");
+    CHECK(flaw_of(plan) == "unprotected: until step 3, which is not a later step");
   }
   SUBCASE("references to steps that are not there") {
     plan.warnings.push_back({"X", Severity::Note, "", {0}, {}});

@@ -136,14 +136,14 @@ TEST_CASE("what is no plan is named") {
   CHECK(error_of("{}") == "p.json:1:1: not a plan: key \"kind\" is missing");
   CHECK(error_of("{\"kind\":\n \"error\"}") == "p.json:2:2: kind: \"error\": expected \"plan\"");
   CHECK(error_of("g|u|preferred") ==
-        "p.json:1:1: \"g|u|preferred\": expected a value (a text stands in double quotes)");
+        "p.json:1:1: \"g|u|preferred\": expected a value (a string needs double quotes)");
   CHECK(error_of("{\"kind\": \"plan\"") ==
         "p.json:1:16: end of the file: expected a comma or a closing brace");
   CHECK(error_of(std::string("\0\1\2", 3)).starts_with("p.json:1:1: "));
   CHECK(error_of(std::string(150, '[') + std::string(150, ']')) ==
         "p.json:1:101: nested more than 100 deep");
   CHECK(error_of("{\"a\": 1,\n\"b\": 2, \"a\": 3\n}") ==
-        "p.json:2:9: key \"a\" is given twice: it stands at line 1 already");
+        "p.json:2:9: key \"a\" is given twice, first at line 1");
   CHECK(error_of("{\"a\":\n123456789012345678901234567890}") ==
         "p.json:2:1: \"123456789012345678901234567890\": expected an integer of at most 63 bits "
         "and a sign");
@@ -187,12 +187,11 @@ TEST_CASE("places are those of the value") {
 }
 
 TEST_CASE("a plan of wrong shape is refused") {
-  CHECK(edited("\"n\": 2", "\"n\": 3")
-            .ends_with("steps[1].n: step 3 stands where step 2 is expected"));
+  CHECK(edited("\"n\": 2", "\"n\": 3").ends_with("steps[1].n: found step 3, but expected step 2"));
   CHECK(
       edited("\"phase\": 2", "\"phase\": 0").ends_with("steps[1].phase: phase 0 follows phase 1"));
   CHECK(edited("\"step\": 1", "\"step\": 2")
-            .ends_with("steps[1].waits_for: waits for step 2, which is no earlier step"));
+            .ends_with("steps[1].waits_for: waits for step 2, which is not an earlier step"));
   CHECK(edited("\"steps\": 2", "\"steps\": 7")
             .ends_with("totals: 7 steps are counted, 2 are listed"));
   CHECK(edited("\"changes\"", "\"no_change\"")

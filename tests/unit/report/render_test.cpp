@@ -38,7 +38,7 @@ TEST_CASE("HTML: names are text, whatever they hold") {
 TEST_CASE("HTML: headline figures, bars, units, warnings, weakest moment") {
   const std::string page = plan_to_html(test::ganeti_plan());
   for (const std::string part :
-       {"<b>40.0 GiB</b>to copy", "<b>6 min 50 s</b>at least", "Weakest moment", "<h3>memory</h3>",
+       {"<b>40.0 GiB</b>to copy", "<b>6 min 50 s</b>at least", "Lowest margin", "<h3>memory</h3>",
         "<h3>storage ssd</h3>", "aria-label=\"93.8 % before, 81.2 % after\"",
         "class=\"box warning\"", "<a href=\"#s2\">2</a>", "60.0 GiB → 52.0 GiB of 64.0 GiB",
         "6 → <b>5</b>"}) {

@@ -9,10 +9,15 @@
 using namespace ballast;
 using namespace ballast::report;
 
-TEST_CASE("the text tells steps, reasons, costs and the weakest moment") {
+TEST_CASE("the text tells steps, reasons, costs and the lowest margin") {
   CHECK(plan_to_text(test::ganeti_plan()) ==
-        R"(2 steps in 2 job sets, 40.0 GiB to copy, at least 6 min 50 s, 2 moved.
+        R"(Apply 2 steps; the score goes from 1.50 to 1.12.
+Safe, with 1 warning: no instance is shut down. 1 instance has no DRBD mirror for a while.
+2 steps in 2 job sets, 40.0 GiB to copy. At least 6 min 50 s.
 hbal 0.1.0, name office.example.com, group default, 2024-05-01T10:00:00Z, snapshot 5f70bf18a086
+
+Warnings
+  warning: db1 has no mirror while it is copied (step 2)
 
 Job set 1: 1 step
    1. migrate instance web1: primary node1 -> node2, secondary node2 -> node1
@@ -28,12 +33,9 @@ Job set 2: 1 step
       why: node3 has an empty disk [metric free_disk_cv, score -0.12500000]
       waits for: step 1: web1 must have left node1
       cost: copies 40.0 GiB: node1 -> node3, at least 6 min 50 s
-      unprotected: db1: mirror, until step 2 is done
+      at risk: db1: mirror, until step 2 is done
       risk: until the new mirror is in sync, the loss of node1 loses db1
       run: gnt-instance replace-disks -n node3 db1
-
-Warnings
-  warning: db1 has no mirror while it is copied (step 2)
 
 Before and after
   node1: memory 60.0 of 64.0 GiB -> 52.0 of 64.0 GiB
@@ -53,19 +55,20 @@ Assumptions
 Result: changes
 Total: 2 steps in 2 job sets, 40.0 GiB to copy, at least 6 min 50 s, 2 moved
 Score: 1.50000000 -> 1.12500000
-Weakest moment after step 1: free memory on node1: 4.0 GiB left, 2.0 GiB required
+Lowest margin after step 1: node1 has 4.0 GiB of memory free beyond its N+1 reserve; the minimum is 2.0 GiB
 )");
 }
 
 TEST_CASE("the text tells what blocks, and remedies") {
   CHECK(plan_to_text(test::blocked_plan()) ==
-        R"(0 steps; blocked.
+        R"(The plan has no steps.
+Blocked: no step is possible. The cause is below.
 hfdb 0.1.0, name sample, namespace default, generation 7, profile v2.1, snapshot ab12cd34
 
 Blocked
-  process class storage: the new pods fit on no node (gate free nodes, required 3, observed 1)
-      wait for each other: storage-1 -> storage-2 -> storage-1
-      remedy: ask for fewer processes
+  process class storage: the new pods fit on no node; required: 3; found: 1 (precondition free nodes)
+      Deadlock: storage-1 needs storage-2, which needs storage-1
+      Fix: ask for fewer processes
         set spec.processCounts.storage=4
         kubectl get nodes
 
@@ -76,14 +79,14 @@ Later
   if a node is added, 2 steps follow
 
 Queues
-  replacements: 1 running of at most 1, 1 waiting: storage-3
+  replacements: 1 in the first batch (limit 1), 1 later: storage-3
 
 Notes
   pods were read from pods.yaml
 )");
 }
 
-TEST_CASE("dangers stand before the steps, the other warnings behind them") {
+TEST_CASE("dangers and warnings come before the steps") {
   const std::string text = plan_to_text(test::dangerous_plan());
   const std::size_t dangers = text.find("\nDangers\n  danger: db1 has no mirror");
   const std::size_t warnings = text.find("\nWarnings\n  warning: the rate is a guess\n");
@@ -91,12 +94,12 @@ TEST_CASE("dangers stand before the steps, the other warnings behind them") {
   REQUIRE(dangers != std::string::npos);
   REQUIRE(warnings != std::string::npos);
   CHECK(dangers < steps);
-  CHECK(steps < warnings);
+  CHECK(warnings < steps);
   CHECK(text.find("  danger: ", steps) == std::string::npos);
   CHECK(text.find("\n1 danger: see above the first step\n", warnings) != std::string::npos);
 }
 
-TEST_CASE("weakest moments and the peak read as sentences, whatever is known of them") {
+TEST_CASE("lowest margins and the peak read as sentences, whatever is known of them") {
   plan::Plan plan = test::ganeti_plan();
   plan.weakest = {
       {2, "redundancy", "storage-1", 0, 0},
@@ -105,13 +108,14 @@ TEST_CASE("weakest moments and the peak read as sentences, whatever is known of 
       {1, "availability", "servers of 7 groups restart at once", "a pause of seconds", {}}};
   plan.totals.peak = plan::Peak{9, 4400, 5, {}, 9, std::int64_t{1} << 30, 2};
   const std::string text = plan_to_text(plan);
-  CHECK(text.find("after step 2: redundancy: storage-1 down, 0 more zones may fail\n") !=
+  CHECK(text.find("after step 2: with storage-1 down, no further zone may fail\n") !=
         std::string::npos);
-  CHECK(text.find("after step 1: redundancy: storage-1, storage-2 down, more than may fail\n") !=
+  CHECK(text.find(
+            "with storage-1, storage-2 down, more zones are down than the database tolerates\n") !=
         std::string::npos);
-  CHECK(text.find("after step 2: quorum on 3 coordinators: 2 left, 2 required\n") !=
+  CHECK(text.find("after step 2: 2 of 3 coordinators are reachable; a quorum needs 2\n") !=
         std::string::npos);
-  CHECK(text.find("after step 1: availability: servers of 7 groups restart at once, a pause of "
+  CHECK(text.find("during step 1: servers of 7 groups restart at once, which causes a pause of "
                   "seconds\n") != std::string::npos);
   CHECK(text.find("Peak: 9 pods, 4.4 CPU, CPU of 5 pods unknown, memory of 9 pods unknown, 1.0 GiB "
                   "volumes (after step 2)\n") != std::string::npos);
@@ -135,7 +139,7 @@ TEST_CASE("commands and costs can be left out, colour put in") {
   const std::string text = plan_to_text(test::ganeti_plan(), {true, false, false});
   CHECK(text.find("run:") == std::string::npos);
   CHECK(text.find("cost:") == std::string::npos);
-  CHECK(text.find("\x1b[31munprotected: db1: mirror, until step 2 is done\x1b[0m\n") !=
+  CHECK(text.find("\x1b[31mat risk: db1: mirror, until step 2 is done\x1b[0m\n") !=
         std::string::npos);
 }
 

@@ -34,6 +34,7 @@ struct CommonSettings {
   std::optional<bool> colour;  ///< nothing: where the terminal can
   int verbosity = 0;
   bool detailed_exit_code = false;
+  bool summary = false;  ///< Markdown: short enough for a pull-request comment
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };
@@ -58,9 +59,9 @@ std::vector<cli::Option> rule_options(CommonSettings& settings);
 std::vector<cli::Option> time_options(CommonSettings& settings);
 /// --format, --json, --output, --report, --save-plan, --metrics, --quiet-if-nothing, --color,
 /// --verbose, --detailed-exit-code. `planning`: the subcommands whose answer is a plan.
-std::vector<cli::Option> output_options(CommonSettings& settings,
-                                        const std::vector<std::string>& planning,
-                                        std::string verbose_help = "say more on standard error");
+std::vector<cli::Option> output_options(
+    CommonSettings& settings, const std::vector<std::string>& planning,
+    std::string verbose_help = "print every step with its reason and commands");
 
 /// All of these under their headings: for a planner that needs no others.
 std::vector<cli::Option> common_options(CommonSettings& settings, const InputHelp& help,

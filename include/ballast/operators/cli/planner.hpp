@@ -64,8 +64,8 @@ tl::expected<void, std::vector<std::string>> read_words(const Planner& planner,
 
 /// What a planner has besides the forms that all of them share.
 struct OwnForms {
-  std::string opening;                      ///< before the text form
-  std::string below_headline;               ///< in the text form, behind its second line
+  std::string opening;                      ///< in the text form, below the verdict
+  std::string below_headline;               ///< likewise, but only with -v
   std::string ending;                       ///< behind the text form
   std::function<std::string()> brief = {};  ///< in place of the common brief form
   bool tells_dangers = false;  ///< brief has no room for blocks and warnings: to standard error

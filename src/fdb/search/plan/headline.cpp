@@ -3,14 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 #include <vector>
 
-#include "ballast/core/decimal.hpp"
-#include "ballast/core/units.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/plan/planner.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "ballast/plan/changed_fields.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -67,9 +69,9 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
                          const Density& density) {
   const ProcessSettings& old = snapshot.spec.processes[index(c)];
   const ProcessSettings& wanted = desired.processes[index(c)];
-  std::string text =
-      fmt::format("processes {} -> {}, pods and disks {} -> {}", density.processes_before,
-                  density.processes_after, density.groups, density.pods_after);
+  std::string text = fmt::format("{} servers per pod {} -> {} (processes {} -> {}, pods {} -> {}",
+                                 name(c), density.before, density.after, density.processes_before,
+                                 density.processes_after, density.groups, density.pods_after);
   if (old.volume.bytes == wanted.volume.bytes) {
     text += density.groups == density.pods_after ? ", usable disk unchanged" : "";
   } else {
@@ -84,7 +86,7 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
                         kube::format_bytes(memory_of(old)), kube::format_cpu(cpu_of(wanted)),
                         kube::format_bytes(memory_of(wanted)));
   }
-  return text;
+  return text + ")";
 }
 
 void add_counts(const Cluster& snapshot, const ClusterSpec& desired,
@@ -99,61 +101,67 @@ void add_counts(const Cluster& snapshot, const ClusterSpec& desired,
   }
 }
 
-void add_actions(const plan::Totals& totals, const Simulation& simulation,
-                 std::vector<std::string>& parts) {
-  if (totals.replaced.value_or(0) > 0) {
-    parts.push_back(
-        fmt::format("{} group{} replaced", *totals.replaced, *totals.replaced == 1 ? "" : "s"));
+/// What changes besides the version.
+std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
+                         const plan::Plan& plan) {
+  std::vector<std::string> parts;
+  for (const ProcessClass c :
+       {ProcessClass::Storage, ProcessClass::Log, ProcessClass::Transaction}) {
+    const Density density = density_of(snapshot, desired, c);
+    if (density.groups == 0 || density.before == density.after || density.pods_after == 0) continue;
+    parts.push_back(density_text(snapshot, desired, c, density));
   }
-  if (totals.recreated.value_or(0) > 0) {
-    parts.push_back(fmt::format("{} pod{} made anew in place", *totals.recreated,
-                                *totals.recreated == 1 ? "" : "s"));
-  }
-  if (totals.restarted.value_or(0) > 0)
-    parts.push_back(fmt::format("servers of {} groups restarted", *totals.restarted));
+  const bool has_density = !parts.empty();
+  if (!has_density) add_counts(snapshot, desired, parts);
+  std::vector<plan::Change> fields = plan::changed_fields(plan);
+  std::erase_if(fields, [&](const plan::Change& change) {
+    return change.path == "spec.version" || (has_density && change.path.ends_with("ServersPerPod"));
+  });
+  if (!fields.empty()) parts.push_back(plan::changes_in_short(fields));
+  return join(parts, "; ");
+}
+
+/// If no setting explains the plan, the reason of its first real step does.
+std::string cause_text(const std::string& cluster, const Simulation& simulation) {
   for (const TraceStep& step : simulation.steps) {
-    if (step.action == Action::ConfigureDatabase)
-      parts.push_back("database configured: " + step.detail);
+    if (step.action != Action::MarkForRemoval || step.because.empty()) continue;
+    return fmt::format("Replace {} in {}: {}.", listed(step.targets, 3), cluster, step.because);
   }
+  for (const TraceStep& step : simulation.steps) {
+    const bool is_minor = step.action == Action::Wait || step.action == Action::Blocked ||
+                          step.action == Action::SetStatus ||
+                          step.action == Action::UpdateConfigMap;
+    if (!is_minor && !step.because.empty())
+      return fmt::format("Reconcile {}: {}.", cluster, step.because);
+  }
+  return fmt::format("Reconcile {} with its spec.", cluster);
 }
 
 }  // namespace
 
 std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
                      const Simulation& simulation, const plan::Plan& plan) {
-  const plan::Totals& totals = plan.totals;
-  if (simulation.ending == Ending::Skipped) return "the cluster is skipped: spec.skip is true";
-  if (simulation.steps.empty()) return "nothing to do: the cluster is as the spec wants it";
-  std::vector<std::string> parts;
-  bool has_density = false;
-  for (const ProcessClass c :
-       {ProcessClass::Storage, ProcessClass::Log, ProcessClass::Transaction}) {
-    const Density density = density_of(snapshot, desired, c);
-    if (density.groups == 0 || density.before == density.after || density.pods_after == 0) continue;
-    parts.push_back(density_text(snapshot, desired, c, density));
-    has_density = true;
+  const std::string cluster = plan::cluster_label(plan);
+  if (simulation.ending == Ending::Skipped)
+    return fmt::format("No changes. The operator skips {} because spec.skip is true.", cluster);
+  if (simulation.steps.empty()) return fmt::format("No changes. {} matches its spec.", cluster);
+  const std::string changes = changes_text(snapshot, desired, plan);
+  if (snapshot.groups.empty()) {
+    const PerClass<int> pods = wanted_pods(desired);
+    return fmt::format("Create {} with {}, version {}.", cluster,
+                       counted(std::accumulate(pods.begin(), pods.end(), std::int64_t{0}), "pod"),
+                       to_string(desired.version));
   }
-  if (!has_density) add_counts(snapshot, desired, parts);
-  add_actions(totals, simulation, parts);
-  const bool moves = std::any_of(simulation.steps.begin(), simulation.steps.end(),
-                                 [](const TraceStep& s) { return s.moves_data; });
-  if (totals.bytes && *totals.bytes > 0) {
-    parts.push_back("at least " + size_text(*totals.bytes) + " to move");
-  } else if (moves && !totals.bytes) {
-    parts.emplace_back("bytes to move unknown");
+  const auto& running = snapshot.status.running_version.is_known() ? snapshot.status.running_version
+                                                                   : snapshot.spec.version;
+  if (running != desired.version) {
+    return fmt::format("{} {} from {} to {}.{}",
+                       desired.version < running ? "Downgrade" : "Upgrade", cluster,
+                       to_string(running), to_string(desired.version),
+                       changes.empty() ? "" : " Also: " + changes + ".");
   }
-  if (totals.seconds_at_least.value_or(0) > 0)
-    parts.push_back("at least " + duration_text(*totals.seconds_at_least));
-  if (totals.peak && totals.peak->pods)
-    parts.push_back(fmt::format("at most {} pods at once", *totals.peak->pods));
-  if (const std::string worst = worst_moment_text(plan.weakest); !worst.empty())
-    parts.push_back("worst moment: " + worst);
-  if (simulation.ending == Ending::Blocked)
-    parts.emplace_back(plan.steps.empty() ? "BLOCKED before the first step"
-                                          : "BLOCKED before the end");
-  std::string text;
-  for (const std::string& part : parts) text += (text.empty() ? "" : "; ") + part;
-  return text;
+  if (changes.empty()) return cause_text(cluster, simulation);
+  return fmt::format("Change {}: {}.", cluster, changes);
 }
 
 }  // namespace ballast::fdb

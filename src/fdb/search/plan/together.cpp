@@ -16,6 +16,7 @@
 #include "ballast/fdb/search/plan/together.hpp"
 #include "ballast/fdb/search/simulate/together.hpp"
 #include "ballast/fdb/search/simulate/waves.hpp"
+#include "ballast/plan/changed_fields.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "parts.hpp"
@@ -52,13 +53,7 @@ class Merger {
     for (std::size_t i = 0; i < plans_.size(); ++i) take_rest(i);
     merged_.totals.steps = static_cast<std::int64_t>(merged_.steps.size());
     merged_.result = plan::outcome_of(merged_);
-    merged_.headline =
-        fmt::format("{} of one database: {}", counted(plans_.size(), "object"),
-                    merged_.blocked.empty()
-                        ? counted(merged_.steps.size(), "step")
-                        : fmt::format("blocked, after {}", counted(merged_.steps.size(), "step")));
-    if (merged_.steps.empty() && merged_.blocked.empty())
-      merged_.headline += ", each is as its spec wants it";
+    merged_.headline = joint_headline();
     plan::flag_unplanned_changes(merged_);
     return std::move(merged_);
   }
@@ -66,6 +61,15 @@ class Merger {
  private:
   static std::ptrdiff_t numbers_of(const std::vector<Place>& places, const Place& place) {
     return &place - places.data();
+  }
+
+  [[nodiscard]] std::string joint_headline() const {
+    const std::string objects = counted(plans_.size(), "FoundationDBCluster");
+    if (merged_.steps.empty() && merged_.blocked.empty())
+      return fmt::format("No changes. The {} of the database match their specs.", objects);
+    const std::string changes = plan::changes_in_short(plan::changed_fields(merged_));
+    return fmt::format("Change the {} of one database{}.", objects,
+                       changes.empty() ? "" : ": " + changes);
   }
 
   void take_head() {

@@ -58,8 +58,8 @@ ballast::cli::Option file_option(std::string name, std::string help,
 }  // namespace
 
 std::vector<ballast::cli::Option> plan_options(PlanWish& wish) {
-  return {file_option("plan", "write the moves of the answer as a plan in JSON to FILE", wish.file),
-          file_option("save-explanation", "write what --explain says in JSON to FILE",
+  return {file_option("plan", "save the moves of the response as a JSON plan in FILE", wish.file),
+          file_option("save-explanation", "save the result of --explain as JSON in FILE",
                       wish.explanation_file)};
 }
 

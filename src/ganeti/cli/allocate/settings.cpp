@@ -19,16 +19,16 @@ Status set_soft_errors(HailSettings& settings, MaybeText value) {
 // clang-format off
 const auto kHailRows = std::to_array<OptionRow<HailSettings>>({
     {0, "ignore-soft-errors", Takes::OptionalValue, "all", "none",
-     "ignore soft limits: policy ratios, N+1, low disk, tags; with all on the secondary nodes of new instances, too", kReference,
+     "ignore soft limits: policy ratios, N+1, low disk, tags; =all also ignores them on the secondary nodes of new instances", kReference,
      set_soft_errors},
     {0, "restrict-allocation-to", Takes::Value, "NODE,...", "manynodes", "place new instances on these nodes only", kReference,
      [](HailSettings& s, MaybeText v) -> Status { s.tool.allocation_nodes = comma_list(v); return {}; }},
-    {0, "always-answer", Takes::Nothing, "", "none", "answer \"success\": false where the document is JSON but cannot be used", kOurs,
+    {0, "always-answer", Takes::Nothing, "", "none", "respond with \"success\": false if the request is JSON but cannot be used", kOurs,
      [](HailSettings& s, MaybeText) -> Status { s.tool.always_answer = true; return {}; }},
     {0, "evacuate-in-place", Takes::Nothing, "", "none",
-     "evacuating \"all\": keep the half of a mirrored instance that is elsewhere already", kOurs,
+     "in evacuation mode \"all\": keep the primary or secondary that is already on another node", kOurs,
      [](HailSettings& s, MaybeText) -> Status { s.tool.evacuate_in_place = true; return {}; }},
-    {0, "explain", Takes::Nothing, "", "none", "say for each candidate on standard error why it fits or not", kOurs,
+    {0, "explain", Takes::Nothing, "", "none", "explain on standard error why the instance fits or does not fit", kOurs,
      [](HailSettings& s, MaybeText) -> Status { s.tool.explain = true; s.load.speaks_by_name = true; return {}; }},
 });
 // clang-format on

@@ -31,8 +31,7 @@ namespace ballast::ganeti::cli {
 namespace {
 
 constexpr const char* kNotSearched =
-    "No better plan was sought: the step-by-step one took most of the time (--search=SECONDS gives "
-    "more)";
+    "The search did not run, because the greedy plan used most of the time. Raise --search=SECONDS";
 
 constexpr const char* kCutShort =
     "The time limit ended the greedy search, so this plan is incomplete. Run hbal again after it, "
@@ -84,15 +83,14 @@ std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
   if (improved.had_no_time) {
     text = fmt::format("{}.\n", no_time_text(improved));
   } else if (!improved.is_better) {
-    text = wish.improve.max_steps
-               ? "No better plan found.\n"
-               : "No better plan found with as few steps and as little data as step by "
-                 "step (--max-steps allows more).\n";
+    text = wish.improve.max_steps ? "No better plan found.\n"
+                                  : "No better plan found within the steps and data of the greedy "
+                                    "plan (--max-steps allows more).\n";
   }
   for (const LeftOut& one : improved.left_out) text += left_out_text(cluster, one) + "\n";
   text += figures_line(cluster, "this plan:", improved.figures) +
-          figures_line(cluster, "step by step:", improved.plain) +
-          fmt::format("  at least:      score {}{}\n", fixed(improved.at_least.score, 8),
+          figures_line(cluster, "greedy plan:", improved.plain) +
+          fmt::format("  lower bound:   score {}{}\n", fixed(improved.at_least.score, 8),
                       within_text(improved));
   if (wish.explains_bound) {
     for (const std::string& line : bound_text(cluster, improved.at_least))
@@ -264,7 +262,7 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSe
     for (const StorageKeyId one : scored)
       known += (known.empty() ? "" : ", ") + to_string(cluster[one]);
     return tl::unexpected(
-        output.fail(fmt::format("hbal: --only-storage: no online node has {}; there is: {}\n",
+        output.fail(fmt::format("hbal: --only-storage: no online node has {}; the nodes have: {}\n",
                                 to_string(unit), known.empty() ? "no storage unit" : known)));
   }
   // The deviation of a unit is not counted in points of the score, as prices are.
@@ -272,7 +270,7 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSe
   LevelResult levelled = level_unit(hard, snapshot.state, part, settings.balance, id);
   FoundPlan found;
   found.result = std::move(levelled.plan);
-  found.heading = fmt::format("Trying to level {}...\n", to_string(unit));
+  found.heading = fmt::format("Balancing {}...\n", to_string(unit));
   found.remark =
       fmt::format("Deviation of {} from {} to {}\n", to_string(unit),
                   fixed(levelled.deviation_before, 8), fixed(levelled.deviation_after, 8));

@@ -39,7 +39,7 @@ OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part, const S
   if (holds && replay) holds = replay->finish();
   if (holds) return found;
   return tl::unexpected(output.fail(fmt::format(
-      "hbal: internal error: the plan is broken off, since {}\n", holds.error().message)));
+      "hbal: internal error: the plan stops here, because {}\n", holds.error().message)));
 }
 
 }  // namespace ballast::ganeti::cli

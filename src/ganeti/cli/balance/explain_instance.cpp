@@ -71,8 +71,8 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
       {"instances", place_columns(), place_rows(snapshot.cluster, snapshot.state, all)});
   const auto page = [&] {
     report::DocumentPage told;
-    told.headline = kind == "node" ? "What keeps " + name + " from being emptied"
-                                   : "What bars a better balance of group " + name;
+    told.headline = kind == "node" ? "What keeps " + name + " from being drained"
+                                   : "What prevents a better balance of group " + name;
     told.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
     return told;
   };
@@ -117,7 +117,8 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   }
   const Explanation explanation =
       explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
-  output.say(explanation_text(snapshot.cluster, explanation));
+  output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
+                                           : explanation_summary(snapshot.cluster, explanation));
   OutputSettings how = settings.output;
   if (output.json()) {
     output.document(document(snapshot.cluster, explanation));

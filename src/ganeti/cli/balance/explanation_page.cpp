@@ -19,8 +19,8 @@ std::string verdict(const Explanation& explanation, std::size_t index) {
   const ExplainedMove& move = explanation.moves[index];
   if (move.refusal)
     return move.blockers.texts.size() > 1 ? join(move.blockers.texts, "; ") : move.why;
-  if (!(*move.score < explanation.score)) return "possible, but no gain";
-  return index == explanation.best_legal ? "possible, the best" : "possible";
+  if (!(*move.score < explanation.score)) return "allowed, but no gain";
+  return index == explanation.best_legal ? "allowed, the best" : "allowed";
 }
 
 Finding forbidden_finding(const Cluster& cluster, const Explanation& explanation) {
@@ -79,9 +79,9 @@ Document explanation_document(Document started, const Cluster& cluster,
 
 report::DocumentPage explanation_page(const Snapshot& snapshot, const Explanation& explanation) {
   report::DocumentPage page;
-  page.headline = fmt::format("Why {} goes, stays, or cannot go elsewhere",
-                              snapshot.cluster[explanation.instance].name);
-  page.no_findings = "Nothing stands in the way of any move.";
+  page.headline =
+      fmt::format("Where {} can and cannot move", snapshot.cluster[explanation.instance].name);
+  page.no_findings = "Every move is allowed.";
   page.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
   return page;
 }

@@ -66,7 +66,7 @@ HeldSnapshot hold(const Snapshot& snapshot, const Part& part,
 }
 
 std::string held_text(const std::vector<std::string>& held) {
-  return fmt::format("held where {} now, as an earlier plan moved {}: {}",
+  return fmt::format("kept where {} now, because an earlier plan moved {}: {}",
                      of_count(held.size(), "it is", "they are"),
                      of_count(held.size(), "it", "them"), listed(held, 10));
 }

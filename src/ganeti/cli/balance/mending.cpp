@@ -158,14 +158,14 @@ FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSett
                               limits_text(thresholds));
   if (mended.before.count == 0) {
     const std::string text =
-        fmt::format("No node is above {}; the most is {}.", limits_text(thresholds),
+        fmt::format("No node is above {}; the maximum is {}.", limits_text(thresholds),
                     fullest_text(cluster, snapshot.state, part, thresholds));
     found.notes.push_back({"BELOW_THRESHOLD", text});
     found.remark = text + "\nSolution length=0\n";
     found.is_settled = true;
   } else {
     const std::string text =
-        fmt::format("{} above {} before, {} after; the most is {}.",
+        fmt::format("{} above {} before, {} after; the maximum is {}.",
                     counted(mended.before.count, "figure", "figures"), limits_text(thresholds),
                     mended.after.count, fullest_text(cluster, mended.plan.state, part, thresholds));
     found.notes.push_back({"ABOVE_THRESHOLD", text});

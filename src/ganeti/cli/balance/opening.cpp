@@ -123,7 +123,8 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalS
         {std::string(code), plan::Severity::Warning, std::string(text), {}, {}});
   };
   if (!health.bad.empty())
-    warn("NOT_N_PLUS_ONE", fmt::format("{} Nodes that fail: {}", kNotHappy, names(health.bad)));
+    warn("NOT_N_PLUS_ONE",
+         fmt::format("These nodes fail N+1 before the first step: {}", names(health.bad)));
   if (health.violating.empty()) return;
   warn("POLICY_VIOLATIONS", fmt::format("The cluster contains {} policy-violating nodes: {}",
                                         health.violating.size(), names(health.violating)));
@@ -138,10 +139,9 @@ void add_load_assumption(const HbalSettings& settings, plan::Plan& plan) {
   const LoadSettings& load = settings.load;
   if (load.utilisation_file || load.monitoring || load.monitoring_file) return;
   plan.assumptions.push_back(
-      {"LOAD",
-       load.ignore_dynamic
-           ? "the load of the instances is ignored (--ignore-dynu)"
-           : "nothing tells how busy the instances are: their load is assumed to be 1.0 each"});
+      {"LOAD", load.ignore_dynamic
+                   ? "the load of the instances is ignored (--ignore-dynu)"
+                   : "every instance has the same load (no -U or --mond was given)"});
 }
 
 std::string missing_secondary_line(const Cluster& cluster, const State& state, const Part& part) {

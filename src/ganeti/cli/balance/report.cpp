@@ -3,6 +3,7 @@
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/tables/steps.hpp"
@@ -112,7 +113,8 @@ plan::Plan BalanceReport::plan() const {
   if (!blocked_.empty()) {
     plan.blocked.insert(plan.blocked.end(), blocked_.begin(), blocked_.end());
     plan.result = plan::Outcome::Blocked;
-    plan.headline = fmt::format("{} left, see what is blocked; {}", blocked_.size(), plan.headline);
+    plan.headline = fmt::format("{} {} cannot be fixed.", plan.headline,
+                                ballast::counted(blocked_.size(), "problem"));
   }
   plan.options = shaping_options(settings_);
   if (const auto* more = more_options_.get<ValueMap>()) {
@@ -124,15 +126,18 @@ plan::Plan BalanceReport::plan() const {
 void BalanceReport::add_staying(plan::Plan& plan) const {
   const Cluster& cluster = snapshot_.cluster;
   plan.blocked = staying_instances(cluster, result_.state, part_, settings_.balance);
-  if (plan.blocked.empty()) return;
+  if (plan.blocked.empty()) {
+    if (!plan.steps.empty()) plan.headline = "Evacuate the offline nodes. " + plan.headline;
+    return;
+  }
   plan.result = plan::Outcome::Blocked;
   plan.headline =
-      staying_headline(cluster, snapshot_.state, result_.state, part_) + "; " + plan.headline;
+      staying_headline(cluster, snapshot_.state, result_.state, part_) + ". " + plan.headline;
 }
 
 plan::Plan empty_plan(const HbalSettings& settings) {
   plan::Plan plan;
-  plan.headline = "the cluster has no instances";
+  plan.headline = "Nothing to move: the cluster has no instances.";
   plan.notes.push_back({"EMPTY", "the cluster has no instances"});
   plan.options = shaping_options(settings);
   return plan;

@@ -57,8 +57,8 @@ std::string remark_of(const Cluster& cluster, const RoomSpec& room, const MakeRo
                                        names_of(cluster, made.nodes));
   if (is_accepted) return fits + ".\n";
   return fits +
-         ",\nbut some node could no longer be emptied: hail takes it with --no-capacity-checks "
-         "only.\n";
+         ",\nbut some node could no longer be evacuated, so hail needs --no-capacity-checks to "
+         "place it.\n";
 }
 
 }  // namespace

@@ -142,11 +142,12 @@ std::vector<ballast::cli::Option> options_of_the_search(SearchWish& wish) {
   };
   return {
       option(wish, "search", Takes::OptionalValue, "SECONDS", "float",
-             "search for a better plan than step by step, for at most this time (10)", seconds),
+             "search for a better plan than the greedy one, for at most SECONDS (default 10)",
+             seconds),
       option(wish, "search-steps", Takes::Value, "N", "integer",
-             "work limit of the search; the same plan on every machine",
+             "limit the search to N iterations, which gives the same plan on every machine",
              [](SearchWish& w, MaybeText v) { return set_count(w.improve.trials, v); }),
-      option(wish, "seed", Takes::Value, "N", "integer", "seed of the search (1)",
+      option(wish, "seed", Takes::Value, "N", "integer", "random seed of the search (default 1)",
              [](SearchWish& w, MaybeText v) {
                std::int64_t seed = 0;
                Status read = set_count(seed, v);
@@ -154,30 +155,30 @@ std::vector<ballast::cli::Option> options_of_the_search(SearchWish& wish) {
                return read;
              }),
       option(wish, "explain-bound", Takes::Nothing, "", "none",
-             "say what keeps every plan's score up",
+             "explain why no plan can reach a lower score",
              [](SearchWish& w, MaybeText) -> Status { return w.explains_bound = true, Status(); }),
-      option(wish, "move-price", Takes::Value, "SCORE", "float",
-             "what each step must gain at least, in score",
+      option(wish, "move-price", Takes::Value, "SCORE", "float", "minimum score gain for each step",
              [](SearchWish& w, MaybeText v) { return set_price(w.improve.move_price, v); }),
       option(wish, "data-price", Takes::Value, "SCORE", "float",
-             "what each GiB that is copied must gain at least, in score",
+             "minimum score gain for each GiB copied",
              [](SearchWish& w, MaybeText v) { return set_price(w.improve.data_price, v); }),
       limit_option(wish, "max-steps", "N", "integer",
-                   "most steps of the plan, whatever the step-by-step plan has",
+                   "allow at most N steps, even if the greedy plan has fewer",
                    [](SearchWish& w, MaybeText v) {
                      std::int64_t steps = 0;
                      Status read = set_count(steps, v);
                      w.improve.max_steps = steps;
                      return read;
                    }),
-      limit_option(wish, "max-data", "SIZE", "string", "most data that the plan may copy",
+      limit_option(wish, "max-data", "SIZE", "string", "copy at most SIZE in total",
                    [](SearchWish& w, MaybeText v) {
                      std::int64_t mib = 0;
                      Status read = set_size(mib, v);
                      w.improve.max_data_mib = mib;
                      return read;
                    }),
-      option(wish, "never-worse", Takes::Nothing, "", "none", "the score must fall at every step",
+      option(wish, "never-worse", Takes::Nothing, "", "none",
+             "require the score to fall at every step",
              [](SearchWish& w, MaybeText) {
                w.improve.never_worse = true;
                return Status();
@@ -188,19 +189,19 @@ std::vector<ballast::cli::Option> options_of_the_search(SearchWish& wish) {
 std::vector<ballast::cli::Option> options_of_aims(SearchWish& wish) {
   return {
       plain_option(wish, "stop-at", Takes::Value, "PERCENT", "float",
-                   "end the plan at this share of what it would gain (100)",
+                   "stop at this percentage of the full gain (default 100)",
                    [](SearchWish& w, MaybeText v) { return set_share(w.stop_at_percent, v); }),
       plain_option(wish, "make-room", Takes::Value, "SPEC", "string",
-                   "fewest moves until an instance of this size fits: memory=SIZE[,disk=SIZE]"
-                   "[,vcpus=N][,template=NAME]",
+                   "find the fewest moves that make room for an instance: "
+                   "memory=SIZE[,disk=SIZE][,vcpus=N][,template=NAME]",
                    [](SearchWish& w, MaybeText v) { return set_room(w.room, v); }),
       ballast::cli::needing(
           "rate",
           limit_option(wish, "max-time", "TIME", "string",
-                       "most time that the plan's copies may take (2h, 90m, seconds); needs --rate",
+                       "limit the copying time (2h, 90m or seconds); needs --rate",
                        [](SearchWish& w, MaybeText v) { return set_time(w.max_seconds, v); })),
       limit_option(wish, "max-per-node", "SIZE", "string",
-                   "most data that a node may receive, and most that it may send",
+                   "limit the data that each node sends, and that it receives",
                    [](SearchWish& w, MaybeText v) {
                      std::int64_t mib = 0;
                      Status read = set_size(mib, v);
@@ -208,25 +209,25 @@ std::vector<ballast::cli::Option> options_of_aims(SearchWish& wish) {
                      return read;
                    }),
       plain_option(wish, "since", Takes::Value, "PLAN", "file",
-                   "do not move again what this earlier plan (JSON) moves; repeatable",
+                   "do not move the instances that this earlier JSON plan moves; repeatable",
                    [](SearchWish& w, MaybeText v) {
                      w.earlier_plans.push_back(text_of_value(v));
                      return Status();
                    }),
       plain_option(wish, "keep", Takes::Value, "TIME", "string",
-                   "with --since: plans whose file is older (7d, 12h, seconds) no longer count",
+                   "with --since: ignore plan files older than TIME (7d, 12h or seconds)",
                    [](SearchWish& w, MaybeText v) { return set_time(w.keep_seconds, v); }),
       plain_option(wish, "repair", Takes::Nothing, "", "none",
-                   "the fewest moves after which no rule is broken, and nothing else",
+                   "make only the fewest moves that fix all broken rules",
                    [](SearchWish& w, MaybeText) {
                      w.repair = true;
                      return Status();
                    }),
       plain_option(wish, "only-above", Takes::Value, "RESOURCE=SHARE%,...", "string",
-                   "only what brings nodes below these shares of memory, disk or cpu",
+                   "make only the moves that bring nodes below these levels of memory, disk or cpu",
                    [](SearchWish& w, MaybeText v) { return set_thresholds(w.only_above, v); }),
       plain_option(wish, "only-storage", Takes::Value, "TYPE/KEY", "string",
-                   "level this storage unit only, whatever the score",
+                   "balance only this storage unit, regardless of the score",
                    [](SearchWish& w, MaybeText v) { return set_unit(w.only_storage, v); }),
   };
 }

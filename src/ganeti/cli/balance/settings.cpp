@@ -12,7 +12,7 @@ namespace {
 const auto kHbalRows = std::to_array<OptionRow<HbalSettings>>({
     {0, "first-job-group", Takes::Nothing, "", "none", "print or execute only the first job set", kReference,
      [](HbalSettings& s, MaybeText) -> Status { s.tool.first_job_group = true; return {}; }},
-    {0, "explain", Takes::Value, "NAME", "oneinstance", "say why this instance goes, stays, or cannot go elsewhere, why this node (or node=NAME) cannot be emptied, or what bars a better balance (group)", kOurs,
+    {0, "explain", Takes::Value, "NAME", "oneinstance", "explain whether an instance can move, whether a node (or node=NAME) can be drained, or what prevents a better balance (group)", kOurs,
      [](HbalSettings& s, MaybeText v) -> Status { s.tool.explained_instance = text_of_value(v); s.load.speaks_by_name = true; return {}; }},
 });
 // clang-format on

@@ -66,8 +66,8 @@ std::vector<Finding> findings_of(const CapacityFindings& findings) {
       Finding finding;
       finding.severity = report::Severity::Warning;
       finding.code = "existing-errors";
-      finding.text = "Nothing was placed: a node lacks memory for a failover already.";
-      finding.action = "Mend the node, or use --accept-existing-errors or --independent-groups.";
+      finding.text = "Nothing was placed, because a node already fails N+1.";
+      finding.action = "Fix the node, or use --accept-existing-errors or --independent-groups.";
       all.push_back(std::move(finding));
     }
     for (const UnitRefusals& refusals : answer.refusals)
@@ -181,7 +181,7 @@ std::string capacity_headline(const CapacityFindings& findings) {
   for (const CapacityAnswer& answer : findings.answers) {
     const std::size_t placed = answer.run.filled.placed();
     text += fmt::format("{}{} {} fit{}", text.empty() ? "" : "; ", counted(placed, "instance"),
-                        answer.kind == RunKind::Tiered ? "of shrinking size" : "of the fixed size",
+                        answer.kind == RunKind::Tiered ? "of decreasing size" : "of the fixed size",
                         placed == 1 ? "s" : "");
   }
   return text.empty() ? "No run was asked for" : text;

@@ -25,7 +25,7 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-/// What grows, by group and by what it is: "memory MiB", "unit drbd8/fast MiB", ...
+/// What grows, by group and by what it is: "the memory in MiB", "unit drbd8/fast MiB", ...
 using Key = std::pair<std::string, std::string>;
 
 struct Series {
@@ -42,7 +42,7 @@ struct Dated {
 Result<std::vector<Dated>> dated_files(const std::vector<std::string>& files,
                                        const std::vector<std::string>& dates) {
   if (files.size() < 2) {
-    return fail(Error{"--forecast needs two snapshots at least: OLD... NEW", {}, Fault::Usage});
+    return fail(Error{"--forecast needs at least two snapshots: OLD... NEW", {}, Fault::Usage});
   }
   if (!dates.empty() && dates.size() != files.size()) {
     return fail(fmt::format("--dates names {}, but there are {}", counted(dates.size(), "date"),
@@ -149,7 +149,7 @@ class Forecast {
       most_cpus += node.takes_nothing ? static_cast<double>(state.used_cpu)
                                       : node.vcpu_ratio * node.total_cpu;
     }
-    note(group, "memory MiB", memory, memory + memory_left);
+    note(group, "the memory in MiB", memory, memory + memory_left);
     if (disk + disk_left > 0) note(group, "disk MiB", disk, disk + disk_left);
     note(group, "vcpus", cpus, most_cpus);
     for (const UnitSummary& unit : unit_summaries(cluster, snapshot.state, part.nodes)) {
@@ -264,13 +264,13 @@ std::string Forecast::text() const {
                      without_trailing_blanks(table.render("  "));
   if (all_.begin() != all_.end() && all_.begin()->second.used.size() < 3) {
     text +=
-        "Two snapshots tell nothing about the uncertainty (?); with more it is the 95 % "
-        "interval of the growth.\n";
+        "The uncertainty (?) is the 95 % interval of the growth. It needs at least three "
+        "snapshots.\n";
   }
   if (node_counts_.size() > 1) {
     text +=
-        "The number of online nodes changed in between, so the room for instances did not "
-        "only change by growth.\n";
+        "The number of online nodes changed, so growth is not the only cause of the change in "
+        "capacity.\n";
   }
   return text;
 }
@@ -336,7 +336,7 @@ Exit tell_forecast(const std::vector<std::string>& files, const HspaceSettings& 
     told.headline = document.findings.empty()
                         ? "Nothing will be full"
                         : counted(document.findings.size(), "thing") + " will be full";
-    told.no_findings = "Nothing will be full as things go.";
+    told.no_findings = "Nothing will be full at the current rate of growth.";
     return told;
   };
   const auto delivered = deliver_document(document, page, settings.output, output);

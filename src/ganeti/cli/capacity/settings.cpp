@@ -33,9 +33,9 @@ Status set_size(std::optional<InstanceSize>& size, std::string_view kind, MaybeT
 
 // clang-format off
 const auto kHspaceRows = std::to_array<OptionRow<HspaceSettings>>({
-    {0, "independent-groups", Takes::Nothing, "", "none", "look at each group on its own", kReference,
+    {0, "independent-groups", Takes::Nothing, "", "none", "treat each node group independently", kReference,
      [](HspaceSettings& s, MaybeText) -> Status { s.tool.independent_groups = true; return {}; }},
-    {0, "accept-existing-errors", Takes::Nothing, "", "none", "accept what violates N+1 already; only add nothing to it",
+    {0, "accept-existing-errors", Takes::Nothing, "", "none", "accept existing N+1 violations, but add no new ones",
      kReference, [](HspaceSettings& s, MaybeText) -> Status { s.tool.accept_existing_errors = true; return {}; }},
     {0, "disk-template", Takes::Value, "TEMPLATE",
      "choices=diskless,file,sharedfile,plain,blockdev,drbd,rbd,ext,gluster", "disk template of the new instances", kReference,
@@ -48,18 +48,18 @@ const auto kHspaceRows = std::to_array<OptionRow<HspaceSettings>>({
      "first size of the tiered run's instances: disk,memory,vcpus[,spindles]", kReference,
      [](HspaceSettings& s, MaybeText v) { return set_size(s.tool.tiered_size, "tiered", v); }},
     {0, "no-worse", Takes::Nothing, "", "none",
-     "nodes that cannot be emptied now stop nothing, unless more instances would have no place", kOurs,
+     "tolerate nodes that already cannot be evacuated, unless allocation makes that worse", kOurs,
      [](HspaceSettings& s, MaybeText) -> Status { s.tool.no_worse = true; s.load.counts_once = true; return {}; }},
     {0, "thorough", Takes::Nothing, "", "none",
-     "search the sizes of the tiered run; -l then counts what is placed", kOurs,
+     "search for the best sizes of the tiered run; -l then limits the instances placed", kOurs,
      [](HspaceSettings& s, MaybeText) -> Status { s.tool.thorough = true; s.load.counts_once = true; return {}; }},
-    {0, "explain", Takes::Nothing, "", "none", "say which group, node and instance bar one more of each run's last size", kOurs,
+    {0, "explain", Takes::Nothing, "", "none", "explain what prevents one more instance at the end of each run", kOurs,
      [](HspaceSettings& s, MaybeText) -> Status { s.tool.explain = true; s.load.speaks_by_name = true; return {}; }},
     {0, "forecast", Takes::Nothing, "", "none",
-     "say when the cluster is full, by the growth between the snapshots OLD... NEW", kOurs,
+     "estimate when the cluster will be full, from the snapshots OLD... NEW", kOurs,
      [](HspaceSettings& s, MaybeText) -> Status { s.tool.forecast = true; return {}; }},
     {0, "dates", Takes::Value, "DATE,...", "string",
-     "with --forecast: dates of the snapshots, in place of those in their names", kOurs,
+     "with --forecast: the dates of the snapshots, instead of those in their file names", kOurs,
      [](HspaceSettings& s, MaybeText v) -> Status { s.tool.dates = comma_list(v); return {}; }},
 });
 // clang-format on

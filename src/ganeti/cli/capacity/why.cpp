@@ -74,20 +74,20 @@ std::string global_text(const Cluster& cluster, const FullNode& one) {
   const std::string& node = cluster[one.refusal.node].name;
   if (one.gets_worse) {
     return fmt::format(
-        "node {} cannot be emptied as it is, and would leave one more instance without a place",
+        "node {} already cannot be evacuated, and one more of its instances would fit nowhere",
         node);
   }
   const std::string who = one.is_stuck_new ? "one of the new instances"
                                            : fmt::format("instance {}", one.stuck_instance);
   if (one.was_so_before) {
     return fmt::format(
-        "node {} cannot be emptied, {} ({} MiB) finds no place; that is so without new instances "
-        "too: --no-worse leaves such nodes aside",
+        "node {} cannot be evacuated even now, because {} ({} MiB) fits nowhere else; --no-worse "
+        "tolerates such nodes",
         node, who, fixed(one.refusal.wanted, 0));
   }
   return fmt::format(
-      "node {} could no longer be emptied, {} ({} MiB) would find no place; until then it can",
-      node, who, fixed(one.refusal.wanted, 0));
+      "node {} could no longer be evacuated, because {} ({} MiB) would fit nowhere else", node, who,
+      fixed(one.refusal.wanted, 0));
 }
 
 std::string barrier_text(const CapacityFindings& findings, const CapacityWhy& why,
@@ -100,8 +100,7 @@ std::string barrier_text(const CapacityFindings& findings, const CapacityWhy& wh
             : fmt::format(", the largest for instance {}", barrier.closest.stuck_instance);
     return fmt::format(
         "nothing was tried, as N+1 is broken already: {} MiB reserved for failovers{}, {} MiB "
-        "unallocated; --no-worse, --accept-existing-errors or --independent-groups place all the "
-        "same",
+        "unallocated; --no-worse, --accept-existing-errors or --independent-groups allocate anyway",
         fixed(barrier.closest.refusal.wanted, 0), whose,
         fixed(barrier.closest.refusal.available, 0));
   }
@@ -137,10 +136,10 @@ std::vector<std::pair<GroupId, std::string>> closed_groups(const CapacityFinding
     else if (!is_up)
       closed.emplace_back(group, "all nodes are offline");
     else if (has_secondary(findings.options.disk_template) && part.nodes.size() < 2)
-      closed.emplace_back(group, "has no second node for a mirror");
+      closed.emplace_back(group, "has no second node for a DRBD secondary");
     else
       closed.emplace_back(group, findings.options.independent_groups
-                                     ? "left aside: it is not N+1 redundant"
+                                     ? "skipped, because it is not N+1 redundant"
                                      : "is not full: the limit ended the run");
   }
   return closed;
@@ -155,11 +154,11 @@ std::string size_text(const InstanceSize& size) {
 std::string thorough_text(const CapacityFindings& findings) {
   const ThoroughFigures& figures = *findings.thorough;
   std::string text = fmt::format(
-      "Thorough search, in standard instances:\n"
-      "  - these tiers: {}\n  - the usual tiers: {}\n  - the standard size alone: {}\n",
+      "Thorough search, in standard instances:\n  - these tiers: {}\n  - the default tiers: {}\n  "
+      "- the standard size alone: {}\n",
       fixed(figures.worth, 2), fixed(figures.usual_worth, 2), figures.standard_placed);
   if (figures.smaller.empty()) return text;
-  text += "  - of a smaller size more fit:\n";
+  text += "  - more instances fit with a smaller size:\n";
   for (const SmallerSize& one : figures.smaller)
     text += fmt::format("    {:3} of {}\n", one.placed, size_text(one.size));
   return text;
@@ -167,7 +166,7 @@ std::string thorough_text(const CapacityFindings& findings) {
 
 std::string why_text(const CapacityFindings& findings, const CapacityWhy& why) {
   std::string text =
-      fmt::format("Why no more after the {} run ({}):\n", word_of(why.kind), size_text(why.size));
+      fmt::format("What limits the {} run ({}):\n", word_of(why.kind), size_text(why.size));
   for (const Barrier& barrier : barriers_of(findings.cluster, why.nodes)) {
     text += fmt::format("  - group {}, {} ({}): {}\n", findings.cluster[barrier.group].name,
                         counted(barrier.nodes.size(), "node"),

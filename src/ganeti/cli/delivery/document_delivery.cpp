@@ -4,6 +4,7 @@
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/report/metrics.hpp"
+#include "ballast/report/summary.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -23,7 +24,9 @@ OrExit<void> deliver_document(const report::Document& document,
     const std::string html = report::document_to_html(document, told);
     if (const auto written = write_html(html, *how.report_file, output); !written) return written;
   }
-  output.document(ballast::cli::render_document(document, told, how.format));
+  const std::string text = ballast::cli::render_document(document, told, how.format);
+  const bool is_comment = how.summary && how.format == ballast::cli::PlanFormat::Markdown;
+  output.document(is_comment ? report::fit_to_comment(text) : text);
   return {};
 }
 

@@ -93,7 +93,8 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
     has_steps = !plan->steps.empty();
     is_blocked = plan->result == plan::Outcome::Blocked;
     if (const auto written = write_files(*plan, how, output); !written) return written.error();
-    if (!output.is_text()) output.document(ballast::cli::render_plan(*plan, how.format, false));
+    const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
+    if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
   }
   if (how.quiet_if_nothing && !has_steps && !is_blocked) output.forget();
   if (!is_detailed) return ballast::cli::kDone;

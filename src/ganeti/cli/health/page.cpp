@@ -30,7 +30,7 @@ std::string headline_of(const HealthRun& run) {
   std::string text = now.empty() ? "The cluster needs rebalancing" : now;
   if (!run.rebalancing()) return text;
   const std::string left = counts_text(run.final(), run.broken(Stage::Final).size());
-  return text + (left.empty() ? "; rebalancing would mend all of it"
+  return text + (left.empty() ? "; rebalancing would fix all of it"
                               : "; rebalancing would leave: " + left);
 }
 
@@ -39,7 +39,7 @@ std::string headline_of(const HealthRun& run) {
 report::DocumentPage health_page(const Snapshot& snapshot, const HealthRun& run) {
   report::DocumentPage page;
   page.headline = headline_of(run);
-  page.no_findings = "Not asked for in detail.";
+  page.no_findings = "Use --doctor for the details.";
   page.nodes = nodes_at_a_glance(snapshot, snapshot.cluster,
                                  run.rebalancing() ? run.rebalancing()->state : snapshot.state);
   return page;
@@ -47,8 +47,8 @@ report::DocumentPage health_page(const Snapshot& snapshot, const HealthRun& run)
 
 report::DocumentPage what_if_page(const Snapshot& snapshot, const HcheckSettings& settings) {
   report::DocumentPage page;
-  page.no_findings = "Not asked for in detail.";
-  page.headline = fmt::format("What if this were gone: {}", fmt::join(settings.tool.what_if, ", "));
+  page.no_findings = "None.";
+  page.headline = fmt::format("What if: {}", fmt::join(settings.tool.what_if, ", "));
   page.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
   return page;
 }
@@ -62,7 +62,7 @@ report::DocumentPage info_page(const Snapshot& snapshot) {
                               counted(cluster.instances.size(), "instance"),
                               counted(cluster.groups.size(), "node group"),
                               bad == 0 ? "N+1 happy" : counted(bad, "node") + " not N+1 happy",
-                              fixed(full_score(cluster, snapshot.state, whole.nodes), 8));
+                              fixed(full_score(cluster, snapshot.state, whole.nodes), 2));
   page.nodes = nodes_at_a_glance(snapshot, cluster, snapshot.state);
   return page;
 }

@@ -12,17 +12,17 @@ namespace {
 const auto kHcheckRows = std::to_array<OptionRow<HcheckSettings>>({
     {0, "no-simulation", Takes::Nothing, "", "none", "do not simulate a rebalancing", kReference,
      [](HcheckSettings& s, MaybeText) -> Status { s.tool.no_simulation = true; return {}; }},
-    {0, "doctor", Takes::Nothing, "", "none", "say what ails the cluster, with names, figures and what to do", kOurs,
+    {0, "doctor", Takes::Nothing, "", "none", "list each problem of the cluster, with advice", kOurs,
      [](HcheckSettings& s, MaybeText) -> Status { s.tool.doctor = true; s.load.speaks_by_name = true; return {}; }},
     {0, "what-if", Takes::Value, "LOSS", "string",
-     "what happens when node=NAME, group=NAME, location=TAG or unit=TYPE/KEY[@NODE] is gone, or each node by itself (each); most: how many may be down together; leave=N: the next N nodes that may leave; tier=NAMES:TYPE/KEY: instances on another storage; repeatable", kOurs,
+     "simulate the loss of node=NAME, group=NAME, location=TAG or unit=TYPE/KEY[@NODE]. each: every node in turn. most: how many nodes may be down together. leave=N: which N nodes can be removed. tier=NAMES:TYPE/KEY: move instances to other storage; repeatable", kOurs,
      [](HcheckSettings& s, MaybeText v) -> Status { s.tool.what_if.push_back(text_of_value(v)); s.load.speaks_by_name = true; return {}; }},
 });
 // clang-format on
 
 // clang-format off
 const auto kHscanRows = std::to_array<OptionRow<HscanSettings>>({
-    {'d', "output-dir", Takes::Value, "PATH", "dir", "write the files into the folder PATH", kReference,
+    {'d', "output-dir", Takes::Value, "PATH", "dir", "write the files into the directory PATH", kReference,
      [](HscanSettings& s, MaybeText v) -> Status { s.tool.output_folder = text_of_value(v); return {}; }},
 });
 // clang-format on

@@ -19,11 +19,11 @@ const auto kHrollerRows = std::to_array<OptionRow<HrollerSettings>>({
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.print_moves = true; return {}; }},
     {0, "full-evacuation", Takes::Nothing, "", "none", "move secondaries away, too", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.full_evacuation = true; return {}; }},
-    {0, "skip-non-redundant", Takes::Nothing, "", "none", "leave out nodes with an instance that has no copy elsewhere",
+    {0, "skip-non-redundant", Takes::Nothing, "", "none", "skip nodes that have a non-redundant instance",
      kReference, [](HrollerSettings& s, MaybeText) -> Status { s.tool.skip_non_redundant = true; return {}; }},
-    {0, "ignore-non-redundant", Takes::Nothing, "", "none", "ignore instances that have no copy elsewhere", kReference,
+    {0, "ignore-non-redundant", Takes::Nothing, "", "none", "ignore non-redundant instances", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.ignore_non_redundant = true; return {}; }},
-    {'f', "force", Takes::Nothing, "", "none", "go on in spite of warnings", kReference,
+    {'f', "force", Takes::Nothing, "", "none", "continue despite warnings", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.force = true; return {}; }},
     {0, "one-step-only", Takes::Nothing, "", "none", "print the first step only", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.one_step_only = true; return {}; }},
@@ -36,9 +36,9 @@ const auto kHrollerRows = std::to_array<OptionRow<HrollerSettings>>({
 // clang-format off
 const auto kHsqueezeRows = std::to_array<OptionRow<HsqueezeSettings>>({
     {0, "minimal-resources", Takes::Value, "FACTOR", "float",
-     "what each node must keep free, in standard instances, before a standby node is switched on", kReference,
+     "power on a standby node if a node has room for fewer than FACTOR standard instances", kReference,
      [](HsqueezeSettings& s, MaybeText v) { return set_double(s.tool.minimal_resources, "minimal resources", v); }},
-    {0, "target-resources", Takes::Value, "FACTOR", "float", "what each node keeps free after squeezing, in standard instances",
+    {0, "target-resources", Takes::Value, "FACTOR", "float", "keep room for FACTOR standard instances on each node after powering nodes off",
      kReference, [](HsqueezeSettings& s, MaybeText v) { return set_double(s.tool.target_resources, "target resources", v); }},
 });
 // clang-format on

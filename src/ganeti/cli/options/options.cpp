@@ -3,24 +3,12 @@
 
 #include "ballast/cli/option_makers.hpp"
 #include "ballast/ganeti/cli/options/catalogue.hpp"
+#include "help_tables.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 
 namespace ballast::ganeti::cli {
-
-namespace {
-
-/// Ours stand below those of the reference, by what they are about.
-std::string_view heading_of(const CatalogueRow& row) {
-  const auto is_in = [&](std::span<const CatalogueRow> rows) {
-    return &row >= rows.data() && &row < rows.data() + rows.size();
-  };
-  if (is_in(input_rows())) return "Input, beyond htools";
-  return is_in(output_rows()) ? "Output, beyond htools" : kSearchHeading;
-}
-
-}  // namespace
 
 const CatalogueRow* find_row(std::string_view name) {
   for (const auto rows : {input_rows(), output_rows(), search_rows()}) {
@@ -44,10 +32,11 @@ std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> n
     }
     const CatalogueRow* row = find_row(name);
     if (row == nullptr) std::abort();  // a misspelt name in a tool's own table
-    options.push_back(row->option(settings, heading_of(*row)));
+    options.push_back(row->option(settings, ""));
     if (name == "json") options.back().excludes.emplace_back("format");
   }
   ballast::cli::append(options, std::move(own));
+  for (ballast::cli::Option& option : options) option.group = help_heading(option.name);
   return options;
 }
 

@@ -14,7 +14,7 @@
 namespace ballast::ganeti {
 namespace {
 
-constexpr std::string_view kNoCopy = "its disks have no second copy, so that it cannot be moved";
+constexpr std::string_view kNoCopy = "its disks are not mirrored, so it cannot be moved";
 
 struct Word {
   std::string_view code;
@@ -25,12 +25,12 @@ constexpr std::array<Word, 12> kWords{{
     {"FailDiskCount", "the number of its disks"},
     {"FailDisk", "disk or policy"},
     {"FailCPU", "virtual CPUs"},
-    {"FailN1", "nodes that could no longer be emptied"},
+    {"FailN1", "nodes that could no longer be evacuated"},
     {"FailTags", "exclusion tags"},
     {"FailMig", "migration tags"},
     {"FailSpindles", "spindles"},
     {"FailInternal", "an internal error"},
-    {"No valid allocation solutions, failure reasons: ", "no place, refused for "},
+    {"No valid allocation solutions, failure reasons: ", "no node fits; rejected because of "},
     {"refused for unknown reasons", "none was tried"},
     {"Group ", "group "},
 }};
@@ -50,7 +50,7 @@ std::string refused_text(const std::string& text) {
   if (text.starts_with("no groups for evacuation")) return "no group is left that it may go to";
   if (text == "Can't relocate non-mirrored instances") return std::string(kNoCopy);
   if (text.starts_with("Unsupported request: excluded nodes"))
-    return "the request names another node than the one that it can leave";
+    return "the request names a node that the instance cannot leave";
   if (text.find("No valid allocation solutions") != std::string::npos)
     return "no allowed group has a place for it: " + in_words(text);
   return in_words(text);
@@ -60,7 +60,7 @@ std::string refused_text(const std::string& text) {
 
 std::string_view no_candidates_text(const InstanceExplanation& one) {
   if (one.role == InstanceExplanation::Role::Mirrored)
-    return "its group has no other node that could hold a mirror";
+    return "its group has no other node that could be its secondary";
   switch (mirroring_of(one.instance.disk_template)) {
     case Mirroring::None:
       return kNoCopy;
@@ -69,7 +69,7 @@ std::string_view no_candidates_text(const InstanceExplanation& one) {
     case Mirroring::Internal:
       break;
   }
-  return "too few other nodes are left for it that are online and not emptied";
+  return "too few other nodes are online and not being evacuated";
 }
 
 BlockedTexts::BlockedTexts(const Cluster& cluster, const State& state, const Request& request,

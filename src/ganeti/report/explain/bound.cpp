@@ -49,9 +49,10 @@ std::string_view noun_of(BoundPart part) {
 }
 
 std::string fullest_text(const Cluster& cluster, const OverfullNode& node) {
-  return fmt::format("what cannot leave {} alone takes {} % of its {}, in the mean {} % is taken",
-                     cluster[node.node].alias, fixed(100 * node.held, 0), noun_of(node.part),
-                     fixed(100 * node.mean, 0));
+  return fmt::format(
+      "the instances that cannot leave {} use {} % of its {}; the average node uses {} %",
+      cluster[node.node].alias, fixed(100 * node.held, 0), noun_of(node.part),
+      fixed(100 * node.mean, 0));
 }
 
 }  // namespace

@@ -106,7 +106,7 @@ void add_tag_settings(const Cluster& cluster, const State& state, const Wish& wi
     if (primaries_with(node, tag) == 0) continue;
     const InstanceId id = wish.instance;
     settings.push_back(
-        {fmt::format("without tag {} on {}", cluster.symbols[tag.index()], cluster[id].alias),
+        {fmt::format("remove the tag {} from {}", cluster.symbols[tag.index()], cluster[id].alias),
          [id, tag](Snapshot& snapshot) { take_tag_off(snapshot, id, tag); }});
   }
 }

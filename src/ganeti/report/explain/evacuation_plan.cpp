@@ -73,8 +73,8 @@ plan::Reason reason_of(const Cluster& cluster, const Request& request, const Pla
   const auto* evacuate = std::get_if<NodeEvacuateRequest>(&request);
   const std::string left = left_nodes(cluster, start, one);
   reason.code = evacuate != nullptr ? "EVACUATE" : "RELOCATE";
-  reason.text = left.empty() ? fmt::format("is not to run on {}", cluster[start.primary].name)
-                             : fmt::format("is to leave {}", left);
+  reason.text = left.empty() ? fmt::format("must not run on {}", cluster[start.primary].name)
+                             : fmt::format("must leave {}", left);
   return reason;
 }
 
@@ -122,7 +122,7 @@ class Builder {
       plan::Blocked problem;
       if (cluster_[to].is_offline) {
         problem.text =
-            fmt::format("the answer moves it to {}, which is offline", cluster_[to].name);
+            fmt::format("the allocator moves it to {}, which is offline", cluster_[to].name);
         problem.gate = std::string(name_of(Rule::TargetOffline));
         return problem;
       }
@@ -182,10 +182,9 @@ std::int32_t joined_moves(const std::vector<MovedInstance>& moved, std::size_t a
 
 std::string evacuation_headline(const plan::Plan& plan) {
   const std::int64_t moves = plan.totals.moved.value_or(0);
-  std::string text =
-      fmt::format("{} {}", counted(moves, "instance"), of_count(moves, "moves", "move"));
-  if (!plan.blocked.empty()) text += fmt::format(", {} cannot", plan.blocked.size());
-  return text;
+  std::string text = "Move " + counted(moves, "instance");
+  if (!plan.blocked.empty()) text += fmt::format("; {} cannot move", plan.blocked.size());
+  return text + ".";
 }
 
 }  // namespace

@@ -211,7 +211,7 @@ std::string change_for(const Cluster& cluster, const NodeState& state, const Ins
       std::string tags;
       for (const TagId tag : tags_in_the_way(state, instance))
         tags += (tags.empty() ? "" : ", ") + cluster.symbols[tag.index()];
-      return fmt::format("without tag {} on {}", tags, instance.alias);
+      return fmt::format("remove the tag {} from {}", tags, instance.alias);
     }
     case Rule::Pinned:
     case Rule::KeptApart:
@@ -219,17 +219,17 @@ std::string change_for(const Cluster& cluster, const NodeState& state, const Ins
       return fmt::format("without {} for {}", cluster.rules[refusal.placement_rule].name,
                          instance.alias);
     case Rule::NodeExcluded:
-      return fmt::format("without {}, which excludes {}", name_of_spec(cluster, refusal.rule_spec),
+      return fmt::format("remove {}, which excludes {}", name_of_spec(cluster, refusal.rule_spec),
                          where);
     case Rule::InstanceKept:
-      return fmt::format("without {}, which keeps {} where it is",
+      return fmt::format("remove {}, which keeps {} where it is",
                          name_of_spec(cluster, refusal.rule_spec), instance.alias);
     case Rule::UnitForbidden:
-      return fmt::format("without {}, which keeps {} on {} unused",
+      return fmt::format("remove {}, which keeps {} on {} unused",
                          name_of_spec(cluster, refusal.rule_spec), to_string(cluster[refusal.unit]),
                          where);
     default:
-      return fmt::format("without the rule {} on {}", name_of(refusal.rule), where);
+      return fmt::format("remove the rule {} from {}", name_of(refusal.rule), where);
   }
 }
 

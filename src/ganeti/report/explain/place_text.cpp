@@ -22,7 +22,8 @@ std::string move_text(const Cluster& cluster, const ExplainedMove& move) {
 std::string rules_lines(const ExplainedMove& move) {
   std::string text;
   for (const std::string& why : move.blockers.texts) text += fmt::format("    - {}\n", why);
-  if (!move.blockers.is_all) return text + "    - and perhaps others behind the last\n";
+  if (!move.blockers.is_all)
+    return text + "    - further rules may apply; they could not be checked\n";
   return text + fmt::format("    needed{}: {}\n",
                             move.blockers.changes.size() > 1 ? ", all of these" : "",
                             join(move.blockers.changes, "; "));
@@ -35,20 +36,23 @@ bool can_go(const InstanceAtPlace& one) { return one.allowed.has_value(); }
 std::string node_explanation_text(const Cluster& cluster, const State& state, NodeId node,
                                   const std::vector<InstanceAtPlace>& all) {
   const auto going = static_cast<std::size_t>(std::count_if(all.begin(), all.end(), can_go));
-  std::string text = fmt::format("Node {} (group {}): {}, {} of them can leave it by one move\n",
-                                 cluster[node].name, cluster[cluster[node].group].name,
-                                 counted(all.size(), "instance"), going);
+  std::string text =
+      fmt::format("Node {} (group {}): {} of {} can leave it in one move.\n", cluster[node].name,
+                  cluster[cluster[node].group].name, going, counted(all.size(), "instance"));
+  // Those that stay are the answer to the question, so they come first.
+  std::string leaving;
   for (const InstanceAtPlace& one : all) {
-    const std::string head = fmt::format("  {} ({}, {}): ", cluster[one.instance].name,
-                                         state[one.instance].primary == node ? "runs" : "mirror",
-                                         place_aliases(cluster, state[one.instance]));
+    const std::string head =
+        fmt::format("  {} ({}, {}): ", cluster[one.instance].name,
+                    state[one.instance].primary == node ? "primary" : "secondary",
+                    place_aliases(cluster, state[one.instance]));
     if (can_go(one)) {
-      text += head + "can leave by " + move_text(cluster, *one.allowed) + "\n";
+      leaving += head + "can leave by " + move_text(cluster, *one.allowed) + "\n";
       continue;
     }
     if (one.forbidden) {
       text += head +
-              fmt::format("stays; fewest rules stand against {}:\n",
+              fmt::format("stays; the move that breaks the fewest rules is {}:\n",
                           move_text(cluster, *one.forbidden)) +
               rules_lines(*one.forbidden);
       continue;
@@ -56,7 +60,7 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
     text += head + "stays: " +
             (one.obstacles.empty() ? "there is no move to try" : join(one.obstacles, "; ")) + "\n";
   }
-  return text;
+  return text + leaving;
 }
 
 std::string group_explanation_text(const Cluster& cluster, const State& state, const Part& part,
@@ -66,8 +70,8 @@ std::string group_explanation_text(const Cluster& cluster, const State& state, c
                   counted(part.instances.size(), "instance"), counted(part.nodes.size(), "node"),
                   fixed(full_score(cluster, state, part.nodes), 8));
   if (all.empty())
-    return text + "No forbidden move would lower the score more than the legal ones do.\n";
-  text += "Forbidden moves that would lower it most, and what stands against them:\n";
+    return text + "No forbidden move would lower the score more than the allowed moves do.\n";
+  text += "These forbidden moves would lower the score most:\n";
   for (const InstanceAtPlace& one : all) {
     text += fmt::format("  {} ({}): {}, score {}\n", cluster[one.instance].name,
                         place_aliases(cluster, state[one.instance]),

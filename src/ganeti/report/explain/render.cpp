@@ -12,6 +12,7 @@
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/words/names.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
+#include "conclusion.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -23,16 +24,8 @@ std::string score_text(const std::optional<double>& score) {
 std::string verdict(const Explanation& explanation, std::size_t index) {
   const ExplainedMove& move = explanation.moves[index];
   if (move.refusal) return "no: " + move.why;
-  if (!(*move.score < explanation.score)) return "possible, but no gain";
-  return index == explanation.best_legal ? "possible, the best" : "possible";
-}
-
-/// "All rules against it:" and a line for each.
-std::string rules_text(std::string_view what, const Blockers& blockers) {
-  std::string text = fmt::format("All rules against {}:\n", what);
-  for (const std::string& why : blockers.texts) text += fmt::format("  - {}\n", why);
-  if (!blockers.is_all) text += "  - and perhaps others behind the last\n";
-  return text;
+  if (!(*move.score < explanation.score)) return "allowed, but no gain";
+  return index == explanation.best_legal ? "allowed, the best" : "allowed";
 }
 
 /// Of the other forbidden moves against which several rules stand.
@@ -41,35 +34,11 @@ std::string other_rules_text(const Cluster& cluster, const Explanation& explanat
   for (std::size_t i = 0; i < explanation.moves.size(); ++i) {
     const ExplainedMove& move = explanation.moves[i];
     if (i == explanation.best_forbidden || move.blockers.texts.size() < 2) continue;
-    text += rules_text(fmt::format("{} ({})", moves_text(cluster, move.move, move.after),
-                                   place_aliases(cluster, move.after)),
-                       move.blockers);
+    text += blocker_lines(
+        fmt::format("The move to {} ({}) breaks these rules:", place_aliases(cluster, move.after),
+                    moves_text(cluster, move.move, move.after)),
+        move.blockers);
   }
-  return text;
-}
-
-std::string change_text(const Cluster& cluster, const Explanation& explanation) {
-  if (!explanation.best_forbidden) return {};
-  const ExplainedMove& best = explanation.moves[*explanation.best_forbidden];
-  std::string text = fmt::format("Best forbidden move: {} ({}), score {}\n",
-                                 moves_text(cluster, best.move, best.after),
-                                 place_aliases(cluster, best.after), score_text(best.score));
-  const Blockers& blockers = best.blockers;
-  if (blockers.texts.size() > 1) text += rules_text("it", blockers);
-  if (!explanation.change) {
-    if (blockers.changes.empty() || !blockers.is_all)
-      return text + "Smallest change that allows it: no single change\n";
-    text += blockers.changes.size() == 1 ? "Smallest change that allows it: "
-                                         : "Smallest change that allows it, all of these:\n";
-    if (blockers.changes.size() == 1) return text + blockers.changes.front() + "\n";
-    for (const std::string& change : blockers.changes) text += fmt::format("  - {}\n", change);
-    return text;
-  }
-  const SingleChange& change = *explanation.change;
-  text += fmt::format("Smallest change that allows it: {}", change.text);
-  if (change.copied_mib > 0) text += fmt::format(" ({} MiB to copy)", change.copied_mib);
-  text += fmt::format("; score then {}\n", fixed(change.score, 8));
-  for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
   return text;
 }
 
@@ -141,13 +110,18 @@ Value change_value(const SingleChange& change) {
 
 }  // namespace
 
+std::string explanation_summary(const Cluster& cluster, const Explanation& explanation) {
+  const std::string text = conclusion_text(cluster, explanation);
+  if (explanation.moves.empty()) return text;
+  return text + grouped_reasons(cluster, explanation) +
+         "\nf is a failover or migration, and r:NODE replaces the secondary. Use -v to list every "
+         "move.\n";
+}
+
 std::string explanation_text(const Cluster& cluster, const Explanation& explanation) {
-  const Instance& instance = cluster[explanation.instance];
-  std::string text = fmt::format(
-      "{}: {} instance on {}, score now {}\n", instance.name, text_of(instance.disk_template),
-      place_aliases(cluster, explanation.placement), fixed(explanation.score, 8));
-  for (const std::string& obstacle : explanation.obstacles) text += "  " + obstacle + "\n";
-  if (explanation.moves.empty()) return text + "There is no move to try.\n";
+  std::string text = conclusion_text(cluster, explanation);
+  if (explanation.moves.empty()) return text;
+  text += "\n";
   TextTable table;
   table.columns = {{"Moves", TextTable::Align::Left},
                    {"Nodes", TextTable::Align::Left},
@@ -160,8 +134,7 @@ std::string explanation_text(const Cluster& cluster, const Explanation& explanat
                           place_aliases(cluster, move.after), std::to_string(move.copied_mib),
                           score_text(move.score), verdict(explanation, i)});
   }
-  return text + without_trailing_blanks(table.render(" ")) + change_text(cluster, explanation) +
-         other_rules_text(cluster, explanation);
+  return text + without_trailing_blanks(table.render(" ")) + other_rules_text(cluster, explanation);
 }
 
 Value explanation_value(const Cluster& cluster, const Explanation& explanation) {

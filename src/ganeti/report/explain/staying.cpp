@@ -65,7 +65,7 @@ class Teller {
     blocked.subject = {"instance", instance.name, ""};
     const bool is_primary = is_emptied(cluster_, now.primary);
     const std::string& node = cluster_[is_primary ? now.primary : now.secondary].name;
-    blocked.text = fmt::format("{} {}: ", is_primary ? "stays on" : "its mirror stays on", node);
+    blocked.text = fmt::format("{} {}: ", is_primary ? "stays on" : "its secondary stays on", node);
     add_rule(id, blocked);
     return blocked;
   }
@@ -79,7 +79,7 @@ class Teller {
                                   text_of(instance.disk_template));
     } else if (has_secondary(instance.disk_template) && state_[id].secondary.is_none()) {
       blocked.gate = "no_secondary";
-      blocked.text += "it has no secondary to work with";
+      blocked.text += "it has no secondary node";
     } else if (!is_considered(cluster_, state_, options_, id)) {
       blocked.gate = "not_movable";
       blocked.text += instance.auto_balance ? "it is excluded, not among the selected ones, or its "
@@ -96,14 +96,14 @@ class Teller {
     if (choice.allowed != nullptr) {
       blocked.gate = "plan_length";
       blocked.text +=
-          fmt::format("the plan ends before its turn; {} is allowed",
+          fmt::format("the plan ends before this instance moves; {} is allowed",
                       moves_text(cluster_, choice.allowed->move, choice.allowed->after));
     } else if (choice.nearest != nullptr) {
       set_rule(blocked, cluster_, *choice.nearest->refusal);
       blocked.text += choice.nearest->why;
-      if (choice.refused == 2) blocked.text += "; the other move is refused, too";
+      if (choice.refused == 2) blocked.text += "; the other move is also forbidden";
       if (choice.refused > 2)
-        blocked.text += fmt::format("; the other {} moves are refused, too", choice.refused - 1);
+        blocked.text += fmt::format("; the other {} moves are also forbidden", choice.refused - 1);
     } else {
       blocked.gate = "no_target";
       blocked.text += "there is no other node that it could go to with these options";

@@ -10,6 +10,7 @@
 #include "ballast/core/bytes.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
+#include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/model/near_name.hpp"
@@ -186,22 +187,17 @@ plan::Blocked blocked_of(const Cluster& cluster, const TierMove& move) {
 }
 
 std::string headline_of(const plan::Plan& plan, const std::string& tier, std::size_t asked) {
-  if (asked == 0) return "No instance has to move to " + tier;
+  if (asked == 0) return "No instance has to move to " + tier + ".";
   std::int64_t stopped = 0;
   for (const plan::Step& step : plan.steps) {
     const Value* told = step.system.find("stopped_bytes");
     if (told != nullptr) stopped += told->get<std::int64_t>() ? *told->get<std::int64_t>() : 0;
   }
   const std::size_t goes = plan.steps.size();
-  std::string text =
-      fmt::format("{} {} to {}: {} MiB copied", counted(goes, "instance"),
-                  of_count(goes, "goes", "go"), tier, plan.totals.bytes.value_or(0) / kBytesPerMib);
-  if (goes > 0) {
-    text += fmt::format(", {} MiB of them while {}", stopped / kBytesPerMib,
-                        of_count(goes, "it has to be down", "each has to be down"));
-  }
-  if (!plan.blocked.empty()) text += fmt::format("; {} cannot", plan.blocked.size());
-  return text;
+  std::string text = fmt::format("Move {} to {}", counted(goes, "instance"), tier);
+  if (!plan.blocked.empty()) text += fmt::format("; {} cannot move", plan.blocked.size());
+  if (stopped > 0) text += fmt::format(". {} is copied during downtime", size_text(stopped));
+  return text + ".";
 }
 
 }  // namespace

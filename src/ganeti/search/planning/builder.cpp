@@ -63,13 +63,14 @@ void number_jobs(Scene& scene, const std::vector<std::vector<std::size_t>>& job_
 }
 
 std::string headline_of(const plan::Plan& plan) {
-  if (plan.steps.empty())
-    return fmt::format("nothing to move, score {}", fixed(plan.score->before, 8));
-  constexpr double kGib = 1024.0 * 1024.0 * 1024.0;
-  return fmt::format("{} in {} of jobs, score {} to {}, {} GiB to copy",
-                     counted(plan.steps.size(), "step"), counted(plan.totals.phases, "set"),
-                     fixed(plan.score->before, 8), fixed(plan.score->after, 8),
-                     fixed(static_cast<double>(plan.totals.bytes.value_or(0)) / kGib, 1));
+  const Value* group = plan.cluster.find("group");
+  const auto* name = group == nullptr ? nullptr : group->get<std::string>();
+  const std::string where = name == nullptr ? "" : " in node group " + *name;
+  const std::string before = fixed(plan.score->before, 2);
+  if (plan.steps.empty()) return fmt::format("Nothing to move{}; the score is {}.", where, before);
+  return fmt::format("Move {}{}; the score goes from {} to {} (lower is better).",
+                     counted(plan.totals.moved.value_or(0), "instance"), where, before,
+                     fixed(plan.score->after, 2));
 }
 
 plan::Totals totals_of(const Cluster& cluster, const std::vector<BalanceStep>& steps,

@@ -189,24 +189,23 @@ void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& sta
 }
 
 std::string reboot_headline(const plan::Plan& plan, std::size_t groups, std::size_t stopped) {
-  if (plan.steps.empty()) return "no node to reboot";
+  if (plan.steps.empty()) return "No node needs to be rebooted.";
   const auto count = [](std::optional<std::int64_t> number) {
     return static_cast<std::size_t>(number.value_or(0));
   };
   const std::size_t nodes = count(plan.totals.restarted);
   const std::size_t moved = count(plan.totals.moved);
-  std::string text = fmt::format("{} {} in {}", counted(nodes, "node"),
-                                 of_count(nodes, "reboots", "reboot"), counted(groups, "group"));
+  std::string text =
+      fmt::format("Reboot {} in {}", counted(nodes, "node"), counted(groups, "group"));
   if (!plan.blocked.empty())
-    text += fmt::format("; {} cannot leave", counted(plan.blocked.size(), "instance"));
+    text += fmt::format("; {} cannot be moved", counted(plan.blocked.size(), "instance"));
   if (moved > 0) {
     text += fmt::format("; {} {} away and back", counted(moved, "instance"),
                         of_count(moved, "moves", "move"));
   }
-  if (stopped > 0) text += fmt::format("; {} stopped meanwhile", stopped);
-  constexpr double kGib = 1024.0 * 1024.0 * 1024.0;
-  const double gib = static_cast<double>(plan.totals.bytes.value_or(0)) / kGib;
-  return text + fmt::format("; {} GiB to copy", fixed(gib, 1));
+  if (stopped > 0)
+    text += fmt::format("; {} {} shut down", stopped, of_count(stopped, "is", "are"));
+  return text + ".";
 }
 
 }  // namespace ballast::ganeti

@@ -144,11 +144,11 @@ void add_obstacles(plan::Plan& plan, const Cluster& cluster, const State& state,
 std::string headline_of(const SqueezePlan& found, const plan::Plan& plan) {
   const std::string nodes = counted(found.nodes.size(), "node");
   const std::string moves = counted(found.balance.steps.size(), "move");
-  if (found.action == SqueezeAction::Nothing) return "no node to switch on or off";
+  if (found.action == SqueezeAction::Nothing) return "No node needs to be powered on or off.";
   if (found.action == SqueezeAction::Squeeze)
-    return fmt::format("{} can be switched off, after {}", nodes, moves);
-  std::string text = fmt::format("{} must be switched on, then {}", nodes, moves);
-  if (!plan.blocked.empty()) text += "; that is not enough";
+    return fmt::format("Power off {} after {}.", nodes, moves);
+  std::string text = fmt::format("Power on {}, then make {}.", nodes, moves);
+  if (!plan.blocked.empty()) text += " The free capacity is still too low afterwards.";
   return text;
 }
 

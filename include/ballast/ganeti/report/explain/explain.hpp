@@ -61,6 +61,8 @@ Explanation explain(const Cluster& cluster, const State& state, const Part& part
 /// For people: heading, table, the change.
 std::string explanation_text(const Cluster& cluster, const Explanation& explanation);
 /// The same as a value: instance, placement, score, obstacles, moves, best, change. Sizes in bytes.
+/// The conclusion, and the reasons grouped by rule. explanation_text() adds every move.
+std::string explanation_summary(const Cluster& cluster, const Explanation& explanation);
 Value explanation_value(const Cluster& cluster, const Explanation& explanation);
 
 }  // namespace ballast::ganeti

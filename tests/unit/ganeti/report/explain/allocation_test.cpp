@@ -189,7 +189,7 @@ TEST_CASE("evacuation: instances that move are only told where all is asked for"
   REQUIRE(few.size() == 1);
   CHECK(few[0].role == Role::Moved);
   CHECK(few[0].explanation.candidates.empty());
-  CHECK(no_candidates_text(few[0]) == "its disks have no second copy, so that it cannot be moved");
+  CHECK(no_candidates_text(few[0]) == "its disks are not mirrored, so it cannot be moved");
   const auto all = scene.explain(request, true);
   REQUIRE(all.size() == 2);
   CHECK(all[1].explanation.candidates.size() == 4);

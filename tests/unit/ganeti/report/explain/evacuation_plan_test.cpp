@@ -90,7 +90,7 @@ TEST_CASE("steps on different nodes share a phase") {
   REQUIRE(plan.steps.size() == 2);
   CHECK(plan.steps[0].phase == 1);
   CHECK(plan.steps[1].phase == 1);
-  CHECK(plan.headline == "2 instances move");
+  CHECK(plan.headline == "Move 2 instances.");
 }
 
 TEST_CASE("an instance that is listed twice moves once") {
@@ -105,7 +105,7 @@ TEST_CASE("a move to an offline node is no step") {
   const plan::Plan plan = EvacuationScene(text).evacuate({"web"}, EvacuateMode::Primary);
   CHECK(plan.steps.empty());
   CHECK(plan.result == plan::Outcome::Blocked);
-  CHECK(blocked_of(plan, "web") == "UNSAFE_ANSWER: the answer moves it to n2, which is offline");
+  CHECK(blocked_of(plan, "web") == "UNSAFE_ANSWER: the allocator moves it to n2, which is offline");
 }
 
 TEST_CASE("what stays is told in words") {
@@ -114,9 +114,8 @@ TEST_CASE("what stays is told in words") {
                    line("shared", "n1|", "ext");
   const EvacuationScene scene(text);
   const plan::Plan plan = scene.evacuate({"local", "large", "shared"}, EvacuateMode::All);
-  CHECK(plan.headline == "1 instance moves, 2 cannot");
-  CHECK(blocked_of(plan, "local") ==
-        "NO_PLACE: its disks have no second copy, so that it cannot be moved");
+  CHECK(plan.headline == "Move 1 instance; 2 cannot move.");
+  CHECK(blocked_of(plan, "local") == "NO_PLACE: its disks are not mirrored, so it cannot be moved");
   const std::string large = blocked_of(plan, "large");
   CHECK(large.starts_with("NO_PLACE: no node can take it: "));
   CHECK(large.find("20000 MiB") != std::string::npos);
@@ -131,8 +130,8 @@ TEST_CASE("a group that takes nothing is told in words") {
   text.instances = line("large", "n1|", "ext", 8000);
   const EvacuationScene scene(text);
   CHECK(blocked_of(scene.plan(ChangeGroupRequest{{scene.id("large")}, {}}), "large") ==
-        "NO_PLACE: no allowed group has a place for it: group h (preferred): no place, refused for "
-        "memory: 1");
+        "NO_PLACE: no allowed group has a place for it: group h (preferred): no node fits; "
+        "rejected because of memory: 1");
   const ChangeGroupRequest home{{scene.id("large")}, {GroupId(0)}};
   CHECK(blocked_of(scene.plan(home), "large") == "NO_PLACE: no group is left that it may go to");
 }
@@ -147,7 +146,7 @@ TEST_CASE("relocation: one step, or why not") {
   REQUIRE(plan.steps.size() == 1);
   CHECK(plan.steps[0].reason.code == "RELOCATE");
   CHECK(blocked_of(scene.plan(RelocateRequest{scene.id("web"), 1, {n1}}), "web") ==
-        "NO_PLACE: the request names another node than the one that it can leave");
+        "NO_PLACE: the request names a node that the instance cannot leave");
   CHECK(blocked_of(scene.plan(RelocateRequest{scene.id("local"), 1, {n1}}), "local") ==
-        "NO_PLACE: its disks have no second copy, so that it cannot be moved");
+        "NO_PLACE: its disks are not mirrored, so it cannot be moved");
 }

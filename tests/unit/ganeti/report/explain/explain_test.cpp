@@ -76,8 +76,8 @@ TEST_CASE("N+1 is named with its figures and the instance because of which") {
   const ExplainedMove& swap = scene.find(explanation, "f");
   REQUIRE(swap.refusal);
   CHECK(swap.why ==
-        "N+1: 53248 MiB would be unallocated on b, more than 55000 MiB must be: hog (55000 MiB) "
-        "would start there if c failed");
+        "N+1: 53248 MiB would be unallocated on b, but more than 55000 MiB is needed, because hog "
+        "(55000 MiB) would start there if c failed");
 }
 
 TEST_CASE(

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The settings that a plan changes, as a person would list them.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "ballast/plan/plan.hpp"
+
+namespace ballast::plan {
+
+/// The distinct changes of all steps, in order. Fields that an operator derives from the spec
+/// (status, generated files, images of a version) are left out.
+std::vector<Change> changed_fields(const Plan& plan);
+
+/// For a headline: "requests.cpu 1 -> 2, knob_x set to 1 and 3 more settings". Empty if there are
+/// no changes.
+std::string changes_in_short(std::span<const Change> changes);
+
+/// For a headline: "shop (namespace db)".
+std::string cluster_label(const Plan& plan);
+
+}  // namespace ballast::plan

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The short form of a plan: verdict, alerts, changed settings, folded steps and assumptions.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/plan/plan.hpp"
+#include "ballast/report/outline.hpp"
+#include "ballast/report/verdict.hpp"
+
+namespace ballast::report {
+
+struct RemarkLine {
+  std::string text;
+  bool is_command = false;  ///< it can be pasted, so it must not be wrapped
+};
+
+/// "Warning: text", with indented lines below it.
+struct Remark {
+  std::string_view label;
+  std::string text;
+  std::vector<RemarkLine> lines = {};
+  Safety level = Safety::Safe;  ///< decides the colour
+};
+
+struct Summary {
+  Verdict verdict;
+  std::vector<Remark> alerts;  ///< dangers, blocks, warnings and risks; repeated ones are grouped
+  std::vector<std::string> changes;
+  Outline outline;
+  std::vector<Remark> remarks;  ///< what is left out, what is assumed, notes
+  std::string omitted;          ///< "Not shown: ..."; empty if no step or note is hidden
+};
+
+Summary summary_of(const plan::Plan& plan);
+
+/// The default text of a plan, wrapped at 100 columns. plan_to_text() prints every detail.
+std::string plan_to_summary(const plan::Plan& plan, bool colour = false);
+
+/// GitHub rejects comments above 65,536 characters. The rest is for the text of a CI job.
+inline constexpr std::size_t kMostCommentBytes = 60'000;
+
+/// A pull-request comment of fewer than kMostCommentBytes bytes, for a plan of any size.
+std::string plan_to_comment(const plan::Plan& plan);
+
+/// `markdown` cut at the end of a line to fewer than kMostCommentBytes bytes, with a notice if
+/// anything was cut.
+std::string fit_to_comment(std::string markdown);
+
+}  // namespace ballast::report

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The opening of every plan: what changes, whether it is safe, and what it takes.
+#pragma once
+
+#include <string>
+
+#include "ballast/plan/plan.hpp"
+
+namespace ballast::report {
+
+/// In order of increasing concern.
+enum class Safety {
+  Safe,     ///< no danger and no downtime was found
+  Caution,  ///< downtime, or a part of the change that was not assessed
+  Unsafe,   ///< data or a quorum is at risk
+  Blocked,  ///< the desired state is not reached
+};
+
+struct Verdict {
+  Safety safety = Safety::Safe;
+  std::string goal;        ///< what changes from what to what; never empty
+  std::string assessment;  ///< "Safe: ..."; empty if there are no steps and no concerns
+  std::string effort;      ///< counts, data and time; empty if there are no steps
+};
+
+/// Derived from the plan alone, so a stored plan gets the same verdict as a fresh one.
+Verdict verdict_of(const plan::Plan& plan);
+
+}  // namespace ballast::report

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/wrap.hpp"
+
+#include <array>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/utf8.hpp"
+
+namespace ballast {
+namespace {
+
+/// A number stays with its unit, and both sides of an arrow stay together.
+bool sticks(std::string_view before, std::string_view word) {
+  constexpr auto kUnits =
+      std::to_array<std::string_view>({"s", "min", "h", "d", "MiB", "GiB", "%"});
+  if (word == "->" || before.ends_with(" ->")) return true;
+  const std::string_view bare = word.substr(0, word.find_first_of(".,;:)"));
+  return before.back() >= '0' && before.back() <= '9' && contains(kUnits, bare);
+}
+
+std::vector<std::string> unbreakable_words(std::string_view text) {
+  constexpr std::size_t kLongestJoined = 40;
+  std::vector<std::string> words;
+  for (const std::string_view word : split(text, ' ')) {
+    if (word.empty()) continue;
+    if (!words.empty() && words.back().size() + word.size() < kLongestJoined &&
+        sticks(words.back(), word)) {
+      words.back().append(" ").append(word);
+    } else {
+      words.emplace_back(word);
+    }
+  }
+  return words;
+}
+
+}  // namespace
+
+std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,
+                                 std::size_t indent) {
+  std::vector<std::string> lines{std::string(prefix)};
+  std::size_t width = utf8_length(prefix);
+  bool has_word = false;
+  for (const std::string& word : unbreakable_words(text)) {
+    const std::size_t length = utf8_length(word);
+    if (has_word && width + 1 + length > kTextWidth) {
+      lines.emplace_back(indent, ' ');
+      width = indent;
+    } else if (has_word) {
+      lines.back() += ' ';
+      ++width;
+    }
+    lines.back() += word;
+    width += length;
+    has_word = true;
+  }
+  return lines;
+}
+
+}  // namespace ballast

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "conclusion.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "ballast/core/bytes.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/decimal.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/units.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/ganeti/words/names.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+/// "to hv10:hv03 (f r:hv10 f), score 33.01, 40.0 GiB to copy".
+std::string destination_text(const Cluster& cluster, const ExplainedMove& move) {
+  return fmt::format("to {} ({}), score {}, {} to copy", place_aliases(cluster, move.after),
+                     moves_text(cluster, move.move, move.after), fixed(move.score.value_or(0), 4),
+                     move.copied_mib == 0 ? "nothing" : size_text(move.copied_mib * kBytesPerMib));
+}
+
+std::string answer_sentence(const Explanation& explanation) {
+  const std::size_t all = explanation.moves.size();
+  if (all == 0) return "cannot move. There is no move to try.";
+  if (!explanation.best_legal) {
+    return all == 1 ? "cannot move: the only move is forbidden."
+                    : fmt::format("cannot move: all {} moves are forbidden.", all);
+  }
+  const auto allowed = std::ranges::count_if(
+      explanation.moves, [](const ExplainedMove& move) { return !move.refusal; });
+  const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
+  return fmt::format("can move{}: {} of {} {} allowed.",
+                     gains ? "" : ", but no allowed move improves the score", allowed,
+                     counted(all, "move"), of_count(allowed, "is", "are"));
+}
+
+std::string smallest_change_lines(const Explanation& explanation, const Blockers& blockers) {
+  if (explanation.change) {
+    const SingleChange& change = *explanation.change;
+    std::string text = fmt::format("Smallest change that allows it: {}", change.text);
+    if (change.copied_mib > 0) text += fmt::format(" ({} MiB to copy)", change.copied_mib);
+    text += fmt::format("; the score would be {}\n", fixed(change.score, 4));
+    for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
+    return text;
+  }
+  if (blockers.changes.empty() || !blockers.is_all) return "No single change allows it.\n";
+  if (blockers.changes.size() == 1)
+    return "Smallest change that allows it: " + blockers.changes.front() + "\n";
+  std::string text = "It needs all of these changes:\n";
+  for (const std::string& change : blockers.changes) text += fmt::format("  - {}\n", change);
+  return text;
+}
+
+struct RuleTally {
+  Rule rule;
+  const ExplainedMove* example;
+  std::size_t moves = 0;
+  std::vector<std::string> nodes;  ///< the first is that of the example
+};
+
+}  // namespace
+
+std::string blocker_lines(const std::string& heading, const Blockers& blockers) {
+  std::string text = heading + "\n";
+  for (const std::string& why : blockers.texts) text += fmt::format("  - {}\n", why);
+  if (!blockers.is_all) text += "  - further rules may apply; they could not be checked\n";
+  return text;
+}
+
+std::string conclusion_text(const Cluster& cluster, const Explanation& explanation) {
+  const Instance& instance = cluster[explanation.instance];
+  std::string text = fmt::format("{} {}\n", instance.name, answer_sentence(explanation));
+  for (const std::string& obstacle : explanation.obstacles) text += "  - " + obstacle + "\n";
+  text += fmt::format("It is on {} with disk template {}. The score is {} now.\n",
+                      place_aliases(cluster, explanation.placement),
+                      text_of(instance.disk_template), fixed(explanation.score, 4));
+  if (explanation.best_legal) {
+    text += fmt::format("Best allowed move: {}\n",
+                        destination_text(cluster, explanation.moves[*explanation.best_legal]));
+  }
+  if (!explanation.best_forbidden) return text;
+  const ExplainedMove& best = explanation.moves[*explanation.best_forbidden];
+  const std::string heading = "Best forbidden move: " + destination_text(cluster, best);
+  text += best.blockers.texts.empty() ? fmt::format("{}\n  - {}\n", heading, best.why)
+                                      : blocker_lines(heading, best.blockers);
+  return text + smallest_change_lines(explanation, best.blockers);
+}
+
+std::string grouped_reasons(const Cluster& cluster, const Explanation& explanation) {
+  std::vector<RuleTally> tallies;
+  for (const ExplainedMove& move : explanation.moves) {
+    if (!move.refusal) continue;
+    const Refusal& refusal = *move.refusal;
+    auto tally = std::ranges::find_if(tallies, [&](const RuleTally& known) {
+      return known.rule == refusal.rule &&
+             known.example->refusal->placement_rule == refusal.placement_rule;
+    });
+    if (tally == tallies.end()) tally = tallies.insert(tallies.end(), {refusal.rule, &move, 0, {}});
+    ++tally->moves;
+    if (!refusal.node.is_none() && !contains(tally->nodes, cluster[refusal.node].alias))
+      tally->nodes.push_back(cluster[refusal.node].alias);
+  }
+  if (tallies.empty()) return "";
+  std::ranges::stable_sort(tallies, std::greater{}, &RuleTally::moves);
+  std::string text = "\nWhy moves are forbidden:\n";
+  for (const RuleTally& tally : tallies) {
+    text += fmt::format("  {}: {}\n", counted(tally.moves, "move"), tally.example->why);
+    if (tally.nodes.size() > 1)
+      text += fmt::format("    The same rule applies on {}.\n",
+                          listed(std::span(tally.nodes).subspan(1)));
+  }
+  return text;
+}
+
+}  // namespace ballast::ganeti

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/report/summary.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/shell.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/plan/changed_fields.hpp"
+#include "ballast/plan/unplanned.hpp"
+#include "ballast/report/short_names.hpp"
+#include "ballast/report/words.hpp"
+#include "sentences.hpp"
+
+namespace ballast::report {
+namespace {
+
+/// Notes and assumptions that nearly every plan has, or that the verdict repeats. Any other code is
+/// shown, so a new one cannot be overlooked.
+constexpr auto kRoutineCodes = std::to_array<std::string_view>(
+    {"random-ids", "long-wait", "auto-replace-default", "wave-peak", "optimistic-world",
+     "re-replication", "bytes-beside-steps", "replacement-queue", "TIME", "A-LEADER", "N-PROPOSAL",
+     "N-SET-ORDER", "GROUPS", "INSTANCES", "EMPTY"});
+
+std::string with_steps(std::string text, const std::vector<int>& steps) {
+  if (steps.empty()) return text;
+  std::vector<std::string> numbers;
+  numbers.reserve(steps.size());
+  for (const int step : steps) numbers.push_back(std::to_string(step));
+  if (text.ends_with('.')) text.pop_back();
+  return fmt::format("{} ({} {})", text, of_count(steps.size(), "step", "steps"),
+                     listed(numbers, 4));
+}
+
+/// TiDB's codes are what people look up in the manual.
+std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
+  const bool shows_code = plan.system == plan::System::Tidb && !code.empty() && !text.empty();
+  return shows_code ? fmt::format("{} [{}]", text, code) : text.empty() ? code : text;
+}
+
+class Summariser {
+ public:
+  explicit Summariser(const plan::Plan& plan) : plan_(plan) {}
+
+  Summary run() {
+    out_.verdict = verdict_of(plan_);
+    out_.outline = outline_of(plan_);
+    add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
+    add_blocks();
+    add_warnings(plan::Severity::Warning, "Warning", Safety::Caution, out_.alerts);
+    add_risks();
+    add_changes();
+    add_texts(plan_.deferred, "Not in this plan");
+    add_texts(plan_.later, "Later");
+    add_texts(plan_.assumptions, "Assumed");
+    add_warnings(plan::Severity::Note, "Note", Safety::Safe, out_.remarks);
+    add_texts(plan_.notes, "Note");
+    add_omitted();
+    if (plan_.system == plan::System::Ganeti) shorten_names();
+    return std::move(out_);
+  }
+
+ private:
+  /// Remarks with the same code stand together, and only the first few of them are printed.
+  class Groups {
+   public:
+    void add(const std::string& code, Remark remark) {
+      const auto [at, is_new] = index_.try_emplace(code, groups_.size());
+      if (is_new) groups_.emplace_back();
+      groups_[at->second].push_back(std::move(remark));
+    }
+    void move_to(std::vector<Remark>& into, std::size_t most) {
+      for (std::vector<Remark>& group : groups_) {
+        const std::size_t all = group.size();
+        if (all > most) {
+          group.resize(most - 1);
+          group.back().lines.push_back(
+              {fmt::format("... and {} more of this kind.", all - group.size())});
+        }
+        std::ranges::move(group, std::back_inserter(into));
+      }
+    }
+
+   private:
+    std::map<std::string, std::size_t> index_;
+    std::vector<std::vector<Remark>> groups_;
+  };
+
+  bool is_hidden(const std::string& code) {
+    const bool is_routine = contains(kRoutineCodes, code);
+    hidden_notes_ += is_routine ? 1 : 0;
+    return is_routine;
+  }
+
+  void add_warnings(plan::Severity severity, std::string_view label, Safety level,
+                    std::vector<Remark>& into) {
+    Groups groups;
+    for (plan::Warning warning : plan_.warnings) {
+      if (warning.severity != severity) continue;
+      if (severity == plan::Severity::Note && is_hidden(warning.code)) continue;
+      const bool is_unplanned = warning.subject.kind == plan::kUnplannedKind;
+      if (warning.text.find(warning.subject.name) != std::string::npos) warning.subject = {};
+      if (is_unplanned) warning.subject.kind.clear();
+      const std::string text =
+          with_steps(warning_text(plan::System::Ganeti, warning), warning.steps);
+      groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
+    }
+    groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
+  }
+
+  static void add_remedies(const plan::Blocked& blocked, std::vector<RemarkLine>& lines) {
+    for (const plan::Remedy& remedy : blocked.remedies) {
+      lines.push_back({"Fix: " + remedy.text});
+      for (const std::string& set : remedy.set) lines.push_back({"--set " + shell_word(set), true});
+      for (const std::string& command : remedy.commands) lines.push_back({command, true});
+    }
+  }
+
+  void add_blocks() {
+    Groups groups;
+    for (const plan::Blocked& blocked : plan_.blocked) {
+      plan::Blocked cause{
+          blocked.step, blocked.code, blocked.text, blocked.subject, {}, {}, {}, {}, {}};
+      Remark remark{"Cause", blocked_text(cause), {}, Safety::Blocked};
+      // The causes of Ganeti plans state these values themselves.
+      const bool has_values = plan_.system != plan::System::Ganeti;
+      if (has_values && !blocked.required.is_null())
+        remark.lines.push_back({"Required: " + value_text(blocked.required)});
+      if (has_values && !blocked.observed.is_null())
+        remark.lines.push_back({"Found: " + value_text(blocked.observed)});
+      if (!blocked.cycle.empty()) remark.lines.push_back({deadlock_text(blocked)});
+      add_remedies(blocked, remark.lines);
+      groups.add(blocked.code, std::move(remark));
+    }
+    groups.move_to(out_.alerts, 6);
+  }
+
+  void add_risks() {
+    std::vector<plan::CodedText> risks;
+    std::map<std::string, std::vector<int>> steps;
+    for (const plan::Step& step : plan_.steps) {
+      for (const plan::CodedText& risk : step.risks) {
+        if (steps[risk.text].empty()) risks.push_back(risk);
+        steps[risk.text].push_back(step.n);
+      }
+    }
+    Groups groups;
+    for (const plan::CodedText& risk : risks) {
+      if (is_hidden(risk.code)) continue;
+      const std::string& text = risk.text.empty() ? risk.code : risk.text;
+      groups.add(risk.code, {"Risk", with_steps(text, steps[risk.text]), {}, Safety::Caution});
+    }
+    groups.move_to(out_.alerts, 3);
+  }
+
+  void add_changes() {
+    constexpr std::size_t kMostChanges = 8;
+    if (plan_.system == plan::System::Ganeti) return;
+    const std::vector<plan::Change> fields = plan::changed_fields(plan_);
+    const std::size_t shown = fields.size() > kMostChanges ? kMostChanges - 1 : fields.size();
+    for (std::size_t i = 0; i < shown; ++i) out_.changes.push_back(change_text(fields[i]));
+    if (shown < fields.size())
+      out_.changes.push_back(fmt::format("... and {} more.", fields.size() - shown));
+  }
+
+  void add_texts(const std::vector<plan::CodedText>& texts, std::string_view label) {
+    Groups groups;
+    for (const plan::CodedText& text : texts) {
+      if (!is_hidden(text.code))
+        groups.add(text.code, {label, with_code(plan_, text.text, text.code)});
+    }
+    groups.move_to(out_.remarks, 4);
+  }
+
+  /// Like htools, leave out the domain that all nodes share. Commands keep it.
+  void shorten_names() {
+    std::vector<std::string> nodes;
+    if (const auto* before = plan_.before.get<ValueMap>()) {
+      for (const auto& node : *before) nodes.push_back(node.first);
+    }
+    const ShortNames names(nodes);
+    for (OutlineItem& item : out_.outline.items) item.text = names.shorten(item.text);
+    for (auto* remarks : {&out_.alerts, &out_.remarks}) {
+      for (Remark& remark : *remarks) remark.text = names.shorten(remark.text);
+    }
+  }
+
+  void add_omitted() {
+    std::vector<std::string> parts;
+    const auto add = [&](std::size_t count, std::string_view noun) {
+      if (count > 0) parts.push_back(counted(count, noun));
+    };
+    add(out_.outline.bookkeeping, "bookkeeping step");
+    add(out_.outline.waits, "wait");
+    add(plan_.steps.empty() ? 0 : hidden_notes_, "routine note");
+    if (!parts.empty()) out_.omitted = "Not shown: " + joined_with_and(parts) + ".";
+  }
+
+  const plan::Plan& plan_;
+  Summary out_;
+  std::size_t hidden_notes_ = 0;
+};
+
+}  // namespace
+
+Summary summary_of(const plan::Plan& plan) { return Summariser(plan).run(); }
+
+}  // namespace ballast::report

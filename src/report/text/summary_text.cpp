@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The summary of a plan for a terminal.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ballast/core/strings.hpp"
+#include "ballast/core/wrap.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/words.hpp"
+#include "ink.hpp"
+
+namespace ballast::report {
+namespace {
+
+class SummaryPrinter {
+ public:
+  explicit SummaryPrinter(bool colour) : colour_(colour) {}
+
+  std::string run(const plan::Plan& plan) {
+    const Summary summary = summary_of(plan);
+    paragraph("", summary.verdict.goal, 2, Ink::Strong);
+    paragraph("", summary.verdict.assessment, 2, ink_of(summary.verdict.safety));
+    paragraph("", summary.verdict.effort, 2);
+    print_remarks(summary.alerts);
+    if (!summary.changes.empty()) heading("Changes:");
+    for (const std::string& change : summary.changes) paragraph("  ", change, 6);
+    print_outline(summary.outline);
+    print_remarks(summary.remarks);
+    if (plan.steps.empty()) return std::move(out_);
+    if (summary.remarks.empty()) out_ += '\n';
+    paragraph("", summary.omitted + " Use -v for every step and command.", 2, Ink::Faint);
+    return std::move(out_);
+  }
+
+ private:
+  void paragraph(std::string_view prefix, std::string_view text, std::size_t indent,
+                 Ink ink = Ink::Plain) {
+    if (text.empty()) return;
+    for (const std::string& line : wrapped(prefix, one_line(text), indent))
+      out_ += in_ink(line, ink, colour_) + '\n';
+  }
+
+  void heading(const std::string& text) {
+    out_ += '\n' + in_ink(text, Ink::Strong, colour_) + '\n';
+  }
+
+  void print_remarks(const std::vector<Remark>& remarks) {
+    if (!remarks.empty()) out_ += '\n';
+    for (const Remark& remark : remarks) {
+      paragraph(fmt::format("{}: ", remark.label), remark.text, 2,
+                remark.level == Safety::Safe ? Ink::Plain : ink_of(remark.level));
+      for (const RemarkLine& line : remark.lines) {
+        if (line.is_command) {
+          out_ += "      " + one_line(line.text) + '\n';
+        } else {
+          paragraph("  ", line.text, 4);
+        }
+      }
+    }
+  }
+
+  void print_outline(const Outline& outline) {
+    if (outline.items.empty()) return;
+    heading("Steps:");
+    std::size_t width = 0;
+    for (const OutlineItem& item : outline.items) width = std::max(width, item.range().size());
+    for (const OutlineItem& item : outline.items)
+      paragraph(pad_left(item.range(), width + 2) + ". ", item.text, width + 4);
+  }
+
+  bool colour_;
+  std::string out_;
+};
+
+}  // namespace
+
+std::string plan_to_summary(const plan::Plan& plan, bool colour) {
+  return SummaryPrinter(colour).run(plan);
+}
+
+}  // namespace ballast::report

@@ -1,0 +1,289 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/report/verdict.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/plan/unplanned.hpp"
+#include "ballast/report/words.hpp"
+#include "sentences.hpp"
+
+namespace ballast::report {
+namespace {
+
+/// What was found, as clauses that can follow "Safe:", "Caution:" or "Not safe:".
+struct Evidence {
+  std::vector<std::string> unsafe;
+  std::vector<std::string> cautions;
+  std::vector<std::string> assurances;
+  std::vector<std::string> side_effects;  ///< full sentences, printed after any assessment
+};
+
+void add_clause(std::vector<std::string>& clauses, std::string clause) {
+  if (!contains(clauses, clause)) clauses.push_back(std::move(clause));
+}
+
+std::int64_t number_in(const Value& value) {
+  const auto* number = value.get<std::int64_t>();
+  return number == nullptr ? 0 : *number;
+}
+
+std::string moment_of(const plan::Weakest& margin) {
+  return margin.step ? fmt::format("at step {}", *margin.step) : "already";
+}
+
+/// These are warnings and not dangers, but "Safe" would be the wrong word for their plans.
+constexpr auto kCautionCodes = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"not-checked", "some preconditions were not checked, because an input is missing"},
+    {"fewer-copies", "the change lowers the number of replicas"},
+    {"W-DRAIN-NO-ROOM", "a removal may never finish"},
+    {"W-CLASS-IGNORED", "the operator ignores a part of the change"},
+    {"W-STORAGE-IGNORED", "the operator ignores a part of the change"},
+    {"W-STORAGE-SHRINK", "the operator ignores a part of the change"},
+    {"RULE_BROKEN", "a placement rule is still broken afterwards"},
+});
+
+bool is_unassessed(std::string_view code) {
+  constexpr auto kMarks =
+      std::to_array<std::string_view>({"NOT-PLANNED", "NOT-MODELLED", "not-modelled"});
+  return std::ranges::any_of(
+      kMarks, [&](std::string_view mark) { return code.find(mark) != std::string_view::npos; });
+}
+
+void weigh_warnings(const plan::Plan& plan, Evidence& found) {
+  const std::string unassessed = "a part of the change is not modelled, so its safety is unknown";
+  if (const std::size_t dangers = dangers_of(plan).size(); dangers > 0)
+    found.unsafe.push_back("see " + counted(dangers, "danger") + " below");
+  for (const plan::Warning& warning : plan.warnings) {
+    if (warning.subject.kind == plan::kUnplannedKind || is_unassessed(warning.code))
+      add_clause(found.cautions, unassessed);
+    for (const auto& [code, clause] : kCautionCodes) {
+      if (warning.code == code) add_clause(found.cautions, std::string(clause));
+    }
+  }
+  for (const auto* texts : {&plan.notes, &plan.assumptions}) {
+    for (const plan::CodedText& text : *texts) {
+      if (is_unassessed(text.code)) add_clause(found.cautions, unassessed);
+    }
+  }
+}
+
+void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
+  std::set<std::string_view> stopped;
+  std::set<std::string_view> unmirrored;
+  for (const plan::Step& step : plan.steps) {
+    if (step.action == "stop" || step.system.find("stopped_bytes") != nullptr)
+      stopped.insert(step.subject.name);
+    for (const plan::Unprotected& loss : step.unprotected) {
+      const auto says = [&](const char* word) { return loss.what.find(word) != std::string::npos; };
+      if (says("service") || says("stopped")) stopped.insert(loss.name);
+      if (says("N+1")) {
+        add_clause(found.cautions, loss.until_step ? "a node fails N+1 for a while"
+                                                   : "the plan leaves a node that fails N+1");
+      }
+      if (says("mirror")) unmirrored.insert(loss.name);
+    }
+  }
+  if (stopped.empty()) {
+    found.assurances.emplace_back("no instance is shut down");
+  } else {
+    found.cautions.push_back(fmt::format("{} {} shut down for a while",
+                                         counted(stopped.size(), "instance"),
+                                         of_count(stopped.size(), "is", "are")));
+  }
+  if (unmirrored.empty()) return;
+  found.side_effects.push_back(fmt::format("{} {} no DRBD mirror for a while.",
+                                           counted(unmirrored.size(), "instance"),
+                                           of_count(unmirrored.size(), "has", "have")));
+}
+
+void weigh_fdb(const plan::Plan& plan, Evidence& found) {
+  const plan::Weakest* least = nullptr;
+  for (const plan::Weakest& margin : plan.weakest) {
+    const std::int64_t left = number_in(margin.left);
+    if (margin.what == "redundancy" && (least == nullptr || left < number_in(least->left)))
+      least = &margin;
+    if (margin.what == "quorum" && left < number_in(margin.required))
+      add_clause(found.unsafe, "the coordinators have no quorum " + moment_of(margin));
+    if (margin.what == "availability" && found.side_effects.empty())
+      found.side_effects.push_back(fmt::format("It is briefly unavailable {}.", moment_of(margin)));
+  }
+  if (least == nullptr) {
+    found.assurances.emplace_back("the database keeps its fault tolerance");
+  } else if (const std::int64_t zones = number_in(least->left); zones < 0) {
+    found.unsafe.push_back("more zones are down than the database tolerates " + moment_of(*least));
+  } else if (zones == 0) {
+    found.assurances.push_back(
+        fmt::format("the database stays within its fault tolerance (no margin {})",
+                    least->step ? moment_of(*least) : "now"));
+  } else {
+    found.assurances.push_back(
+        fmt::format("the database can lose {} at every step", counted(zones, "more zone")));
+  }
+}
+
+bool restarts_tikv(const plan::Plan& plan) {
+  return std::ranges::any_of(plan.steps, [](const plan::Step& step) {
+    return step.action == "restart-pod" && step.subject.group.starts_with("tikv/");
+  });
+}
+
+/// TiDB, and planners of plain pods.
+void weigh_pods(const plan::Plan& plan, Evidence& found) {
+  std::vector<std::string> stay_up;
+  for (const plan::Weakest& margin : plan.weakest) {
+    const std::int64_t left = number_in(margin.left);
+    const std::int64_t required = number_in(margin.required);
+    const std::string when = moment_of(margin);
+    if (margin.what == "quorum") {
+      if (left >= required) found.assurances.emplace_back("PD keeps its quorum");
+      if (left < required) found.cautions.push_back("PD has no quorum " + when);
+    } else if (margin.what != "replicas") {
+      continue;
+    } else if (margin.where == "tikv" && left <= required / 2) {
+      found.cautions.push_back("Regions have no majority of their replicas " + when);
+    } else if (margin.where == "tikv" && required < 3 && restarts_tikv(plan)) {
+      found.cautions.push_back(fmt::format("Regions with {} are unavailable while a store restarts",
+                                           counted(required, "replica")));
+    } else if (margin.where != "tikv" && left < required) {
+      found.cautions.push_back(
+          left == 0 ? fmt::format("no {} is up {}", member_noun(margin.where), when)
+                    : fmt::format("fewer than {} are up {}",
+                                  counted(required, member_noun(margin.where)), when));
+    } else {
+      stay_up.push_back(counted(left, member_noun(margin.where)));
+    }
+  }
+  if (!stay_up.empty()) {
+    const bool is_one = stay_up.size() == 1 && stay_up.front().starts_with("1 ");
+    found.assurances.push_back(
+        fmt::format("at least {} {} up", joined_with_and(stay_up), is_one ? "stays" : "stay"));
+  }
+  if (!found.assurances.empty()) return;
+  const bool takes_pods = plan.totals.removed.value_or(0) + plan.totals.restarted.value_or(0) > 0;
+  found.assurances.emplace_back(takes_pods ? "no danger was found"
+                                           : "no running pod is restarted or removed");
+}
+
+Evidence evidence_of(const plan::Plan& plan) {
+  Evidence found;
+  if (!plan.steps.empty()) {
+    if (plan.system == plan::System::Ganeti) weigh_ganeti(plan, found);
+    if (plan.system == plan::System::Fdb) weigh_fdb(plan, found);
+    if (plan.system == plan::System::Tidb || plan.system == plan::System::Kubernetes)
+      weigh_pods(plan, found);
+  }
+  weigh_warnings(plan, found);
+  return found;
+}
+
+std::string blocked_sentence(const plan::Plan& plan) {
+  if (plan.steps.empty()) return "Blocked: no step is possible. The cause is below.";
+  return fmt::format("Blocked: the goal is not reached after {}. The cause is below.",
+                     plan.steps.size() == 1 ? "the only possible step"
+                                            : fmt::format("all {} steps", plan.steps.size()));
+}
+
+void assess(const plan::Plan& plan, Verdict& verdict) {
+  const Evidence found = evidence_of(plan);
+  const auto warnings =
+      std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
+  std::vector<std::string> sentences;
+  if (!found.unsafe.empty()) {
+    verdict.safety = Safety::Unsafe;
+    sentences.push_back("Not safe: " + join(found.unsafe, "; ") + ".");
+  }
+  if (!found.cautions.empty()) {
+    verdict.safety = std::max(verdict.safety, Safety::Caution);
+    sentences.push_back("Caution: " + join(found.cautions, "; ") + ".");
+  }
+  if (plan.result == plan::Outcome::Blocked || !plan.blocked.empty()) {
+    verdict.safety = Safety::Blocked;
+    sentences.insert(sentences.begin(), blocked_sentence(plan));
+  } else if (sentences.empty() && !plan.steps.empty()) {
+    sentences.push_back(fmt::format(
+        "Safe{}: {}.", warnings == 0 ? "" : ", with " + counted(std::int64_t{warnings}, "warning"),
+        join(found.assurances, "; ")));
+  }
+  for (std::string sentence : found.side_effects) {
+    // "It" needs the database of an assurance before it.
+    if (verdict.safety != Safety::Safe && sentence.starts_with("It "))
+      sentence.replace(0, 2, "The database");
+    sentences.push_back(std::move(sentence));
+  }
+  verdict.assessment = join(sentences, " ");
+}
+
+std::vector<std::string> work_counts(const plan::Plan& plan) {
+  const plan::Totals& totals = plan.totals;
+  std::vector<std::string> parts;
+  const auto add = [&](std::int64_t count, std::string_view noun, std::string_view verb) {
+    if (count > 0) parts.push_back(fmt::format("{} {}", counted(count, noun), verb));
+  };
+  if (plan.system == plan::System::Ganeti) {
+    return {fmt::format("{} in {}", counted(plan.steps.size(), "step"),
+                        counted(phases_of(plan).size(), phase_word(plan.system)))};
+  }
+  // A replacement counts as added and as removed too.
+  const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));
+  const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {
+    return std::max(count.value_or(0), replaced) - replaced;
+  };
+  const std::string_view noun = plan.system == plan::System::Fdb ? "process group" : "pod";
+  add(replaced, noun, "replaced");
+  add(beyond_replaced(totals.added), noun, "added");
+  add(beyond_replaced(totals.removed), noun, "removed");
+  if (replaced == 0) add(totals.restarted.value_or(0), noun, "restarted");
+  add(totals.recreated.value_or(0), "pod", "recreated");
+  if (parts.empty()) parts.push_back(counted(plan.steps.size(), "step"));
+  return parts;
+}
+
+std::string effort_of(const plan::Plan& plan) {
+  if (plan.steps.empty()) return "";
+  const auto& bytes = plan.totals.bytes;
+  // htidb leaves out the bytes of a step if the size of its store was not given.
+  const bool is_partial =
+      plan.system == plan::System::Tidb &&
+      std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; });
+  const bool has_bytes = bytes.value_or(0) > 0;
+  const bool is_unknown = !has_bytes && plan.system != plan::System::Kubernetes &&
+                          plan.system != plan::System::Ganeti && (!bytes || is_partial);
+  std::vector<std::string> parts = work_counts(plan);
+  if (has_bytes) {
+    parts.push_back(fmt::format("{}{} to copy", is_partial ? "at least " : "", size_text(*bytes)));
+  } else {
+    parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
+  }
+  const bool has_rate = std::ranges::any_of(plan.assumptions, [](const plan::CodedText& text) {
+    return text.text.find("MiB/s") != std::string::npos;
+  });
+  const bool omits_copying = is_unknown || (has_bytes && !has_rate);
+  const std::string work = join(parts, ", ");
+  if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
+    return fmt::format("{}. At least {}{}.", work, duration_text(seconds),
+                       omits_copying ? ", plus copying" : "");
+  }
+  return work + (has_bytes && !has_rate ? ". Add --rate to estimate the time."
+                                        : ". The time is not estimated.");
+}
+
+}  // namespace
+
+Verdict verdict_of(const plan::Plan& plan) {
+  Verdict verdict;
+  verdict.goal = headline_text(plan);
+  const std::string notice = plan::incomplete_notice(plan);
+  if (!verdict.goal.starts_with(notice)) verdict.goal = notice + " " + verdict.goal;
+  assess(plan, verdict);
+  verdict.effort = effort_of(plan);
+  return verdict;
+}
+
+}  // namespace ballast::report

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "goal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/plan/changed_fields.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+/// The tag of an image; empty if it has none.
+std::string tag_in(const std::string& image) {
+  const std::string name = image.substr(0, image.find('@'));
+  const std::size_t colon = name.rfind(':');
+  if (colon == std::string::npos || name.find('/', colon) != std::string::npos) return "";
+  return name.substr(colon + 1);
+}
+
+std::string version_in(const SetSpec& spec) {
+  const std::string tag = tag_in(spec.image);
+  return tag.empty() ? spec.version : tag;
+}
+
+/// Components that go from one version to another.
+struct VersionMove {
+  std::string from;
+  std::string to;
+  std::vector<std::string> components;
+};
+
+/// From the specs and not from the steps, so a blocked upgrade is named too.
+std::vector<VersionMove> version_moves(const Input& input) {
+  std::vector<VersionMove> moves;
+  for (const Component c : kAllComponents) {
+    for (const LiveSet& set : input.live.of(c)) {
+      const SetSpec* desired = input.desired.find(c, set.name);
+      if (desired == nullptr) continue;
+      const std::string from = version_in(set.spec);
+      const std::string to = version_in(*desired);
+      if (from.empty() || to.empty() || from == to) continue;
+      auto move = std::ranges::find_if(
+          moves, [&](const VersionMove& known) { return known.from == from && known.to == to; });
+      if (move == moves.end()) move = moves.insert(moves.end(), {from, to, {}});
+      if (!contains(move->components, name_of(c))) move->components.emplace_back(name_of(c));
+    }
+  }
+  return moves;
+}
+
+std::string set_label(const SetSummary& set) {
+  const std::string component(name_of(set.component));
+  return set.set == "default" || set.set == component ? component : component + "/" + set.set;
+}
+
+/// "tikv 3 -> 5 pods", or "3 tikv" for a new cluster.
+std::vector<std::string> size_changes(const Outcome& outcome, bool is_new) {
+  std::vector<std::string> parts;
+  for (const SetSummary& set : outcome.summary) {
+    if (set.now == set.wished) continue;
+    parts.push_back(is_new ? fmt::format("{} {}", set.wished, set_label(set))
+                           : fmt::format("{} {} -> {} pods", set_label(set), set.now, set.wished));
+  }
+  return parts;
+}
+
+bool has_warning_code(const Outcome& outcome, std::string_view code) {
+  return std::ranges::find(outcome.warnings, code, &plan::Warning::code) != outcome.warnings.end();
+}
+
+/// If no setting explains the plan, the reason of its first step does.
+std::string first_reason(const Outcome& outcome) {
+  for (const Line& line : outcome.steps) {
+    if (is_step(line) && !line.reason.empty())
+      return fmt::format("{}: {}", line.object, line.reason);
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
+  constexpr std::size_t kMostSets = 4;
+  const std::string cluster = plan::cluster_label(plan);
+  const std::string sizes = listed(size_changes(outcome, !input.live.exists), kMostSets);
+  if (!input.live.exists)
+    return fmt::format("Create {}{}.", cluster, sizes.empty() ? "" : " with these pods: " + sizes);
+  if (has_warning_code(outcome, "W-SUSPEND")) return fmt::format("Suspend {}.", cluster);
+  const std::vector<VersionMove> moves = version_moves(input);
+  std::vector<plan::Change> fields = plan::changed_fields(plan);
+  std::erase_if(fields, [&](const plan::Change& change) {
+    return !moves.empty() && (change.path.ends_with("image") || change.path.ends_with("version"));
+  });
+  std::string changes = plan::changes_in_short(fields);
+  changes = sizes + (sizes.empty() || changes.empty() ? "" : "; ") + changes;
+  if (!moves.empty()) {
+    std::vector<std::string> parts;
+    parts.reserve(moves.size());
+    for (const VersionMove& move : moves)
+      parts.push_back(
+          fmt::format("from {} to {} ({})", move.from, move.to, join(move.components, ", ")));
+    return fmt::format("{} {} {}.{}",
+                       has_warning_code(outcome, "W-DOWNGRADE") ? "Downgrade" : "Upgrade", cluster,
+                       listed(parts, 2), changes.empty() ? "" : " Also: " + changes + ".");
+  }
+  if (!changes.empty()) return fmt::format("Change {}: {}.", cluster, changes);
+  const std::string reason = first_reason(outcome);
+  return reason.empty() ? fmt::format("Reconcile {} with its spec.", cluster)
+                        : fmt::format("Reconcile {}, starting with {}.", cluster, reason);
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/report/summary.hpp"
+
+#include <doctest/doctest.h>
+
+#include "ballast/core/strings.hpp"
+#include "ballast/plan/unplanned.hpp"
+#include "support/plan_generator.hpp"
+#include "support/sample_plans.hpp"
+
+using namespace ballast;
+using namespace ballast::report;
+
+namespace {
+
+void append_step(plan::Plan& plan, std::string action, std::string name, std::string group) {
+  plan::Step& step = plan.steps.emplace_back();
+  step.n = step.phase = static_cast<int>(plan.steps.size());
+  step.action = std::move(action);
+  step.subject = {plan.system == plan::System::Fdb ? "process_group" : "pod", std::move(name),
+                  std::move(group)};
+  plan.result = plan::Outcome::Changes;
+}
+
+plan::Plan tikv_restart(std::int64_t stores_up, std::int64_t replicas) {
+  plan::Plan plan;
+  plan.system = plan::System::Tidb;
+  append_step(plan, "restart-pod", "tikv-0", "tikv/default");
+  plan.weakest = {{1, "replicas", "tikv", stores_up, replicas}};
+  return plan;
+}
+
+}  // namespace
+
+TEST_CASE("a restart is safe only if Regions keep a majority") {
+  CHECK(verdict_of(tikv_restart(2, 3)).assessment == "Safe: at least 2 TiKV stores stay up.");
+  CHECK(verdict_of(tikv_restart(1, 3)).safety == Safety::Caution);
+  CHECK(verdict_of(tikv_restart(4, 2)).safety == Safety::Caution);
+}
+
+TEST_CASE("dangers, blocks and unplanned changes are never called safe") {
+  CHECK(verdict_of(test::dangerous_plan()).assessment.starts_with("Not safe: see 1 danger below."));
+  CHECK(verdict_of(test::blocked_plan()).safety == Safety::Blocked);
+  plan::Plan plan = tikv_restart(2, 3);
+  plan.warnings.push_back(plan::unplanned_change("X", "spec.pump", "it is not modelled"));
+  CHECK(verdict_of(plan).safety == Safety::Caution);
+  CHECK(plan_to_summary(plan).starts_with("Incomplete plan: the effect of changing spec.pump"));
+}
+
+TEST_CASE("FoundationDB is not safe beyond its fault tolerance or without a quorum") {
+  plan::Plan plan;
+  plan.system = plan::System::Fdb;
+  append_step(plan, "delete-pod", "storage-1", "storage");
+  plan.weakest = {{1, "redundancy", "storage-1", 0, 0}};
+  CHECK(verdict_of(plan).safety == Safety::Safe);
+  plan.weakest = {{1, "redundancy", "storage-1", -1, 0}};
+  CHECK(verdict_of(plan).safety == Safety::Unsafe);
+  plan.weakest = {{1, "quorum", "3 coordinators", 1, 2}};
+  CHECK(verdict_of(plan).safety == Safety::Unsafe);
+}
+
+TEST_CASE("an instance that is shut down makes a Ganeti plan cautious") {
+  plan::Plan plan = test::ganeti_plan();
+  CHECK(verdict_of(plan).safety == Safety::Safe);
+  plan.steps.front().action = "stop";
+  CHECK(verdict_of(plan).assessment.starts_with("Caution: 1 instance is shut down"));
+}
+
+TEST_CASE("the outline folds similar steps, counts bookkeeping and keeps unknown actions") {
+  plan::Plan plan;
+  plan.system = plan::System::Fdb;
+  append_step(plan, "update-configmap", "config", "");
+  for (const char* name : {"storage-1", "storage-2"}) {
+    append_step(plan, "delete-pod", name, "storage");
+    append_step(plan, "wait", name, "storage");
+    append_step(plan, "create-pod", name, "storage");
+  }
+  append_step(plan, "defragment", "log-1", "log");
+  const Outline outline = outline_of(plan);
+  REQUIRE(outline.items.size() == 2);
+  CHECK(outline.items[0].range() == "2-7");
+  CHECK(outline.items[0].text == "Recreate 2 pods, one at a time: storage-1, storage-2.");
+  CHECK(outline.items[1].text == "Run defragment on process group log-1.");
+  CHECK(outline.bookkeeping == 1);
+  CHECK(outline.waits == 2);
+}
+
+TEST_CASE("repeated warnings are counted, and lines are wrapped at 100 columns") {
+  plan::Plan plan = test::ganeti_plan();
+  std::string text;
+  for (int i = 0; i < 40; ++i) text += "many words ";
+  plan.warnings.assign(20, {"SAME", plan::Severity::Warning, text, {}, {}});
+  const std::string summary = plan_to_summary(plan);
+  CHECK(summary.find("... and 17 more of this kind.") != std::string::npos);
+  for (const std::string_view line : split(summary, '\n')) CHECK(line.size() <= 100);
+}
+
+TEST_CASE("a comment stays below the limit, however large the plan and its texts are") {
+  const std::string huge(5000, '*');
+  plan::Plan plan;
+  plan.system = plan::System::Tidb;
+  plan.headline = plan.tool = huge;
+  for (int i = 0; i < 300; ++i) {
+    const std::string code = std::to_string(i);
+    append_step(plan, code, huge, code);
+    plan.steps.back().changes.push_back({code, huge, huge});
+    plan.warnings.push_back({code, plan::Severity::Danger, huge, {}, {}});
+    plan.assumptions.push_back({code, huge});
+  }
+  const std::string comment = plan_to_comment(plan);
+  CHECK(comment.size() < kMostCommentBytes);
+  CHECK(comment.find("**Not safe: see 300 dangers below.**") != std::string::npos);
+  CHECK(comment.find("#### Steps") != std::string::npos);
+  const std::string cut = fit_to_comment(std::string(kMostCommentBytes, '\n'));
+  CHECK(cut.size() < kMostCommentBytes);
+  CHECK(cut.find("cut off") != std::string::npos);
+}
+
+TEST_CASE("no control character of a plan reaches a summary or a comment") {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    CAPTURE(seed);
+    const plan::Plan plan = test::PlanGenerator(seed).plan(5);
+    const std::string text = plan_to_summary(plan) + plan_to_comment(plan);
+    for (const char c : text) REQUIRE((c == '\n' || static_cast<unsigned char>(c) >= 0x20));
+  }
+}
