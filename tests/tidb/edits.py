@@ -223,6 +223,10 @@ class ReleasedForms(Case):
                 self.assertEqual([one["kind"] for one in desired[len(current):]], [kind])
                 self.assertEqual(self.plan(current=current, desired=desired)["result"], "changes")
 
+    def test_a_fractional_quantity_is_written_as_a_string(self):
+        (cluster,) = self.htidb.convert("clusters", "--set=tikv.requests.cpu=0.5", current=tidb_cluster())
+        self.assertEqual(cluster["spec"]["tikv"]["requests"]["cpu"], "0.5")
+
     def test_each_stage_can_be_planned_from_the_one_before(self):
         for current, assignments in [([tidb_cluster()], ["+big.tikv.replicas=3", "tikv.replicas=0"]),
                                      (groups(), ["+TiKVGroup/big.replicas=3", "kv.replicas=0"])]:

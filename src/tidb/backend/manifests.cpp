@@ -5,6 +5,7 @@
 #include <set>
 
 #include "ballast/kube/apply.hpp"
+#include "fields.hpp"
 
 namespace ballast::tidb {
 
@@ -53,6 +54,19 @@ bool describes_whole_cluster(const Documents& current, const Documents& desired)
     };
     return !joined.empty() && has(current) && !has(desired);
   });
+}
+
+/// The CRDs accept a quantity as an integer or a string, but not as a number such as 0.5.
+void quote_fractions(Tree& node, bool is_quantity) {
+  if (is_quantity && node.kind() == Tree::Kind::Float)
+    node = Tree::string(node.text(), node.place());
+  if (node.is_list()) {
+    for (Tree& item : node.items()) quote_fractions(item, false);
+  }
+  if (!node.is_map()) return;
+  for (auto& [key, value] : node.entries()) {
+    if (key != "config") quote_fractions(value, is_listed("cpu memory storage", key));
+  }
 }
 
 }  // namespace
@@ -119,6 +133,7 @@ void apply_manifests(const Documents& current, Documents& desired, Diagnostics& 
 Tree manifest_of(Tree object) {
   if (!object.is_map()) return object;
   object.erase("status");
+  quote_fractions(object, false);
   Tree* metadata = object.find("metadata");
   if (metadata == nullptr || !metadata->is_map()) return object;
   for (const char* key :

@@ -78,7 +78,7 @@ void split_list_form(const Tree& list, bool is_chart, Conversion& result) {
   const auto is_set_list = [](const Tree::Entry& entry) {
     return component_named(entry.first) && entry.second.is_list() && entry.first != "pdms";
   };
-  Tree base = manifest_of(list);
+  Tree base = list;
   Tree& spec = *base.find("spec");
   std::erase_if(spec.entries(), is_set_list);
   keep_known(
@@ -119,7 +119,7 @@ Conversion to_clusters(const Documents& side, const SpecOptions& options, Diagno
   const bool is_chart = side.kind == Documents::Kind::Values;
   if (is_chart) {
     if (const Tree list = list_form(side, options, errors); errors.empty())
-      split_list_form(list, true, result);
+      split_list_form(manifest_of(list), true, result);
     return result;
   }
   for (const Tree& object : side.objects) {
@@ -129,7 +129,7 @@ Conversion to_clusters(const Documents& side, const SpecOptions& options, Diagno
     if (!is_proposal(one)) {
       result.objects.push_back(manifest_of(object));
     } else if (const Tree list = list_form(one, {}, errors); errors.empty()) {
-      split_list_form(list, false, result);
+      split_list_form(manifest_of(list), false, result);
     }
   }
   return result;
