@@ -15,8 +15,8 @@ import os
 import pathlib
 import random
 import sys
-
 import tomllib
+
 import yaml
 from manifests import Htidb, edited, group, groups, part, tidb_cluster
 

@@ -100,6 +100,9 @@ class LiveObjects(Case):
         plan = self.plan("tidb.config.log.level=warn", current=self.live())
         self.assertEqual(plan["steps"][0]["changes"], [{"path": "spec.tidb.config.log.level", "from": "info", "to": "warn"}])
 
+    def test_no_config_differs_from_an_empty_one(self):
+        self.assertTrue(self.plan("tikv.config=null")["headline"].startswith("Incomplete plan"))
+
     def test_invalid_toml_is_reported(self):
         plan = self.plan("tidb.config='level ='", current=self.live())
         self.assertTrue(plan["headline"].startswith("Incomplete plan"))

@@ -179,6 +179,13 @@ class ClusterEdits {
     const Tree& before = old.element;
     const Tree& after = set.element;
     edits_.compare(Scope::Component, name, before, after, path);
+    // An empty configuration differs from none, because the operator then manages no ConfigMap.
+    if (is_listed("pd tidb tikv", name) && !value_at(before, {"config"}).is_null() &&
+        value_at(after, {"config"}).is_null()) {
+      edits_.unplanned(path + ".config",
+                       "without this key the operator stops managing the ConfigMap, so pods may "
+                       "restart and fail to mount it; use config: {} instead");
+    }
     const Tree& spec = set.root == nullptr ? *after_.root : *set.root;
     const bool replaces = is_true(spec.find("enablePVCReplace"));
     for (const std::string& key : changed_keys(before, after)) {
