@@ -10,7 +10,8 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SNAPSHOT = ROOT / "data/ganeti/office.data"
-EDITS = {"fdb": (ROOT / "data/fdb/density/cluster.yaml", "processCounts.storage=9"), "tidb": (ROOT / "data/tidb/examples/04-current.yaml", "tikv.replicas=7")}
+EDITS = {"fdb": (ROOT / "data/fdb/density/cluster.yaml", "processCounts.storage=9"),
+         "tidb": (ROOT / "data/tidb/figures/tidbcluster-fig3.yaml", "tikv.replicas=7")}
 
 
 def actions(plan):

@@ -4,6 +4,7 @@
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include <algorithm>
 #include <cassert>
+#include <fmt/format.h>
 
 namespace ballast::tidb {
 
