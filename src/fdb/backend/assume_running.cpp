@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/readers.hpp"
@@ -13,14 +15,14 @@
 namespace ballast::fdb {
 namespace {
 
-std::vector<std::string> assumed_ids(const ClusterSpec& spec, const ClusterSpec& desired,
-                                     ProcessClass c) {
+std::set<std::string> assumed_ids(const ClusterSpec& spec, const ClusterSpec& desired,
+                                  ProcessClass c) {
   const auto count = static_cast<std::size_t>(wanted_pods(spec)[index(c)]);
-  std::vector<std::string> ids;
+  std::set<std::string> ids;
   const auto add = [&](const std::string& id) {
     const bool is_removed = contains(spec.groups_to_remove, id) ||
                             contains(spec.groups_to_remove_without_exclusion, id);
-    if (ids.size() < count && !is_removed && !contains(ids, id)) ids.push_back(id);
+    if (ids.size() < count && !is_removed) ids.insert(id);
   };
   for (const auto* list :
        {&desired.groups_to_remove, &desired.groups_to_remove_without_exclusion}) {
@@ -66,21 +68,25 @@ void assume_connection_string(Cluster& cluster) {
 
 void assume_running(Cluster& cluster, const ClusterSpec& desired) {
   const Distribution& packing = cluster.spec.fault_domain.distribution;
-  int host = 0;
+  // Adding the groups in the order of their IDs avoids moving the ones that are already there.
+  std::map<std::string, ProcessClass> classes;
   for (std::size_t i = 0; i < kClassCount; ++i) {
-    int position = 0;
-    for (const std::string& id : assumed_ids(cluster.spec, desired, class_at(i))) {
-      ProcessGroup& group = group_for(cluster, id, class_at(i));
-      ++host;
-      // 198.18.0.0/15 is reserved for benchmarks, so nobody mistakes these for real addresses.
-      group.addresses = {
-          fmt::format("198.{}.{}.{}", 18 + host / 65536, host / 256 % 256, host % 256)};
-      // The operator removes all groups without a zone at once, so each needs a placeholder.
-      group.fault_domain = "<zone of " + id + ">";
-      if (packing.enabled)
-        group.fault_domain =
-            fmt::format("{}-{}", name(class_at(i)), position++ % std::max(1, packing.domains));
-    }
+    for (const std::string& id : assumed_ids(cluster.spec, desired, class_at(i)))
+      classes.emplace(id, class_at(i));
+  }
+  int host = 0;
+  PerClass<int> placed{};
+  for (const auto& [id, c] : classes) {
+    ProcessGroup& group = group_for(cluster, id, c);
+    ++host;
+    // 198.18.0.0/15 is reserved for benchmarks, so nobody mistakes these for real addresses.
+    group.addresses = {
+        fmt::format("198.{}.{}.{}", 18 + host / 65536, host / 256 % 256, host % 256)};
+    // The operator removes all groups without a zone at once, so each needs a placeholder.
+    group.fault_domain =
+        packing.enabled
+            ? fmt::format("{}-{}", name(c), placed[index(c)]++ % std::max(1, packing.domains))
+            : "<zone of " + id + ">";
   }
   cluster.status.is_configured = true;
   assume_connection_string(cluster);

@@ -209,7 +209,7 @@ struct SpecFields {
   std::shared_ptr<const std::map<std::string, SpecField>> by_path;
 
   /// Two specs that mean the same are equal, however they were written.
-  friend bool operator==(const SpecFields&, const SpecFields&) { return true; }
+  friend bool operator==(const SpecFields& /*a*/, const SpecFields& /*b*/) { return true; }
 };
 
 struct ClusterSpec {
