@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/kube/documents.hpp"
@@ -59,10 +60,12 @@ Failure failure_of(std::string_view errors) {
   return failure;
 }
 
-/// Cuts the items out of a JSON List while it arrives, and drops the indentation.
+/// Cuts the items out of a JSON List while it arrives, and drops the indentation. Skipping the
+/// unwanted fields here is several times faster than parsing them.
 class ItemSplitter {
  public:
-  explicit ItemSplitter(std::function<void(std::string_view)> take) : take_(std::move(take)) {}
+  ItemSplitter(Keys skipped, std::function<void(std::string_view)> take)
+      : skipped_(skipped), take_(std::move(take)) {}
 
   void feed(std::string_view bytes) {
     for (const char c : bytes) {
@@ -74,12 +77,13 @@ class ItemSplitter {
       } else if (c == '"') {
         in_string_ = true;
       } else if (c == '{' || c == '[') {
-        has_started_ = true;
-        if (++depth_ == kItemDepth) item_.clear();
-      } else if ((c == '}' || c == ']') && depth_-- == kItemDepth) {
-        take_(item_ += c);
+        open(c);
+        continue;
+      } else if (c == '}' || c == ']') {
+        close(c);
+        continue;
       }
-      if (depth_ >= kItemDepth) item_ += c;
+      if (is_copying()) item_ += c;
     }
   }
 
@@ -88,9 +92,30 @@ class ItemSplitter {
  private:
   static constexpr int kItemDepth = 3;  ///< {"items": [{
 
+  [[nodiscard]] bool is_copying() const { return depth_ >= kItemDepth && skipped_depth_ == 0; }
+
+  void open(char bracket) {
+    has_started_ = true;
+    if (++depth_ == kItemDepth) item_.clear();
+    if (!is_copying()) return;
+    if (item_.size() > 3 && item_.ends_with("\":")) {
+      const std::string_view before(item_.data(), item_.size() - 2);
+      if (contains(skipped_, before.substr(before.rfind('"') + 1))) skipped_depth_ = depth_;
+    }
+    item_ += bracket;
+  }
+
+  void close(char bracket) {
+    if (depth_ == skipped_depth_) skipped_depth_ = 0;
+    if (is_copying()) item_ += bracket;
+    if (depth_-- == kItemDepth) take_(item_);
+  }
+
+  Keys skipped_;
   std::function<void(std::string_view)> take_;
   std::string item_;
   int depth_ = 0;
+  int skipped_depth_ = 0;  ///< of the value that is being skipped; 0 if there is none
   bool has_started_ = false;
   bool in_string_ = false;
   bool is_escaped_ = false;
@@ -146,9 +171,10 @@ Reply<Objects> Client::call_for_objects(Words arguments) {
   return kube::flatten_lists(std::move(*documents));
 }
 
-Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take) {
+Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
+                         Keys skipped) {
   bool is_valid = true;
-  ItemSplitter splitter([&](std::string_view item) {
+  ItemSplitter splitter(skipped, [&](std::string_view item) {
     auto parsed = doc::parse_json(item, "");
     is_valid = is_valid && parsed && parsed->size() == 1;
     if (is_valid) take(std::move(parsed->front()));

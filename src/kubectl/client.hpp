@@ -3,7 +3,9 @@
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -25,6 +27,7 @@ template <class T>
 using Reply = tl::expected<T, Failure>;
 
 using Words = std::vector<std::string>;
+using Keys = std::span<const std::string_view>;
 using Objects = std::vector<doc::Tree>;
 
 class Client {
@@ -37,7 +40,9 @@ class Client {
   [[nodiscard]] const std::string& name_space() const { return namespace_; }
 
   /// Lists objects and passes them on one at a time, so that a large list is never held in memory.
-  Reply<void> list(const Words& arguments, const std::function<void(doc::Tree)>& take);
+  /// A list or a mapping under one of the `skipped` keys, at any depth, arrives empty.
+  Reply<void> list(const Words& arguments, const std::function<void(doc::Tree)>& take,
+                   Keys skipped = {});
   Reply<Objects> list(const Words& arguments);
   /// The result is empty if the object does not exist.
   Reply<Objects> get(const std::string& resource, const std::string& name);

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "ballast/kube/scheduling_state.hpp"
@@ -9,6 +10,13 @@
 
 namespace ballast::kubectl {
 namespace {
+
+// The largest fields that kube::trimmed_object drops anyway.
+constexpr auto kUnusedPodFields = std::to_array<std::string_view>(
+    {"annotations", "ownerReferences", "args", "command", "env", "volumeMounts", "livenessProbe",
+     "readinessProbe", "securityContext", "tolerations", "volumes", "conditions",
+     "containerStatuses", "initContainerStatuses"});
+constexpr auto kUnusedNodeFields = std::to_array<std::string_view>({"annotations", "images"});
 
 class ResourceReader {
  public:
@@ -63,9 +71,9 @@ class ResourceReader {
 
   /// False if the read was denied. `assumed` is then recorded, unless it is empty.
   bool get(const Words& arguments, const char* code, std::string_view assumed,
-           const std::function<void(doc::Tree)>& take) {
+           const std::function<void(doc::Tree)>& take, Keys skipped = {}) {
     if (!error_.empty()) return false;
-    const auto done = client_.list(arguments, take);
+    const auto done = client_.list(arguments, take, skipped);
     if (done) return true;
     if (done.error().kind != Failure::Kind::Denied) {
       error_ = done.error().message;
@@ -100,7 +108,7 @@ class ResourceReader {
       return [&list](const doc::Tree& object) { list.add(kube::trimmed_object(object)); };
     };
     if (!get({"nodes"}, "A-NO-NODES", "new and recreated pods can be scheduled",
-             trimmed_into(nodes)))
+             trimmed_into(nodes), kUnusedNodeFields))
       return;
     if (nodes.empty()) {
       capture_.assume("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
@@ -113,7 +121,8 @@ class ResourceReader {
       get({"pods", "--all-namespaces",
            "--field-selector=status.phase!=Succeeded,status.phase!=Failed,metadata.namespace!=" +
                (own.empty() ? "default" : own)},
-          "A-NO-OTHER-PODS", "pods of other namespaces leave enough capacity", trimmed_into(kube_));
+          "A-NO-OTHER-PODS", "pods of other namespaces leave enough capacity", trimmed_into(kube_),
+          kUnusedPodFields);
     }
     // The scheduling model names this assumption itself if a rule selects namespaces by label.
     get({"namespaces"}, "", "", trimmed_into(kube_));

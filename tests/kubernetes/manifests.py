@@ -55,14 +55,14 @@ def rewrite_as_operator(server, cluster):
     server.request("PUT", server.path(cluster), live)
 
 
-def add_one_pod(items):
+def add_one_pod(items, live):
     """Edits the objects in place. Returns the component that grows."""
     for item in items:
         spec = item["spec"]
         if item["kind"] == "FoundationDBCluster":
-            counts = spec.setdefault("processCounts", {})
-            counts["stateless"] = max(counts.get("stateless", 0), 30) + 1
-            return "stateless"
+            count = sum(group["processClass"] == "storage" for group in live["status"]["processGroups"])
+            spec.setdefault("processCounts", {})["storage"] = count + 1
+            return "storage"
         holder, name = (spec, "tikv") if item["kind"] == "TiKVGroup" else next(
             ((spec[name], name) for name in ("tidb", "tikv", "pd") if item["kind"] == "TidbCluster" and name in spec), (None, None))
         if holder:
@@ -101,7 +101,7 @@ class Case:
             for item in self.live:
                 rewrite_as_operator(self.server, item)
             yield from self.unchanged("rewritten by the operator")
-        component = add_one_pod(self.items)
+        component = add_one_pod(self.items, self.server.get(self.live[0]))
         edited = self.write("edited.yaml")
         for route, plan in self.plans(edited, [edited]):
             groups = {step["subject"].get("group", "").split("/")[0] for step in plan["steps"] if step["action"] != "wait"}

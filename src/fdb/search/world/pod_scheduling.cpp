@@ -94,8 +94,10 @@ void PodScheduling::start(const World& world) {
   const kube::Labels match(snapshot.spec.match_labels.begin(), snapshot.spec.match_labels.end());
   std::map<std::string, kube::PodPointer> own;
   std::erase_if(state.pods, [&](const kube::PodPointer& pod) {
-    const bool is_own = pod->name_space == snapshot.name_space &&
-                        (names.contains(pod->name) || std::ranges::includes(pod->labels, match));
+    const bool has_own_labels = std::ranges::includes(pod->labels, match) &&
+                                pod->labels.contains(snapshot.spec.id_labels.front());
+    const bool is_own =
+        pod->name_space == snapshot.name_space && (names.contains(pod->name) || has_own_labels);
     if (is_own) own.emplace(pod->name, pod);
     return is_own;
   });

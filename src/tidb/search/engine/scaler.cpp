@@ -156,11 +156,13 @@ bool Scaler::remove_sets() {
 bool Scaler::scale_out(const SetSpec& spec) {
   const std::vector<std::int64_t> added = additions(spec.name);
   if (added.empty()) return true;
-  const auto placed = schedule(spec, added);
-  if (!placed) return false;
   const LiveSet& live = *running(spec.name);
   const bool is_changed = !changed_fields(spec.name).empty();
-  if (is_v16() && !live.pods.empty() && (is_changed || live.gives_old_template())) {
+  const bool uses_old_template =
+      is_v16() && !live.pods.empty() && (is_changed || live.gives_old_template());
+  const auto placed = schedule(uses_old_template && is_changed ? live.spec : spec, added);
+  if (!placed) return false;
+  if (uses_old_template) {
     journal_.warn("W-SCALE-OLD-TEMPLATE", spec.statefulset,
                   is_changed ? "new pods start on the old template and are restarted afterwards; "
                                "upgrade first, then scale out"

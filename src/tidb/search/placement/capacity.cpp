@@ -78,6 +78,7 @@ Capacity::Capacity(const Input& input)
         const auto found = given.find(pod.name);
         scheduler_.add_running(
             shared(running_pod(set, pod, found == given.end() ? nullptr : found->second)));
+        if (pod.scheduled && scheduler_.node_of(pod.name) == nullptr) has_unplaced_pods_ = true;
       }
     }
   }
@@ -205,8 +206,11 @@ std::vector<ballast::Remark> Capacity::assumptions() const {
     return !volumes_known_ && (one.code == "A-VOLUME-AFFINITY" || one.code == "A-PROVISIONING");
   });
   if (restarts_unplaced_pods_) {
-    list.push_back({"A-POD-NODES",
-                    "restarted pods can be scheduled again (their current nodes are not known)"});
+    list.push_back(
+        {"A-POD-NODES",
+         "running pods whose node is not known use no capacity and can be scheduled again"});
+  } else if (has_unplaced_pods_ && !list.empty()) {
+    list.push_back({"A-POD-NODES", "running pods whose node is not known use no capacity"});
   }
   return list;
 }

@@ -59,6 +59,7 @@ class Capacity {
 
   bool active_ = false;
   bool volumes_known_ = false;
+  bool has_unplaced_pods_ = false;
   bool restarts_unplaced_pods_ = false;
   Profile profile_ = Profile::V16;
   std::string topology_key_;
