@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/kube/write.hpp"
@@ -79,6 +80,7 @@ Tree main_container(Component component, const Tree& resources, bool has_status_
   Tree container = container_with(name_of(component), &resources);
   if (component == Component::Pd) return with_ports(std::move(container), {2379, 2380});
   if (component == Component::Tidb) return with_ports(std::move(container), {4000, 10080});
+  if (component != Component::Tikv) return container;
   return has_status_port ? with_ports(std::move(container), {20160, 20180})
                          : with_ports(std::move(container), {20160});
 }
@@ -92,6 +94,10 @@ std::vector<Tree> v1_containers(const Tree& spec, Component component) {
     containers.push_back(container_with("rocksdblog", spec.find("logTailer")));
   if (component == Component::Tikv && doc::is_true(spec.find("separateRaftLog")))
     containers.push_back(container_with("raftlog", spec.find("logTailer")));
+  if (name_of(component) == "tiflash") {
+    for (const char* name : {"serverlog", "errorlog", "clusterlog"})
+      containers.push_back(container_with(name, spec.find("logTailer")));
+  }
   return containers;
 }
 
@@ -122,6 +128,13 @@ const Tree* inherited_list(const Tree& component, std::string_view key, const Se
   const Tree* own = component.find(key);
   const bool inherits = list_items(own).empty() && !context.values && context.root != nullptr;
   return inherits ? context.root->find(key) : own;
+}
+
+kube::PodRules read_component_pod(const Tree& pod_spec, Component component) {
+  kube::PodRules pod = kube::read_pod_rules(pod_spec);
+  if (doc::is_true(pod_spec.find("hostNetwork")) && !contains(kComponents, component))
+    pod.unchecked.push_back(fmt::format("the host ports of {}", name_of(component)));
+  return pod;
 }
 
 kube::ClaimRequest claim_template(std::string name, const Tree* storage_class, const Tree* size) {
@@ -160,7 +173,7 @@ Placement component_placement(const Tree& component, const SetContext& context) 
            v1_spread(inherited_list(component, "topologySpreadConstraints", context), context));
   spec.set("containers", patched_containers(v1_containers(component, context.component),
                                             component.find("additionalContainers")));
-  kube::PodRules pod = kube::read_pod_rules(spec);
+  kube::PodRules pod = read_component_pod(spec, context.component);
   pod.labels = kube::read_texts(component.find("labels"));
   Placement placement = placement_from(std::move(pod));
 
@@ -170,6 +183,12 @@ Placement component_placement(const Tree& component, const SetContext& context) 
   if (!context.values && data_class != nullptr && data_class->as_string() == "")
     placement.claims.push_back(
         claim_template(name, data_class, component.at({"requests", "storage"})));
+  const std::vector<Tree>& tiflash_claims = list_items(component.find("storageClaims"));
+  for (std::size_t i = 1; i < tiflash_claims.size(); ++i) {
+    placement.claims.push_back(
+        claim_template(fmt::format("data{}", i), tiflash_claims[i].find("storageClassName"),
+                       tiflash_claims[i].at({"resources", "requests", "storage"})));
+  }
   for (const Tree& volume : list_items(component.find("storageVolumes"))) {
     const Tree* own_class = volume.find("storageClassName");
     placement.claims.push_back(claim_template(fmt::format("{}-{}", name, text_at(volume, {"name"})),
@@ -189,13 +208,18 @@ Placement group_placement(const Tree& spec, const SetSpec& set) {
       "containers",
       patched_containers({main_container(set.component, requests_at(spec.find("resources")), true)},
                          pod_spec.find("containers")));
-  if (set.component == Component::Tidb) {
-    const Tree resources = requests_at(spec.at({"slowLog", "resources"}));
-    Tree sidecar = container_with("slowlog", &resources);
-    sidecar.set("restartPolicy", kube::text("Always"));
-    pod_spec.set("initContainers", patched_containers({sidecar}, pod_spec.find("initContainers")));
+  std::vector<Tree> sidecars;
+  const auto add_sidecar = [&](const char* name, const char* key) {
+    const Tree resources = requests_at(spec.at({key, "resources"}));
+    sidecars.push_back(container_with(name, &resources));
+    sidecars.back().set("restartPolicy", kube::text("Always"));
+  };
+  if (set.component == Component::Tidb) add_sidecar("slowlog", "slowLog");
+  if (name_of(set.component) == "tiflash") {
+    for (const char* name : {"serverlog", "errorlog"}) add_sidecar(name, "logTailer");
   }
-  kube::PodRules pod = kube::read_pod_rules(pod_spec);
+  pod_spec.set("initContainers", patched_containers(sidecars, pod_spec.find("initContainers")));
+  kube::PodRules pod = read_component_pod(pod_spec, set.component);
   pod.labels = kube::read_texts(spec.at({"overlay", "pod", "metadata", "labels"}));
   if (spec.at({"overlay", "volumeClaims"}) != nullptr)
     pod.unchecked.emplace_back("overlay.volumeClaims");
