@@ -140,6 +140,7 @@ def run_batch(server, seeds, default_class, directory):
 def check(server, directory, options):
     seeds = range(options.seed, options.seed + options.scenarios)
     counts, problems = collections.Counter(), []
+    server.delete(resource("Node"))  # The nodes of earlier stages have no taint and would take any pod.
     for i in range(0, len(seeds), BATCH):
         for scenario, plan, rejection in run_batch(server, seeds[i:i + BATCH], ["local", "disk", "zonal", None][i // BATCH % 4], directory):
             blocks = plan.get("blocked", [])

@@ -291,15 +291,16 @@ class FdbScenario(Scenario):
 
     def cluster(self, spec):
         claim = {"resources": {"requests": {"storage": "50Gi"}}} | ({"storageClassName": self.storage_class} if self.storage_class else {})
-        configuration = {"redundancy_mode": "single", "storage_engine": "ssd-2", "usable_regions": 1, "logs": 1, "proxies": 1, "resolvers": 1,
+        configuration = {"redundancy_mode": "single", "storage_engine": "ssd-2", "usable_regions": 1, "logs": 1, "proxies": 3, "resolvers": 1,
                          "log_routers": -1, "remote_logs": -1}
+        coordinator = f"{self.name}-storage-1.{self.name}.{self.namespace}.svc.cluster.local"
         groups = [{"processGroupID": f"storage-{i + 1}", "processClass": "storage", "addresses": [f"192.0.2.{i + 1}"],
                    "faultDomain": node["metadata"]["name"]} for i, node in enumerate(self.hosts)]
         return resource("FoundationDBCluster", self.name, self.namespace, "apps.foundationdb.org/v1beta2", spec={
             "version": "7.3.69", "processCounts": {"storage": spec["count"], "log": -1, "stateless": -1}, "databaseConfiguration": configuration,
-            "routing": {"useDNSInClusterFile": False}, "automationOptions": {"podUpdateStrategy": "Delete", "deletionMode": "ProcessGroup"},
+            "automationOptions": {"podUpdateStrategy": "Delete", "deletionMode": "ProcessGroup"},
             "processes": {"general": {"podTemplate": {"spec": spec["pod"]}, "volumeClaimTemplate": {"spec": claim}}}}, status={
-            "configured": True, "connectionString": "test:abcdefgh@192.0.2.1:4501", "databaseConfiguration": configuration,
+            "configured": True, "connectionString": f"test:abcdefgh@{coordinator}:4501", "databaseConfiguration": configuration,
             "health": {"available": True, "healthy": True, "fullReplication": True}, "hasListenIPsForAllPods": True, "imageTypes": ["unified"],
             "requiredAddresses": {"nonTLS": True}, "runningVersion": "7.3.69", "processGroups": groups})
 
