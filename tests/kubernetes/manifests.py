@@ -3,7 +3,10 @@
 
 Each plan is made twice: by the plugin, and by the planner from the manifest and an export of the live objects.
 """
+import collections
+import concurrent.futures
 import json
+import re
 import tomllib
 
 import yaml
@@ -109,27 +112,37 @@ class Case:
                 yield f"more {component} pods, {route}: {plan['headline']} {sorted(set(actions(plan)))}"
 
 
+def run_case(case):
+    """Returns the problems, or None if the manifest cannot be tested."""
+    server, name = case.server, case.path.name
+    applied = server.run("kubectl", "apply", "-n", case.namespace, "-f", case.write("planned.yaml"))
+    problems = None
+    try:
+        if applied.returncode != 0:
+            print(f"  {name}: the CRD rejects it: {applied.stderr.strip()[-160:]}")
+            assert case.path.parent != EXAMPLES, "our own example was rejected"
+        elif case.planner == "hfdb" and reconcile_fdb(server, case.live[0], case.directory) is None:
+            print(f"  {name}: skipped, because it cannot be created without the other clusters of its database")
+        else:
+            problems = [f"{name}: {problem}" for problem in case.problems()]
+    except AssertionError as error:
+        problems = [f"{name}: {error}"]
+    for item in case.live:
+        server.delete(item | {"metadata": {"namespace": case.namespace}})
+    (case.directory / "problems.json").write_text(json.dumps(problems))
+    return problems
+
+
 def check(server, directory, options):
-    problems, accepted = [], 0
-    paths = [path for path in manifest_paths(options.public) if options.only in str(path)]
-    for number, path in enumerate(paths):
+    by_namespace = collections.defaultdict(list)
+    for number, path in enumerate(path for path in manifest_paths(options.public) if re.search(options.only, str(path))):
         (directory / f"m{number}").mkdir()
         case = Case(server, path, directory / f"m{number}")
-        if case.namespace not in {item["metadata"]["name"] for item in server.list("Namespace")}:
-            server.namespace(case.namespace)
-        applied = server.run("kubectl", "apply", "-n", case.namespace, "-f", case.write("planned.yaml"))
-        try:
-            if applied.returncode != 0:
-                print(f"  {path.name}: the CRD rejects it: {applied.stderr.strip()[-160:]}")
-                assert path.parent != EXAMPLES, "our own example was rejected"
-            elif case.planner == "hfdb" and reconcile_fdb(server, case.live[0], case.directory) is None:
-                print(f"  {path.name}: skipped, because it cannot be created without the other clusters of its database")
-            else:
-                accepted += 1
-                problems += [f"{path.name}: {problem}" for problem in case.problems()]
-        except AssertionError as error:
-            problems.append(f"{path.name}: {error}")
-        for item in case.live:
-            server.delete(item | {"metadata": {"namespace": case.namespace}})
-    print(f"  {accepted} of {len(paths)} manifests were applied and planned")
-    return problems
+        by_namespace[case.namespace].append(case)
+    for namespace in by_namespace.keys() - {"default"}:
+        server.namespace(namespace)
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        results = [result for batch in pool.map(lambda cases: list(map(run_case, cases)), by_namespace.values()) for result in batch]
+    planned = [result for result in results if result is not None]
+    print(f"  {len(planned)} of {len(results)} manifests were applied and planned")
+    return [problem for result in planned for problem in result]

@@ -158,7 +158,7 @@ def check(server, directory, options):
     databases.start(server)
     problems = []
     for name, test in globals().items():
-        if name.startswith("test_") and options.only in name:
+        if name.startswith("test_") and re.search(options.only, name):
             (directory / name).mkdir()
             try:
                 test(server, directory / name)

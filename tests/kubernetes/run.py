@@ -48,7 +48,7 @@ def main():
     parser.add_argument("--long", action="store_true", help="all public manifests, and 300 placement scenarios on fresh seeds")
     parser.add_argument("--seed", type=int, help="the first seed of the placement scenarios")
     parser.add_argument("--scenarios", type=int, help="the number of placement scenarios")
-    parser.add_argument("--only", default="", help="only the manifests and plugin tests with this text in their names")
+    parser.add_argument("--only", default="", help="only the manifests and plugin tests whose names match this regular expression")
     parser.add_argument("--keep", action="store_true", help="keep the inputs and logs")
     parser.add_argument("stages", nargs="*", metavar="STAGE", help=", ".join(STAGES))
     options = parser.parse_args()

@@ -7,6 +7,7 @@ import os
 import pathlib
 import ssl
 import subprocess
+import threading
 import time
 import urllib.parse
 
@@ -57,8 +58,13 @@ class Server:
                                 PATH=os.pathsep.join([str(binaries), str(self.kubectl_path.parent), os.environ["PATH"]]))
         self.binaries = binaries
         self.last_request = 0.0
+        self.lock = threading.Lock()
 
     def request(self, method, path, body=None):
+        with self.lock:
+            return self.send(method, path, body)
+
+    def send(self, method, path, body):
         if time.monotonic() - self.last_request > 30:  # The server closes idle connections.
             context = ssl.create_default_context(cafile=self.directory / "server.crt")
             self.connection = http.client.HTTPSConnection(self.address.hostname, self.address.port, context=context, timeout=120)
