@@ -14,7 +14,7 @@ from databases import EXAMPLES, reconcile_fdb
 from server import SHARED, actions, as_list, documents
 
 COMPONENTS = ["pd", "tikv", "tidb", "tiflash", "ticdc", "pump", "tiproxy"]
-GROWTH = {"scale-out", "add-process-group", "create-pvc", "create-pod", "create-service", "wait"}
+GROWTH = {"scale-out", "add-process-group", "create-pvc", "create-pod", "create-service", "update-configmap", "wait"}
 
 
 def is_planned(item):
@@ -83,6 +83,11 @@ class Case:
         self.planner = "hfdb" if self.items[0]["kind"] == "FoundationDBCluster" else "htidb"
         self.live = [item | {"metadata": item["metadata"] | {"namespace": self.namespace}} for item in self.items]
 
+    def is_blocked(self, plan):
+        """One data center of a multi-region database cannot choose its coordinators here, because the others do not exist."""
+        is_one_region = "seedConnectionString" in self.items[0]["spec"] and "dataCenter" in self.items[0]["spec"]
+        return any(block["code"] != "coordinators" or not is_one_region for block in plan.get("blocked", []))
+
     def write(self, name):
         (self.directory / name).write_text(yaml.safe_dump_all(self.items))
         return self.directory / name
@@ -95,7 +100,7 @@ class Case:
 
     def unchanged(self, when):
         for route, plan in self.plans(self.path, self.files):
-            if plan["steps"] or plan.get("blocked"):
+            if plan["steps"] or self.is_blocked(plan):
                 yield f"{when}, {route}: {plan['headline']}"
 
     def problems(self):
@@ -107,8 +112,8 @@ class Case:
         component = add_one_pod(self.items, self.server.get(self.live[0]))
         edited = self.write("edited.yaml")
         for route, plan in self.plans(edited, [edited]):
-            groups = {step["subject"].get("group", "").split("/")[0] for step in plan["steps"] if step["action"] != "wait"}
-            if not set(actions(plan)) <= GROWTH or groups != {component} or plan.get("blocked"):
+            groups = {step["subject"].get("group", "").split("/")[0] for step in plan["steps"] if step["action"] not in ("wait", "update-configmap")}
+            if not set(actions(plan)) <= GROWTH or groups != {component} or self.is_blocked(plan):
                 yield f"more {component} pods, {route}: {plan['headline']} {sorted(set(actions(plan)))}"
 
 
