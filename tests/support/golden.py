@@ -5,6 +5,7 @@
 tests/golden/TOOL/CASE/ holds `cmd` (shell line; the tools are on PATH, the current folder is a scratch copy of the case) and inputs
 (one that several cases of a tool read stands in tests/golden/TOOL/inputs, and each case links to it);
 `stdout` (absent: must be empty), `stderr` (absent: must be empty), `exit` (absent: 0), `want/NAME` (a file that must exist afterwards with these bytes).
+`statuses` lists the nonzero exit statuses of all tool calls, which a pipe or a later line would hide (absent: none, other than `exit`).
 A line `# needs: shared` in cmd skips the case where other projects' sample data is absent ($BALLAST_SHARED points there).
 Usage: golden.py --bin DIR [--update] [TOOL[/CASE] ...]
 """
@@ -20,7 +21,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOLDEN = ROOT / "tests" / "golden"
-RESULTS = {"cmd", "stdout", "stderr", "exit", "want"}
+RESULTS = {"cmd", "stdout", "stderr", "exit", "statuses", "want"}
+TOOLS = "hail hbal hcheck hfdb hinfo hplan hroller hscan hspace hsqueeze htidb statefulset-plan".split()
 TIMEOUT = 600  # builds with sanitizers, on busy machines
 
 
@@ -41,13 +43,29 @@ def environment(bin_folder):
     return env
 
 
+def status_recorder(log):
+    """Shell functions that run each tool and log its exit status if that is not 0."""
+    functions = (f'{tool}() {{ command {tool} "$@" || {{ local status=$?; echo "{tool} $status" >> {log}; return $status; }}; }}\n' for tool in TOOLS)
+    return "unset BASH_ENV\n" + "".join(functions)
+
+
+def hidden_statuses(log, status):
+    lines = sorted(log.read_text().splitlines())  # The commands of a pipeline end in any order.
+    is_only_exit = len(lines) == 1 and lines[0].endswith(f" {status}")
+    return b"" if is_only_exit else "".join(f"{line}\n" for line in lines).encode()
+
+
 def execute(case, bin_folder):
     with tempfile.TemporaryDirectory() as scratch:
         work = pathlib.Path(scratch) / "case"
         shutil.copytree(case, work, ignore=lambda folder, names: RESULTS & set(names) if folder == str(case) else [])
-        done = subprocess.run(["bash", str(case / "cmd")], cwd=work, env=environment(bin_folder), stdin=subprocess.DEVNULL,
+        log, recorder = pathlib.Path(scratch) / "statuses", pathlib.Path(scratch) / "recorder.sh"
+        log.touch()
+        recorder.write_text(status_recorder(log))
+        done = subprocess.run(["bash", str(case / "cmd")], cwd=work, env=dict(environment(bin_folder), BASH_ENV=str(recorder)), stdin=subprocess.DEVNULL,
                               capture_output=True, timeout=TIMEOUT, check=False)
         got = {"stdout": done.stdout, "stderr": done.stderr, "exit": f"{done.returncode}\n".encode()}
+        got["statuses"] = hidden_statuses(log, done.returncode)
         want = case / "want"
         for name in sorted(p.name for p in want.iterdir()) if want.is_dir() else []:
             produced = work / name
