@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A planner for plain StatefulSets on the layer for operators: see docs/adding-an-operator.md.
+// A planner for plain StatefulSets on the layer for operators: see
+// docs/internals/adding-an-operator.md.
 #include <fmt/format.h>
 
 #include <algorithm>

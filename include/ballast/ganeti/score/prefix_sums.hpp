@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A sum from left to right, and to the last bit what it would be with a few other terms, mostly
-// without adding the rest again. docs/screens.md, 6, has the proof.
+// without adding the rest again. docs/internals/screens.md, 6, has the proof.
 #pragma once
 
 #include <cstdint>

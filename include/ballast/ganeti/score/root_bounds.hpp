@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Bounds for standard deviations that are known by a variance: docs/screens.md proves them.
+// Bounds for standard deviations that are known by a variance: docs/internals/screens.md proves
+// them.
 #pragma once
 
 #include "ballast/ganeti/score/running.hpp"

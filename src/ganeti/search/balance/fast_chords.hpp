@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Between the bound of a row and that of a single candidate: the chords that lose most give way to
-// their roots, the others stay. docs/screens.md, 2b.
+// their roots, the others stay. docs/internals/screens.md, 2b.
 #pragma once
 
 #include <array>

@@ -84,7 +84,7 @@ void ChannelView::follow() {
   previous_ = now;
 }
 
-// docs/screens.md, section 7, derives these.
+// docs/internals/screens.md, section 7, derives these.
 void ChannelView::set_decay(const Reach& reach, double sum_change) {
   const double factor = kSafety * deviation_.factor;
   const double before = previous_.spread;

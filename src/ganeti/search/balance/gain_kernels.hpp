@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The vector loops of the gain cache. They work in single precision and return lower bounds that
-// allow for their own rounding (docs/screens.md, section 7). No rule of the model is known here.
+// allow for their own rounding (docs/internals/screens.md, section 7). No rule of the model is
+// known here.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The cluster without the rules that make planning hard: what moves may lie on any online node, in
-// pieces, and a node counts by how much it holds. docs/bound.md has the mathematics.
+// pieces, and a node counts by how much it holds. docs/internals/bound.md has the mathematics.
 #pragma once
 
 #include <array>

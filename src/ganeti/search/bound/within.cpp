@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The bound of plans with so many steps and so much data: docs/bound.md, section 6.
+// The bound of plans with so many steps and so much data: docs/internals/bound.md, section 6.
 #include <algorithm>
 #include <cmath>
 #include <span>

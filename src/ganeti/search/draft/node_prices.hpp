@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What it costs the deviations of the score that an instance lies on a node. A node that stays too
 // full grows dearer and dearer, until some instance leaves it, however long the chain of others
-// that must make way: the method of multipliers (an augmented Lagrangian), docs/search.md.
+// that must make way: the method of multipliers (an augmented Lagrangian),
+// docs/internals/search.md.
 #pragma once
 
 #include <vector>

@@ -43,8 +43,8 @@ void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
                   const BalanceOptions& options, const StepSeen& seen,
                   const Cancelled& is_cancelled, BalanceResult& result);
 
-/// How the fast search rules out candidates (docs/screens.md). It never changes the plan. A group
-/// of fewer than 16 online nodes always uses chords.
+/// How the fast search rules out candidates (docs/internals/screens.md). It never changes the plan.
+/// A group of fewer than 16 online nodes always uses chords.
 enum class Screen : std::uint8_t { Automatic, Chords, GainCache };
 
 /// balance(), but it can be cancelled between steps. The steps made so far are a valid plan.

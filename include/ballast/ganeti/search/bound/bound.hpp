@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// How far down the score can go at all. docs/bound.md has the mathematics.
+// How far down the score can go at all. docs/internals/bound.md has the mathematics.
 #pragma once
 
 #include <array>

@@ -2,7 +2,7 @@
 // A draft of the end state by prices: sweep after sweep each instance takes the cheapest of a few
 // spots, with some chance in it. Prices carry across the whole cluster what a walk only finds by
 // luck, so the work for an instance does not grow with the nodes. The last unevenness, and the
-// exact limits, are left to a walk. docs/search.md has the reasons.
+// exact limits, are left to a walk. docs/internals/search.md has the reasons.
 #pragma once
 
 #include <cmath>

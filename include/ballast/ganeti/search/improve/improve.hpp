@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Better plans than the step-by-step search: the end state is searched (docs/search.md), then
-// reached by feasible steps, best value first. The plan is never worse than the step-by-step one in
-// score, steps and copied data together. What breaches of priced rules cost counts as score: the
-// search itself takes such rules for hard ones. Limits that the user sets count in place of that
-// plan's figures: then the plan keeps the limits and is never worse in score. Where the user sets a
-// price, moves that do not pay are left out, and the score may be above that of the step-by-step
-// plan.
+// Better plans than the step-by-step search: the end state is searched (docs/internals/search.md),
+// then reached by feasible steps, best value first. The plan is never worse than the step-by-step
+// one in score, steps and copied data together. What breaches of priced rules cost counts as score:
+// the search itself takes such rules for hard ones. Limits that the user sets count in place of
+// that plan's figures: then the plan keeps the limits and is never worse in score. Where the user
+// sets a price, moves that do not pay are left out, and the score may be above that of the
+// step-by-step plan.
 #pragma once
 
 #include <cstdint>
