@@ -76,7 +76,9 @@ const Running& CapacityFinder::running() {
 bool CapacityFinder::is_usable() {
   if (candidates_.empty()) return true;
   const Instance& instance = wanted_->of(cluster_[candidates_.front().primary].group);
-  return running().is_finite() && !takes_shared_storage(cluster_, instance);
+  const bool is_shared =
+      cluster_.has_storage && mirroring_of(instance.disk_template) == Mirroring::External;
+  return running().is_finite() && !is_shared;
 }
 
 Attempt CapacityFinder::attempt(bool with_failures) {

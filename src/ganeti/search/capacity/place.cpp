@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "place.hpp"
 
-#include <algorithm>
 #include <map>
 
 #include "ballast/ganeti/moves/new_instance.hpp"
@@ -54,6 +53,10 @@ std::vector<const NodeState*> pointers_to(const State& state) {
   std::vector<const NodeState*> pointers;
   for (const NodeState& node : state.nodes) pointers.push_back(&node);
   return pointers;
+}
+
+bool takes_shared_storage(const Cluster& cluster, const Instance& instance) {
+  return cluster.has_storage && mirroring_of(instance.disk_template) == Mirroring::External;
 }
 
 /// What all nodes are after a new instance took its size from a shared pool, whichever of them it
@@ -178,11 +181,6 @@ Attempt place_pair(const Cluster& cluster, const State& state, const Wanted& wan
 }
 
 }  // namespace
-
-bool takes_shared_storage(const Cluster& cluster, const Instance& instance) {
-  return cluster.has_storage && mirroring_of(instance.disk_template) == Mirroring::External &&
-         std::ranges::any_of(instance.disks, [](const Disk& disk) { return !disk.unit.is_none(); });
-}
 
 Wanted::Wanted(const Cluster& cluster, const CapacityOptions& options, const InstanceSize& size)
     : by_group_(cluster.groups.size(), instance_of(options, size)) {

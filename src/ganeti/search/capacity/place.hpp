@@ -52,7 +52,4 @@ MaybeRefusal put_secondary(const Cluster& cluster, NodeId node, const NodeState&
 Attempt place_one_by_one(const Cluster& cluster, const State& state, const Wanted& wanted,
                          std::span<const CapacityCandidate> candidates, const Acceptance& accept);
 
-/// Whether a new instance takes space from a shared pool, which changes every node.
-bool takes_shared_storage(const Cluster& cluster, const Instance& instance);
-
 }  // namespace ballast::ganeti::alloc

@@ -6,8 +6,6 @@
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "drill.hpp"
-#include "place.hpp"
-#include "unit_room.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
@@ -41,7 +39,7 @@ CapacityRoom::CapacityRoom(const Cluster& cluster, const State& state,
       class_of_(cluster.nodes.size()) {
   for (const NodeId node : node_ids(cluster)) {
     is_usable_ = is_usable_ && is_understood(node);
-    free_.push_back(free_of(node));
+    free_.push_back({unallocated_mem(cluster[node], state[node]), state[node].free_disk});
   }
   if (!is_usable_) return;
   for (const NodeId node : tested) is_tested_[node.index()] = true;
@@ -66,8 +64,6 @@ std::string CapacityRoom::signature(NodeId node, const Leaving& leaving) const {
   std::string text = node_signature(cluster_, node, state_[node]);
   append(text, leaving.shared);
   append(text, leaving.never);
-  append(text, leaving.is_countable);
-  append(text, leaving.units);
   if (!leaving.loads.empty()) append(text, node);
   for (const Need& need : leaving.needs) append(text, need);
   for (const std::int64_t memory : leaving.order) append(text, memory);
@@ -85,7 +81,8 @@ void CapacityRoom::enter(NodeId node) {
   Leaving leaving = leaving_of(node);
   has_loads_ = has_loads_ || !leaving.loads.empty();
   const auto [place, is_new] = by_signature_.try_emplace(signature(node, leaving), classes_.size());
-  if (is_new) classes_.push_back({cluster_[node].group, std::move(leaving), {}, 0});
+  if (is_new)
+    classes_.push_back({cluster_[node].group, free_[node.index()], std::move(leaving), {}, 0});
   class_of_[node.index()] = place->second;
   Class& entered = classes_[place->second];
   entered.members.push_back(node);
@@ -94,7 +91,7 @@ void CapacityRoom::enter(NodeId node) {
 
 bool CapacityRoom::update(NodeId node) {
   if (has_loads_ || !is_usable_ || !is_understood(node)) return false;
-  free_[node.index()] = free_of(node);
+  free_[node.index()] = {unallocated_mem(cluster_[node], state_[node]), state_[node].free_disk};
   Class& left = classes_[class_of_[node.index()]];
   left.members.erase(std::find(left.members.begin(), left.members.end(), node));
   if (is_tested_[node.index()]) --left.tested;
@@ -104,22 +101,12 @@ bool CapacityRoom::update(NodeId node) {
   return !has_loads_;
 }
 
-CapacityRoom::Free CapacityRoom::free_of(NodeId node) const {
-  return {unallocated_mem(cluster_[node], state_[node]), state_[node].free_disk, node, 0};
-}
-
-CapacityRoom::Need CapacityRoom::need_of(const Instance& instance) const {
-  if (cluster_.has_storage) return {used_memory(instance), local_unit_mib(cluster_, instance)};
+CapacityRoom::Need CapacityRoom::need_of(const Instance& instance) {
   return {used_memory(instance), uses_local_disk(instance.disk_template) ? instance.disk_mib : 0};
 }
 
 /// Those that are made anew go by their memory, largest first; of equal ones the newest.
-void CapacityRoom::insert_newest(Leaving& leaving, const Instance& instance) const {
-  if (cluster_.has_storage) {
-    const auto units = units_used_by(instance);
-    leaving.is_countable = leaving.is_countable && units.has_value();
-    leaving.units |= units.value_or(0);
-  }
+void CapacityRoom::insert_newest(Leaving& leaving, const Instance& instance) {
   std::size_t place = 0;
   if (is_shared_for_evacuation(instance.disk_template)) {
     ++leaving.shared;
@@ -150,10 +137,6 @@ CapacityRoom::Leaving CapacityRoom::leaving_of(NodeId node) const {
                              [&](const Load& one) { return one.secondary == secondary; });
     if (load == leaving.loads.end()) load = leaving.loads.insert(load, {secondary, 0});
     load->memory_mib += used_memory(instance);
-    if (cluster_.has_storage && leaving.is_countable) {
-      leaving.is_countable = can_change_role(cluster_[node], state_[node], instance) &&
-                             can_change_role(cluster_[secondary], state_[secondary], instance);
-    }
     const bool keeps_disk = free_[secondary.index()].disk_mib > 0 &&
                             (cluster_[node].is_offline || free_[node.index()].disk_mib > 0);
     leaving.never = leaving.never || !keeps_disk;
@@ -165,15 +148,9 @@ CapacityRoom::Leaving CapacityRoom::leaving_of(NodeId node) const {
   return leaving;
 }
 
-std::int64_t CapacityRoom::count(const Free& free, const Question& question) const {
+std::int64_t CapacityRoom::count(const Free& free, const Question& question) {
   const std::int64_t by_memory =
       pieces(free.memory_mib, question.need.memory_mib, question.largest.memory_mib);
-  if (question.units != 0) {
-    const auto least = least_free_mib(cluster_, state_, free.node, question.units);
-    if (!least) return 0;
-    return std::min(by_memory, pieces(*least - free.taken_mib, question.need.disk_mib,
-                                      question.largest.disk_mib));
-  }
   if (question.need.disk_mib == 0) return by_memory;
   return std::min(by_memory,
                   pieces(free.disk_mib, question.need.disk_mib, question.largest.disk_mib));
@@ -184,8 +161,7 @@ std::int64_t CapacityRoom::total(const Question& question) {
   if (!is_new) return place->second;
   for (const Class& one : classes_) {
     if (one.group == question.group && !one.members.empty())
-      place->second += static_cast<std::int64_t>(one.members.size()) *
-                       count(free_[one.members.front().index()], question);
+      place->second += static_cast<std::int64_t>(one.members.size()) * count(one.free, question);
   }
   return place->second;
 }
@@ -193,7 +169,7 @@ std::int64_t CapacityRoom::total(const Question& question) {
 /// The sum over all nodes but the failed one, after its mirrored instances have moved.
 std::int64_t CapacityRoom::room(const Class& failing, const Leaving& leaving,
                                 const Question& question, const Newcomer* newcomer) {
-  std::int64_t sum = total(question) - count(free_[failing.members.front().index()], question);
+  std::int64_t sum = total(question) - count(failing.free, question);
   const bool is_near = newcomer != nullptr && cluster_[newcomer->node].group == failing.group;
   if (is_near)
     sum += count(newcomer->free, question) - count(free_[newcomer->node.index()], question);
@@ -218,7 +194,8 @@ Verdict CapacityRoom::judge_class(const Class& failing, const Leaving& leaving,
       return Verdict::Fails;
   }
   if (leaving.needs.empty()) return Verdict::Holds;
-  if (!leaving.is_countable) return Verdict::Unknown;
+  // Each unit has room of its own: that is played through.
+  if (cluster_.has_storage) return Verdict::Unknown;
   Need least = leaving.needs.front();
   Need largest;
   for (const Need& need : leaving.needs) {
@@ -226,8 +203,6 @@ Verdict CapacityRoom::judge_class(const Class& failing, const Leaving& leaving,
     largest = {std::max(largest.memory_mib, need.memory_mib),
                std::max(largest.disk_mib, need.disk_mib)};
   }
-  // Different instances may use different units, so only memory limits how many a node can take.
-  if (cluster_.has_storage) least.disk_mib = 0;
   const auto all = static_cast<std::int64_t>(leaving.needs.size());
   // With the least needs and pieces no larger than they are, each node takes at most that many.
   if (room(failing, leaving, {failing.group, least, least}, newcomer) < all) return Verdict::Fails;
@@ -235,7 +210,7 @@ Verdict CapacityRoom::judge_class(const Class& failing, const Leaving& leaving,
     const Need& need = leaving.needs[i];
     if (i + 1 < leaving.needs.size() && need == leaving.needs[i + 1]) continue;
     const auto before = static_cast<std::int64_t>(i);
-    if (room(failing, leaving, {failing.group, need, largest, leaving.units}, newcomer) <= before)
+    if (room(failing, leaving, {failing.group, need, largest}, newcomer) <= before)
       return Verdict::Unknown;
   }
   return Verdict::Holds;
@@ -305,7 +280,8 @@ Verdict CapacityRoom::judge(NodeId node, const Instance& instance) {
   if (!is_usable_ || instance.memory_mib < 0 || instance.disk_mib < 0 ||
       has_secondary(instance.disk_template))
     return Verdict::Unknown;
-  if (takes_shared_storage(cluster_, instance)) return Verdict::Unknown;
+  if (cluster_.has_storage && mirroring_of(instance.disk_template) == Mirroring::External)
+    return Verdict::Unknown;  // it changes every node
   const Need need = need_of(instance);
   const std::tuple key(class_of_[node.index()], need, instance.memory_mib,
                        is_shared_for_evacuation(instance.disk_template));
@@ -315,8 +291,7 @@ Verdict CapacityRoom::judge(NodeId node, const Instance& instance) {
   Newcomer newcomer{node, free_[node.index()], classes_[class_of_[node.index()]].leaving,
                     &instance};
   newcomer.free.memory_mib -= need.memory_mib;
-  if (uses_local_disk(instance.disk_template)) newcomer.free.disk_mib -= instance.disk_mib;
-  newcomer.free.taken_mib = need.disk_mib;
+  newcomer.free.disk_mib -= need.disk_mib;
   insert_newest(newcomer.leaving, instance);
   newcomer.leaving.never =
       newcomer.leaving.never || (!newcomer.leaving.loads.empty() && newcomer.free.disk_mib <= 0);

@@ -32,7 +32,6 @@ class CapacityRoom {
   [[nodiscard]] Verdict judge(NodeId node, const Instance& instance);
 
  private:
-  using UnitSet = std::uint64_t;  ///< a bit for each StorageKeyId
   /// What one instance asks of the node that takes it; `disk_mib` is 0 where it takes none.
   struct Need {
     std::int64_t memory_mib = 0;
@@ -44,14 +43,11 @@ class CapacityRoom {
     GroupId group;
     Need need;
     Need largest;
-    UnitSet units = 0;  ///< each must be there, and have room for the disks of all instances
     friend auto operator<=>(const Question&, const Question&) = default;
   };
   struct Free {
     std::int64_t memory_mib = 0;
     std::int64_t disk_mib = 0;
-    NodeId node;                 ///< whose storage units count
-    std::int64_t taken_mib = 0;  ///< from them, by a new instance
   };
   struct Load {
     NodeId secondary;
@@ -64,12 +60,11 @@ class CapacityRoom {
     std::size_t shared = 0;           ///< how many of them only move
     std::vector<Load> loads;          ///< of mirrored instances, by secondary
     bool never = false;               ///< cannot be emptied, whatever room there is
-    UnitSet units = 0;                ///< that `needs` draw on
-    bool is_countable = true;         ///< false if counts cannot tell what the units allow
   };
   /// Nodes that are alike; one whose mirrored instances have their own partners is alone.
   struct Class {
     GroupId group;
+    Free free;
     Leaving leaving;
     std::vector<NodeId> members;
     std::int64_t tested = 0;
@@ -86,10 +81,9 @@ class CapacityRoom {
   [[nodiscard]] Leaving leaving_of(NodeId node) const;
   [[nodiscard]] std::string signature(NodeId node, const Leaving& leaving) const;
   void enter(NodeId node);
-  [[nodiscard]] Free free_of(NodeId node) const;
-  [[nodiscard]] Need need_of(const Instance& instance) const;
-  void insert_newest(Leaving& leaving, const Instance& instance) const;
-  [[nodiscard]] std::int64_t count(const Free& free, const Question& question) const;
+  static Need need_of(const Instance& instance);
+  static void insert_newest(Leaving& leaving, const Instance& instance);
+  static std::int64_t count(const Free& free, const Question& question);
   std::int64_t total(const Question& question);
   Verdict judge_all(const Newcomer* newcomer);
   /// `failing` is a class; the newcomer itself fails where that is none.
