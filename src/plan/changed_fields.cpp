@@ -27,7 +27,7 @@ std::optional<std::string> fdb_field(const std::string& path) {
 std::string short_path(const std::string& path) {
   constexpr std::size_t kTelling = 12;
   constexpr std::size_t kWhole = 28;
-  const std::string bare = path.starts_with("spec.") ? path.substr(5) : path;
+  std::string bare = path.starts_with("spec.") ? path.substr(5) : path;
   if (bare.size() <= kWhole) return bare;
   const std::size_t dot = bare.rfind('.', bare.size() - kTelling);
   return dot == std::string::npos ? bare : bare.substr(dot + 1);

@@ -39,15 +39,18 @@ const cli::Usage& usage() {
   static const cli::Usage kUsage{
       "hplan",
       "hplan show|check|resume|undo|after|diff [OPTION...] PLAN.json [OTHER]",
-      "Shows a plan in several forms, holds it against a snapshot, prints what is left of "
-      "it, the way back or the state after it; tells two plans or snapshots apart.",
-      {},
-      {{"show", "the plan, in any form"},
-       {"check", "does the plan still fit the snapshot"},
-       {"resume", "what is left of the plan"},
-       {"undo", "the way back from the plan's end"},
-       {"after", "the snapshot as it is after the plan"},
-       {"diff", "what tells two plans or two snapshots apart"}}};
+      "Prints a saved plan, checks it against the current state, resumes it or undoes it.",
+      {"Examples:", "  # Check a saved plan against the local Ganeti cluster.",
+       "  hplan check -L plan.json", "  # Write the remaining steps as a script.",
+       "  hplan resume -L --shell --output rest.sh plan.json",
+       "  # Print a plan as a pull-request comment.",
+       "  hplan show --markdown --summary plan.json"},
+      {{"show", "print the plan in any format"},
+       {"check", "check whether the plan is still valid"},
+       {"resume", "print the remaining steps"},
+       {"undo", "print a plan that reverts the finished steps"},
+       {"after", "print the snapshot as it will be after the plan"},
+       {"diff", "compare two plans or two snapshots"}}};
   return kUsage;
 }
 

@@ -198,21 +198,27 @@ void settle(Settings& s) {
 }
 
 cli::Usage usage() {
-  return {"hfdb",
-          "hfdb plan|groups|analyze|spread|drain|fix-addresses --current FILE [OPTION...]",
-          "Plans what the FoundationDB operator for Kubernetes does. Reads files, changes nothing.",
-          {std::string(operators::kExitStatuses)},
-          {{"plan", "every step, with its reason and what it waits for"},
-           {"groups", "the process groups, their pods and conditions"},
-           {"analyze", "the state of the cluster on one screen"},
-           {"spread", "how the process groups spread over fault domains"},
-           {"drain", "the steps after which nodes, zones or classes are empty"},
-           {"fix-addresses", "the connection string once all addresses have changed"}}};
+  return {
+      "hfdb",
+      "hfdb plan|groups|analyze|spread|drain|fix-addresses --current FILE [OPTION...]",
+      "Plans what the FoundationDB operator for Kubernetes does. Reads files, changes nothing.",
+      {std::string(operators::kExitStatuses), "", "Examples:", "  # Plan an upgrade.",
+       "  hfdb plan --current cluster.yaml --status status.json --set version=7.4.1",
+       "  # Plan the change to an edited manifest, and print every step.",
+       "  hfdb plan --current cluster.yaml --desired new.yaml -v",
+       "  # Plan the drain of a Kubernetes node.",
+       "  hfdb drain --current cluster.yaml --kube pods.json --status status.json --node node-2"},
+      {{"plan", "every step, with its reason and what it waits for"},
+       {"groups", "the process groups, their pods and conditions"},
+       {"analyze", "the state of the cluster on one screen"},
+       {"spread", "how the process groups spread over fault domains"},
+       {"drain", "the steps after which nodes, zones or classes are empty"},
+       {"fix-addresses", "the connection string once all addresses have changed"}}};
 }
 
 std::vector<Option> option_table(Settings& settings) {
   return cli::option_groups(
-      {{"What there is, and what is wished", input_table(settings)},
+      {{"Current and desired state", input_table(settings)},
        {"Rules", rule_table(settings)},
        {"Of one subcommand", subcommand_table(settings)},
        {"Output", operators::output_options(settings, {"plan", "spread", "drain"})}});

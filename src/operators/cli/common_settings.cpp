@@ -95,7 +95,7 @@ std::vector<Option> common_options(CommonSettings& s, const InputHelp& help,
   cli::append(inputs, selection_options(s));
   std::vector<Option> rules = rule_options(s);
   cli::append(rules, time_options(s));
-  return cli::option_groups({{"What there is, and what is wished", std::move(inputs)},
+  return cli::option_groups({{"Current and desired state", std::move(inputs)},
                              {"Rules", std::move(rules)},
                              {"Output", output_options(s, planning)}});
 }

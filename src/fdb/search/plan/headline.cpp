@@ -148,7 +148,7 @@ std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
   const std::string changes = changes_text(snapshot, desired, plan);
   if (snapshot.groups.empty()) {
     const PerClass<int> pods = wanted_pods(desired);
-    return fmt::format("Create {} with {}, version {}.", cluster,
+    return fmt::format("Create {} with {}; it ends at version {}.", cluster,
                        counted(std::accumulate(pods.begin(), pods.end(), std::int64_t{0}), "pod"),
                        to_string(desired.version));
   }
