@@ -3,6 +3,7 @@
 """Every example in README.md and docs/*.md is run: in a fenced block marked `console`, a line `$ COMMAND` is executed in the project's
 folder (the tools on PATH; `scripts/run TOOL` is taken as TOOL) and the lines after it must be its output (standard error included where the
 command says 2>&1). A line `...` stands for any number of lines. A block marked `console no-run` shows a live system and is not run.
+Relative links must lead to a file.
 Usage: check_docs.py --bin DIR
 """
 import argparse
@@ -45,6 +46,12 @@ def matches(expected, got):
     return any(matches(rest, got[i:]) for i in range(first, len(got) + 1))
 
 
+def broken_links(path):
+    for target in re.findall(r"\]\(([^):#]+)[^):]*\)", path.read_text()):
+        if not (path.parent / target).exists():
+            yield f"--- {path.relative_to(ROOT)}: the link to {target} is broken"
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--bin", type=lambda p: str(pathlib.Path(p).resolve()), required=True)
@@ -61,6 +68,9 @@ def main():
             if not matches([line.rstrip() for line in expected], got):
                 failed += 1
                 print(f"--- {path.relative_to(ROOT)}:{number}: $ {command}\n" + "\n".join(got[:80]) + f"\n{done.stderr[-2000:]}")
+    links = [problem for path in [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md")] for problem in broken_links(path)]
+    print(*links, sep="\n")
+    count, failed = count + len(links), failed + len(links)
     print(f"{count - failed} passed, {failed} failed")
     return 1 if failed or not count else 0
 
