@@ -11,8 +11,6 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TABLE = re.compile(r"^(\|.*\|)\n(\|[-|]+)\n((?:\|.*\n)*)", re.MULTILINE)
 NAMING = {"nodes", "question", "stores", "sets", "form"}  # columns that name a row, beside the first
-KINDS = {"random": "random", "new": "a tenth of the nodes empty", "half": "half of the nodes empty", "skewed": "skewed node sizes",
-         "mixed": "mixed templates, tags", "drained": "two drained nodes", "storage": "two volume groups per node"}
 
 
 def cells(line):
@@ -60,19 +58,10 @@ def readme_rows(tables):
     def both(one):
         return [seconds(one["reference CPU s"]), seconds(one["CPU s"])]
 
-    for kind, label in KINDS.items():
-        _, plain, better, bound = row("step by step", f"40x400 {kind}").values()
-        yield [label, *(", ".join(plan.split(", ")[:3]) for plan in (plain, better)), bound]
-    for name, label, remark in (("40x400", "whole plan, 40 nodes, 400 instances", "the same {:,} steps and final score"),
-                                ("1000x10000", "1,000 nodes, 10,000 instances", "{:,} steps")):
-        one = row("final score", name)
-        yield [f"`hbal`, {label}", *both(one), remark.format(int(one["steps, final score"].split(",")[0]))]
-    one = row("hcheck", "40x400-drained")
-    yield ["`hcheck`, 40 nodes, 400 instances", seconds(one["reference"]), seconds(one["hcheck"]), ""]
-    one = row("request", "allocate-drbd 640")
-    sized = [f"{time}, {int(one[column]):,} MiB" for time, column in zip(both(one), ("reference MiB", "MiB"))]
-    yield ["`hail`, a mirrored instance on 640 nodes", *sized, "the same answer"]
-    yield ["`hspace`, 40 nodes, mirrored", *both(row("template", "40-drbd")), "as many instances"]
+    yield ["`hbal`, 40 nodes, 400 instances", *both(row("final score", "40x400"))]
+    yield ["`hbal`, 1,000 nodes, 10,000 instances in four sizes", *both(row("final score", "1000x10000"))]
+    yield ["`hbal`, 1,000 nodes, 10,000 varied instances with measured loads", seconds("-"), seconds(row("shape", "measured loads 1000")["CPU s"])]
+    yield ["`hail`, a DRBD instance on 640 nodes", *both(row("request", "allocate-drbd 640"))]
 
 
 def main():

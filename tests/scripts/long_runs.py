@@ -40,7 +40,7 @@ def time_limit_cuts_the_greedy_plan(tools, folder):
     path = cluster(folder, 20)
     whole, cut = plan_of(tools, path)[0], plan_of(tools, path, "--search=0.000000001")[0]
     assert 0 < len(cut["steps"]) < len(whole["steps"])
-    assert all(a["subject"] == b["subject"] and a["to"] == b["to"] for a, b in zip(cut["steps"], whole["steps"]))
+    assert all(a["subject"] == b["subject"] and a["to"] == b["to"] for a, b in zip(cut["steps"], whole["steps"], strict=False))
     assert any("incomplete" in note["text"] for note in cut["notes"])
 
 

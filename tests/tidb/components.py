@@ -144,7 +144,7 @@ class OperatorV1(Case):
         self.plan("version=v8.5.2", words=["--stages", "stages"])
         stages = sorted((self.htidb.directory / "stages").glob("*.yaml"))
         self.assertEqual(len(stages), len(V1_ORDER))
-        for before, after, component in zip(["current", *stages], stages, V1_ORDER):
+        for before, after, component in zip(["current", *stages], stages, V1_ORDER, strict=False):
             plan = self.htidb.plan("--current", str(before), "--desired", str(after))
             self.assertEqual(order_of(plan, "restart-pod"), [component])
 
