@@ -50,7 +50,8 @@ class ObjectStager {
         if (is_new == (counterpart(state_, object) == nullptr)) put(object, object_name_of(object));
       }
     }
-    for (const Tree& object : std::vector<Tree>(state_.objects)) {
+    const std::vector<Tree> existing = state_.objects;  // The loop removes objects from the state.
+    for (const Tree& object : existing) {
       if (counterpart(desired_, object) != nullptr) continue;
       const std::string name = object_name_of(object);
       put(scaled_to_zero(object, ""), "scale-in-" + name);
