@@ -56,7 +56,7 @@ class Collector {
       below.is_bytes |= is_key_bytes;
       if (path.figure.empty()) {
         // Only our own keys have underscores for blanks; below them stand names of units.
-        below.figure = word == "n_plus_one" ? "N+1" : key_in_words(word);
+        below.figure = key_in_words(word);
       } else {
         below.unit += (path.unit.empty() ? "" : " ") + word;
       }

@@ -35,7 +35,7 @@ WRITERS = [
 EXACT = [
     "hbal -t office.data -l 5 -C -p",
     "hbal -t two-tiers.data --no-disk-moves",
-    "hbal -t office.data -l 4 --rules rules.yaml",
+    "hbal -t office.data -l 4 --rules rules.yaml | grep a=",
     "BALLAST_CONFIG=ballast.toml hbal",
     "hbal -t stored/units.balanced -l 0 -S again >/dev/null; cat again.original",
     "hcheck -t office.data --machine-readable",

@@ -4,4 +4,6 @@
 CORRECTED = {
     "*-d6f2659f: plan fdb-upgrade * fails its check: *7 of 28 steps*":
         "That release ordered the exclusions and pod deletions of an upgrade differently from the operator's recordings.",
+    "*-5d5f29b4: hscan file://saved-answers *: lost: output of *":
+        "On KVM, hscan wrote a node memory that counted the guests twice.",
 }

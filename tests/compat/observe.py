@@ -47,7 +47,7 @@ def json_facts(value, path=""):
     else:
         kind = {bool: "boolean", int: "number", float: "number", str: "string"}.get(type(value), "null")
         yield f"key {path}: {kind}"
-        if path.rpartition(".")[2] in CODE_KEYS:
+        if path.rpartition(".")[2] in CODE_KEYS and path != ".findings[].action":  # A finding's action is advice in prose.
             yield f"code {path} = {value}"
 
 

@@ -144,7 +144,7 @@ std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
   const std::string cluster = plan::cluster_label(plan);
   if (simulation.ending == Ending::Skipped)
     return fmt::format("No changes. The operator skips {} because spec.skip is true.", cluster);
-  if (simulation.steps.empty()) return fmt::format("No changes. {} matches its spec.", cluster);
+  if (simulation.steps.empty()) return fmt::format("nothing to do: {} matches its spec.", cluster);
   const std::string changes = changes_text(snapshot, desired, plan);
   if (snapshot.groups.empty()) {
     const PerClass<int> pods = wanted_pods(desired);

@@ -80,13 +80,7 @@ void warn_of_configuration(WarningList& list) {
     list.add("config-disabled", plan::Severity::Warning,
              "configureDatabase or killProcesses is false: those steps are left out");
   }
-  // The default matters only if the plan relies on it.
-  const bool replaces_failed =
-      !list.steps_with([](const TraceStep& step) {
-             return step.reconciler == Reconciler::ReplaceFailedProcessGroups;
-           })
-           .empty();
-  if (list.desired.automation.replacements.is_default && replaces_failed) {
+  if (list.desired.automation.replacements.is_default) {
     list.add("auto-replace-default", plan::Severity::Note,
              "automationOptions.replacements.enabled is not set. Operator 2.33 then replaces "
              "failed process groups; older releases do not.");

@@ -17,7 +17,12 @@ Finding leftover_finding(const Cluster& cluster, const Node& node, std::string_v
   const std::vector<std::string> names = names_of(cluster, ids);
   const std::string_view state = node.is_drained ? "drained" : "offline";
   Finding finding;
-  finding.code = fmt::format("{}-on-{}-node", role, state);
+  const bool is_primary = role == "primary";
+  if (node.is_drained) {
+    finding.code = is_primary ? "primary-on-drained-node" : "secondary-on-drained-node";
+  } else {
+    finding.code = is_primary ? "primary-on-offline-node" : "secondary-on-offline-node";
+  }
   finding.text = fmt::format("{} is {} and is the {} node of {}: {}", node.name, state, role,
                              counted(ids.size(), "instance"), listed(names));
   finding.subject.set("node", node.name).set("instances", text_list(names));
