@@ -166,9 +166,26 @@ void weigh_pods(const plan::Plan& plan, Evidence& found) {
         fmt::format("at least {} {} up", joined_with_and(stay_up), is_one ? "stays" : "stay"));
   }
   if (!found.assurances.empty()) return;
-  const bool takes_pods = plan.totals.removed.value_or(0) + plan.totals.restarted.value_or(0) > 0;
+  // An eviction that an annotation asks for may delete the pod, and the totals do not count it.
+  const auto is_eviction = [](const plan::Step& step) {
+    return step.reason.code == "EVICTION_ASKED";
+  };
+  const bool takes_pods = plan.totals.removed.value_or(0) + plan.totals.restarted.value_or(0) > 0 ||
+                          std::ranges::any_of(plan.steps, is_eviction);
   found.assurances.emplace_back(takes_pods ? "no danger was found"
                                            : "no running pod is restarted or removed");
+}
+
+void weigh_risks(const plan::Plan& plan, Evidence& found) {
+  for (const plan::Step& step : plan.steps) {
+    for (const plan::CodedText& risk : step.risks) {
+      if (risk.code == "CLAIMS_DELETED")
+        add_clause(found.cautions, "PVCs are deleted with their data");
+      // Only plans stored by release 0.1.0 have such a step.
+      if (risk.code == "REMOVED")
+        add_clause(found.unsafe, "a tier move removes an instance before it imports it");
+    }
+  }
 }
 
 Evidence evidence_of(const plan::Plan& plan) {
@@ -180,6 +197,7 @@ Evidence evidence_of(const plan::Plan& plan) {
       weigh_pods(plan, found);
   }
   weigh_warnings(plan, found);
+  weigh_risks(plan, found);
   return found;
 }
 

@@ -63,7 +63,8 @@ test::RandomCluster random_cluster(std::uint64_t seed, Random& rnd) {
   if (rnd.chance(25)) generator.use_exclusive_storage();
   test::RandomCluster cluster = generator.make(rnd.between(15, 22));
   if (cluster.loads.empty() && rnd.chance(25)) {
-    for (const std::string& line : std::vector(cluster.instances)) {
+    const std::vector<std::string> originals = cluster.instances;
+    for (const std::string& line : originals) {
       if (rnd.chance(40)) cluster.instances.push_back("twin-" + line);
     }
   }
