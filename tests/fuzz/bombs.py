@@ -118,7 +118,7 @@ bomb("tidb: many pods", "htidb plan --current @f --set tikv.replicas=2000000000"
 bomb("tidb: many pods now", "htidb show --current @f", 1, "10000", f=values(tikv="2000000000"))
 bomb("tidb: many pods in all", "htidb show --current @f", 1, "20000",
      f=values(", extra: [" + ", ".join("{name: s%d, replicas: 10000}" % i for i in range(8)) + "]"))
-bomb("tidb: a far slot", "htidb plan --current @f --set tikv.replicas=4", 0, "scale-out pod demo-tikv-3",
+bomb("tidb: a far slot", "htidb plan --current @f --set tikv.replicas=4", 0, "Add pod demo-tikv-3",
      f="apiVersion: pingcap.com/v1alpha1\nkind: TidbCluster\nmetadata:\n  name: demo\n  annotations:\n    tikv.tidb.pingcap.com/delete-slots: "
        "'[2000000000]'\nspec:\n  version: v7.5.0\n  pd: {replicas: 3, baseImage: pingcap/pd}\n  tikv: {replicas: 3, baseImage: pingcap/tikv}\n"
        "  tidb: {replicas: 2, baseImage: pingcap/tidb}\n")

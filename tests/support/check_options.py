@@ -14,7 +14,7 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOLS = ["hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze"]
 SEPARATORS = {"|", "||", "&&", ";", "&", ">", ">>", "<", "2>", ")", "(", "}", "{"}
-LINE = re.compile(r"^  (?:-(?P<short>\w)(?P<value>[ \[]\S+)?)?\s*(?:--(?P<long>[\w-]+)\S*)?(?:\s|$)")
+LINE = re.compile(r"^  (?:-(?P<short>\w)(?P<value>[ \[]\S+)?)?(?(short)\s*| {0,6})(?:--(?P<long>[\w-]+)\S*)?(?:\s|$)")
 
 
 class Option:
