@@ -62,7 +62,10 @@ class Balancing(MasterTest):
                 done = self.succeed("hbal", "-X", *words, master=ours)
                 self.assertTrue(theirs.sets)
                 self.assertEqual(without_times(ours.sets), without_times(theirs.sets))
-                self.assertEqual((done.stdout, done.stderr), (wanted.stdout, wanted.stderr))
+                self.assertEqual(done.stdout, wanted.stdout)
+                # Unlike htools, hbal names the instance that a drain leaves behind.
+                warning = r"Warning: the plan leaves 1 instance on n1.*\n" if "-E" in words else ""
+                self.assertRegex(done.stderr, f"^{re.escape(wanted.stderr)}{warning}$")
 
     def test_reaches_the_printed_state(self):
         for words in ([], ["--search-steps=2000"], ["-O", "n1", "-E"]):

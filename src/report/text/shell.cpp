@@ -48,6 +48,12 @@ class ScriptPrinter {
 
   std::string run() {
     print_head();
+    // The steps can take hours, so the user must learn before the first one that they are not
+    // enough.
+    if (!plan_.blocked.empty() && !plan_.steps.empty())
+      line(
+          "echo 'Warning: this plan is blocked and will not reach its goal. The causes are at the "
+          "end of this script.' >&2");
     for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
     print_end();
     return std::move(out_);

@@ -25,7 +25,7 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-/// What grows, by group and by what it is: "the memory in MiB", "unit drbd8/fast MiB", ...
+/// What grows, by group and by what it is: "memory MiB", "unit drbd8/fast MiB", ...
 using Key = std::pair<std::string, std::string>;
 
 struct Series {
@@ -149,7 +149,7 @@ class Forecast {
       most_cpus += node.takes_nothing ? static_cast<double>(state.used_cpu)
                                       : node.vcpu_ratio * node.total_cpu;
     }
-    note(group, "the memory in MiB", memory, memory + memory_left);
+    note(group, "memory MiB", memory, memory + memory_left);
     if (disk + disk_left > 0) note(group, "disk MiB", disk, disk + disk_left);
     note(group, "vcpus", cpus, most_cpus);
     for (const UnitSummary& unit : unit_summaries(cluster, snapshot.state, part.nodes)) {

@@ -40,7 +40,7 @@ Finding stranded(const Cluster& cluster, const Node& node, const std::vector<Ins
       std::ranges::any_of(ids, [&](InstanceId id) { return cluster[id].is_running(); })) {
     finding.action = fmt::format(
         "{}gnt-node migrate -f {} live-migrates its running DRBD and shared-storage instances; "
-        "hbal -E also moves the stopped ones",
+        "hbal -E also moves stopped ones; plain and file instances need gnt-instance move",
         node.is_drained ? ""
                         : "instances are reported as running there; if the node is only drained, ",
         name);
