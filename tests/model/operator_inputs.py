@@ -29,7 +29,7 @@ def inputs_of(words, folder):
     words = [part for word in words for part in (word.split("=", 1) if word.partition("=")[0] in FILES | {"--set"} else [word])]
     for option, value in zip(words, words[1:]):
         if option in FILES:
-            if value == "-":
+            if value == "-" or (folder / value).is_dir():  # The models read only plain files.
                 return None
             inputs.setdefault(option[2:], []).append(str(folder / value))
         elif option == "--set":

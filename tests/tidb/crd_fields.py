@@ -70,6 +70,8 @@ def field_edits(schemas):
             yield [tidb_cluster()], [0, "spec", key], sample(key, schema)
             continue
         base = tidb_cluster() if COMPONENTS[key] is None else tidb_cluster(**{key: COMPONENTS[key]})
+        if key == "pdms":
+            base["spec"]["pd"]["mode"] = "ms"  # The operator ignores the microservices in any other mode.
         for field, inner in schema.get("items", schema)["properties"].items():
             value = "scheduling" if field == "name" else sample(field, inner)
             yield [base], [0, "spec", key, *([0] if key == "pdms" else []), field], value
@@ -89,8 +91,8 @@ def field_edits(schemas):
 
 
 def is_inert(path):
-    # TiDB has no volume of its own, so there is nothing that its storage class applies to.
-    return path[-1] in INERT or path[-2:] == ["tidb", "storageClassName"]
+    # These components have no data volume, so their storage class applies only to storageVolumes.
+    return path[-1] in INERT or path[-1] == "storageClassName" and path[2] in ("tidb", "ticdc", "tiproxy", "pdms")
 
 
 def check_fields(htidb, schemas):
