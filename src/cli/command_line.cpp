@@ -17,6 +17,11 @@ namespace {
 
 bool is_option(const std::string& word) { return word.size() > 1 && word.front() == '-'; }
 
+/// The name under which CLI11 knows an option. One that has only a letter needs a long name there.
+std::string declared_name(const Option& option) {
+  return option.name.empty() ? fmt::format("--letter-{}", option.letter) : "--" + option.name;
+}
+
 /// Rewrites the GNU spellings that CLI11 lacks: a unique prefix of a long name, an empty value
 /// after "=", and an optional value that is attached to a letter.
 class GnuSpellings {
@@ -80,7 +85,7 @@ class GnuSpellings {
   }
 
   void add(const Option& option, const std::optional<std::string>& value) {
-    result_.push_back("--" + option.name);
+    result_.push_back(declared_name(option));
     if (option.takes == Takes::OptionalValue && value) {
       result_.back() += "=" + *value;
     } else if (value) {
@@ -97,7 +102,7 @@ class GnuSpellings {
 };
 
 CLI::Option* declare_option(CLI::App& app, const Option& option) {
-  const std::string name = "--" + option.name;
+  const std::string name = declared_name(option);
   if (option.takes != Takes::Value) return app.add_flag(name);
   return app.add_option(name)->expected(1)->take_all()->allow_extra_args(false);
 }

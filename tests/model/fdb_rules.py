@@ -60,6 +60,17 @@ def entries(cluster):
     return [{"processGroupID": name, **entry} for name, entry in groups.items()] if isinstance(groups, dict) else groups
 
 
+def label_keys(clusters, name, defaults):
+    """The pod labels that `spec.labels.<name>` selects. A custom list replaces the defaults."""
+    return [key for cluster in clusters for key in field(cluster, f"spec.labels.{name}") or defaults]
+
+
+def is_empty_list(path):
+    with open(path, encoding="utf-8") as file:
+        found = [document for document in yaml.load_all(file, Loader=Loader) if document is not None]
+    return all(field(document, "items") == [] for document in found)
+
+
 def after_seconds(step):
     return step["fdb"].get("after_seconds", 0)
 
@@ -81,11 +92,22 @@ class Model:
         self.sets = inputs.get("sets", {})
         for cluster in clusters:
             self.read_groups(cluster)
-        self.read_pods(list(documents(inputs.get("kube", []))))
+        objects = list(documents(inputs.get("kube", [])))
+        self.read_pods(objects, clusters)
+        self.config_maps = {field(one, "metadata.name") for one in objects if one.get("kind") == "ConfigMap"}
+        is_manifest = not clusters[0].get("status") and not field(clusters[0], "metadata.uid")
+        if is_manifest and inputs.get("desired") and not self.groups and not inputs.get("status"):
+            raise Unknown("two manifests without a status or pods: the process groups are only assumed")
+        self.reporting = set()  # process groups that have a process in the database's status
         self.coordinators = self.read_coordinators(clusters[0])
         for path in inputs.get("status", []):
             with open(path, encoding="utf-8") as file:
-                self.read_database(json.load(file))
+                self.read_database(json.loads("{" + file.read().partition("{")[2]))  # fdbcli may print warnings first.
+        # An empty list means that all pods are gone, unless the database shows running processes.
+        has_pods = any(one.get("kind") == "Pod" for one in objects)
+        if not has_pods and not self.reporting and not inputs.get("peer") and any(map(is_empty_list, inputs.get("kube", []))):
+            for group in self.groups.values():
+                group.has_pod = False
         mode = field(clusters[0], "status.databaseConfiguration.redundancy_mode") or field(self.spec, "databaseConfiguration.redundancy_mode", "double")
         self.configured(mode)
         self.is_unsafe = "--allow-unsafe" in inputs.get("words", [])
@@ -109,14 +131,16 @@ class Model:
             group.addresses = entry.get("addresses") or []
             self.groups[group.name] = group
 
-    def read_pods(self, objects):
+    def read_pods(self, objects, clusters):
+        id_labels = label_keys(clusters, "processGroupIDLabels", LABELS)
+        class_labels = label_keys(clusters, "processClassLabels", CLASS_LABELS)
         pods = [one for one in objects if one.get("kind") == "Pod"]
-        there = {next((labels[label] for label in LABELS if label in labels), None): one for one in pods
+        there = {next((labels[label] for label in id_labels if label in labels), None): one for one in pods
                  if not field(one, "metadata.deletionTimestamp") for labels in [field(one, "metadata.labels", {})]}
         for name, pod in there.items():
             if name is not None and name not in self.groups:
                 labels = pod["metadata"]["labels"]
-                kind = next((labels[label] for label in CLASS_LABELS if label in labels), "")
+                kind = next((labels[label] for label in class_labels if label in labels), "")
                 self.groups[name] = Group(name, kind, field(pod, "spec.nodeName", ""), None)
             if name is not None:
                 self.groups[name].zone = self.groups[name].zone or field(pod, "spec.nodeName", "")
@@ -148,6 +172,7 @@ class Model:
                 group = self.groups[name]
                 group.zone = field(one, "locality.zoneid", group.zone)
                 seen.setdefault(name, []).append(bool(one.get("excluded")))
+        self.reporting |= set(seen)
         for name, told in seen.items():  # what the database says counts, not when the operator noted it
             self.groups[name].excluded = any(told) or self.groups[name].skipped
 
@@ -201,6 +226,12 @@ class Model:
             group.marked = True
             group.skipped = group.skipped or group.name in (self.setting("processGroupsToRemoveWithoutExclusion", None) or [])
             group.excluded = group.excluded or group.skipped or group.kind == "test"
+
+    def create_configmap(self, groups, step):
+        name = step["subject"]["name"]
+        if name in self.config_maps:
+            raise Broken(f"the ConfigMap {name} already exists")
+        self.config_maps.add(name)
 
     def create_pod(self, groups, step):
         for group in groups:

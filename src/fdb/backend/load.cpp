@@ -300,6 +300,10 @@ class Loader {
         cluster.status.is_configured || cluster.given.database)
       return;
     cluster.status.is_configured = true;
+    // A running operator knows the zones. Without them, all groups would be removed in one step.
+    for (ProcessGroup& group : cluster.groups) {
+      if (group.fault_domain.empty()) group.fault_domain = "<zone of " + group.id + ">";
+    }
     if (cluster.config_map && cluster.config_map->contains("cluster-file"))
       cluster.status.connection_string = cluster.config_map->at("cluster-file");
     cluster.assumptions.push_back(

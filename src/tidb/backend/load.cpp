@@ -134,7 +134,7 @@ class Loader {
   }
 
   /// Settles what only follows from both sides together.
-  void relate_sides(ClusterSpec& current, ClusterSpec& desired) const {
+  static void relate_sides(ClusterSpec& current, ClusterSpec& desired) {
     if (current.form == Form::Hetero && desired.form == Form::Single) desired.form = Form::Hetero;
     if (current.form == Form::Values || desired.form == Form::Values) return;
     for (const Component c : kAllComponents) {

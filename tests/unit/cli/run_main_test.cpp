@@ -149,7 +149,7 @@ TEST_CASE("open_command_line serves the generic options and errors") {
   streams.flush();
   CHECK(Pipes::arrived(pipes.out[0]) == version_text("hbal"));
   CHECK(Pipes::arrived(pipes.err[0])
-            .starts_with("Command line error: unrecognized option `--foo'\n\nhbal ("));
+            .starts_with("Command line error: unrecognized option `--foo'\n\nRun 'hbal --help'"));
   CHECK(open({"--foo", "--json"}).status == kWrongUsage);
   streams.flush();
   CHECK(Pipes::arrived(pipes.out[0]) ==

@@ -149,8 +149,8 @@ TEST_CASE("YAML that is refused, with its place") {
   CHECK(yaml_error("a: 1\nb: 2\na: 3\n") == "f:3:1: key \"a\" is given twice, first at line 1");
   CHECK(yaml_error("a:\n\tb: 1\n") ==
         "f:2:1: \"\\x09b: 1\": expected spaces for indentation, not a tab");
-  CHECK(yaml_error("a:\n  - x\n  \t- y\n").starts_with("f:3:3: \"\\x09- y\": expected blanks"));
-  CHECK(yaml_error("a: 1\n\tb: 2\n").starts_with("f:2:1: \"\\x09b: 2\": expected blanks"));
+  CHECK(yaml_error("a:\n  - x\n  \t- y\n").starts_with("f:3:3: \"\\x09- y\": expected spaces"));
+  CHECK(yaml_error("a: 1\n\tb: 2\n").starts_with("f:2:1: \"\\x09b: 2\": expected spaces"));
   CHECK(yaml_error(std::string_view("a: \0b", 5)) ==
         "f:1:4: control character \"\\x00\": expected text");
   CHECK(yaml_error("a: b\n\x04\n") == "f:2:1: control character \"\\x04\": expected text");
@@ -170,7 +170,7 @@ TEST_CASE("YAML that is refused, with its place") {
   CHECK(yaml_error("a: !thing 1\n") ==
         "f:1:4: \"!thing 1\": expected no tag, or one of the core schema that fits");
   CHECK(yaml_error("a: !!int x\n") != "");
-  CHECK(yaml_error("a: @x\n").starts_with("f:1:4: \"@x\": expected a value"));
+  CHECK(yaml_error("a: @x\n").starts_with("f:1:4: \"@x\": a YAML value cannot start"));
 }
 
 TEST_CASE("a tab is no error in flow style, in a block of text or behind a colon") {

@@ -90,7 +90,7 @@ TEST_CASE("estimate_time: copies of a phase share the transfers, phases add up")
     estimate_time(plan, {});
     CHECK(plan.totals.seconds_at_least == 600);
     CHECK_FALSE(plan.steps[0].cost.seconds_at_least);
-    CHECK(plan.assumptions.back().text.find("without --rate") != std::string::npos);
+    CHECK(plan.assumptions.back().text.find("add --rate") != std::string::npos);
   }
   SUBCASE("a second estimate replaces the first") {
     estimate_time(plan, {});

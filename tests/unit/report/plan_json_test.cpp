@@ -167,8 +167,8 @@ TEST_CASE("a wrong version, a missing, an unknown and a mistyped key are named w
             .ends_with("options: \"3\": expected an object"));
   CHECK(edited("\"n\": 1", "\"n\": -1")
             .ends_with("steps[0].n: \"-1\": expected an integer from 0 to 2147483647"));
-  CHECK(edited("\"n\": 1", "\"n\": 1.0")
-            .ends_with("steps[0].n: \"1.0\": expected an integer from 0 to 2147483647"));
+  CHECK(edited("\"n\": 1", "\"n\": 1.5")
+            .ends_with("steps[0].n: \"1.5\": expected an integer from 0 to 2147483647"));
   CHECK(edited("\"steps\": [", "\"steps\": {}, \"x\": [")
             .ends_with("steps: an object: expected a list"));
 }

@@ -44,7 +44,8 @@ TEST_CASE("dangers, blocks and unplanned changes are never called safe") {
   plan::Plan plan = tikv_restart(2, 3);
   plan.warnings.push_back(plan::unplanned_change("X", "spec.pump", "it is not modelled"));
   CHECK(verdict_of(plan).safety == Safety::Caution);
-  CHECK(plan_to_summary(plan).starts_with("Incomplete plan: the effect of changing spec.pump"));
+  CHECK(plan_to_summary(plan).starts_with(
+      "Incomplete plan: cannot predict the steps for the change to spec.pump"));
 }
 
 TEST_CASE("FoundationDB is not safe beyond its fault tolerance or without a quorum") {

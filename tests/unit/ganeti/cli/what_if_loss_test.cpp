@@ -53,10 +53,11 @@ TEST_CASE("units everywhere or on one node; a key may hold an at sign") {
 }
 
 TEST_CASE("what is not there is named") {
-  CHECK(error_of({"node=z"}).find("\"z\": no node of that name") != std::string::npos);
+  CHECK(error_of({"node=z"}).find("\"z\": unknown or ambiguous node") != std::string::npos);
   CHECK(error_of({"node="}).find("\"\"") != std::string::npos);
-  CHECK(error_of({"group=z"}).find("there are g, h") != std::string::npos);
-  CHECK(error_of({"unit=drbd8/w"}).find("there are drbd8/v, file//srv/x@b.x") != std::string::npos);
+  CHECK(error_of({"group=z"}).find("the groups are g, h") != std::string::npos);
+  CHECK(error_of({"unit=drbd8/w"}).find("the units are drbd8/v, file//srv/x@b.x") !=
+        std::string::npos);
   CHECK(error_of({"unit=drbd8/v@a"}).find("node a has no unit drbd8/v") != std::string::npos);
   CHECK(error_of({"a"}).find("expected node=NAME") != std::string::npos);
 }

@@ -102,8 +102,8 @@ TEST_CASE("bad storage entries are refused with file, line and column") {
         place(8) + R"(storage entry "": 1 field instead of 4 or more)");
   CHECK(storage_error(with_storage("1,2,a,b\\")) ==
         place(7) + R"(storage entry "1,2,a,b\\": a backslash with nothing after it)");
-  CHECK(storage_error(with_storage("1,2,a,b\r")) ==
-        place(7) + R"(storage entry "1,2,a,b\x0d": a control character)");
+  CHECK(storage_error(with_storage("1,2,a,b\rc")) ==
+        place(7) + R"(storage entry "1,2,a,b\x0dc": a control character)");
   CHECK(storage_error(with_storage("1,99999999999999999999,a,b")) ==
         place(2) + R"(storage entry "1,99999999999999999999,a,b": total is too large a number)");
 }

@@ -79,7 +79,7 @@ TEST_CASE("one step for each operation, each waiting for the one before on its n
   CHECK(plan.steps[2].phase == 3);
   CHECK(plan.steps[2].waits_for.size() >= 1);
   CHECK(plan.steps[0].reason.code == "EVACUATE");
-  CHECK(plan.steps[0].reason.text == "is to leave n1 and n2");
+  CHECK(plan.steps[0].reason.text == "must leave n1 and n2");
   CHECK(plan.blocked.empty());
 }
 

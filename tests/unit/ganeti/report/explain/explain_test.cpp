@@ -145,7 +145,7 @@ TEST_CASE("an exclusion tag can be taken off") {
   const Scene scene(text);
   const Explanation explanation = scene.of("db");
   CHECK(scene.find(explanation, "f").why == "exclusion tag x:1: other with the same tag is on b");
-  CHECK(explanation.change->text == "without tag x:1 on db");
+  CHECK(explanation.change->text == "remove the tag x:1 from db");
 }
 
 TEST_CASE("migration can be allowed between tags") {
