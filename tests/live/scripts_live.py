@@ -4,7 +4,7 @@
 
 Each kind runs once from start to end. It also runs once with an interruption after every command that changes the cluster, and is
 then resumed as its last message advises. DRBD, reboots and ExtStorage, which needs real block devices, cannot run here;
-tests/scripts/ganeti_scripts.py covers them with a model.
+tests/scripts/ganeti_scripts.py covers the first two with a model.
 
 Usage: scripts_live.py --bin DIR [--name NAME] [--keep]      Exit status: 0 passed, 1 failed, 77 Ganeti is not available."""
 import hashlib

@@ -105,6 +105,9 @@ class PlanGenerator {
     });
     some([&] {
       step.commands.push_back({static_cast<plan::CommandUse>(random_.below(4)), word()});
+      plan::Command& command = step.commands.back();
+      if (command.use == plan::CommandUse::Check) command.condition = command.text;
+      if (command.use == plan::CommandUse::Hand && step.n % 2 == 0) command.skip_if = "false";
     });
     some([&] { step.done_when.push_back({word(), word()}); });
     step.cost.bytes = maybe_integer();

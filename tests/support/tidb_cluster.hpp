@@ -57,7 +57,7 @@ inline std::string pods_at_once(const plan::Plan& plan, Profile profile) {
       continue;
     const bool is_scaling = step.action != "restart-pod";
     const bool is_forced = is_scaling && step.subject.group.starts_with("pd/") &&
-                           step.reason.text.find("the forced template") != std::string::npos;
+                           step.reason.text.find("the forced update also") != std::string::npos;
     const bool is_exempt = is_forced || (profile == Profile::V10 && is_scaling &&
                                          step.subject.group.starts_with("tidb/"));
     const auto [other, is_first] = moved.emplace(step.phase, step.subject.name);
