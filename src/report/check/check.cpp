@@ -125,7 +125,7 @@ std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
   text += drifts_text("What differs at the end: the plan leads elsewhere", check.end_drifts);
   if (!check.problems.empty())
     text += "\nSteps that do not hold\n" + problems_to_text(plan, check.problems);
-  if (!check.weakest.empty()) text += "\nWeakest moments\n";
+  if (!check.weakest.empty()) text += "\nLowest margins\n";
   for (const plan::Weakest& weakest : check.weakest)
     text += "  " + one_line(weakest_text(weakest)) + "\n";
   return text + "\n" + check_summary(plan, check) + "\n";
