@@ -1,22 +1,28 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Holds the manual pages against the programs.
+"""Compares the manual pages with the programs.
 
-Every page passes mandoc's lint (where mandoc is there). A page man/TOOL.1 names exactly the options that `TOOL --help-completion` prints (long and
-short), and each example in it (a `.Dl` line that begins with the tool's name, below EXAMPLES) is the command of a golden case of that tool.
-In a literal display, `$ COMMAND` is run in the project's folder with the tools on PATH, and the lines after it must be what it prints (standard
-output and standard error). The literal display of ballast-text.5 is a snapshot: hbal must load it.
+Every page passes mandoc's lint, if mandoc is installed, and refers only to Ballast pages that exist.
+
+man/TOOL.1 names exactly the options that `TOOL --help-completion` prints, long and short. It either describes an option in an entry of its own,
+or lists it under COMMON OPTIONS after a reference to the page that has the entry. No description is repeated in two pages.
+
+Each example (a `.Dl` line below EXAMPLES that begins with the tool's name) is the command of a golden case. In a literal display, `$ COMMAND` is run
+in the source tree, and the lines after it must be its standard output and standard error. hbal must load the snapshot in ballast-text.5.
 Usage: check_man.py --bin DIR
 """
 import argparse
+import collections
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+SHARED = "ballast-options.7"
 
 
 def lint(page):
@@ -37,23 +43,53 @@ def options_of_program(program):
     return found
 
 
-def options_of_page(text):
-    """Options in the item heads of the page: `.It Fl p Ns Oo Ar FIELDS Oc , Fl -print-nodes Ns ...`."""
-    found = set()
-    for line in text.splitlines():
-        if line.startswith(".It "):
-            words = line.split()
-            for i, word in enumerate(words[:-1]):
-                if word == "Fl":
-                    found.add("-" + words[i + 1])
-    return found
+def flags(text):
+    return {"-" + name for name in re.findall(r"\bFl (\S+)", text)}
+
+
+def entries(text):
+    """The options that a page describes, each with its description. An entry begins `.It Fl p Ns Oo Ar FIELDS Oc , Fl -print-nodes`."""
+    return {option: body for head, body in re.findall(r"^(\.It Fl .*)\n((?:(?!\.It |\.El).*\n)*)", text, re.MULTILINE) for option in flags(head)}
+
+
+def section(text, title):
+    return text.partition(f"\n.Sh {title}\n")[2].partition("\n.Sh ")[0]
+
+
+def references(text):
+    """(file name of a page, option) for each option that is listed under COMMON OPTIONS."""
+    for paragraph in section(text, "COMMON OPTIONS").split("\n.Pp\n"):
+        for name, number in re.findall(r"^\.Xr (\S+) (\d)", paragraph, re.MULTILINE):
+            yield from ((f"{name}.{number}", option) for option in flags(paragraph))
+
+
+def problems_of_sharing(pages):
+    texts = {page.name: page.read_text() for page in pages}
+    described = {name: entries(text) for name, text in texts.items()}
+    users = collections.Counter()
+    for name, text in texts.items():
+        for target, option in references(text):
+            users[target, option] += 1
+            if option not in described.get(target, {}):
+                yield f"{name}: {target} has no entry for {option}"
+            if option in described[name]:
+                yield f"{name}: {option} has an entry and is also listed as common"
+        for target in re.findall(r"^\.Xr (ballast-\S+) (\d)", text, re.MULTILINE):
+            if ".".join(target) not in texts:
+                yield f"{name}: there is no page {'.'.join(target)}"
+    for option in described[SHARED]:
+        if users[SHARED, option] < 2:
+            yield f"{SHARED}: fewer than two tools list {option}"
+    first = {}
+    for name, found in described.items():
+        for entry in found.items():
+            # kubectl-ballast has its own option syntax, so its page stands alone.
+            if name != "kubectl-ballast.1" and first.setdefault(entry, name) != name:
+                yield f"{name}: the description of {entry[0]} repeats {first[entry]}; move it to {SHARED}"
 
 
 def examples(text, tool):
-    start = text.find("\n.Sh EXAMPLES")
-    part = text[start:] if start >= 0 else ""
-    end = part.find("\n.Sh ", 1)
-    return [line[4:] for line in part[: end if end >= 0 else None].splitlines() if line.startswith(f".Dl {tool} ")]
+    return [line[4:] for line in section(text, "EXAMPLES").splitlines() if line.startswith(f".Dl {tool} ")]
 
 
 def golden_commands(tool):
@@ -65,10 +101,11 @@ def golden_commands(tool):
 
 def problems_of_tool(page, program):
     text, tool = page.read_text(), page.stem
-    told, known = options_of_page(text), options_of_program(program)
-    for option in sorted(known - told):
+    documented = set(entries(text)) | {option for _, option in references(text)}
+    known = options_of_program(program)
+    for option in sorted(known - documented):
         yield f"{page.name}: option {option} is missing"
-    for option in sorted(told - known):
+    for option in sorted(documented - known):
         yield f"{page.name}: option {option} does not exist"
     commands = golden_commands(tool)
     for example in examples(text, tool):
@@ -135,7 +172,7 @@ def main():
     env = dict(os.environ, LC_ALL="C.UTF-8", PATH=f"{folder}{os.pathsep}{os.environ['PATH']}")
     env.pop("HTOOLS", None)
     pages = sorted((ROOT / "man").glob("*.[157]"))
-    count, problems = 0, []
+    count, problems = 0, list(problems_of_sharing(pages))
     for page in pages:
         problems += lint(page)
         program = folder / page.stem
