@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# bash completion for every tool: the programs themselves say what their options take (--help-completion).
+# bash completion for all tools. Each program lists its options and their value types with --help-completion.
 
-# The values that a kind allows, into COMPREPLY.
+# Sets COMPREPLY to the completions for a value of the given type.
 _ballast_values() {
   local kind=$1 current=$2
   case $kind in

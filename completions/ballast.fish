@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# fish completion for every tool: the programs themselves say what their options take (--help-completion).
+# fish completion for all tools. Each program lists its options and their value types with --help-completion.
 function __ballast_complete --argument-names tool
     for line in ($tool --help-completion 2>/dev/null)
         set -l words (string split ' ' -- $line)
