@@ -24,6 +24,9 @@ def main():
             for file in [f"share/man/man1/{tool}.1", f"share/bash-completion/completions/{tool}"]:
                 if not (installed / file).is_file():
                     missing.append(file)
+        for page in sorted((pathlib.Path(__file__).resolve().parents[2] / "man").glob("*.[57]")):
+            if not (installed / f"share/man/man{page.suffix[1:]}" / page.name).is_file():
+                missing.append(page.name)
     for line in missing:
         print(line)
     print(f"{len(tools)} programs installed")
