@@ -126,7 +126,8 @@ def lvextend(groups, words):
 
 def main(command, words):
     if command == "blockdev":
-        print(os.path.getsize(words[-1]) // (512 if words[0] == "--getsize" else 1))
+        with open(words[-1], "rb") as disk:
+            print(disk.seek(0, os.SEEK_END) // (512 if words[0] == "--getsize" else 1))
         return
     with open(os.environ["GANETI_ROOTDIR"] + "/lvm.json", "r+") as file:
         fcntl.flock(file, fcntl.LOCK_EX)

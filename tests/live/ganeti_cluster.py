@@ -111,7 +111,7 @@ class GanetiCluster:
             (self.folder / name).mkdir()
         mounts["ssh"].mkdir(mode=0o700, exist_ok=True)
         devices = ("null", "zero", "full", "random", "urandom", "tty", "ptmx", "fd", "stdin", "stdout", "stderr")
-        must(["cp", "-a", *(f"/dev/{name}" for name in devices), self.folder / "dev"])
+        must(["cp", "-a", *(f"/dev/{name}" for name in devices), *pathlib.Path("/dev").glob("loop*"), self.folder / "dev"])
         pairs = [(self.folder / name, target) for name, target in mounts.items()]
         pairs += [(self.folder / "lvm", "/sbin/blockdev"), ("/dev/pts", self.folder / "dev/pts"), (self.folder / "dev", "/dev")]
         lines = [shlex.join(["mount", "-n", "--rbind", str(source), str(target)]) for source, target in pairs]
@@ -188,6 +188,10 @@ class GanetiCluster:
                 except ProcessLookupError:
                     pass
             time.sleep(1)
+        # A failed test can leave the loop devices of its ExtStorage volumes attached.
+        for volume in filter(pathlib.Path.is_file, self.folder.glob("srv/*")):
+            for device in call(["losetup", "--noheadings", "--output=NAME", "--associated", volume]).stdout.split():
+                call(["losetup", "--detach", device])
         call(["ip", "netns", "del", self.name])
         shutil.rmtree(pathlib.Path("/etc/netns") / self.name, ignore_errors=True)
         shutil.rmtree(self.folder, ignore_errors=True)

@@ -3,8 +3,7 @@
 """Runs each kind of script that the Ganeti tools print on a real Ganeti, with standard input closed.
 
 Each kind runs once from start to end. It also runs once with an interruption after every command that changes the cluster, and is
-then resumed as its last message advises. DRBD, reboots and ExtStorage, which needs real block devices, cannot run here;
-tests/scripts/ganeti_scripts.py covers the first two with a model.
+then resumed as its last message advises. DRBD and reboots cannot run here; tests/scripts/ganeti_scripts.py covers them with a model.
 
 Usage: scripts_live.py --bin DIR [--name NAME] [--keep]      Exit status: 0 passed, 1 failed, 77 Ganeti is not available."""
 import hashlib
@@ -33,7 +32,16 @@ case $1 in
   power-on) setsid sh -c 'sleep 8; /usr/lib/ganeti/daemon-util check-and-start ganeti-noded' </dev/null >/dev/null 2>&1 & ;;
 esac
 """
-# An ExtStorage provider whose volumes are files.
+# An ExtStorage provider. Ganeti requires a block device, so each volume is a file behind a loop device.
+PROVIDER = """#!/bin/sh -e
+file=/srv/{name}-$VOL_NAME link=/dev/{name}-$VOL_NAME
+case ${{0##*/}} in
+  create) truncate -s "${{VOL_SIZE}}M" "$file" ;;
+  attach) [ -L "$link" ] || ln -s "$(basename "$(/sbin/losetup --find --show "$file")")" "$link"; printf %s "$link" ;;
+  detach) [ ! -L "$link" ] || {{ /sbin/losetup --detach "$(realpath "$link")"; rm "$link"; }} ;;
+  remove) rm "$file" ;;
+esac
+"""
 DEFAULT_GROUP = ["--default-storage", "lvm-vg=xenvg"]
 
 
@@ -58,6 +66,12 @@ class Live:
         folder = self.cluster.folder
         for name in ("gnt-instance", "gnt-node", "gnt-cluster"):
             write_program(self.work / "interrupting" / name, INTERRUPTER)
+        for name in ("nas1", "nas2"):
+            provider = folder / "srv/ganeti/extstorage" / name
+            for script in ("create", "remove", "grow", "attach", "detach", "setinfo", "verify"):
+                write_program(provider / script, PROVIDER.format(name=name))
+            (provider / "parameters.list").write_text("")
+        (folder / "node1/var/log/ganeti/extstorage").mkdir(mode=0o750, exist_ok=True)
         write_program(self.work / "power", POWER.format(folder=folder))
         self.cluster.gnt("gnt-cluster", "modify", "--node-parameters", f"oob_program={self.work / 'power'}")
         # The cluster was set up without Ganeti's SSH configuration, so it does not know its own host key yet.
@@ -114,8 +128,10 @@ class Live:
 
     def fill_disks(self, name):
         for device in self.devices(name):
-            file = self.file_of(device)
-            file.write_bytes(os.urandom(file.stat().st_size))
+            with self.file_of(device).open("r+b") as disk:
+                content = os.urandom(len(disk.read()))
+                disk.seek(0)
+                disk.write(content)
 
     def identity(self, name):
         """What a tier move must keep: the instance, its state and settings, and the order, names, modes and content of its disks."""
@@ -152,6 +168,29 @@ class Live:
         self.undo("that conversion", *self.scan(), *DEFAULT_GROUP, interrupt=False)
         self.check_moved("instance1", before, "shared-file-storage")
         self.cluster.gnt("gnt-instance", "remove", "-f", "instance1")
+
+    def scan_with_providers(self, provider):
+        """Ganeti reports no units for ExtStorage, so they are added to the snapshot."""
+        self.scan()
+        groups, nodes, instances, *rest = (self.work / "LOCAL.data").read_text().split("\n\n")
+        nodes = "\n".join(line + ";1000,1000,ext,nas1;1000,1000,ext,nas2" for line in nodes.splitlines())
+        instances = "|".join([*instances.split("|")[:13], f"8,ext,{provider}"])
+        (self.work / "LOCAL.data").write_text("\n\n".join([groups, nodes, instances, *rest]))
+        return ["-t", "LOCAL.data"]
+
+    def change_provider(self):
+        if not os.path.exists("/dev/loop-control"):
+            print("skipped a change of provider: this machine has no loop devices")
+            return
+        self.add("instance2", "-t", "ext", "--disk", "0:size=8M,provider=nas1", "-n", "node1")
+        self.fill_disks("instance2")
+        before = self.identity("instance2")
+        self.run_plan("a change of provider", "hcheck", *self.scan_with_providers("nas1"), "--what-if", "tier=instance2:ext/nas2",
+                      interrupt=False)
+        self.check_moved("instance2", before, "/dev/nas2-")
+        self.undo("that change", *self.scan_with_providers("nas2"), interrupt=True)
+        self.check_moved("instance2", before, "/dev/nas1-")
+        self.cluster.gnt("gnt-instance", "remove", "-f", "instance2")
 
     def check_places(self, plan):
         wanted = {step["subject"]["name"]: step["to"]["primary"] for step in plan["steps"] if "to" in step}
@@ -193,9 +232,9 @@ class Live:
 
     def run(self):
         self.prepare()
-        for scenario in (self.change_volume_group, self.change_template, self.drain, self.follow_doctor, self.switch_power):
+        for scenario in (self.change_volume_group, self.change_template, self.change_provider, self.drain, self.follow_doctor, self.switch_power):
             scenario()
 
 
 if __name__ == "__main__":
-    sys.exit(test_on_cluster(4, Live, volume_groups=TWO_GROUPS))
+    sys.exit(test_on_cluster(4, Live, volume_groups=TWO_GROUPS, templates=["ext"]))
