@@ -87,6 +87,24 @@ void set_aliases(Cluster& cluster) {
     instance.alias.assign(instance.name, 0, instance.name.size() - cut);
 }
 
+/// Ganeti's total and free disk space of a node describe its default volume group only, so disks in
+/// other storage units must not be subtracted from them.
+std::int64_t reported_disk_mib(const Cluster& cluster, const Node& node, const Instance& instance) {
+  const auto is_default = [&](StorageKeyId unit) {
+    return is_volume_group(cluster[unit]) && cluster[unit].key == cluster.default_volume_group;
+  };
+  const bool reports_default = std::ranges::any_of(node.units, [&](const StorageUnit& unit) {
+    return is_default(unit.key) && unit.total_mib == truncated(node.total_disk);
+  });
+  if (!reports_default) return instance.disk_mib;
+  std::int64_t mib = 0;
+  for (const Disk& disk : instance.disks) {
+    if (disk.unit.is_none() || is_default(disk.unit)) mib += disk.taken_mib;
+    if (!disk.meta_unit.is_none() && is_default(disk.meta_unit)) mib += disk.meta_mib;
+  }
+  return instance.disks.empty() ? instance.disk_mib : mib;
+}
+
 /// Memory statistics; the message where the node's figures do not add up.
 std::optional<std::string> finish_statistics(const Cluster& cluster, const Node& node,
                                              NodeState& state) {
@@ -97,9 +115,10 @@ std::optional<std::string> finish_statistics(const Cluster& cluster, const Node&
   for (const InstanceId id : state.primaries) {
     const Instance& instance = cluster[id];
     if (instance.uses_memory()) state.inst_mem += instance.memory_mib;
-    disk += instance.disk_mib;
+    disk += reported_disk_mib(cluster, node, instance);
   }
-  for (const InstanceId id : state.secondaries) disk += cluster[id].disk_mib;
+  for (const InstanceId id : state.secondaries)
+    disk += reported_disk_mib(cluster, node, cluster[id]);
   state.lost_mem = recorded_free_mem(node, state) - node.free_mem;
   state.mem_fraction = static_cast<double>(unallocated_mem(node, state)) / node.total_mem;
   const std::int64_t lost_disk = truncated(node.total_disk) - state.free_disk - disk;
