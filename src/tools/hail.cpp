@@ -147,8 +147,8 @@ void add_storage_info(ganeti::AllocatorAnswer& found, const ganeti::Snapshot& sn
   if (!found.success && more.empty() && found.info.find("FailN1") != std::string::npos) {
     more =
         " FailN1: the instance fits, but then the other nodes would lack the memory or the space "
-        "in the same storage units to take over if a node failed. hail --no-capacity-checks skips "
-        "this check.";
+        "in the same storage units to take over if a node failed. To skip this check, pass "
+        "--no-capacity-checks, or add -no-capacity-checks to the allocator's parameters.";
   }
   if (!staleness.empty()) more += " Warning: " + staleness;
   if (!more.empty()) found.info += "." + more;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/moves/tier_route.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace ballast::ganeti {
@@ -12,6 +13,14 @@ std::string conversion_volume_group(const Cluster& cluster) {
     if (is_volume_group(key)) groups.insert(key.key);
   }
   return groups.size() == 1 ? *groups.begin() : std::string();
+}
+
+TierCost tier_cost(const Cluster& cluster, const Instance& instance, const Tier& tier,
+                   const Placement& before, const Placement& after) {
+  TierCost cost = tier_cost(cluster, instance, tier, !after.secondary.is_none());
+  if (!after.secondary.is_none() && after.secondary == before.secondary)
+    cost.mirror_mib = std::min(cost.mirror_mib, cost.local_mib);
+  return cost;
 }
 
 std::int64_t copied_while_down(const TierCost& cost, const Placement& before,

@@ -32,6 +32,11 @@ TierRoute tier_route(const Cluster& cluster, const Instance& instance, const Tie
 /// one in the snapshot. Empty if it is unknown.
 std::string conversion_volume_group(const Cluster& cluster);
 
+/// What a move from `before` to `after` copies. A secondary that stays receives only the disks that
+/// are replaced, but a new one receives all of them.
+TierCost tier_cost(const Cluster& cluster, const Instance& instance, const Tier& tier,
+                   const Placement& before, const Placement& after);
+
 /// MiB that are copied while the instance is down. A new secondary is filled after the restart, but
 /// a secondary that stays receives the new disks during the copy.
 std::int64_t copied_while_down(const TierCost& cost, const Placement& before,

@@ -140,7 +140,7 @@ class TierMover {
     result.hindrance = result.why =
         rejection_of(cluster_, cluster_[id], result.after, wish_.tier, route);
     if (!result.hindrance.empty()) return result;
-    result.cost = tier_cost(cluster_, cluster_[id], wish_.tier, !result.after.secondary.is_none());
+    result.cost = tier_cost(cluster_, cluster_[id], wish_.tier, result.before, result.after);
     result.commands = tier_commands(cluster_, id, result.before, result.after, wish_.tier);
     apply_tier(cluster_, state_, id, wish_.tier, result.after.secondary);
     return result;
@@ -209,9 +209,14 @@ std::string tier_name(const Cluster& cluster, const Tier& tier) {
 
 Result<TierWish> read_tier_wish(const Cluster& cluster, std::string_view text) {
   const auto expected = [&] {
-    return fail(fmt::format(
-        "{}: expected NAMES:TYPE/KEY{}", quoted(text),
-        cluster.has_storage ? "; there are " + unit_names(cluster) : " or NAMES:TEMPLATE"));
+    if (cluster.has_storage) {
+      return fail(fmt::format("{}: expected NAMES:TYPE/KEY. The storage units are {}", quoted(text),
+                              unit_names(cluster)));
+    }
+    return fail(
+        fmt::format("{}: expected NAMES:TEMPLATE, because the snapshot has no storage units. To "
+                    "name a unit, take the snapshot with hscan --storage, or use --storage-from",
+                    quoted(text)));
   };
   // Tags and keys may hold colons.
   for (std::size_t colon = text.find(':'); colon != std::string_view::npos;

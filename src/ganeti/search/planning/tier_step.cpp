@@ -178,7 +178,7 @@ plan::Step tier_step(const Cluster& cluster, int n, InstanceId id, const Placeme
   step.done_when.push_back(
       {fmt::format("the disks of {} are on {}", instance.name, tier_text(cluster, tier)),
        std::move(script.is_done)});
-  const TierCost cost = tier_cost(cluster, instance, tier, !after.secondary.is_none());
+  const TierCost cost = tier_cost(cluster, instance, tier, before, after);
   step.cost = cost_of(cluster, after, cost);
   add_dangers(instance, cost, step);
   if (instance.is_running())
