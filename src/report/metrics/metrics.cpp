@@ -3,6 +3,8 @@
 
 #include "ballast/core/file.hpp"
 
+#include "ballast/core/strings.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/report/figures.hpp"
 #include "ballast/report/words.hpp"
 
@@ -17,20 +19,18 @@
 namespace ballast::report {
 namespace {
 
-/// A label's value: backslash, quote and line break have escapes.
+/// Prometheus has escapes only for the backslash, the quote and the line break. Other control
+/// characters are spelled out, so that they cannot act on a terminal.
 std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '\\' || c == '"') {
-      out += '\\';
-      out += c;
-    } else if (c == '\n') {
-      out += "\\n";
-    } else {
+  std::vector<std::string> lines;
+  for (const std::string_view line : split(text, '\n')) {
+    std::string& out = lines.emplace_back();
+    for (const char c : visible(line)) {
+      if (c == '\\' || c == '"') out += '\\';
       out += c;
     }
   }
-  return out;
+  return join(lines, "\\n");
 }
 
 std::string number_text(double value) {
