@@ -34,8 +34,11 @@ class GateWriter {
         return {plan::json_gate(step.object + " is ready", kube_.get("deployment", step.object),
                                 "(.status.readyReplicas // 0) >= 1")};
       case Action::CreateService:
-      case Action::UpdateService:
         return {kube_.exists("service", step.object)};
+      case Action::UpdateService:
+        return {service_is_written(step)};
+      case Action::MarkInstance:
+        return {instance_is_marked(step)};
       case Action::CreateConfigMap:
         return {config_map(step.object)};
       case Action::UpdateConfigMap:
@@ -82,6 +85,31 @@ class GateWriter {
         fmt::format("configmap {} is there", name), kube_.kubectl() + "get configmap -o json",
         fmt::format("any(.items[].metadata.name; startswith({}))", plan::jq_text(name)));
   }
+  /// A Service has no generation, but the API server records the time of each write.
+  [[nodiscard]] plan::Gate service_is_written(const Line& step) const {
+    const std::string since = kube::format_time(input_.options.now);
+    return plan::json_gate(
+        fmt::format("service {} was updated after {}", step.object, since),
+        kube_.get("service", step.object) + " --show-managed-fields",
+        fmt::format("any(.metadata.managedFields[]?; .time > {})", plan::jq_text(since)));
+  }
+
+  /// Marked instances are deleted when the rollout ends, so its end counts, too.
+  [[nodiscard]] plan::Gate instance_is_marked(const Line& step) const {
+    const auto marked = 1 + std::ranges::count_if(earlier_, [&](const Line& line) {
+                          return line.action == step.action && line.component == step.component &&
+                                 line.set == step.set;
+                        });
+    return plan::json_gate(
+        fmt::format("group {} has marked {} of its instances for deletion", step.set, marked),
+        fmt::format("{}get {}.core.pingcap.com -l {} -o json", kube_.kubectl(),
+                    name_of(*step.component), shell_word("pingcap.com/group=" + step.set)),
+        fmt::format(
+            R"([.items[].metadata] | (map(select(.annotations["core.pingcap.com/defer-delete"])) | length >= {}) or )"
+            R"((length == {} and (map(.labels["pingcap.com/instance-revision-hash"]) | unique | length <= 1)))",
+            marked, desired_replicas(step)));
+  }
+
   /// Only the settings that get a new value can be looked for.
   [[nodiscard]] Gates config_is_written(const Line& step) const {
     std::vector<std::string> tests;
