@@ -83,11 +83,6 @@ class Case:
         self.planner = "hfdb" if self.items[0]["kind"] == "FoundationDBCluster" else "htidb"
         self.live = [item | {"metadata": item["metadata"] | {"namespace": self.namespace}} for item in self.items]
 
-    def is_blocked(self, plan):
-        """One data center of a multi-region database cannot choose its coordinators here, because the others do not exist."""
-        is_one_region = "seedConnectionString" in self.items[0]["spec"] and "dataCenter" in self.items[0]["spec"]
-        return any(block["code"] != "coordinators" or not is_one_region for block in plan.get("blocked", []))
-
     def write(self, name):
         (self.directory / name).write_text(yaml.safe_dump_all(self.items))
         return self.directory / name
@@ -100,7 +95,7 @@ class Case:
 
     def unchanged(self, when):
         for route, plan in self.plans(self.path, self.files):
-            if plan["steps"] or self.is_blocked(plan):
+            if plan["steps"] or plan.get("blocked"):
                 yield f"{when}, {route}: {plan['headline']}"
 
     def problems(self):
@@ -113,7 +108,7 @@ class Case:
         edited = self.write("edited.yaml")
         for route, plan in self.plans(edited, [edited]):
             groups = {step["subject"].get("group", "").split("/")[0] for step in plan["steps"] if step["action"] not in ("wait", "update-configmap")}
-            if not set(actions(plan)) <= GROWTH or groups != {component} or self.is_blocked(plan):
+            if not set(actions(plan)) <= GROWTH or groups != {component} or plan.get("blocked"):
                 yield f"more {component} pods, {route}: {plan['headline']} {sorted(set(actions(plan)))}"
 
 

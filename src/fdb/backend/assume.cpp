@@ -10,7 +10,9 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/host.hpp"
 #include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/model/server_config.hpp"
 #include "ballast/fdb/model/templates.hpp"
 
@@ -143,7 +145,9 @@ void assume_foreign_coordinators(Cluster& cluster) {
       if (cluster.spec.is_eligible_coordinator(c)) other.process.process_class = c;
     }
     other.process.addresses = {address};
-    if (cluster.spec.routing.dns_in_cluster_file) other.process.dns_name = address.host;
+    // Whether a server that is listed by its IP address also has a name is unknown.
+    if (cluster.spec.routing.dns_in_cluster_file && !is_ip(address.host))
+      other.process.dns_name = address.host;
     other.process.is_coordinator = true;
     other.process.zone = "<zone of " + address.host + ">";
     if (!centers.empty()) other.process.data_center = centers[i % centers.size()];
@@ -217,6 +221,17 @@ void note_foreign(Cluster& cluster, const std::set<std::string>& of_peers) {
     }
     const std::string address =
         process.addresses.empty() ? "without address" : to_string(process.addresses.front());
+    if (process.process_class == ProcessClass::Test &&
+        cluster.database.messages.contains("unreachable_processes") && other.group.empty()) {
+      if (!release_of(cluster.status.running_version).forgets_dead_testers) {
+        cluster.disagreements.push_back(
+            {"unreachable-tester",
+             fmt::format("the test process at {} is unreachable. The operator restarts the cluster "
+                         "controller to remove it from the status, which causes a recovery",
+                         address)});
+      }
+      continue;
+    }
     strangers.push_back(other.group.empty() ? address
                                             : fmt::format("{} ({})", address, other.group));
   }

@@ -8,20 +8,22 @@ namespace ballast::fdb {
 namespace {
 
 // The facts come from DatabaseConfiguration::toJSON, configForToken and checkExclusion at the
-// release tags. The recovery age and locality columns are the versions that the operator trusts.
+// release tags. The recovery age, locality and tester columns are what the operator assumes.
 // clang-format off
 constexpr auto kReleases = std::to_array<Release>({
-    // since     split  migr.  age    local. space rule                 Redwood                       RocksDB                     memory      radix tree
-    {{0, 0, 0},  false, false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-experimental",   "ssd-rocksdb-experimental", "memory-2", "memory-radixtree-beta"},
-    {{7, 0, 0},  true,  true,  false, false, SpaceRule::FullestDisk,    "ssd-redwood-experimental",   "ssd-rocksdb-experimental", "memory-2", "memory-radixtree-beta"},
-    {{7, 1, 0},  true,  true,  false, false, SpaceRule::FullestDisk,    "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
-    {{7, 1, 22}, true,  true,  true,  false, SpaceRule::FullestDisk,    "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
-    {{7, 1, 24}, true,  true,  true,  false, SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
-    {{7, 1, 42}, true,  true,  true,  true,  SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
-    {{7, 2, 0},  true,  true,  true,  false, SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
-    {{7, 3, 0},  true,  true,  true,  false, SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
-    {{7, 3, 26}, true,  true,  true,  true,  SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
-    {{7, 4, 0},  true,  true,  true,  true,  SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree"},
+    // since     split  migr.  age    local. tester space rule                 Redwood                       RocksDB                     memory      radix tree
+    {{0, 0, 0},  false, false, false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-experimental",   "ssd-rocksdb-experimental", "memory-2", "memory-radixtree-beta"},
+    {{7, 0, 0},  true,  true,  false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-experimental",   "ssd-rocksdb-experimental", "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 0},  true,  true,  false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 22}, true,  true,  true,  false, false, SpaceRule::FullestDisk,    "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 24}, true,  true,  true,  false, false, SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 42}, true,  true,  true,  true,  false, SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 55}, true,  true,  true,  true,  true,  SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 2, 0},  true,  true,  true,  false, true,  SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 3, 0},  true,  true,  true,  false, false, SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
+    {{7, 3, 26}, true,  true,  true,  true,  false, SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
+    {{7, 3, 35}, true,  true,  true,  true,  true,  SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
+    {{7, 4, 0},  true,  true,  true,  true,  true,  SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree"},
 });
 // clang-format on
 

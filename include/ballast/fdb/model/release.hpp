@@ -25,6 +25,7 @@ struct Release {
   bool has_migration_type = false;  ///< an engine change needs storage_migration_type
   bool reports_recovery_age = false;
   bool excludes_by_locality = false;
+  bool forgets_dead_testers = false;  ///< if not, the operator restarts the cluster controller
   SpaceRule space_rule = SpaceRule::FullestDisk;
   // The names under which `status json` reports these storage engines.
   std::string_view redwood;

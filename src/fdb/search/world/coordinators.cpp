@@ -8,17 +8,12 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/fdb/model/host.hpp"
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
 
 namespace ballast::fdb {
 namespace {
-
-bool is_ip(const std::string& host) {
-  // The address of a pod that the plan creates is not known yet, but it is one.
-  return host.find(':') != std::string::npos || host.rfind("<ip of ", 0) == 0 ||
-         (!host.empty() && host.find_first_not_of("0123456789.") == std::string::npos);
-}
 
 /// The host under which the cluster file names the coordinator; the database reports IPs even for
 /// names.
