@@ -116,6 +116,11 @@ Error duplicate_key(const Source& source, std::string_view key, Position second,
       source.place(second), Fault::Input};
 }
 
+bool is_duplicate_key(const Error& error) {
+  return error.message.starts_with("key ") &&
+         error.message.find(" is given twice") != std::string::npos;
+}
+
 Error too_deep(Place place) {
   return {fmt::format("{}: expected at most {} levels", kTooDeep, kMaxNesting), std::move(place),
           Fault::Input};

@@ -52,6 +52,7 @@ class KeySet {
 };
 
 Error duplicate_key(const Source& source, std::string_view key, Position second, const Tree& first);
+bool is_duplicate_key(const Error& error);
 /// How many values a JSON text of that many bytes may hold: memory stays within ten times the text.
 constexpr std::size_t max_values(std::size_t bytes) { return 300'000 + bytes / 16; }
 /// How many nodes the anchors and aliases of a YAML text of that many bytes may stand for, for the

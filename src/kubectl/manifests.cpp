@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/repeated_keys.hpp"
 #include "ballast/kube/documents.hpp"
 #include "cluster_kinds.hpp"
 
@@ -21,14 +23,16 @@ Status add_document(const std::string& text, const std::string& file, std::size_
     return text.find(kind.group) != std::string::npos;
   };
   if (std::ranges::none_of(kClusterKinds, mentions_group)) return {};
-  auto documents = doc::parse_documents(std::string(first_line, '\n') + text, file);
+  std::string numbered = std::string(first_line, '\n') + text;
+  std::vector<Remark> assumptions = doc::drop_repeated_keys(numbered, file);
+  auto documents = doc::parse_documents(numbered, file);
   if (!documents) return fail(documents.error());
   const bool is_alone = documents->size() == 1 && documents->front().find("items") == nullptr;
   for (doc::Tree& object : kube::flatten_lists(std::move(*documents))) {
     if (cluster_kind(object) == nullptr) continue;
     if (object_name(object).empty()) return fail("metadata.name is missing", object.place());
     std::string written = is_alone ? text : doc::emit_json(object) + "\n";
-    manifests.push_back({std::move(object), std::move(written)});
+    manifests.push_back({std::move(object), std::move(written), std::exchange(assumptions, {})});
   }
   return {};
 }

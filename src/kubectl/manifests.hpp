@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/remark.hpp"
 #include "client.hpp"
 #include "options.hpp"
 
@@ -14,6 +15,7 @@ struct Manifest {
   /// As the user wrote it. kubectl reads YAML 1.1, so a reprinted document could mean something
   /// else.
   std::string text;
+  std::vector<Remark> assumptions;
 };
 
 /// The objects of -f or -k that have a planner. The others, including Secrets, are dropped here and

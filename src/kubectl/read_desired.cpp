@@ -129,8 +129,12 @@ Status read_desired(const Options& options, const std::vector<Manifest>& manifes
     if (!applied) return applied;
   }
   if (client.name_space().empty()) client.set_namespace(object_namespace(capture.desired.front()));
-  return options.sets.empty() ? Status()
-                              : apply_assignments(options, scratch_file, client, capture);
+  Status assigned =
+      options.sets.empty() ? Status() : apply_assignments(options, scratch_file, client, capture);
+  for (const Manifest& manifest : manifests) {
+    for (const Remark& one : manifest.assumptions) capture.assume(one.code, one.text);
+  }
+  return assigned;
 }
 
 }  // namespace ballast::kubectl

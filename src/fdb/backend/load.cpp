@@ -13,6 +13,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/doc/edit.hpp"
 #include "ballast/doc/merge.hpp"
+#include "ballast/doc/repeated_keys.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/server_config.hpp"
@@ -114,6 +115,16 @@ class Loader {
   std::vector<Tree> documents(const std::string& file) {
     errors_.rank(file);
     return documents_from(kube::load_documents(file), file);
+  }
+
+  std::vector<Tree> desired_documents(const std::string& file) {
+    errors_.rank(file);
+    auto text = read_input(file);
+    if (!text) return documents_from(tl::unexpected(text.error()), file);
+    const std::string name = file == "-" ? "standard input" : file;
+    for (Remark& one : doc::drop_repeated_keys(*text, name))
+      result_.snapshot.assumptions.push_back(std::move(one));
+    return documents_from(kube::parse_documents(*text, name), file);
   }
 
   std::vector<Tree> documents_from(Result<std::vector<Tree>> read, const std::string& file) {
@@ -476,7 +487,7 @@ class Loader {
   }
 
   std::optional<Tree> read_wish(const Tree& current, const std::string& file) {
-    auto all = documents(file);
+    auto all = desired_documents(file);
     if (!errors_.empty()) return std::nullopt;
     auto objects = kube::flatten_lists(std::move(all));
     const bool has_kind = std::any_of(objects.begin(), objects.end(),

@@ -2,6 +2,7 @@
 #include "inputs.hpp"
 
 #include "ballast/core/input.hpp"
+#include "ballast/doc/repeated_keys.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 
 #include <fmt/format.h>
@@ -66,6 +67,10 @@ std::optional<Error> read_files(Settings& settings) {
       if (!text) return text.error();
       into->push_back({file == "-" ? "(standard input)" : file, std::move(*text)});
     }
+  }
+  for (SourceText& source : load.desired) {
+    for (const auto& one : doc::drop_repeated_keys(source.text, source.file))
+      settings.assumptions.push_back({one.code, one.text});
   }
   return std::nullopt;
 }
