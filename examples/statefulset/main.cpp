@@ -9,18 +9,19 @@
 
 #include "ballast/core/words.hpp"
 #include "ballast/kube/objects.hpp"
-#include "ballast/operators/cli/planner.hpp"
 #include "ballast/operators/cli/sides.hpp"
+#include "ballast/operators/cli/system.hpp"
 #include "ballast/operators/input/map_reader.hpp"
+#include "ballast/operators/plan/journal.hpp"
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/operators/plan/pod_state.hpp"
-#include "ballast/operators/plan/trace.hpp"
 #include "ballast/operators/plan/ways_out.hpp"
 
 namespace ballast::statefulset {
 namespace {
 
 using doc::Tree;
+using operators::Event;
 using Way = operators::WayOut<struct Input>;
 
 constexpr operators::Program kProgram{"statefulset-plan", "S020", "S015"};
@@ -110,13 +111,19 @@ Input read_input(const operators::Sides& sides, const operators::CommonSettings&
 
 class Search {
  public:
-  explicit Search(Input input) : input_(std::move(input)), gates_(input_.name_space) {}
+  explicit Search(Input input)
+      : input_(std::move(input)),
+        gates_(input_.name_space),
+        journal_(input_.asked.assume_healthy, input_.asked.allow_unsafe) {}
 
   plan::Plan run() {
-    if (is_allowed()) write_template();
-    if (!trace_.is_blocked() && create() && remove()) restart();
-    trace_.finish();
-    return std::move(plan_);
+    if (write_template() && create() && remove()) restart();
+    plan::Plan plan;
+    plan.notes = journal_.notes;
+    plan.assumptions = journal_.assumptions;
+    operators::to_plan(
+        journal_.steps, journal_.warnings, [](const Event& event, int) { return event; }, plan);
+    return plan;
   }
 
  private:
@@ -126,21 +133,39 @@ class Search {
 
   [[nodiscard]] plan::Subject set() const { return {"statefulset", input_.name, ""}; }
 
-  bool is_allowed() {
-    const bool is_kept = input_.current.claims == input_.desired.claims &&
-                         input_.current.is_parallel == input_.desired.is_parallel;
-    if (!is_kept)
-      trace_.block({"B-IMMUTABLE", set(), "claim templates and podManagementPolicy stay"});
-    return is_kept;
+  plan::Step& emit(std::string action, plan::Subject subject, std::string code,
+                   std::string reason) {
+    auto& step = std::get<plan::Step>(journal_.record({}).what);
+    step.action = std::move(action);
+    step.subject = std::move(subject);
+    step.reason.code = std::move(code);
+    step.reason.text = std::move(reason);
+    return step;
   }
 
-  void write_template() {
-    if (input_.current.pods == input_.desired.pods) return;
+  /// The next step waits for this condition.
+  void wait(const std::string& condition) {
+    if (journal_.steps.empty())
+      return journal_.assume("BEFORE", "before the first step: " + condition);
+    std::get<plan::Step>(journal_.steps.back().what).waits_for.emplace_back().text = condition;
+  }
+
+  bool block(operators::Block block) {
+    journal_.record({operators::to_blocked(std::move(block))});
+    return false;
+  }
+
+  bool write_template() {
+    if (input_.current.claims != input_.desired.claims ||
+        input_.current.is_parallel != input_.desired.is_parallel)
+      return block({"B-IMMUTABLE", set(), "claim templates and podManagementPolicy stay"});
+    if (input_.current.pods == input_.desired.pods) return true;
     plan::Step& step =
-        trace_.emit("update-template", set(), {"TEMPLATE_CHANGED", "the pod template changes"});
+        emit("update-template", set(), "TEMPLATE_CHANGED", "the pod template changes");
     step.done_when = {gates_.has_new_revision(input_.name, input_.revision)};
     if (input_.desired.on_delete)
-      plan_.notes.push_back({"ON_DELETE", "pods take the new template when somebody deletes them"});
+      journal_.note("ON_DELETE", "pods take the new template when somebody deletes them");
+    return true;
   }
 
   /// Where pods are managed in order, all of them have to be ready before anything happens to one.
@@ -149,13 +174,11 @@ class Search {
       const bool holds = input_.desired.is_parallel ? is_restart && state.is_new && other > i
                                                     : other < i || input_.desired.wants(other);
       if (state.is_ready || !holds) continue;
-      if (input_.asked.assume_healthy) {
-        trace_.wait(fmt::format("{} is Ready", pod(other).name));
-        state.is_ready = true;
-        continue;
-      }
-      trace_.block({"B-NOT-READY", pod(other), "Ready, before the next pod", "Ready", "not Ready"});
-      return false;
+      if (!input_.asked.assume_healthy)
+        return block(
+            {"B-NOT-READY", pod(other), "Ready, before the next pod", "Ready", "not Ready"});
+      wait(fmt::format("{} is Ready", pod(other).name));
+      state.is_ready = true;
     }
     return true;
   }
@@ -165,25 +188,31 @@ class Search {
     const auto left = std::ranges::count_if(
         input_.pods, [i](const auto& one) { return one.first != i && one.second.is_ready; });
     if (left >= input_.least() || !input_.pods[i].is_ready) return true;
-    trace_.refuse({"U-BUDGET", pod(i), "the budget's pods are there", input_.least(), left},
-                  input_.asked.allow_unsafe);
-    return !trace_.is_blocked();
+    const std::string demand = "the budget's pods are there";
+    return journal_.reject(
+        {operators::to_blocked({"U-BUDGET", pod(i), demand, input_.least(), left})},
+        {"U-BUDGET",
+         plan::Severity::Danger,
+         "overridden by --allow-unsafe: " + demand,
+         {},
+         pod(i)});
   }
 
   bool create() {
+    bool has_created = false;
     for (std::int64_t i = input_.desired.first; input_.desired.wants(i); ++i) {
       if (input_.pods.contains(i)) continue;
       if (!is_turn_of(i, false)) return false;
-      const plan::CodedText reason{"SCALE_OUT",
-                                   fmt::format("{} replicas", input_.desired.replicas)};
-      const bool is_beside = input_.desired.is_parallel && i > input_.desired.first;
-      plan::Step& step = trace_.emit("create-pod", pod(i), reason, is_beside);
+      plan::Step& step = emit("create-pod", pod(i), "SCALE_OUT",
+                              fmt::format("{} replicas", input_.desired.replicas));
+      journal_.steps.back().is_concurrent =
+          std::exchange(has_created, true) && input_.desired.is_parallel;
       step.done_when = {gates_.pod_is_ready(pod(i).name)};
-      trace_.wait(fmt::format("{} is Ready", pod(i).name));
+      wait(fmt::format("{} is Ready", pod(i).name));
       for (const Tree& claim : input_.desired.claims.items()) {
         const std::string name = text_at(claim, {"metadata", "name"}) + "-" + pod(i).name;
         if (input_.claims.contains(name))
-          plan_.notes.push_back({"CLAIM_REUSED", name + " is there: the pod starts with its data"});
+          journal_.note("CLAIM_REUSED", name + " is there: the pod starts with its data");
       }
       input_.pods[i] = {};
     }
@@ -194,11 +223,11 @@ class Search {
     while (!input_.pods.empty() && !input_.desired.wants(input_.pods.rbegin()->first)) {
       const std::int64_t i = input_.pods.rbegin()->first;
       if (!is_turn_of(i, false) || !has_budget_for(i)) return false;
-      plan::Step& step = trace_.emit("delete-pod", pod(i), {"SCALE_IN", "fewer replicas"});
+      plan::Step& step = emit("delete-pod", pod(i), "SCALE_IN", "fewer replicas");
       step.done_when = {gates_.gone("pod", pod(i).name)};
       if (input_.desired.deletes_claims)
         step.risks.push_back({"CLAIMS_DELETED", "its claims go with it, and their data"});
-      trace_.wait(fmt::format("{} is gone", pod(i).name));
+      wait(fmt::format("{} is gone", pod(i).name));
       input_.pods.erase(i);
     }
     return true;
@@ -210,19 +239,18 @@ class Search {
       const auto i = one->first;
       if (one->second.is_new || i < input_.desired.partition) continue;
       if (!is_turn_of(i, true) || !has_budget_for(i)) return;
-      plan::Step& step = trace_.emit("restart-pod", pod(i), {"TEMPLATE_CHANGED", "older template"});
+      plan::Step& step = emit("restart-pod", pod(i), "TEMPLATE_CHANGED", "older template");
       step.done_when = {gates_.runs_newest(pod(i).name, input_.name),
                         gates_.pod_is_ready(pod(i).name)};
-      step.unprotected.push_back({"pod", pod(i).name, step.n});
-      trace_.wait(fmt::format("{} is Ready", pod(i).name));
+      step.unprotected.push_back({"pod", pod(i).name, static_cast<int>(journal_.steps.size())});
+      wait(fmt::format("{} is Ready", pod(i).name));
       one->second = {};
     }
   }
 
   Input input_;
   operators::KubeGates gates_;
-  plan::Plan plan_;
-  operators::Trace trace_{plan_};
+  operators::Journal<> journal_;
 };
 
 std::vector<Way> ways_out(const Input& input, const plan::Blocked& block) {
@@ -252,7 +280,8 @@ std::vector<Way> ways_out(const Input& input, const plan::Blocked& block) {
            [](Input& changed) { ++changed.lowered; }}};
 }
 
-operators::Answer answer(const operators::CommonSettings& settings, cli::Streams& streams) {
+operators::Answer answer(const std::string& /*command*/, operators::CommonSettings& settings,
+                         cli::Streams& streams) {
   operators::Diagnostics errors;
   const auto sides =
       operators::load_sides(settings, "StatefulSet", {"S001", "S002", "S018"}, errors);
@@ -273,25 +302,27 @@ operators::Answer answer(const operators::CommonSettings& settings, cli::Streams
   return operators::replay_and_present(kProgram, settings, std::move(plan), state, streams);
 }
 
+cli::Usage usage() {
+  return {"statefulset-plan",
+          "statefulset-plan plan --current FILE [OPTION...]",
+          "Plans what the StatefulSet controller does. Reads files, changes nothing.",
+          {},
+          {{"plan", "every step, with its reason and what it waits for"}}};
+}
+
+std::vector<cli::Option> options(operators::CommonSettings& settings) {
+  return operators::common_options(
+      settings,
+      {"the StatefulSet as it is, with status", "the StatefulSet as wished, or a patch of it",
+       "pods,pvc,poddisruptionbudgets"},
+      {"plan"});
+}
+
 }  // namespace
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  operators::CommonSettings settings;
-  const operators::Planner planner{
-      kProgram,
-      {"statefulset-plan",
-       "statefulset-plan plan --current FILE [OPTION...]",
-       "Plans what the StatefulSet controller does. Reads files, changes nothing.",
-       {},
-       {{"plan", "every step, with its reason and what it waits for"}}},
-      operators::common_options(
-          settings,
-          {"the StatefulSet as it is, with status", "the StatefulSet as wished, or a patch of it",
-           "pods,pvc,poddisruptionbudgets"},
-          {"plan"}),
-      &settings,
-      [&](const std::string&, cli::Streams& to) { return answer(settings, to); }};
-  return operators::run(planner, invocation, streams);
+  constexpr operators::System<operators::CommonSettings> kSystem{kProgram, usage, options, answer};
+  return operators::run(kSystem, invocation, streams);
 }
 
 }  // namespace ballast::statefulset

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/operators/plan/trace.hpp"
-#include "ballast/plan/outcome.hpp"
 
 #include <fmt/format.h>
 
@@ -8,6 +7,8 @@
 #include <cctype>
 #include <optional>
 #include <string_view>
+
+#include "ballast/operators/plan/event.hpp"
 
 namespace ballast::operators {
 
@@ -39,10 +40,8 @@ plan::Step& Trace::emit(std::string action, plan::Subject subject, plan::CodedTe
 }
 
 plan::Step& Trace::emit(plan::Step step, bool is_beside) {
-  const int before = plan_.steps.empty() ? 0 : plan_.steps.back().phase;
-  step.n = static_cast<int>(plan_.steps.size()) + 1;
-  step.phase = is_beside ? std::max(before, 1) : before + 1;
-  return plan_.steps.emplace_back(std::move(step));
+  append(plan_, {std::move(step), is_beside});
+  return plan_.steps.back();
 }
 
 void Trace::wait(std::string text) {
@@ -56,15 +55,7 @@ void Trace::wait(std::string text) {
 }
 
 plan::Blocked& Trace::block(Block block) {
-  plan::Blocked blocked;
-  blocked.text = block_text(block.code);
-  if (!block.demand.empty()) blocked.text += ": " + block.demand;
-  blocked.gate = gate_of(block.code);
-  blocked.code = std::move(block.code);
-  blocked.subject = std::move(block.subject);
-  blocked.required = std::move(block.required);
-  blocked.observed = std::move(block.observed);
-  return plan_.blocked.emplace_back(std::move(blocked));
+  return plan_.blocked.emplace_back(to_blocked(std::move(block)));
 }
 
 void Trace::refuse(Block block, bool is_waved_through) {
@@ -79,18 +70,6 @@ void Trace::refuse(Block block, bool is_waved_through) {
   }
 }
 
-void Trace::finish() {
-  plan_.result = plan::outcome_of(plan_);
-  plan_.totals.steps = static_cast<std::int64_t>(plan_.steps.size());
-  const auto made = [this](std::string_view verb) -> std::optional<std::int64_t> {
-    const auto steps = std::ranges::count_if(
-        plan_.steps, [&](const plan::Step& step) { return step.action.starts_with(verb); });
-    return steps == 0 ? std::nullopt : std::optional<std::int64_t>(steps);
-  };
-  plan_.totals.added = made("create-");
-  plan_.totals.removed = made("delete-");
-  plan_.totals.restarted = made("restart-");
-  plan_.totals.phases = plan_.steps.empty() ? 0 : plan_.steps.back().phase;
-}
+void Trace::finish() { set_totals(plan_); }
 
 }  // namespace ballast::operators

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/blocks.hpp"
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 
 #include <algorithm>
@@ -13,9 +14,8 @@ const doc::Tree* find_block(const doc::Tree& spec, Component component) {
   const doc::Tree* node = spec.find(row.list_key.empty() ? row.name : row.list_key);
   if (node == nullptr || node->is_null()) return nullptr;
   if (row.list_key.empty()) return node;
-  const auto item = std::ranges::find_if(
-      node->items(), [&](const doc::Tree& one) { return text_of(one.find("name")) == row.name; });
-  return item == node->items().end() ? nullptr : &*item;
+  return find_where(node->items(),
+                    [&](const doc::Tree& one) { return text_of(one.find("name")) == row.name; });
 }
 
 void set_block(doc::Tree& spec, Component component, doc::Tree block) {

@@ -2,9 +2,9 @@
 // The edits of TidbClusters and values files that have no steps.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -71,10 +71,9 @@ class ClusterEdits {
 
  private:
   static const RawSet* find_set(const RawCluster& side, const RawSet& like) {
-    const auto found = std::ranges::find_if(side.sets, [&](const RawSet& set) {
+    return find_where(side.sets, [&](const RawSet& set) {
       return set.component == like.component && set.name == like.name;
     });
-    return found == side.sets.end() ? nullptr : &*found;
   }
 
   /// A values file can only be compared with an object in the keys that both have.
@@ -110,12 +109,11 @@ class ClusterEdits {
   }
 
   void tidb_cluster(const Tree& object) {
-    static const Tree kNewObject;
     const Tree* known = counterpart(current_, object);
-    const Tree& before = value_at(known == nullptr ? kNewObject : *known, {"spec"});
+    if (known == nullptr) return;
+    const Tree& before = value_at(*known, {"spec"});
     const Tree& after = value_at(object, {"spec"});
     const std::string path = prefix_of(object) + "spec";
-    if (known == nullptr) return;
     edits_.compare(Scope::TidbCluster, "", before, after, path);
     if (!changed_keys(value_at(before, {"discovery"}), value_at(after, {"discovery"})).empty()) {
       edits_.in_place(path + ".discovery",

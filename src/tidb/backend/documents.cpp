@@ -5,6 +5,7 @@
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/documents.hpp"
 #include "ballast/operators/input/missing.hpp"
+#include "field_reader.hpp"
 
 #include <fmt/format.h>
 
@@ -18,10 +19,7 @@ namespace {
 
 using doc::Tree;
 
-std::string kind_of(const Tree& document) {
-  const Tree* kind = document.find("kind");
-  return kind == nullptr ? "" : kind->text();
-}
+std::string kind_of(const Tree& document) { return text_of(document.find("kind")); }
 
 /// Other projects also have kinds that are called Cluster, or that end in Group.
 bool is_foreign(const Tree& document) {
@@ -167,9 +165,7 @@ class Reader {
   }
 
   void unknown(const Tree& document, const std::string& file, std::string text) {
-    Place place = document.place();
-    if (place.file.empty()) place = Place{file, 1, 1};
-    errors_.add("E015", "-", std::move(text), std::move(place));
+    reject_document(document, file, std::move(text), errors_);
   }
 
   Diagnostics& errors_;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "manifests.hpp"
 
@@ -13,17 +14,9 @@ namespace ballast::tidb {
 
 using doc::Tree;
 
-const Tree& value_at(const Tree& tree, std::initializer_list<std::string_view> path) {
-  static const Tree kAbsent;
-  const Tree* value = tree.at(path);
-  return value == nullptr ? kAbsent : *value;
-}
-
 const Tree& item_named(const Tree& list, const std::string& name) {
-  static const Tree kAbsent;
-  const auto found = std::ranges::find(list.items(), name,
-                                       [](const Tree& item) { return text_of(item.find("name")); });
-  return found == list.items().end() ? kAbsent : *found;
+  return or_null(find_where(list.items(),
+                            [&](const Tree& item) { return text_of(item.find("name")) == name; }));
 }
 
 std::vector<std::string> changed_keys(const Tree& before, const Tree& after) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/spec_reader.hpp"
 #include "ballast/tidb/model/live.hpp"
 #include "fields.hpp"
@@ -35,8 +36,6 @@ class EditList {
   std::vector<Edit> edits_;
 };
 
-/// The value at a path of keys, or a null value.
-const doc::Tree& value_at(const doc::Tree& tree, std::initializer_list<std::string_view> path);
 /// The element of a list that has this name, or a null value.
 const doc::Tree& item_named(const doc::Tree& list, const std::string& name);
 /// The keys of two mappings whose values differ. Null and empty values count as absent.

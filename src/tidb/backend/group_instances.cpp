@@ -55,7 +55,7 @@ std::vector<std::string> known_by_pd(const LiveSources& sources, const LiveSet& 
       if (store.state != StoreState::Tombstone) add(store.pod);
     }
   }
-  if (group.component == Component::Pd) {
+  if (row_of(group.component).is_member()) {
     for (const Member& member : sources.pd.members) add(pod_of_instance(group, member.name));
   }
   if (static_cast<std::int64_t>(names.size()) != group.replicas) names.clear();

@@ -6,6 +6,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "field_reader.hpp"
 #include "fields.hpp"
 #include "pod_placement.hpp"
 
@@ -75,8 +76,7 @@ class GroupsReader {
         cluster_ = &object;
         spec_.tls = is_true(object.at({"spec", "tlsCluster", "enabled"}));
         spec_.no_constraints = text_of(object.at({"spec", "upgradePolicy"})) == "NoConstraints";
-        spec_.paused = object.at({"spec", "paused"}) != nullptr &&
-                       object.at({"spec", "paused"})->as_bool() == true;
+        spec_.paused = is_true(object.at({"spec", "paused"}));
       }
     }
     if (spec_.ns.empty()) spec_.ns = options_.ns;
@@ -115,9 +115,7 @@ class GroupsReader {
     volumes(spec, set);
     pods(spec, set);
     restarting_fields(spec, set);
-    if (c == Component::Pd)
-      set.bootstrapped =
-          spec.find("bootstrapped") != nullptr && spec.find("bootstrapped")->as_bool() == true;
+    if (row_of(c).is_member()) set.bootstrapped = is_true(spec.find("bootstrapped"));
     if (row_of(c).surges) set.max_surge = surge(spec);
     if (const Tree* ready = spec.find("minReadySeconds")) {
       spec_.min_ready_of(c) = ready->as_int().value_or(0);
@@ -191,9 +189,7 @@ class GroupsReader {
     }
     set.image = pod == nullptr ? "" : text_of(pod->find("image"));
     if (set.image.empty()) set.image = default_image(set.component);
-    const std::size_t colon = set.image.rfind(':');
-    const bool has_tag =
-        colon != std::string::npos && set.image.find('/', colon) == std::string::npos;
+    const bool has_tag = image_tag(set.image).has_value();
     if (!has_tag) set.image += ":" + set.version;
     set.pod_template["version"] = set.version;
     const bool is_default =
@@ -210,27 +206,23 @@ class GroupsReader {
     std::string text = canonical_quantities(*resources, path, "", errors_);
     if (!text.empty()) set.pod_template["requests"] = std::move(text);
     flatten(*resources, "requests", set.shown);
-    set.placement.cpu_milli =
-        quantity_milli(resources->find("cpu"), path + ".cpu", errors_).value_or(0);
-    set.placement.memory_bytes =
-        quantity_units(resources->find("memory"), path + ".memory", errors_).value_or(0);
+    FieldReader(resources, path, errors_)
+        .cpu_and_memory(set.placement.cpu_milli, set.placement.memory_bytes);
   }
 
   void volumes(const Tree& spec, SetSpec& set) {
     const Tree* volumes = spec.at({"template", "spec", "volumes"});
-    if (volumes != nullptr && volumes->is_list()) {
-      for (const Tree& volume : volumes->items()) {
-        const std::string name = text_of(volume.find("name"));
-        const std::string path =
-            fmt::format("{}.spec.template.spec.volumes[{}].storage", set.path, name);
-        const auto bytes = quantity_units(volume.find("storage"), path, errors_);
-        set.claim_templates.push_back(name);
-        if (name == "data") {
-          set.storage_bytes = bytes;
-          set.storage_class = text_of(volume.find("storageClassName"));
-        } else {
-          set.volumes[name] = canonical(volume);
-        }
+    for (const Tree& volume : items_of(volumes)) {
+      const std::string name = text_of(volume.find("name"));
+      const std::string path =
+          fmt::format("{}.spec.template.spec.volumes[{}].storage", set.path, name);
+      const auto bytes = quantity_units(volume.find("storage"), path, errors_);
+      set.claim_templates.push_back(name);
+      if (name == "data") {
+        set.storage_bytes = bytes;
+        set.storage_class = text_of(volume.find("storageClassName"));
+      } else {
+        set.volumes[name] = canonical(volume);
       }
     }
     const ComponentRow& row = row_of(set.component);
@@ -291,19 +283,15 @@ class GroupsReader {
       }
       set.config_rollout = text_of(pod->at({"updateStrategy", "config"})) != "HotReload";
       set.placement = group_placement(*pod, set);
-      if (set.component == Component::Pd && config != nullptr) {
+      if (row_of(set.component).is_member() && config != nullptr) {
         const Replication replication = read_replication(*config);
         if (replication.max_replicas) spec_.max_replicas = replication.max_replicas;
         if (!replication.location_labels.empty())
           spec_.location_labels = replication.location_labels;
       }
     }
-    const Tree* policies = spec.find("schedulePolicies");
-    if (policies == nullptr || !policies->is_list()) return;
-    for (const Tree& policy : policies->items()) {
-      const Tree* topologies = policy.at({"evenlySpread", "topologies"});
-      if (topologies == nullptr || !topologies->is_list()) continue;
-      for (const Tree& topology : topologies->items()) {
+    for (const Tree& policy : items_of(spec.find("schedulePolicies"))) {
+      for (const Tree& topology : items_of(policy.at({"evenlySpread", "topologies"}))) {
         const Tree* weight = topology.find("weight");
         const auto number = weight == nullptr ? std::optional<std::int64_t>(1) : weight->as_int();
         if (weight != nullptr && (!number || *number < 1 || *number > kMostWeight)) {

@@ -4,6 +4,7 @@
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
+#include "field_reader.hpp"
 #include "kube_dump.hpp"
 
 #include <fmt/format.h>
@@ -66,14 +67,7 @@ class InfraReader {
   }
 
   void unknown(const Tree& node, const std::string& file, std::string_view expected) {
-    errors_.add("E015", "-", fmt::format("unknown content: {}", expected),
-                node.place().file.empty() ? Place{file, 1, 1} : node.place());
-  }
-
-  void amounts(const Tree* list, const std::string& path, std::int64_t& cpu, std::int64_t& memory) {
-    if (list == nullptr) return;
-    cpu = quantity_milli(list->find("cpu"), path + ".cpu", errors_).value_or(0);
-    memory = quantity_units(list->find("memory"), path + ".memory", errors_).value_or(0);
+    reject_document(node, file, fmt::format("unknown content: {}", expected), errors_);
   }
 
   /// Keys of the short form; what is misspelled would be a node with less, or more, than it has.
@@ -96,15 +90,13 @@ class InfraReader {
     }
   }
 
-  bool flag(const Tree& item, std::string_view key, const std::string& path, bool otherwise) {
-    const Tree* node = item.find(key);
-    if (node == nullptr || node->is_null()) return otherwise;
+  static bool checked_flag(FieldReader& fields, std::string_view key, bool otherwise) {
+    const Tree* node = fields.raw(key);
+    if (node == nullptr) return otherwise;
     const auto value = node->as_bool();
-    if (!value) {
-      errors_.add("E015", fmt::format("{}.{}", path, key),
-                  fmt::format("must be true or false, found {}", quoted(node->text())),
-                  node->place());
-    }
+    if (!value)
+      fields.complain("E015", *node, key,
+                      fmt::format("must be true or false, found {}", quoted(node->text())));
     return value.value_or(otherwise);
   }
 
@@ -131,24 +123,21 @@ class InfraReader {
         known_keys(*list, fmt::format("{}.{}", path, key),
                    {"cpu", "memory", "pods", "storage", "ephemeral-storage"});
     }
-    node.unschedulable = flag(item, "unschedulable", path, false);
-    node.ready = flag(item, "ready", path, true);
-    amounts(item.find("allocatable"), path + ".allocatable", node.cpu_milli, node.memory_bytes);
-    amounts(item.find("used"), path + ".used", node.used_cpu_milli, node.used_memory_bytes);
-    if (const Tree* pods = item.at({"allocatable", "pods"}))
-      node.max_pods = quantity_units(pods, path + ".allocatable.pods", errors_);
-    if (const Tree* size = item.at({"allocatable", "ephemeral-storage"})) {
-      const auto bytes = [&](const Tree* amount, const char* side) {
-        return quantity_units(amount, path + side + ".ephemeral-storage", errors_).value_or(0);
-      };
-      node.other_resources["ephemeral-storage"] =
-          bytes(size, ".allocatable") - bytes(item.at({"used", "ephemeral-storage"}), ".used");
-    }
+    FieldReader fields(&item, path, errors_);
+    node.unschedulable = checked_flag(fields, "unschedulable", false);
+    node.ready = checked_flag(fields, "ready", true);
+    FieldReader allocatable = fields.child("allocatable");
+    FieldReader used = fields.child("used");
+    allocatable.cpu_and_memory(node.cpu_milli, node.memory_bytes);
+    used.cpu_and_memory(node.used_cpu_milli, node.used_memory_bytes);
+    node.max_pods = allocatable.units("pods");
+    if (constexpr const char* kDisk = "ephemeral-storage";
+        item.at({"allocatable", kDisk}) != nullptr)
+      node.other_resources[kDisk] =
+          allocatable.units(kDisk).value_or(0) - used.units(kDisk).value_or(0);
     node.taints = kube::read_taints(item.find("taints"));
-    if (const Tree* list = item.find("taints"); list != nullptr && list->is_list()) {
-      for (const Tree& taint : list->items())
-        known_keys(taint, path + ".taints", {"key", "value", "effect", "timeAdded"});
-    }
+    for (const Tree& taint : items_of(item.find("taints")))
+      known_keys(taint, path + ".taints", {"key", "value", "effect", "timeAdded"});
     local_volumes(item.find("localVolumes"), node.name, path);
     data_.nodes.push_back(std::move(node));
   }
@@ -158,16 +147,14 @@ class InfraReader {
     data_.has_volumes = true;
     for (std::size_t i = 0; i < list->items().size(); ++i) {
       const Tree& item = list->items()[i];
-      known_keys(item, fmt::format("{}.localVolumes[{}]", path, i), {"class", "size", "used"});
+      FieldReader fields(&item, fmt::format("{}.localVolumes[{}]", path, i), errors_);
+      known_keys(item, fields.path(), {"class", "size", "used"});
       Volume volume;
       volume.name = fmt::format("{}-{}", node, i);
       volume.node = node;
-      volume.storage_class = text_of(item.find("class"));
-      volume.bytes = quantity_units(item.find("size"),
-                                    fmt::format("{}.localVolumes[{}].size", path, i), errors_)
-                         .value_or(0);
-      const Tree* used = item.find("used");
-      volume.available = used == nullptr || used->as_bool() != true;
+      volume.storage_class = fields.string("class");
+      volume.bytes = fields.units("size").value_or(0);
+      volume.available = !fields.flag("used");
       data_.volumes.push_back(std::move(volume));
     }
   }
@@ -195,17 +182,12 @@ class InfraReader {
 
   /// The node that a local volume is pinned to by its required node affinity.
   static std::string node_of(const Tree& object) {
-    const Tree* terms = object.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"});
-    if (terms == nullptr || !terms->is_list()) return "";
-    for (const Tree& term : terms->items()) {
-      const Tree* expressions = term.find("matchExpressions");
-      if (expressions == nullptr || !expressions->is_list()) continue;
-      for (const Tree& expression : expressions->items()) {
-        const Tree* values = expression.find("values");
-        if (text_of(expression.find("key")) == "kubernetes.io/hostname" && values != nullptr &&
-            values->is_list() && values->items().size() == 1) {
-          return values->items().front().text();
-        }
+    for (const Tree& term :
+         items_of(object.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"}))) {
+      for (const Tree& expression : items_of(term.find("matchExpressions"))) {
+        const std::vector<Tree>& values = items_of(expression.find("values"));
+        if (text_of(expression.find("key")) == "kubernetes.io/hostname" && values.size() == 1)
+          return values.front().text();
       }
     }
     return "";

@@ -5,6 +5,7 @@
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "field_reader.hpp"
 
 #include <fmt/format.h>
 
@@ -17,8 +18,7 @@ namespace {
 using doc::Tree;
 
 std::optional<std::int64_t> int_at(const Tree& node, std::initializer_list<std::string_view> path) {
-  const Tree* value = node.at(path);
-  return value == nullptr ? std::nullopt : value->as_int();
+  return value_at(node, path).as_int();
 }
 
 class KubeReader {
@@ -33,11 +33,9 @@ class KubeReader {
     bool known = false;
     const std::vector<Tree> objects = kube::flatten_lists(std::move(*documents));
     for (const Tree& object : objects) known = add(object) || known;
-    if (!known && !objects.empty()) {
-      errors_.add("E015", "-", fmt::format("unknown content: {}", kExpected),
-                  objects.front().place().file.empty() ? Place{source.file, 1, 1}
-                                                       : objects.front().place());
-    }
+    if (!known && !objects.empty())
+      reject_document(objects.front(), source.file, fmt::format("unknown content: {}", kExpected),
+                      errors_);
   }
 
   KubeData take() { return std::move(data_); }
@@ -78,11 +76,9 @@ class KubeReader {
                   object.at({"spec", "replicas"})->place());
       return;
     }
-    if (const Tree* owners = object.at({"metadata", "ownerReferences"})) {
-      for (const Tree& owner : owners->items()) {
-        if (set.owner.empty() || is_true(owner.find("controller")))
-          set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
-      }
+    for (const Tree& owner : items_of(object.at({"metadata", "ownerReferences"}))) {
+      if (set.owner.empty() || is_true(owner.find("controller")))
+        set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
     }
     set.instance = text_at(object, {"metadata", "labels", "app.kubernetes.io/instance"});
     set.component = text_at(object, {"metadata", "labels", "app.kubernetes.io/component"});
@@ -159,9 +155,7 @@ class KubeReader {
   /// The image of the component's container.
   static std::string image_of(const Tree& object) {
     std::string image;
-    const Tree* containers = object.at({"spec", "containers"});
-    if (containers == nullptr || !containers->is_list()) return image;
-    for (const Tree& container : containers->items()) {
+    for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
       if (image.empty() && component_named(text_of(container.find("name"))))
         image = text_of(container.find("image"));
     }

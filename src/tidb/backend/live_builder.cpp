@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "live_builder.hpp"
 
+#include "ballast/core/find.hpp"
 #include "group_instances.hpp"
 #include "member_names.hpp"
 #include "running_template.hpp"
@@ -31,7 +32,9 @@ class Builder {
       stores();
       members();
       match_to_pods(*from_.current, live_);
-      tidb_members();
+      for (const ComponentRow& row : kComponentTable) {
+        if (row.reports_health) pod_health(row.component);
+      }
       synced();
     }
     claims();
@@ -48,8 +51,7 @@ class Builder {
 
   bool is_specified(Component c, const std::string& statefulset) const {
     return std::ranges::any_of(std::array{from_.current, from_.desired}, [&](const auto* spec) {
-      return spec != nullptr && std::ranges::find(spec->of(c), statefulset,
-                                                  &SetSpec::statefulset) != spec->of(c).end();
+      return spec != nullptr && contains(spec->of(c), statefulset, &SetSpec::statefulset);
     });
   }
 
@@ -119,10 +121,8 @@ class Builder {
   }
 
   const KubeStatefulSet* kube_set(const std::string& name) const {
-    for (const KubeStatefulSet& set : from_.kube.sets) {
-      if (set.name == name && here(set.ns)) return &set;
-    }
-    return nullptr;
+    return find_where(from_.kube.sets,
+                      [&](const KubeStatefulSet& set) { return set.name == name && here(set.ns); });
   }
 
   /// The StatefulSets of a component are all given where one of them is.
@@ -215,7 +215,7 @@ class Builder {
     const SetStatus* status =
         status_of(from_.status.components[index_of(c)], from_.current->of(c), set, live_.remarks);
     const auto adds = [&](const Failure& f) {
-      return c != Component::Pd || !from_.failure_needs_deletion || f.member_deleted;
+      return !row_of(c).is_member() || !from_.failure_needs_deletion || f.member_deleted;
     };
     set.replicas = set.spec.replicas + std::ranges::count_if(set.failures, adds);
     if (status == nullptr) return;
@@ -335,17 +335,13 @@ class Builder {
     }
     if (live_.members_known) return;
     for (const LiveSet& set : live_.of(Component::Pd)) {
-      for (const LivePod& pod : set.pods) {
-        Member member;
-        member.name = pod.name;
-        live_.members.push_back(std::move(member));
-      }
+      for (const LivePod& pod : set.pods) live_.members.emplace_back().name = pod.name;
     }
     std::ranges::sort(live_.members, {}, &Member::name);
   }
 
-  void tidb_members() {
-    for (LiveSet& set : live_.of(Component::Tidb)) {
+  void pod_health(Component c) {
+    for (LiveSet& set : live_.of(c)) {
       for (LivePod& pod : set.pods) {
         const auto found =
             std::ranges::find(from_.status.tidb_members, pod.name, &TidbMember::name);
@@ -359,8 +355,9 @@ class Builder {
 
   void synced() {
     for (const Component c : kAllComponents) {
-      const bool replaced = (c == Component::Pd && (from_.pd.has_members || from_.pd.has_health)) ||
-                            (row_of(c).is_store() && from_.pd.has_stores);
+      const bool replaced =
+          (row_of(c).is_member() && (from_.pd.has_members || from_.pd.has_health)) ||
+          (row_of(c).is_store() && from_.pd.has_stores);
       if (!replaced) live_.synced_of(c) = from_.status.components[index_of(c)].synced;
     }
   }

@@ -2,6 +2,7 @@
 #include "ballast/tidb/backend/load.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/backend/keys.hpp"
@@ -97,10 +98,7 @@ class Loader {
     result_.desired_documents = std::move(desired);
     current_ = normalized(result_.current_documents, result_.desired_documents);
     desired_ = normalized(result_.desired_documents, result_.current_documents);
-    SpecOptions& options = options_;
-    options.cluster = request_.cluster;
-    options.object_name = request_.object_name;
-    options.ns = request_.ns;
+    SpecOptions& options = options_ = selection_of(request_);
     options.advanced_statefulset = request_.advanced_statefulset;
     result_.style = {request_.default_name.value_or(DefaultName::Plain), request_.config_map};
     if (!request_.default_name)
@@ -157,7 +155,7 @@ class Loader {
       for (const SetSpec& set : result_.current->of(c)) {
         const std::string owner = set.name == kDefaultSet ? result_.desired.name : set.name;
         if (result_.desired.find(c, set.name) != nullptr ||
-            std::ranges::find(desired_.objects, owner, object_name_of) == desired_.objects.end())
+            !contains(desired_.objects, owner, object_name_of))
           continue;
         result_.desired.of(c).push_back(set);
         const std::string path = fmt::format("{}.spec.{}", owner, name_of(c));
@@ -335,6 +333,10 @@ class Loader {
 };
 
 }  // namespace
+
+SpecOptions selection_of(const LoadRequest& request) {
+  return {request.cluster, request.object_name, request.ns, {}, false};
+}
 
 tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
   return Loader(request, false).load();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/find.hpp"
 #include "ballast/kube/apply.hpp"
 #include "fields.hpp"
 
@@ -28,8 +29,7 @@ std::string cluster_of(const Tree& object, const std::set<std::string>& tidb_clu
 }
 
 void keep_namespace(Documents& side, const std::string& ns) {
-  if (ns.empty() || std::ranges::find(side.objects, ns, namespace_said) == side.objects.end())
-    return;
+  if (ns.empty() || !contains(side.objects, ns, namespace_said)) return;
   std::erase_if(side.objects, [&](const Tree& object) {
     const std::string said = namespace_said(object);
     return !said.empty() && said != ns;
@@ -50,7 +50,7 @@ bool describes_whole_cluster(const Documents& current, const Documents& desired)
   return !std::ranges::all_of(desired.objects, [&](const Tree& part) {
     const std::string joined = text_at(part, {"spec", "cluster", "name"});
     const auto has = [&](const Documents& side) {
-      return std::ranges::find(side.objects, joined, object_name_of) != side.objects.end();
+      return contains(side.objects, joined, object_name_of);
     };
     return !joined.empty() && has(current) && !has(desired);
   });
@@ -76,10 +76,9 @@ std::string object_name_of(const Tree& object) { return text_at(object, {"metada
 const Tree* counterpart(const Documents& side, const Tree& like) {
   const std::string kind = text_of(like.find("kind"));
   const std::string name = object_name_of(like);
-  const auto found = std::ranges::find_if(side.objects, [&](const Tree& object) {
+  return find_where(side.objects, [&](const Tree& object) {
     return object_name_of(object) == name && text_of(object.find("kind")) == kind;
   });
-  return found == side.objects.end() ? nullptr : &*found;
 }
 
 void select_cluster(Documents& current, Documents& desired, std::string name, std::string ns) {
@@ -100,8 +99,7 @@ void select_cluster(Documents& current, Documents& desired, std::string name, st
     if (std::ranges::any_of(desired.objects, is_other)) return;
   }
   for (Documents* side : {&current, &desired}) {
-    if (name.empty() || std::ranges::find(side->objects, name, cluster) == side->objects.end())
-      continue;
+    if (name.empty() || !contains(side->objects, name, cluster)) continue;
     std::erase_if(side->objects, [&](const Tree& object) { return cluster(object) != name; });
   }
 }

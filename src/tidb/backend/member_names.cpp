@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "group_instances.hpp"
@@ -23,8 +24,7 @@ bool is_local_host(const std::string& host, const ClusterSpec& spec, const std::
 
 bool runs_in_a_set(const Live& live, Component component, const std::string& pod) {
   const auto split = split_pod_name(pod);
-  return split && std::ranges::find(live.of(component), split->first, &LiveSet::statefulset) !=
-                      live.of(component).end();
+  return split && contains(live.of(component), split->first, &LiveSet::statefulset);
 }
 
 std::string pod_of_member(const std::string& name, const ClusterSpec& spec, const Live& live) {

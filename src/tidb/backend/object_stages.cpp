@@ -96,7 +96,7 @@ class ObjectStager {
     return object;
   }
 
-  void put(Tree object, const std::string& name, Component component = Component::Pd,
+  void put(Tree object, const std::string& name, Component component = {},
            const std::string& set = {}) {
     const Tree* now = counterpart(state_, object);
     if (now == nullptr) {

@@ -101,9 +101,9 @@ Tree store_status(const Live& live, bool is_tiflash) {
   return status;
 }
 
-Tree tidb_status(const Live& live) {
+Tree health_status(const Live& live, Component c) {
   Tree members = Tree::map();
-  for (const LiveSet& set : live.of(Component::Tidb)) {
+  for (const LiveSet& set : live.of(c)) {
     for (const LivePod& pod : set.pods) {
       Tree one = Tree::map({{"name", text(pod.name)}, {"health", Tree::boolean(pod.healthy)}});
       if (!pod.healthy) put_time(one, "lastTransitionTime", pod.unhealthy_since);
@@ -121,7 +121,7 @@ Tree failures_of(const Live& live, Component c) {
       put_time(one, "createdAt", failure.created);
       if (failure.host_down) one.set("hostDown", Tree::boolean(true));
       const std::string id = fmt::format("{}", failure.id);
-      if (c == Component::Pd) {
+      if (row_of(c).is_member()) {
         one.set("memberID", text(id));
         one.set("memberDeleted", Tree::boolean(failure.member_deleted));
       }
@@ -188,10 +188,10 @@ Tree status_of(const Live& live) {
   for (const ComponentRow& row : kComponentTable) {
     const Component c = row.component;
     if (row.is_optional && live.of(c).empty() && live.phase_of(c).empty()) continue;
-    Tree one = c == Component::Pd ? pd_status(live)
-               : row.is_store()   ? store_status(live, row.membership == Membership::TiflashStore)
-               : c == Component::Tidb ? tidb_status(live)
-                                      : Tree::map();
+    Tree one = row.is_member()      ? pd_status(live)
+               : row.is_store()     ? store_status(live, row.membership == Membership::TiflashStore)
+               : row.reports_health ? health_status(live, c)
+                                    : Tree::map();
     put(one, "phase", live.phase_of(c));
     if (live.synced_of(c)) one.set("synced", Tree::boolean(*live.synced_of(c)));
     if (Tree failures = failures_of(live, c); !failures.entries().empty())

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/pd_dump.hpp"
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "field_reader.hpp"
 
 #include <fmt/format.h>
 
@@ -58,11 +60,6 @@ class PdReader {
       "expected the output of pd-ctl store, member, health, config show or config placement-rules "
       "show";
 
-  void unknown(const Tree& node, const std::string& file) {
-    errors_.add("E015", "-", fmt::format("unknown content: {}", kExpected),
-                node.place().file.empty() ? Place{file, 1, 1} : node.place());
-  }
-
   void read_document(const Tree& document, const std::string& file) {
     if (const Tree* stores = document.find("stores"); stores != nullptr && stores->is_list()) {
       data_.has_stores = true;
@@ -89,7 +86,7 @@ class PdReader {
                document.find("max-replicas") != nullptr) {
       config(document);
     } else {
-      unknown(document, file);
+      reject_document(document, file, fmt::format("unknown content: {}", kExpected), errors_);
     }
   }
 
@@ -101,18 +98,15 @@ class PdReader {
     PlacementRule rule;
     rule.name = text_of(item.find("group_id")) + "/" + text_of(item.find("id"));
     rule.count = whole_number(item.find("count"), "count", errors_).value_or(0);
-    const Tree none;
-    const Tree* constraints = item.find("label_constraints");
-    for (const Tree& one : (constraints == nullptr ? none : *constraints).items()) {
+    for (const Tree& one : items_of(item.find("label_constraints"))) {
       const auto op = constraint_op(text_of(one.find("op")));
       if (!op) {
         errors_.add("E015", "label_constraints", "op must be in, notIn, exists or notExists",
                     one.place());
         continue;
       }
-      const Tree* values = one.find("values");
       rule.constraints.push_back(
-          {text_of(one.find("key")), *op, label_list(values == nullptr ? none : *values)});
+          {text_of(one.find("key")), *op, label_list(value_at(one, {"values"}))});
     }
     data_.placement_rules.push_back(std::move(rule));
   }
@@ -159,27 +153,20 @@ class PdReader {
   }
 
   static void labels(const Tree& inner, Store& store) {
-    const Tree* labels = inner.find("labels");
-    if (labels == nullptr || !labels->is_list()) return;
-    for (const Tree& label : labels->items()) {
+    for (const Tree& label : items_of(inner.find("labels")))
       store.labels[text_of(label.find("key"))] = text_of(label.find("value"));
-    }
     const auto engine = store.labels.find("engine");
     store.tiflash = engine != store.labels.end() && engine->second == "tiflash";
   }
 
   void status(const Tree& item, Store& store) {
-    const Tree* status = item.find("status");
-    if (status == nullptr) return;
-    const auto number = [&](std::string_view key) -> std::optional<std::int64_t> {
-      return whole_number(status->find(key), fmt::format("stores.status.{}", key), errors_);
-    };
-    store.leaders = number("leader_count");
-    store.regions = number("region_count");
-    store.capacity_bytes = pd_size(text_of(status->find("capacity")));
-    store.available_bytes = pd_size(text_of(status->find("available")));
-    store.used_bytes = pd_size(text_of(status->find("used_size")));
-    store.since = time_of(status->find("last_heartbeat_ts"));
+    FieldReader status(item.find("status"), "stores.status", errors_);
+    store.leaders = status.number("leader_count");
+    store.regions = status.number("region_count");
+    store.capacity_bytes = pd_size(status.string("capacity"));
+    store.available_bytes = pd_size(status.string("available"));
+    store.used_bytes = pd_size(status.string("used_size"));
+    store.since = time_of(status.raw("last_heartbeat_ts"));
     if (store.since) data_.newest = std::max(data_.newest, *store.since);
   }
 
@@ -210,9 +197,7 @@ class PdReader {
                   fmt::format("member {} is given twice, with different ids", quoted(name)),
                   item.place());
     }
-    if (!is_health) return;
-    const Tree* health = item.find("health");
-    old->healthy = health != nullptr && health->as_bool() == true;
+    if (is_health) old->healthy = is_true(item.find("health"));
   }
 
   /// PD lists a member from the moment it is added, and names it once it has started.
@@ -222,11 +207,10 @@ class PdReader {
       return;
     }
     const std::string subject = fmt::format("member {}", *id);
-    if (std::ranges::find(data_.remarks, subject, &Remark::subject) != data_.remarks.end()) return;
+    if (contains(data_.remarks, subject, &Remark::subject)) return;
     std::string host;
-    if (const Tree* urls = item.find("peer_urls");
-        urls != nullptr && urls->is_list() && !urls->items().empty()) {
-      host = text_of(&urls->items().front());
+    if (const std::vector<Tree>& urls = items_of(item.find("peer_urls")); !urls.empty()) {
+      host = urls.front().text();
       host.erase(0, host.find("://") == std::string::npos ? 0 : host.find("://") + 3);
       host = host.substr(0, host.find_first_of(".:/"));
     }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/kube/write.hpp"
@@ -16,11 +17,6 @@ namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-
-const std::vector<Tree>& list_items(const Tree* list) {
-  static const Tree kAbsent;
-  return (list == nullptr ? kAbsent : *list).items();
-}
 
 Placement placement_from(kube::PodRules pod) {
   Placement placement;
@@ -51,7 +47,7 @@ Tree container_with(std::string_view name, const Tree* holder) {
 
 /// A patch changes the container of the same name, or adds a container.
 Tree patched_containers(std::vector<Tree> containers, const Tree* patches) {
-  for (const Tree& patch : list_items(patches)) {
+  for (const Tree& patch : items_of(patches)) {
     const auto same = std::ranges::find_if(containers, [&](const Tree& container) {
       return text_at(container, {"name"}) == text_at(patch, {"name"});
     });
@@ -59,8 +55,8 @@ Tree patched_containers(std::vector<Tree> containers, const Tree* patches) {
       containers.push_back(patch);
       continue;
     }
-    std::vector<Tree> ports = list_items(same->find("ports"));
-    for (const Tree& port : list_items(patch.find("ports"))) ports.push_back(port);
+    std::vector<Tree> ports = items_of(same->find("ports"));
+    for (const Tree& port : items_of(patch.find("ports"))) ports.push_back(port);
     *same = doc::merged(*same, patch);
     if (same->is_map()) same->set("ports", Tree::list(std::move(ports)));
   }
@@ -68,35 +64,24 @@ Tree patched_containers(std::vector<Tree> containers, const Tree* patches) {
 }
 
 /// The ports become host ports if the pod uses the host network.
-Tree with_ports(Tree container, std::initializer_list<std::int64_t> numbers) {
+Tree main_container(Component component, const Tree& resources, bool has_status_port) {
+  const ComponentRow& row = row_of(component);
+  Tree container = container_with(row.name, &resources);
   Tree ports = Tree::list();
-  for (const std::int64_t number : numbers)
-    ports.items().push_back(Tree::map({{"containerPort", Tree::integer(number)}}));
+  for (const std::int64_t port :
+       {row.ports[0], row.ports[1], has_status_port ? row.status_port : 0}) {
+    if (port != 0) ports.items().push_back(Tree::map({{"containerPort", Tree::integer(port)}}));
+  }
   container.set("ports", std::move(ports));
   return container;
-}
-
-Tree main_container(Component component, const Tree& resources, bool has_status_port) {
-  Tree container = container_with(name_of(component), &resources);
-  if (component == Component::Pd) return with_ports(std::move(container), {2379, 2380});
-  if (component == Component::Tidb) return with_ports(std::move(container), {4000, 10080});
-  if (component != Component::Tikv) return container;
-  return has_status_port ? with_ports(std::move(container), {20160, 20180})
-                         : with_ports(std::move(container), {20160});
 }
 
 std::vector<Tree> v1_containers(const Tree& spec, Component component) {
   std::vector<Tree> containers{
       main_container(component, spec, doc::is_true(spec.find("enableNamedStatusPort")))};
-  if (component == Component::Tidb && text_at(spec, {"separateSlowLog"}) != "false")
-    containers.push_back(container_with("slowlog", spec.find("slowLogTailer")));
-  if (component == Component::Tikv && doc::is_true(spec.find("separateRocksDBLog")))
-    containers.push_back(container_with("rocksdblog", spec.find("logTailer")));
-  if (component == Component::Tikv && doc::is_true(spec.find("separateRaftLog")))
-    containers.push_back(container_with("raftlog", spec.find("logTailer")));
-  if (name_of(component) == "tiflash") {
-    for (const char* name : {"serverlog", "errorlog", "clusterlog"})
-      containers.push_back(container_with(name, spec.find("logTailer")));
+  for (const Sidecar& sidecar : kSidecars) {
+    if (sidecar.component == component && is_enabled(sidecar, spec))
+      containers.push_back(container_with(sidecar.name, spec.find(sidecar.resources_key)));
   }
   return containers;
 }
@@ -105,7 +90,7 @@ std::vector<Tree> v1_containers(const Tree& spec, Component component) {
 /// it reads only the component and the instance.
 Tree v1_spread(const Tree* constraints, const SetContext& context) {
   Tree list = Tree::list();
-  for (const Tree& given : list_items(constraints)) {
+  for (const Tree& given : items_of(constraints)) {
     kube::Labels labels{{"app.kubernetes.io/component", std::string(name_of(context.component))},
                         {"app.kubernetes.io/instance", context.cluster}};
     for (auto& [key, value] : labels) {
@@ -126,7 +111,7 @@ Tree v1_spread(const Tree* constraints, const SetContext& context) {
 /// An empty list in a component does not override the list of the cluster.
 const Tree* inherited_list(const Tree& component, std::string_view key, const SetContext& context) {
   const Tree* own = component.find(key);
-  const bool inherits = list_items(own).empty() && !context.values && context.root != nullptr;
+  const bool inherits = items_of(own).empty() && !context.values && context.root != nullptr;
   return inherits ? context.root->find(key) : own;
 }
 
@@ -147,6 +132,11 @@ kube::ClaimRequest claim_template(std::string name, const Tree* storage_class, c
 }
 
 }  // namespace
+
+bool is_enabled(const Sidecar& sidecar, const Tree& block) {
+  const Tree* value = block.find(sidecar.switch_key);
+  return sidecar.is_default ? text_of(value) != "false" : doc::is_true(value);
+}
 
 Placement read_placement(const Tree& pod_spec) {
   return placement_from(kube::read_pod_rules(pod_spec));
@@ -183,13 +173,13 @@ Placement component_placement(const Tree& component, const SetContext& context) 
   if (!context.values && data_class != nullptr && data_class->as_string() == "")
     placement.claims.push_back(
         claim_template(name, data_class, component.at({"requests", "storage"})));
-  const std::vector<Tree>& tiflash_claims = list_items(component.find("storageClaims"));
+  const std::vector<Tree>& tiflash_claims = items_of(component.find("storageClaims"));
   for (std::size_t i = 1; i < tiflash_claims.size(); ++i) {
     placement.claims.push_back(
         claim_template(fmt::format("data{}", i), tiflash_claims[i].find("storageClassName"),
                        tiflash_claims[i].at({"resources", "requests", "storage"})));
   }
-  for (const Tree& volume : list_items(component.find("storageVolumes"))) {
+  for (const Tree& volume : items_of(component.find("storageVolumes"))) {
     const Tree* own_class = volume.find("storageClassName");
     placement.claims.push_back(claim_template(fmt::format("{}-{}", name, text_at(volume, {"name"})),
                                               text_of(own_class).empty() ? data_class : own_class,
@@ -209,14 +199,11 @@ Placement group_placement(const Tree& spec, const SetSpec& set) {
       patched_containers({main_container(set.component, requests_at(spec.find("resources")), true)},
                          pod_spec.find("containers")));
   std::vector<Tree> sidecars;
-  const auto add_sidecar = [&](const char* name, const char* key) {
-    const Tree resources = requests_at(spec.at({key, "resources"}));
-    sidecars.push_back(container_with(name, &resources));
+  for (const Sidecar& sidecar : kSidecars) {
+    if (sidecar.component != set.component || sidecar.group_resources_key.empty()) continue;
+    const Tree resources = requests_at(spec.at({sidecar.group_resources_key, "resources"}));
+    sidecars.push_back(container_with(sidecar.name, &resources));
     sidecars.back().set("restartPolicy", kube::text("Always"));
-  };
-  if (set.component == Component::Tidb) add_sidecar("slowlog", "slowLog");
-  if (name_of(set.component) == "tiflash") {
-    for (const char* name : {"serverlog", "errorlog"}) add_sidecar(name, "logTailer");
   }
   pod_spec.set("initContainers", patched_containers(sidecars, pod_spec.find("initContainers")));
   kube::PodRules pod = read_component_pod(pod_spec, set.component);
@@ -225,7 +212,7 @@ Placement group_placement(const Tree& spec, const SetSpec& set) {
     pod.unchecked.emplace_back("overlay.volumeClaims");
   Placement placement = placement_from(std::move(pod));
   set_main_requests(placement, set.placement.cpu_milli, set.placement.memory_bytes);
-  for (const Tree& volume : list_items(spec.find("volumes"))) {
+  for (const Tree& volume : items_of(spec.find("volumes"))) {
     if (text_at(volume, {"name"}) == "data") continue;
     placement.claims.push_back(claim_template(
         text_at(volume, {"name"}), volume.find("storageClassName"), volume.find("storage")));

@@ -5,6 +5,7 @@
 #include "ballast/doc/merge.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "fields.hpp"
+#include "pod_placement.hpp"
 
 namespace ballast::tidb {
 
@@ -29,9 +30,9 @@ bool uses_helper(std::string_view component, const Tree& block, const Tree& spec
   for (const Tree* level : {&block, &spec}) {
     if (text_at(*level, {"annotations", "tidb.pingcap.com/sysctl-init"}) == "true") return true;
   }
-  if (component == "tidb") return text_of(block.find("separateSlowLog")) != "false";
-  return component == "tiflash" || is_true(block.find("separateRocksDBLog")) ||
-         is_true(block.find("separateRaftLog"));
+  return std::ranges::any_of(kSidecars, [&](const Sidecar& sidecar) {
+    return name_of(sidecar.component) == component && is_enabled(sidecar, block);
+  });
 }
 
 bool reaches_pods(std::string_view name, std::string_view component, const Tree& block,

@@ -8,6 +8,9 @@
 
 namespace ballast::tidb {
 
+/// Whether the v1 component with this block runs the sidecar.
+bool is_enabled(const Sidecar& sidecar, const doc::Tree& block);
+
 /// Operator v1. `component` is spec.pd, spec.tikv or spec.tidb with the inherited fields filled in.
 Placement component_placement(const doc::Tree& component, const SetContext& context);
 

@@ -2,7 +2,10 @@
 #include "running_template.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
+#include "field_reader.hpp"
+#include "set_reader.hpp"
 
 #include <algorithm>
 #include <array>
@@ -22,22 +25,10 @@ void put(Fields& fields, const std::string& key, std::string value) {
   }
 }
 
-/// The values of a field as they are written.
-void show(SetSpec& spec, const std::string& field, const Tree* value) {
-  std::erase_if(spec.shown, [&](const auto& leaf) {
-    return leaf.first == field || leaf.first.starts_with(field + ".") ||
-           leaf.first.starts_with(field + "[");
-  });
-  if (value != nullptr) flatten(*value, field, spec.shown);
-}
-
 const Tree* container_of(const Tree& pod_spec, Component component) {
-  const Tree* containers = pod_spec.find("containers");
-  if (containers == nullptr || !containers->is_list()) return nullptr;
-  for (const Tree& container : containers->items()) {
-    if (text_of(container.find("name")) == name_of(component)) return &container;
-  }
-  return nullptr;
+  return find_where(items_of(pod_spec.find("containers")), [&](const Tree& container) {
+    return text_of(container.find("name")) == name_of(component);
+  });
 }
 
 /// The operator merges an additional container into the main one if it has the same name.
@@ -59,20 +50,18 @@ void overlay_container(const Tree& container, SetSpec& spec) {
   }
   const Tree* resources = container.find("resources");
   if (resources == nullptr) return;
-  const Tree none;
   for (const char* key : {"requests", "limits"}) {
     const Tree* amounts = resources->find(key);
     put(spec.pod_template, key,
         amounts == nullptr ? "" : canonical_quantities(*amounts, "", "storage", ignored));
     // The size of the volume is a request of the component, but not of its container.
     auto storage = spec.shown.extract(std::string(key) + ".storage");
-    show(spec, key, amounts);
+    show_field(spec, key, amounts);
     spec.shown.insert(std::move(storage));
   }
-  if (const Tree* requests = resources->find("requests")) {
-    spec.placement.cpu_milli = quantity_milli(requests->find("cpu"), "", ignored).value_or(0);
-    spec.placement.memory_bytes = quantity_units(requests->find("memory"), "", ignored).value_or(0);
-  }
+  if (const Tree* requests = resources->find("requests"))
+    FieldReader(requests, "", ignored)
+        .cpu_and_memory(spec.placement.cpu_milli, spec.placement.memory_bytes);
 }
 
 }  // namespace
@@ -88,9 +77,8 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
     if (value == nullptr && !complete) continue;
     const bool is_default = value != nullptr && value->text() == "default-scheduler";
     put(spec.pod_template, key, value == nullptr || is_default ? "" : canonical(*value));
-    show(spec, key, value);
+    show_field(spec, key, value);
   }
-  if (!statefulset.claims.is_list()) return;
   Diagnostics ignored;
   for (const Tree& claim : statefulset.claims.items()) {
     if (text_of(claim.at({"metadata", "name"})) != row_of(spec.component).data_volume) continue;

@@ -5,6 +5,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/keys.hpp"
+#include "field_reader.hpp"
 #include "fields.hpp"
 #include "pod_placement.hpp"
 
@@ -33,7 +34,11 @@ class SetReader {
  public:
   SetReader(const Tree& element, std::string name, std::string path, const SetContext& context,
             Diagnostics& errors, std::vector<Remark>& remarks)
-      : element_(element), context_(context), errors_(errors), remarks_(remarks) {
+      : element_(element),
+        fields_(&element, path, errors),
+        context_(context),
+        errors_(errors),
+        remarks_(remarks) {
     set_.component = context.component;
     set_.name = std::move(name);
     set_.path = std::move(path);
@@ -54,15 +59,16 @@ class SetReader {
   }
 
  private:
-  const Tree* find(std::string_view key) const {
-    const Tree* node = element_.find(key);
-    return node == nullptr || node->is_null() ? nullptr : node;
-  }
+  const Tree* find(std::string_view key) { return fields_.raw(key); }
   const Tree* root(std::string_view key) const {
     const Tree* node = context_.root == nullptr ? nullptr : context_.root->find(key);
     return node == nullptr || node->is_null() ? nullptr : node;
   }
-  std::string path(std::string_view key) const { return fmt::format("{}.{}", set_.path, key); }
+  const Tree* own_or_inherited(std::string_view key) {
+    return fields_.has(key) ? find(key) : root(key);
+  }
+
+  std::string path(std::string_view key) const { return fields_.path_of(key); }
 
   void names() {
     set_.statefulset =
@@ -124,10 +130,7 @@ class SetReader {
       set_.image = default_image(set_.component);
       if (!version.empty()) set_.image += ":" + version;
     }
-    const std::size_t colon = set_.image.rfind(':');
-    if (colon != std::string::npos && set_.image.find('/', colon) == std::string::npos) {
-      set_.version = set_.image.substr(colon + 1);
-    }
+    set_.version = image_tag(set_.image).value_or("");
     set_.pod_template["image"] = set_.image;
     set_.shown["image"] = set_.image;
   }
@@ -147,29 +150,22 @@ class SetReader {
       const std::string where = prefix + ".requests";
       put("requests", canonical_quantities(*requests, where, "storage", errors_));
       show("requests", *requests);
-      cpu_milli_ = quantity_milli(requests->find("cpu"), where + ".cpu", errors_).value_or(0);
-      memory_bytes_ =
-          quantity_units(requests->find("memory"), where + ".memory", errors_).value_or(0);
-      set_.storage_bytes = quantity_units(requests->find("storage"), where + ".storage", errors_);
+      FieldReader amounts(requests, where, errors_);
+      amounts.cpu_and_memory(cpu_milli_, memory_bytes_);
+      set_.storage_bytes = amounts.units("storage");
     }
     if (limits != nullptr) {
       put("limits", canonical_quantities(*limits, prefix + ".limits", "storage", errors_));
       show("limits", *limits);
       const auto capacity =
           quantity_units(limits->find("storage"), prefix + ".limits.storage", errors_);
-      if (capacity && set_.component == Component::Tikv) {
+      if (capacity && row_of(set_.component).holds_regions()) {
         put("limits.storage", fmt::format("{}", *capacity));
       }
     }
   }
 
-  void show(const std::string& field, const Tree& value) {
-    std::erase_if(set_.shown, [&](const auto& leaf) {
-      return leaf.first == field || leaf.first.starts_with(field + ".") ||
-             leaf.first.starts_with(field + "[");
-    });
-    flatten(value, field, set_.shown);
-  }
+  void show(const std::string& field, const Tree& value) { show_field(set_, field, &value); }
 
   void put(const std::string& field, std::string value) {
     if (!value.empty()) set_.pod_template[field] = std::move(value);
@@ -237,8 +233,7 @@ class SetReader {
 
   void binlog() {
     if (set_.component != Component::Tidb || context_.root == nullptr) return;
-    const Tree* create = context_.root->at({"binlog", "pump", "create"});
-    if (create != nullptr && create->as_bool() == true) put("binlog", "on");
+    if (is_true(context_.root->at({"binlog", "pump", "create"}))) put("binlog", "on");
   }
 
   void storage() {
@@ -247,9 +242,7 @@ class SetReader {
     if (const std::string_view data = row_of(set_.component).data_volume; !data.empty())
       set_.claim_templates.emplace_back(data);
     storage_claims();
-    const Tree* volumes = find("storageVolumes");
-    if (volumes == nullptr || !volumes->is_list()) return;
-    for (const Tree& volume : volumes->items()) {
+    for (const Tree& volume : items_of(find("storageVolumes"))) {
       const std::string name = text_of(volume.find("name"));
       set_.volumes[name] = canonical(volume);
       set_.claim_templates.push_back(fmt::format("{}-{}", name_of(set_.component), name));
@@ -314,30 +307,23 @@ class SetReader {
       whole(policy->find("scaleOutParallelism"), "scalePolicy.scaleOutParallelism",
             set_.scale_out_parallelism, 1);
     }
-    const Tree* recover = find("recoverFailover");
-    set_.recover_failover = recover != nullptr && recover->as_bool() == true;
+    set_.recover_failover = fields_.flag("recoverFailover");
     set_.recover_by_uid = text_of(element_.at({"failover", "recoverByUID"}));
-    const Tree* suspend = find("suspendAction");
-    if (suspend == nullptr) suspend = root("suspendAction");
-    set_.suspended = suspend != nullptr && is_true(suspend->find("suspendStatefulSet"));
+    set_.suspended = is_true(or_null(own_or_inherited("suspendAction")).find("suspendStatefulSet"));
   }
 
   void rollout() {
     if (context_.values) {
-      const Tree* rollout = root("enableConfigMapRollout");
-      set_.config_rollout = rollout != nullptr && rollout->as_bool() == true;
+      set_.config_rollout = is_true(root("enableConfigMapRollout"));
       return;
     }
-    const Tree* strategy = find("configUpdateStrategy");
-    if (strategy == nullptr) strategy = root("configUpdateStrategy");
-    set_.config_rollout =
-        text_of(strategy) == "RollingUpdate" && !row_of(set_.component).reloads_config;
-    const Tree* update = find("statefulSetUpdateStrategy");
-    if (update == nullptr) update = root("statefulSetUpdateStrategy");
-    set_.on_delete = text_of(update) == "OnDelete";
+    set_.config_rollout = text_of(own_or_inherited("configUpdateStrategy")) == "RollingUpdate" &&
+                          !row_of(set_.component).reloads_config;
+    set_.on_delete = text_of(own_or_inherited("statefulSetUpdateStrategy")) == "OnDelete";
   }
 
   const Tree& element_;
+  FieldReader fields_;
   const SetContext& context_;
   Diagnostics& errors_;
   std::vector<Remark>& remarks_;
@@ -347,6 +333,14 @@ class SetReader {
 };
 
 }  // namespace
+
+void show_field(SetSpec& set, const std::string& field, const Tree* value) {
+  std::erase_if(set.shown, [&](const auto& leaf) {
+    return leaf.first == field || leaf.first.starts_with(field + ".") ||
+           leaf.first.starts_with(field + "[");
+  });
+  if (value != nullptr) flatten(*value, field, set.shown);
+}
 
 SetSpec read_set(const Tree& element, std::string name, std::string path, const SetContext& context,
                  Diagnostics& errors, std::vector<Remark>& remarks) {

@@ -3,6 +3,7 @@
 
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/model/names.hpp"
+#include "field_reader.hpp"
 #include "fields.hpp"
 
 #include <fmt/format.h>
@@ -14,12 +15,6 @@ namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-
-/// Entries of a mapping, or none.
-const std::vector<Tree::Entry>& entries_of(const Tree* node) {
-  static const std::vector<Tree::Entry> kNone;
-  return node == nullptr || !node->is_map() ? kNone : node->entries();
-}
 
 /// Keeps one entry for each store or member, and prefers that of its own TidbCluster.
 template <class Entry, class Same>
@@ -45,7 +40,7 @@ class StatusReader {
       const Tree* node =
           row.list_key.empty() ? status.find(row.name) : status.at({row.list_key, row.name});
       if (node == nullptr || !node->is_map()) continue;
-      component(row.component, *node);
+      component(row, FieldReader(node, fmt::format("status.{}", row.name), errors_));
       const std::string& phase = data_.components[index_of(row.component)].phase;
       if (row.is_optional && !phase.empty()) data_.other_phases[std::string(row.name)] = phase;
     }
@@ -57,7 +52,7 @@ class StatusReader {
     const std::string kind = text_of(object.find("kind"));
     const std::optional<Component> c = component_named(component_of_group(kind));
     if (!c || status == nullptr || !status->is_map()) return;
-    SetStatus set = one_set(*status, "status");
+    SetStatus set = one_set({status, "status", errors_});
     set.key = text_of(object.at({"metadata", "name"}));
     data_.components[index_of(*c)].sets.push_back(std::move(set));
   }
@@ -73,128 +68,98 @@ class StatusReader {
   }
 
  private:
-  void component(Component c, const Tree& node) {
-    ComponentStatus& status = data_.components[index_of(c)];
+  void component(const ComponentRow& row, FieldReader fields) {
+    ComponentStatus& status = data_.components[index_of(row.component)];
     // The component is busy or out of sync if it is so in any TidbCluster.
-    const std::string phase = text_of(node.find("phase"));
+    const std::string phase = fields.string("phase");
     if (!phase.empty() && (status.phase.empty() || status.phase == "Normal")) status.phase = phase;
-    if (const Tree* synced = node.find("synced"); synced != nullptr && status.synced != false)
+    if (const Tree* synced = fields.raw("synced"); synced != nullptr && status.synced != false)
       status.synced = synced->as_bool();
-    sets(c, node, status);
-    if (c == Component::Pd) pd(node, status);
-    if (row_of(c).is_store()) stores(row_of(c), node, status);
-    if (c == Component::Tidb) tidb(node, status);
+    sets(fields, status);
+    if (row.is_member()) members(fields);
+    if (row.is_store()) stores(row, fields);
+    if (row.reports_health) pod_health(fields);
+    if (row.membership != Membership::None || row.reports_health) failures(row, fields, status);
   }
 
-  std::optional<std::int64_t> whole(const Tree& node, std::string_view key,
-                                    const std::string& path) {
-    return whole_number(node.find(key), fmt::format("{}.{}", path, key), errors_);
-  }
-
-  std::uint64_t id(const Tree& node, std::string_view key, const std::string& path) {
-    return known_id(node.find(key), fmt::format("{}.{}", path, key), errors_).value_or(0);
-  }
-
-  SetStatus one_set(const Tree& node, const std::string& path) {
+  static SetStatus one_set(FieldReader fields) {
     SetStatus set;
-    set.replicas = whole(node, "replicas", path);
-    set.ready_replicas = whole(node, "readyReplicas", path);
-    set.updated_replicas = whole(node, "updatedReplicas", path);
-    set.observed_generation = whole(node, "observedGeneration", path);
-    set.current_revision = text_of(node.find("currentRevision"));
-    set.update_revision = text_of(node.find("updateRevision"));
+    set.replicas = fields.number("replicas");
+    set.ready_replicas = fields.number("readyReplicas");
+    set.updated_replicas = fields.number("updatedReplicas");
+    set.observed_generation = fields.number("observedGeneration");
+    set.current_revision = fields.string("currentRevision");
+    set.update_revision = fields.string("updateRevision");
     return set;
   }
 
-  void sets(Component c, const Tree& node, ComponentStatus& status) {
-    const std::string path = fmt::format("status.{}.statefulSet", name_of(c));
-    if (const Tree* set = node.find("statefulSet")) {
-      if (set->is_list()) {
-        status.is_list = true;
-        for (const Tree& item : set->items()) status.sets.push_back(one_set(item, path));
-      } else if (set->is_map()) {
-        status.sets.push_back(one_set(*set, path));
-        status.sets.back().key = part_;
-      }
-    }
-    for (const auto& [key, value] : entries_of(node.find("statefulSets"))) {
-      status.sets.push_back(one_set(value, fmt::format("{}s.{}", path, key)));
-      status.sets.back().key = key;
-    }
+  void sets(FieldReader& fields, ComponentStatus& status) {
+    const Tree& set = or_null(fields.raw("statefulSet"));
+    status.is_list = status.is_list || set.is_list();
+    for (const Tree& item : set.items())
+      status.sets.push_back(one_set({&item, fields.path_of("statefulSet"), errors_}));
+    if (set.is_map()) status.sets.emplace_back(one_set(fields.child("statefulSet"))).key = part_;
+    fields.each("statefulSets", [&](const std::string& key, FieldReader one) {
+      status.sets.emplace_back(one_set(std::move(one))).key = key;
+    });
   }
 
-  Time seen(std::optional<Time> time) {
-    if (time) data_.newest = std::max(data_.newest, *time);
-    return time.value_or(0);
+  std::optional<Time> time(FieldReader& fields, std::string_view key = "lastTransitionTime") {
+    const auto read = time_of(fields.raw(key));
+    if (read) data_.newest = std::max(data_.newest, *read);
+    return read;
   }
 
-  void pd(const Tree& node, ComponentStatus& status) {
+  void members(FieldReader& fields) {
+    if (fields.node()->find("members") != nullptr) data_.has_members = true;
     for (const std::string_view key : {"members", "peerMembers"}) {
-      const Tree* members = node.find(key);
-      if (key == "members" && members != nullptr) data_.has_members = true;
-      for (const auto& [name, value] : entries_of(members)) {
-        Member member;
-        member.name = text_of(value.find("name")).empty() ? name : text_of(value.find("name"));
-        member.id = id(value, "id", fmt::format("status.pd.{}.{}", key, name));
-        const Tree* health = value.find("health");
-        member.healthy = health == nullptr || health->as_bool() != false;
-        member.since = time_of(value.find("lastTransitionTime"));
-        seen(member.since);
-        member.peer = key == "peerMembers";
-        data_.members.push_back(std::move(member));
-      }
+      fields.each(key, [&](const std::string& name, FieldReader one) {
+        data_.members.push_back({one.id("id"), one.string("name", name), one.flag("health", true),
+                                 key == "peerMembers", time(one)});
+      });
     }
-    if (const std::string leader = text_of(node.at({"leader", "name"})); !leader.empty())
-      data_.leader = leader;
-    for (const auto& [name, value] : entries_of(node.find("failureMembers"))) {
-      Failure failure;
-      failure.pod = text_of(value.find("podName")).empty() ? name : text_of(value.find("podName"));
-      failure.id = id(value, "memberID", "status.pd.failureMembers." + name);
-      failure.member_deleted = is_true(value.find("memberDeleted"));
-      failure.host_down = is_true(value.find("hostDown"));
-      failure.created = time_of(value.find("createdAt"));
-      seen(failure.created);
-      status.failures.push_back(std::move(failure));
-    }
+    data_.leader = fields.child("leader").string("name", data_.leader);
   }
 
-  void stores(const ComponentRow& row, const Tree& node, ComponentStatus& status) {
-    const bool is_tiflash = row.membership == Membership::TiflashStore;
-    for (const std::string_view key : {"stores", "peerStores", "tombstoneStores"}) {
-      const Tree* listed = node.find(key);
-      if (key == "stores" && listed != nullptr)
-        (is_tiflash ? data_.has_tiflash_stores : data_.has_stores) = true;
-      for (const auto& [number, value] : entries_of(listed)) store(row, number, value, key);
-    }
-    for (const auto& [number, value] : entries_of(node.find("failureStores"))) {
-      Failure failure;
-      failure.pod = text_of(value.find("podName"));
-      failure.id =
-          id(value, "storeID", fmt::format("status.{}.failureStores.{}", row.name, number));
-      failure.store_deleted = is_true(value.find("storeDeleted"));
-      failure.host_down = is_true(value.find("hostDown"));
-      failure.created = time_of(value.find("createdAt"));
-      seen(failure.created);
-      status.failures.push_back(std::move(failure));
+  void pod_health(FieldReader& fields) {
+    fields.each("members", [&](const std::string& name, FieldReader one) {
+      data_.tidb_members.push_back({name, one.flag("health", true), time(one), one.string("node")});
+    });
+  }
+
+  void failures(const ComponentRow& row, FieldReader& fields, ComponentStatus& status) {
+    const bool is_store = row.is_store();
+    fields.each(is_store ? "failureStores" : "failureMembers",
+                [&](const std::string& key, FieldReader one) {
+                  status.failures.push_back({one.string("podName", is_store ? "" : key),
+                                             one.id(is_store ? "storeID" : "memberID"),
+                                             time(one, "createdAt"), one.flag("memberDeleted"),
+                                             one.flag("hostDown"), one.flag("storeDeleted")});
+                });
+  }
+
+  void stores(const ComponentRow& row, FieldReader& fields) {
+    const bool is_tiflash = !row.holds_regions();
+    if (fields.node()->find("stores") != nullptr)
+      (is_tiflash ? data_.has_tiflash_stores : data_.has_stores) = true;
+    for (const std::string_view list : {"stores", "peerStores", "tombstoneStores"}) {
+      for (const auto& [key, value] : entries_of(fields.raw(list))) store(row, key, value, list);
     }
     std::string& uid = is_tiflash ? data_.tiflash_failover_uid : data_.failover_uid;
-    if (uid.empty()) uid = text_of(node.find("failoverUID"));
+    if (uid.empty()) uid = fields.string("failoverUID");
     if (is_tiflash) return;
-    if (part_.empty() || part_ == kDefaultSet) {
-      const Tree* bootstrapped = node.find("bootStrapped");
-      if (bootstrapped != nullptr) data_.bootstrapped = bootstrapped->as_bool() != false;
-    }
-
-    for (const auto& [pod, value] : entries_of(node.find("evictLeader")))
+    if (part_.empty() || part_ == kDefaultSet)
+      data_.bootstrapped = fields.flag("bootStrapped", data_.bootstrapped);
+    for (const auto& [pod, value] : entries_of(fields.raw("evictLeader")))
       data_.asked_evictions.push_back(pod);
   }
 
   void store(const ComponentRow& row, const std::string& key, const Tree& value,
              std::string_view list) {
-    const Tree* id_node = value.find("id");
-    const auto state = store_state_named(text_of(value.find("state")));
+    FieldReader fields(&value, fmt::format("status.{}.{}.{}", row.name, list, key), errors_);
+    const auto state = store_state_named(fields.string("state"));
     Store store;
-    store.id = id_of(id_node).value_or(0);
+    store.id = id_of(fields.raw("id")).value_or(0);
     if (store.id == 0 || !state) {
       errors_.add(
           "E015", fmt::format("status.{}.{}[{}]", row.name, list, key),
@@ -203,35 +168,15 @@ class StatusReader {
       return;
     }
     store.state = *state;
-    store.pod = text_of(value.find("podName"));
-    store.host = text_of(value.find("ip"));
-    const std::string path = fmt::format("status.{}.{}.{}", row.name, list, key);
-    store.tiflash = row.membership == Membership::TiflashStore;
+    store.pod = fields.string("podName");
+    store.host = fields.string("ip");
+    store.tiflash = !row.holds_regions();
     store.in_status = true;
-    store.leaders = whole(value, "leaderCount", path);
-    store.leaders_before = whole(value, "leaderCountBeforeUpgrade", path);
-    store.since = time_of(value.find("lastTransitionTime"));
-    seen(store.since);
+    store.leaders = fields.number("leaderCount");
+    store.leaders_before = fields.number("leaderCountBeforeUpgrade");
+    store.since = time(fields);
     store.peer = list == "peerStores";
     data_.stores.push_back(std::move(store));
-  }
-
-  void tidb(const Tree& node, ComponentStatus& status) {
-    if (node.find("members") != nullptr) data_.has_tidb_members = true;
-    for (const auto& [name, value] : entries_of(node.find("members"))) {
-      const Tree* health = value.find("health");
-      const auto since = time_of(value.find("lastTransitionTime"));
-      seen(since);
-      data_.tidb_members.push_back({name, health == nullptr || health->as_bool() != false, since,
-                                    text_of(value.find("node"))});
-    }
-    for (const auto& [name, value] : entries_of(node.find("failureMembers"))) {
-      Failure failure;
-      failure.pod = text_of(value.find("podName")).empty() ? name : text_of(value.find("podName"));
-      failure.created = time_of(value.find("createdAt"));
-      seen(failure.created);
-      status.failures.push_back(std::move(failure));
-    }
   }
 
   Diagnostics& errors_;

@@ -52,7 +52,6 @@ struct StatusData {
   bool has_members = false;
   std::string leader;
   std::vector<TidbMember> tidb_members;
-  bool has_tidb_members = false;
   bool bootstrapped = true;
   std::string failover_uid;
   std::vector<std::string> asked_evictions;

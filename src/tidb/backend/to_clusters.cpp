@@ -32,10 +32,9 @@ void split_image(Tree& block) {
   const std::string image = text_of(block.find("image"));
   block.erase("image");
   if (image.empty() || !text_of(block.find("baseImage")).empty()) return;
-  const std::size_t colon = image.rfind(':');
-  const bool has_tag = colon != std::string::npos && image.find('/', colon) == std::string::npos;
-  block.set("baseImage", Tree::string(has_tag ? image.substr(0, colon) : image));
-  block.set("version", Tree::string(has_tag ? image.substr(colon + 1) : "latest"));
+  const auto tag = image_tag(image);
+  block.set("baseImage", Tree::string(tag ? image.substr(0, image.rfind(':')) : image));
+  block.set("version", Tree::string(tag.value_or("latest")));
 }
 
 Tree released_block(Tree block, std::string_view component, const std::string& path,

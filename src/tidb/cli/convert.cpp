@@ -30,10 +30,7 @@ report::Document converted(const std::string& format, const Conversion& result) 
 
 operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
   Diagnostics errors;
-  SpecOptions options;
-  options.cluster = settings.load.cluster;
-  options.object_name = settings.load.object_name;
-  options.ns = settings.load.ns;
+  const SpecOptions options = selection_of(settings.load);
   const Documents& side = loaded.desired_documents;
   const std::string& format = settings.convert_to;
   const Conversion result = format == "clusters" ? to_clusters(side, options, errors)

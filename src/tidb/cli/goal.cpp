@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changed_fields.hpp"
@@ -14,16 +15,8 @@
 namespace ballast::tidb {
 namespace {
 
-/// The tag of an image; empty if it has none.
-std::string tag_in(const std::string& image) {
-  const std::string name = image.substr(0, image.find('@'));
-  const std::size_t colon = name.rfind(':');
-  if (colon == std::string::npos || name.find('/', colon) != std::string::npos) return "";
-  return name.substr(colon + 1);
-}
-
 std::string version_in(const SetSpec& spec) {
-  const std::string tag = tag_in(spec.image);
+  const std::string tag = image_tag(spec.image.substr(0, spec.image.find('@'))).value_or("");
   return tag.empty() ? spec.version : tag;
 }
 
@@ -53,7 +46,7 @@ std::vector<VersionMove> version_moves(const Input& input) {
   return moves;
 }
 
-std::string set_label(const SetSummary& set) {
+std::string summary_label(const SetSummary& set) {
   const std::string component(name_of(set.component));
   return set.set == "default" || set.set == component ? component : component + "/" + set.set;
 }
@@ -63,14 +56,14 @@ std::vector<std::string> size_changes(const Outcome& outcome, bool is_new) {
   std::vector<std::string> parts;
   for (const SetSummary& set : outcome.summary) {
     if (set.now == set.wished) continue;
-    parts.push_back(is_new ? fmt::format("{} {}", set.wished, set_label(set))
-                           : fmt::format("{} {} -> {} pods", set_label(set), set.now, set.wished));
+    parts.push_back(is_new ? fmt::format("{} {}", set.wished, summary_label(set))
+                           : fmt::format("{} {} -> {} pods", summary_label(set), set.now, set.wished));
   }
   return parts;
 }
 
 bool has_warning_code(const Outcome& outcome, std::string_view code) {
-  return std::ranges::find(outcome.warnings, code, &plan::Warning::code) != outcome.warnings.end();
+  return contains(outcome.warnings, code, &plan::Warning::code);
 }
 
 /// If no setting explains the plan, the reason of its first step does.

@@ -4,8 +4,10 @@
 #include "goal.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/tidb/search/remedy/parts.hpp"
 
 #include <fmt/format.h>
 
@@ -63,12 +65,8 @@ class Ailments {
   }
 
   void members() {
-    std::vector<std::string> sick;
-    for (const Member& member : input_.live.members) {
-      if (!member.healthy) sick.push_back(member.name);
-    }
-    const bool nameless = std::ranges::find(outcome_.warnings, "W-MEMBER-NAMELESS",
-                                            &plan::Warning::code) != outcome_.warnings.end();
+    const std::vector<std::string> sick = sick_members(input_);
+    const bool nameless = contains(outcome_.warnings, "W-MEMBER-NAMELESS", &plan::Warning::code);
     if (nameless) found_.emplace_back("PD lists a member that has not started");
     if (sick.empty()) return;
     const auto all = static_cast<std::int64_t>(input_.live.members.size());

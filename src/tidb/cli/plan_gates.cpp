@@ -206,7 +206,7 @@ class GateWriter {
           fmt::format("any(.stores[].store; (.address | startswith({})) and .state_name == \"Up\")",
                       plan::jq_text(step.object + "."))));
     }
-    if (step.component == Component::Pd) {
+    if (row_of(*step.component).is_member()) {
       gates.push_back(
           plan::json_gate(fmt::format("member {} is healthy", step.object), pdctl_ + "health",
                           fmt::format("any(.[]; .name == {} and .health)",
@@ -233,7 +233,7 @@ class GateWriter {
 
   [[nodiscard]] Gates is_gone_from(const Line& step) const {
     Gates gates = is_gone(step);
-    if (step.component == Component::Pd && !step.forced && !has_drawn_name(step.object)) {
+    if (row_of(*step.component).is_member() && !step.forced && !has_drawn_name(step.object)) {
       gates.push_back(
           plan::json_gate(fmt::format("member {} has left PD", step.object), pdctl_ + "member",
                           fmt::format("all(.members[]; .name != {})",

@@ -1,28 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/plan_source.hpp"
 
-#include "ballast/tidb/cli/to_plan.hpp"
-#include "ballast/tidb/search/answer/search.hpp"
-#include "ballast/tidb/search/replay/replay.hpp"
-#include "inputs.hpp"
-
 #include <algorithm>
 
 namespace ballast::tidb {
 namespace {
-
-using Lines = std::vector<std::string>;
-
-tl::expected<Settings, Lines> read_words(const std::vector<std::string>& words) {
-  Settings settings;
-  const auto read =
-      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
-  if (!read) return tl::unexpected(read.error());
-  if (settings.current.empty() && settings.desired.empty())
-    return tl::unexpected(Lines{"--current or --desired is needed"});
-  if (const auto error = read_files(settings)) return tl::unexpected(Lines{to_string(*error)});
-  return settings;
-}
 
 bool is_store_removal(const plan::Step& step) {
   const Value* component = step.system.find("component");
@@ -30,20 +12,6 @@ bool is_store_removal(const plan::Step& step) {
 }
 
 }  // namespace
-
-tl::expected<plan::Plan, Lines> plan_from_words(const std::vector<std::string>& words,
-                                                bool is_way_back) {
-  const auto settings = read_words(words);
-  if (!settings) return tl::unexpected(settings.error());
-  const auto loaded = is_way_back ? load_way_back(settings->load) : load(settings->load);
-  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  const Input input = input_of(*loaded, *settings);
-  Outcome outcome = plan_cluster(input);
-  std::ranges::copy(settings->assumptions, std::back_inserter(outcome.assumptions));
-  plan::ReplayReport report = replay(input, outcome);
-  if (!report.problems.empty()) return tl::unexpected(operators::broken_lines(lines_of(report)));
-  return to_plan(input, outcome, std::move(report.weakest), Value::map());
-}
 
 bool makes_cluster(const plan::Plan& plan) {
   return std::ranges::any_of(

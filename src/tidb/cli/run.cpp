@@ -2,7 +2,9 @@
 #include "ballast/tidb/cli/run.hpp"
 
 #include "ballast/core/visible.hpp"
+#include "ballast/operators/cli/system.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/tidb/cli/plan_source.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/cli/to_plan.hpp"
 #include "ballast/tidb/cli/write_state.hpp"
@@ -27,6 +29,7 @@ namespace ballast::tidb {
 namespace {
 
 using operators::Answer;
+using operators::OrLines;
 
 /// Fault of a file of the answer.
 tl::unexpected<std::vector<Diagnostic>> refuse(const Error& error) {
@@ -77,15 +80,39 @@ tl::expected<void, std::vector<Diagnostic>> write_folders(const Settings& settin
   return write_files("--write-state", settings.write_state, *files);
 }
 
-Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
-  const Input input = input_of(loaded, settings);
+struct Planned {
+  Input input;
+  Outcome outcome;
+  plan::Plan plan;
+};
+
+/// Simulates, replays and converts. The error lists the rules that the replay finds broken.
+OrLines<Planned> checked_plan(const Settings& settings, const Loaded& loaded, Value options) {
+  Input input = input_of(loaded, settings);
   Outcome outcome = plan_cluster(input);
   std::ranges::copy(settings.assumptions, std::back_inserter(outcome.assumptions));
   plan::ReplayReport report = replay(input, outcome);
-  if (!report.problems.empty())
-    return operators::refuse_broken(kProgram, settings, lines_of(report), streams);
-  const plan::Plan plan =
-      to_plan(input, outcome, std::move(report.weakest), shaping_options(settings));
+  if (!report.problems.empty()) return tl::unexpected(lines_of(report));
+  plan::Plan plan = to_plan(input, outcome, std::move(report.weakest), std::move(options));
+  return Planned{std::move(input), std::move(outcome), std::move(plan)};
+}
+
+OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
+  if (settings.current.empty() && settings.desired.empty())
+    return tl::unexpected(std::vector<std::string>{"--current or --desired is needed"});
+  if (const auto error = read_files(settings))
+    return tl::unexpected(std::vector{to_string(*error)});
+  const auto loaded = is_rollback ? load_way_back(settings.load) : load(settings.load);
+  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
+  auto planned = checked_plan(settings, *loaded, Value::map());
+  if (!planned) return tl::unexpected(operators::broken_lines(planned.error()));
+  return std::move(planned->plan);
+}
+
+Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
+  const auto planned = checked_plan(settings, loaded, shaping_options(settings));
+  if (!planned) return operators::refuse_broken(kProgram, settings, planned.error(), streams);
+  const auto& [input, outcome, plan] = *planned;
   if (auto written = write_folders(settings, loaded, input, outcome); !written)
     return tl::unexpected(written.error());
   // The brief format lists only steps, and an empty list would read as "no changes".
@@ -119,15 +146,17 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   return cli::kDone;
 }
 
+constexpr operators::System<Settings> kSystem{kProgram, usage, option_table, answer_to,
+                                              plan_for_caller};
+
 }  // namespace
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  Settings settings;
-  const operators::Planner planner{kProgram, usage(), option_table(settings), &settings,
-                                   [&](const std::string& command, cli::Streams& to) {
-                                     return answer_to(command, settings, to);
-                                   }};
-  return operators::run(planner, invocation, streams);
+  return operators::run(kSystem, invocation, streams);
+}
+
+OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
+  return operators::plan_from_words(kSystem, words, is_way_back);
 }
 
 }  // namespace ballast::tidb

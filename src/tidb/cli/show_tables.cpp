@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "show_tables.hpp"
 
+#include "ballast/core/find.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/tidb/search/placement/zone.hpp"
 
@@ -42,7 +43,7 @@ std::vector<std::pair<Component, std::string>> all_sets(const Input& input) {
 Value set_of(const Input& input, Component c, const std::string& pod) {
   const auto split = split_pod_name(pod);
   for (const LiveSet& set : input.live.of(c)) {
-    const bool owns = std::ranges::find(set.pods, pod, &LivePod::name) != set.pods.end();
+    const bool owns = contains(set.pods, pod, &LivePod::name);
     if (owns || (split && set.statefulset == split->first)) return set.name;
   }
   return {};
@@ -195,11 +196,11 @@ DataTable failures_table(const Input& input) {
     for (const LiveSet& set : input.live.of(c)) {
       const SetSpec* spec = input.desired.find(c, set.name);
       for (const Failure& failure : set.failures) {
-        const char* kind = c == Component::Pd ? "member" : "store";
+        const char* kind = row_of(c).is_member() ? "member" : "store";
         table.rows.push_back(
             {name_of(c), failure.pod,
              failure.id == 0 ? Value() : Value(fmt::format("{} {}", kind, failure.id)),
-             time(failure.created), c == Component::Pd ? Value(failure.member_deleted) : Value(),
+             time(failure.created), row_of(c).is_member() ? Value(failure.member_deleted) : Value(),
              set.failures.size(), spec == nullptr ? set.spec.max_failover : spec->max_failover});
       }
     }

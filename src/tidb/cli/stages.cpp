@@ -46,11 +46,8 @@ tl::expected<void, std::vector<Diagnostic>> write_stages(const std::string& dire
                                                          const Documents& desired,
                                                          const LoadRequest& request) {
   Diagnostics errors;
-  SpecOptions options;
-  options.cluster = request.cluster;
-  options.object_name = request.object_name;
-  options.ns = request.ns;
-  const auto stages = make_stages(current, desired, options, order_of(outcome), errors);
+  const auto stages =
+      make_stages(current, desired, selection_of(request), order_of(outcome), errors);
   if (!errors.empty()) return tl::unexpected(errors.told());
   operators::Files files;
   for (const Stage& stage : stages) {

@@ -3,12 +3,12 @@
 
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
-#include "ballast/operators/plan/trace.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "headline.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"
+#include "ballast/operators/plan/event.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "plan_gates.hpp"
 
@@ -21,43 +21,9 @@ namespace ballast::tidb {
 
 namespace {
 
-std::string component_name(const Line& step) {
-  if (step.component) return std::string(name_of(*step.component));
-  return step.other.empty() ? "discovery" : step.other;
-}
-
-std::string group_of(const Line& step) {
-  return fmt::format("{}/{}", component_name(step), step.set.empty() ? "-" : step.set);
-}
-
-std::string kind_of(Action action) {
-  switch (action) {
-    case Action::CreateDiscovery:
-      return "deployment";
-    case Action::CreateService:
-    case Action::UpdateService:
-    case Action::DeleteService:
-      return "service";
-    case Action::CreateConfigMap:
-    case Action::UpdateConfigMap:
-    case Action::DeleteConfigMap:
-      return "configmap";
-    case Action::CreateStatefulSet:
-    case Action::DeleteStatefulSet:
-    case Action::UpdateTemplate:
-    case Action::LabelPods:
-    case Action::FailoverClear:
-      return "statefulset";
-    case Action::ExpandVolume:
-      return "claim";
-    default:
-      return "pod";
-  }
-}
-
 Value system_facts(const Line& step) {
   Value facts = Value::map();
-  facts.set("component", component_name(step));
+  facts.set("component", component_label(step));
   if (!step.set.empty()) facts.set("set", step.set);
   if (step.ordinal >= 0) facts.set("ordinal", step.ordinal);
   if (step.partition) facts.set("partition", *step.partition);
@@ -69,18 +35,14 @@ Value system_facts(const Line& step) {
     if (!step.volume.empty()) placement.set("volume", step.volume);
     facts.set("placement", std::move(placement));
   }
-  if (!step.placements.empty()) {
-    Value all = Value::list();
-    for (const std::string& text : step.placements) all.push(text);
-    facts.set("placements", std::move(all));
-  }
+  if (!step.placements.empty()) facts.set("placements", text_list(step.placements));
   return facts;
 }
 
 plan::Step plan_step(const Line& step) {
   plan::Step result;
   result.action = name_of(step.action);
-  result.subject = {kind_of(step.action), step.object, group_of(step)};
+  result.subject = {std::string(object_kind(step.action)), step.object, set_label(step)};
   result.reason.code = step.reason_code;
   result.reason.text = step.reason;
   if (step.detail != "-") result.detail = step.detail;
@@ -103,16 +65,20 @@ plan::Step plan_step(const Line& step) {
   return result;
 }
 
-operators::Block block_of(const Line& step) {
-  operators::Block block{step.code, {"pod", step.object, group_of(step)}};
+plan::Blocked block_of(const Line& step) {
+  operators::Block block{step.code, {"pod", step.object, set_label(step)}};
   if (!step.component && step.other == "cluster") {
     block.subject = {"field", step.object, ""};
     block.demand = step.reason;
-  } else if (step.object == "-")
-    block.subject = {"component", std::string(name_of(*step.component)), group_of(step)};
+  } else if (step.object == "-") {
+    block.subject = {"component", component_label(step), set_label(step)};
+  }
   if (!step.required.empty()) block.required = step.required;
   if (!step.observed.empty()) block.observed = step.observed;
-  return block;
+  plan::Blocked blocked = operators::to_blocked(std::move(block));
+  blocked.cycle = step.cycle;
+  if (step.code == "B-GATE") blocked.gate = "component-order";  // This code names no gate.
+  return blocked;
 }
 
 /// What has no spare while the step runs.
@@ -126,16 +92,6 @@ std::optional<plan::Unprotected> unprotected_by(const Line& step, int n) {
   return plan::Unprotected{
       membership == Membership::PdMember ? "PD member" : "one replica of each of its Regions",
       step.object, n};
-}
-
-/// Numbers of the lines as steps of the plan: those that are blocked or deferred are none (0).
-std::vector<int> numbers_of(const Outcome& outcome) {
-  std::vector<int> numbers;
-  int n = 0;
-  for (const Line& step : outcome.steps) {
-    numbers.push_back(is_step(step) ? ++n : 0);
-  }
-  return numbers;
 }
 
 Value sets_value(const Outcome& outcome, bool wished) {
@@ -186,28 +142,23 @@ std::string statefulset_of(const Input& input, const Line& step) {
   return wished == nullptr ? "" : wished->statefulset;
 }
 
-/// What the lines say, each in its place.
-void add_lines(const Input& input, const Outcome& outcome, plan::Plan& plan) {
-  operators::Trace trace(plan);
-  const Line* before = nullptr;
-  for (const Line& line : outcome.steps) {
-    if (line.action == Action::Deferred) {
-      plan.deferred.push_back({line.code, fmt::format("{}: {}", group_of(line), line.reason)});
-    } else if (line.action == Action::Blocked) {
-      plan::Blocked& blocked = trace.block(block_of(line));
-      blocked.cycle = line.cycle;
-      if (line.code == "B-GATE") blocked.gate = "component-order";  // its code names none
-    } else {
-      plan::Step& step = trace.emit(plan_step(line), before != nullptr && is_beside(*before, line));
-      before = &line;
-      if (const std::string name = statefulset_of(input, line); !name.empty())
-        step.system.set("statefulset", name);
-      step.done_when = gates_of(input, {outcome.steps.data(), &line}, line);
-      if (auto unprotected = unprotected_by(line, step.n))
-        step.unprotected.push_back(std::move(*unprotected));
-    }
-  }
-  trace.finish();
+void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
+  const Line* previous = nullptr;
+  const auto describe = [&](const Line& line, int number) -> operators::Event {
+    if (line.action == Action::Blocked) return {block_of(line)};
+    if (line.action == Action::Deferred)
+      return {operators::Deferral{line.code, fmt::format("{}: {}", set_label(line), line.reason)}};
+    plan::Step step = plan_step(line);
+    if (const std::string name = statefulset_of(input, line); !name.empty())
+      step.system.set("statefulset", name);
+    step.done_when = gates_of(input, {outcome.steps.data(), &line}, line);
+    if (auto unprotected = unprotected_by(line, number))
+      step.unprotected.push_back(std::move(*unprotected));
+    const bool is_concurrent = previous != nullptr && is_beside(*previous, line);
+    previous = &line;
+    return {std::move(step), is_concurrent};
+  };
+  operators::to_plan(outcome.steps, outcome.warnings, describe, plan);
   if (plan.blocked.empty()) return;
   for (const Remedy& remedy : outcome.remedies)
     plan.blocked.front().remedies.push_back(worded(remedy));
@@ -256,16 +207,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.assumptions = outcome.assumptions;
   plan.notes = outcome.notes;
   plan.later = outcome.later;
-  add_lines(input, outcome, plan);
-  const std::vector<int> numbers = numbers_of(outcome);
-  for (plan::Warning warning : outcome.warnings) {
-    for (int& line : warning.steps) {
-      const auto i = static_cast<std::size_t>(line) - 1;
-      line = i < numbers.size() ? numbers[i] : 0;
-    }
-    std::erase(warning.steps, 0);
-    plan.warnings.push_back(std::move(warning));
-  }
+  add_events(input, outcome, plan);
   const Counts counts = count(outcome);
   plan.headline = headline(input, outcome, plan);
   flag_edits(input.desired.edits, plan);

@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
 #include <algorithm>
 #include <cctype>
@@ -34,11 +36,8 @@ Tree partly_wished(const Tree& old, const Tree* fresh, const LiveSet& set, const
     return component_key_use(key, false, set.component) == KeyUse::Config;
   };
   if (differing(set.spec.config, wished->config).empty()) {
-    std::vector<std::string> keys;
-    for (const auto& [key, value] : mixed.entries()) {
-      if (is_config(key)) keys.push_back(key);
-    }
-    for (const std::string& key : keys) mixed.erase(key);
+    std::erase_if(mixed.entries(),
+                  [&](const Tree::Entry& entry) { return is_config(entry.first); });
     for (const auto& [key, value] : fresh->entries()) {
       if (is_config(key)) mixed.set(key, value);
     }
@@ -52,12 +51,8 @@ Tree partly_wished(const Tree& old, const Tree* fresh, const LiveSet& set, const
 }
 
 const Tree* element_named(const Tree& object, Component c, const std::string& name) {
-  const Tree* list = object.at({"spec", name_of(c)});
-  if (list == nullptr || !list->is_list()) return nullptr;
-  for (const Tree& item : list->items()) {
-    if (text_of(item.find("name")) == name) return &item;
-  }
-  return nullptr;
+  return find_where(items_of(object.at({"spec", name_of(c)})),
+                    [&](const Tree& item) { return text_of(item.find("name")) == name; });
 }
 
 /// Sets the block of a component with one set to what runs. `was` and `wish` may be null.
@@ -134,11 +129,9 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
 }
 
 const Tree* object_named(const Documents& side, const std::string& kind, const std::string& name) {
-  for (const Tree& object : side.objects) {
-    if (text_of(object.find("kind")) == kind && text_of(object.at({"metadata", "name"})) == name)
-      return &object;
-  }
-  return nullptr;
+  return find_where(side.objects, [&](const Tree& object) {
+    return text_of(object.find("kind")) == kind && text_at(object, {"metadata", "name"}) == name;
+  });
 }
 
 /// The configuration of a group that is updated in place comes before its pods.
@@ -263,10 +256,7 @@ tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input
     std::ranges::transform(desired.objects, manifests.begin(), manifest_of);
     files.emplace_back("desired.yaml", yaml_of(manifests));
   } else {
-    SpecOptions options;
-    options.cluster = request.cluster;
-    options.object_name = request.object_name;
-    options.ns = request.ns;
+    const SpecOptions options = selection_of(request);
     const Tree wish = list_form(desired, options, errors);
     const Tree was =
         current.kind == Documents::Kind::None ? Tree() : list_form(current, options, errors);

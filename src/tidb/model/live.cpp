@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/model/live.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
@@ -9,14 +10,9 @@ namespace ballast::tidb {
 
 namespace {
 
-constexpr std::array kStates{StoreState::Up, StoreState::Disconnected, StoreState::Down,
-                             StoreState::Offline, StoreState::Tombstone};
-
-template <class Range, class Value, class Projection>
-auto* find_or_null(Range& range, const Value& value, Projection projection) {
-  const auto found = std::ranges::find(range, value, projection);
-  return found == range.end() ? nullptr : &*found;
-}
+/// In the order of StoreState.
+constexpr auto kStates =
+    std::to_array<std::string_view>({"Up", "Disconnected", "Down", "Offline", "Tombstone"});
 
 /// The store that counts for a pod: a live one before a tombstone of its predecessor.
 template <class Stores>
@@ -33,27 +29,12 @@ auto* best_store(Stores& stores, std::string_view pod, Membership kind = Members
 
 }  // namespace
 
-std::string_view name_of(StoreState state) {
-  switch (state) {
-    case StoreState::Up:
-      return "Up";
-    case StoreState::Disconnected:
-      return "Disconnected";
-    case StoreState::Down:
-      return "Down";
-    case StoreState::Offline:
-      return "Offline";
-    case StoreState::Tombstone:
-      return "Tombstone";
-  }
-  return "";
-}
+std::string_view name_of(StoreState state) { return kStates[static_cast<std::size_t>(state)]; }
 
 std::optional<StoreState> store_state_named(std::string_view name) {
-  for (const StoreState state : kStates) {
-    if (name_of(state) == name) return state;
-  }
-  return std::nullopt;
+  const auto* const found = std::ranges::find(kStates, name);
+  if (found == kStates.end()) return std::nullopt;
+  return static_cast<StoreState>(found - kStates.begin());
 }
 
 bool adds_pod(const Failure& failure, Component component, Profile profile) {
@@ -61,11 +42,9 @@ bool adds_pod(const Failure& failure, Component component, Profile profile) {
          failure.member_deleted;
 }
 
-LivePod* LiveSet::pod(std::int64_t ordinal) {
-  return find_or_null(pods, ordinal, &LivePod::ordinal);
-}
+LivePod* LiveSet::pod(std::int64_t ordinal) { return find_by(pods, ordinal, &LivePod::ordinal); }
 const LivePod* LiveSet::pod(std::int64_t ordinal) const {
-  return find_or_null(pods, ordinal, &LivePod::ordinal);
+  return find_by(pods, ordinal, &LivePod::ordinal);
 }
 
 bool LiveSet::rolling() const {
@@ -84,10 +63,10 @@ bool LiveSet::gives_old_template() const {
 }
 
 LiveSet* Live::find(Component component, std::string_view set) {
-  return find_or_null(of(component), set, &LiveSet::name);
+  return find_by(of(component), set, &LiveSet::name);
 }
 const LiveSet* Live::find(Component component, std::string_view set) const {
-  return find_or_null(of(component), set, &LiveSet::name);
+  return find_by(of(component), set, &LiveSet::name);
 }
 Store* Live::store_of(std::string_view pod) { return best_store(stores, pod); }
 const Store* Live::store_of(std::string_view pod) const { return best_store(stores, pod); }
@@ -110,9 +89,9 @@ Store& Live::add_store(Component component, const std::string& pod) {
   return store;
 }
 
-Member* Live::member_of(std::string_view pod) { return find_or_null(members, pod, &Member::name); }
+Member* Live::member_of(std::string_view pod) { return find_by(members, pod, &Member::name); }
 const Member* Live::member_of(std::string_view pod) const {
-  return find_or_null(members, pod, &Member::name);
+  return find_by(members, pod, &Member::name);
 }
 std::int64_t Live::up_stores() const {
   return std::ranges::count_if(

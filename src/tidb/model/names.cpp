@@ -28,6 +28,12 @@ std::string default_image(Component component) {
   return row.image.empty() ? fmt::format("pingcap/{}", row.name) : std::string(row.image);
 }
 
+std::optional<std::string> image_tag(std::string_view image) {
+  const std::size_t last = image.find_last_of(":/");
+  if (last == std::string_view::npos || image[last] == '/') return std::nullopt;
+  return std::string(image.substr(last + 1));
+}
+
 std::string pod_name(std::string_view statefulset, std::int64_t ordinal) {
   return fmt::format("{}-{}", statefulset, ordinal);
 }

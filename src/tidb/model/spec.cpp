@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "ballast/core/find.hpp"
+
 namespace ballast::tidb {
 
 std::string_view name_of(Component component) { return row_of(component).name; }
@@ -16,15 +18,8 @@ std::optional<Component> component_named(std::string_view name) {
 }
 
 std::string_view name_of(Profile profile) {
-  switch (profile) {
-    case Profile::V10:
-      return "v1.0";
-    case Profile::V16:
-      return "v1.6";
-    case Profile::V2:
-      return "v2";
-  }
-  return "";
+  constexpr auto kNames = std::to_array<std::string_view>({"v1.0", "v1.6", "v2"});
+  return kNames[static_cast<std::size_t>(profile)];
 }
 
 std::vector<std::string> differing(const Fields& left, const Fields& right) {
@@ -41,9 +36,7 @@ std::vector<std::string> differing(const Fields& left, const Fields& right) {
 }
 
 const SetSpec* ClusterSpec::find(Component component, std::string_view set) const {
-  const auto& all = of(component);
-  const auto found = std::ranges::find(all, set, &SetSpec::name);
-  return found == all.end() ? nullptr : &*found;
+  return find_by(of(component), set, &SetSpec::name);
 }
 
 std::vector<std::int64_t> ordinals(std::int64_t replicas, const std::vector<std::int64_t>& slots) {

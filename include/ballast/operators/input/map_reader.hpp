@@ -38,6 +38,9 @@ struct ReadContext {
   std::vector<Remark>* notes = nullptr;             ///< nullptr: nobody wants them
   std::vector<UnknownKey>* unknown_keys = nullptr;  ///< nullptr: nobody wants them
   ReadCodes codes;
+
+  /// The same context for a part whose unknown keys are expected.
+  [[nodiscard]] ReadContext without_notes() const { return {errors, nullptr, nullptr, codes}; }
 };
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;  ///< sorted by key
@@ -74,6 +77,11 @@ class MapReader {
   /// One of `names`; the position; nothing, and an error, otherwise.
   std::optional<std::size_t> one_of(std::string_view key,
                                     const std::vector<std::string_view>& names);
+  /// The same for an enum or a bool whose values are in the order of `names`.
+  template <class T>
+  void choice(std::string_view key, const std::vector<std::string_view>& names, T& out) {
+    if (const auto position = one_of(key, names)) out = static_cast<T>(*position);
+  }
   void pairs(std::string_view key, Pairs& out);
 
   /// Notes each key that was not asked for.

@@ -26,6 +26,7 @@ bool is_refusal(std::string_view code);
 /// "pd-in-use". A code in that style is its gate.
 std::string gate_of(std::string_view code);
 
+/// Writes events straight into a plan. It is kept for released programs; new code uses Journal.
 class Trace {
  public:
   explicit Trace(plan::Plan& plan) : plan_(plan) {}

@@ -3,6 +3,7 @@
 
 #include "ballast/operators/input/diagnostics.hpp"
 #include "ballast/tidb/backend/documents.hpp"
+#include "ballast/tidb/backend/spec_reader.hpp"
 #include "ballast/tidb/model/live.hpp"
 #include "ballast/tidb/model/names.hpp"
 #include "ballast/tidb/model/spec.hpp"
@@ -36,6 +37,9 @@ struct LoadRequest {
   bool profile_given = false;
   std::optional<std::int64_t> max_replicas;
 };
+
+/// The options of `request` that select the cluster.
+SpecOptions selection_of(const LoadRequest& request);
 
 struct Loaded {
   std::optional<ClusterSpec> current;

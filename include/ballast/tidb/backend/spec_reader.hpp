@@ -22,7 +22,7 @@ struct SpecOptions {
 
 /// One element of a component before it is read: its own mapping, inheritance resolved.
 struct RawSet {
-  Component component = Component::Pd;
+  Component component{};
   std::string name;
   std::string path;
   doc::Tree element;

@@ -12,7 +12,7 @@
 namespace ballast::tidb {
 
 struct Stage {
-  Component component = Component::Pd;
+  Component component{};
   std::string set;
   std::string name;  // "01-tikv-name-2"
   doc::Tree document;

@@ -59,7 +59,7 @@ enum class PvcPolicy : std::uint8_t {
 };
 
 struct ComponentRow {
-  Component component = Component::Pd;
+  Component component{};
   std::string_view name{};   ///< in manifests, labels and object names
   std::string_view title{};  ///< in prose
   bool is_optional = true;
@@ -67,7 +67,10 @@ struct ComponentRow {
   std::string_view data_volume{};  ///< the PVC template that every v1 pod has; empty if none
   ServiceLayout services = ServiceLayout::Peer;
 
-  std::string_view image{};  ///< the default image, if it is not pingcap/NAME
+  std::string_view image{};             ///< the default image, if it is not pingcap/NAME
+  std::array<std::int64_t, 2> ports{};  ///< of the main container; 0 is none
+  std::int64_t status_port = 0;         ///< declared by operator v1 only with enableNamedStatusPort
+  bool reports_health = false;          ///< the status lists each pod with its health
 
   // Operator v1.
   std::string_view list_key{};  ///< the list that holds its block, if it has no key of its own
@@ -89,6 +92,9 @@ struct ComponentRow {
   bool group_has_client_service = false;
   bool surges = false;  ///< a rollout adds a new instance before it removes one
 
+  [[nodiscard]] constexpr bool is_member() const { return membership == Membership::PdMember; }
+  /// Whether its stores hold the Raft replicas that max-replicas counts.
+  [[nodiscard]] constexpr bool holds_regions() const { return membership == Membership::TikvStore; }
   [[nodiscard]] constexpr bool is_store() const {
     return membership == Membership::TikvStore || membership == Membership::TiflashStore;
   }
@@ -110,7 +116,7 @@ inline constexpr auto kComponentTable = [] {
        .group_kind = "SchedulingGroup", .group_upgrades_after = {Pd}},
       {.component = Pd, .name = "pd", .title = "PD", .is_optional = false,
        .membership = Membership::PdMember, .data_volume = "pd",
-       .services = ServiceLayout::PeerAndClient,
+       .services = ServiceLayout::PeerAndClient, .ports = {2379, 2380},
        .min_ready_annotation = "tidb.pingcap.com/pd-min-ready-seconds",
        .suspend_rank = 5, .pvcs = PvcPolicy::ReuseLeftover,
        .group_kind = "PDGroup", .group_has_client_service = true},
@@ -128,6 +134,7 @@ inline constexpr auto kComponentTable = [] {
        .group_kind = "TiFlashGroup", .group_upgrades_after = {Pd, Tso, Scheduling}},
       {.component = Tikv, .name = "tikv", .title = "TiKV", .is_optional = false,
        .membership = Membership::TikvStore, .data_volume = "tikv",
+       .ports = {20160}, .status_port = 20180,
        .min_ready_annotation = "tidb.pingcap.com/tikv-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash},
        .suspend_rank = 3, .has_scale_policy = true,
@@ -137,7 +144,7 @@ inline constexpr auto kComponentTable = [] {
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash, Tikv},
        .suspend_rank = 4, .has_partition = false},
       {.component = Tidb, .name = "tidb", .title = "TiDB", .is_optional = false,
-       .services = ServiceLayout::PerSet,
+       .services = ServiceLayout::PerSet, .ports = {4000, 10080}, .reports_health = true,
        .min_ready_annotation = "tidb.pingcap.com/tidb-min-ready-seconds",
        .depends_on = {Pd, Tikv, Pump}, .upgrades_after = {Pd, Tiflash, Tikv, Pump},
        .suspend_rank = 0, .has_scale_policy = true, .upgrades_when_empty = false,
@@ -150,6 +157,25 @@ inline constexpr auto kComponentTable = [] {
   });
   // clang-format on
 }();
+
+/// A container that tails a log of the main container.
+struct Sidecar {
+  Component component{};
+  std::string_view name;
+  std::string_view resources_key;  ///< v1: the field with its requests and limits
+  std::string_view switch_key;     ///< v1: the boolean field that enables it; empty if none
+  bool is_default = false;
+  std::string_view group_resources_key;  ///< empty if v2 lacks the container
+};
+
+inline constexpr auto kSidecars = std::to_array<Sidecar>({
+    {Component::Tidb, "slowlog", "slowLogTailer", "separateSlowLog", true, "slowLog"},
+    {Component::Tikv, "rocksdblog", "logTailer", "separateRocksDBLog", false, ""},
+    {Component::Tikv, "raftlog", "logTailer", "separateRaftLog", false, ""},
+    {Component::Tiflash, "serverlog", "logTailer", "", true, "logTailer"},
+    {Component::Tiflash, "errorlog", "logTailer", "", true, "logTailer"},
+    {Component::Tiflash, "clusterlog", "logTailer", "", true, ""},
+});
 
 /// One value per component, indexed by index_of().
 template <class T>

@@ -119,7 +119,7 @@ struct LivePod {
 
 /// A running StatefulSet.
 struct LiveSet {
-  Component component = Component::Pd;
+  Component component{};
   std::string name;
   std::string statefulset;
   std::int64_t replicas = 0;

@@ -4,6 +4,7 @@
 #include "ballast/tidb/model/spec.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,8 @@ std::string config_map_name(std::string_view cluster, Component component, std::
                             NameStyle style);
 /// The image of a component whose spec names none, without a tag.
 std::string default_image(Component component);
+/// The tag of an image, without the colon. The port of a registry is not a tag.
+std::optional<std::string> image_tag(std::string_view image);
 std::string pod_name(std::string_view statefulset, std::int64_t ordinal);
 std::string claim_name(std::string_view claim_template, std::string_view pod);
 std::string peer_service(std::string_view cluster, Component component);

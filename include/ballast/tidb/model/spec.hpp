@@ -69,7 +69,7 @@ struct Topology {
 
 /// One StatefulSet of a component (one group under profile v2), as it is wished.
 struct SetSpec {
-  Component component = Component::Pd;
+  Component component{};
   std::string name;         // "default" for the upper level
   std::string statefulset;  // name of the StatefulSet
   std::string config_map;   // base name of the ConfigMap

@@ -29,9 +29,10 @@ void add_assumptions(const Input& input, Outcome& outcome) {
   };
   if (!live.of(Component::Tikv).empty() && !live.stores_known)
     assume("A-STORES", "all stores are Up (no store states were given)");
-  if (!live.of(Component::Pd).empty() && !live.members_known)
+  const bool has_pd = !live.of(Component::Pd).empty();
+  if (has_pd && !live.members_known)
     assume("A-MEMBERS", "all PD members are healthy (no member list was given)");
-  if (!live.of(Component::Pd).empty() && live.leader.empty())
+  if (has_pd && live.leader.empty())
     assume("A-LEADER", "any PD member may be the leader (no leader was given)");
   if (!live.pods_known) assume("A-PODS", "all pods are running and Ready (no pod list was given)");
   if (live.nodes_known && !live.volumes_known)
@@ -39,28 +40,24 @@ void add_assumptions(const Input& input, Outcome& outcome) {
 }
 
 void warn_totals(const Input& input, Outcome& outcome) {
-  const auto changes_total = [&](Component c) {
+  for (const ComponentRow& row : kComponentTable) {
+    const std::int64_t pods = total_replicas(input.desired.of(row.component));
     std::int64_t now = 0;
-    for (const LiveSet& set : input.live.of(c)) now += set.replicas;
-    return input.desired.given_of(c) && now != total_replicas(input.desired.of(c));
-  };
-  const std::int64_t pd = total_replicas(input.desired.of(Component::Pd));
-  if (changes_total(Component::Pd) && pd > 0) {
-    if (pd % 2 == 0) {
-      add_warning(outcome, "W-EVEN-PD", "pd",
-                  fmt::format("{} PD members tolerate no more failures than {}", pd, pd - 1));
+    for (const LiveSet& set : input.live.of(row.component)) now += set.replicas;
+    if (!input.desired.given_of(row.component) || now == pods) continue;
+    const auto warn = [&](const char* code, std::string text) {
+      add_warning(outcome, code, std::string(row.name), std::move(text));
+    };
+    if (row.is_member() && pods > 0 && pods % 2 == 0)
+      warn("W-EVEN-PD",
+           fmt::format("{} PD members tolerate no more failures than {}", pods, pods - 1));
+    if (row.is_member() && pods > 0 && pods < 3)
+      warn("W-PD-SMALL", counted(pods, "PD member") + " cannot tolerate any failure");
+    if (row.holds_regions() && pods < input.max_replicas) {
+      warn("W-TIKV-BELOW-REPLICAS",
+           fmt::format("only {} {} desired, but each Region needs {} replicas",
+                       counted(pods, "TiKV pod"), of_count(pods, "is", "are"), input.max_replicas));
     }
-    if (pd < 3) {
-      add_warning(outcome, "W-PD-SMALL", "pd",
-                  counted(pd, "PD member") + " cannot tolerate any failure");
-    }
-  }
-  const std::int64_t tikv = total_replicas(input.desired.of(Component::Tikv));
-  if (changes_total(Component::Tikv) && tikv < input.max_replicas) {
-    add_warning(
-        outcome, "W-TIKV-BELOW-REPLICAS", "tikv",
-        fmt::format("only {} {} desired, but each Region needs {} replicas",
-                    counted(tikv, "TiKV pod"), of_count(tikv, "is", "are"), input.max_replicas));
   }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/basis/outcome.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 
 #include <fmt/format.h>
 
@@ -10,54 +11,56 @@
 
 namespace ballast::tidb {
 
+namespace {
+
+struct ActionRow {
+  std::string_view name;
+  std::string_view object_kind;
+};
+
+/// In the order of Action.
+constexpr auto kActions = std::to_array<ActionRow>({
+    {"create-discovery", "deployment"},
+    {"create-service", "service"},
+    {"update-service", "service"},
+    {"delete-service", "service"},
+    {"create-configmap", "configmap"},
+    {"update-configmap", "configmap"},
+    {"delete-configmap", "configmap"},
+    {"create-statefulset", "statefulset"},
+    {"delete-statefulset", "statefulset"},
+    {"label-pods", "statefulset"},
+    {"scale-out", "pod"},
+    {"scale-in", "pod"},
+    {"mark-instance", "pod"},
+    {"update-template", "statefulset"},
+    {"restart-pod", "pod"},
+    {"wait", "pod"},
+    {"failover-mark", "pod"},
+    {"failover-replace", "pod"},
+    {"failover-clear", "statefulset"},
+    {"expand-volume", "claim"},
+    {"blocked", "pod"},
+    {"deferred", "pod"},
+});
+
+}  // namespace
+
 std::string_view name_of(Action action) {
-  switch (action) {
-    case Action::CreateDiscovery:
-      return "create-discovery";
-    case Action::CreateService:
-      return "create-service";
-    case Action::UpdateService:
-      return "update-service";
-    case Action::DeleteService:
-      return "delete-service";
-    case Action::CreateConfigMap:
-      return "create-configmap";
-    case Action::UpdateConfigMap:
-      return "update-configmap";
-    case Action::DeleteConfigMap:
-      return "delete-configmap";
-    case Action::CreateStatefulSet:
-      return "create-statefulset";
-    case Action::DeleteStatefulSet:
-      return "delete-statefulset";
-    case Action::LabelPods:
-      return "label-pods";
-    case Action::ScaleOut:
-      return "scale-out";
-    case Action::ScaleIn:
-      return "scale-in";
-    case Action::MarkInstance:
-      return "mark-instance";
-    case Action::UpdateTemplate:
-      return "update-template";
-    case Action::RestartPod:
-      return "restart-pod";
-    case Action::Wait:
-      return "wait";
-    case Action::FailoverMark:
-      return "failover-mark";
-    case Action::FailoverReplace:
-      return "failover-replace";
-    case Action::FailoverClear:
-      return "failover-clear";
-    case Action::ExpandVolume:
-      return "expand-volume";
-    case Action::Blocked:
-      return "blocked";
-    case Action::Deferred:
-      return "deferred";
-  }
-  return "";
+  return kActions.at(static_cast<std::size_t>(action)).name;
+}
+
+std::string_view object_kind(Action action) {
+  return kActions.at(static_cast<std::size_t>(action)).object_kind;
+}
+
+std::string component_label(const Line& line) {
+  if (line.component) return std::string(name_of(*line.component));
+  return line.other.empty() ? "discovery" : line.other;
+}
+
+std::string set_label(const Line& line) {
+  return fmt::format("{}/{}", component_label(line), line.set.empty() ? "-" : line.set);
 }
 
 plan::Wait wait_for(std::string text, std::string required, std::string observed,
@@ -97,13 +100,19 @@ Line blocked(Line at, std::string code, std::string required, std::string observ
   return at;
 }
 
+plan::Warning danger_of(const Line& block, std::size_t index) {
+  return {block.code,
+          severity_of(block.code),
+          block.reason,
+          {static_cast<int>(index) + 1},
+          {"", block.object, ""}};
+}
+
 void Outcome::wave_through(const std::string& code, const std::string& object,
                            const std::string& required, const std::string& observed) {
-  warnings.push_back({code,
-                      severity_of(code),
-                      fmt::format("{}; {}", required, observed),
-                      {static_cast<int>(steps.size()) + 1},
-                      {"", object, ""}});
+  Line line;
+  line.object = object;
+  warnings.push_back(danger_of(blocked(std::move(line), code, required, observed), steps.size()));
 }
 
 std::vector<std::reference_wrapper<const Line>> Outcome::made() const {
@@ -112,9 +121,6 @@ std::vector<std::reference_wrapper<const Line>> Outcome::made() const {
   return made;
 }
 
-const Line* Outcome::first_block() const {
-  const auto found = std::ranges::find(steps, Action::Blocked, &Line::action);
-  return found == steps.end() ? nullptr : &*found;
-}
+const Line* Outcome::first_block() const { return find_by(steps, Action::Blocked, &Line::action); }
 
 }  // namespace ballast::tidb

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
 
@@ -48,12 +49,14 @@ bool satisfies(const StoreLabels& labels, const Requirement& constraint) {
 bool matches(const PlacementRule& rule, const StoreLabels& labels) {
   for (const auto& [key, value] : labels) {
     const bool is_exclusive = key == "engine" || key == "exclusive" || key.starts_with('$');
-    if (is_exclusive &&
-        std::ranges::find(rule.constraints, key, &Requirement::key) == rule.constraints.end())
-      return false;
+    if (is_exclusive && !contains(rule.constraints, key, &Requirement::key)) return false;
   }
   return std::ranges::all_of(rule.constraints,
                              [&](const Requirement& one) { return satisfies(labels, one); });
+}
+
+bool is_of_region_store(const Line& line) {
+  return line.component && row_of(*line.component).holds_regions();
 }
 
 /// Follows the stores through the plan, to find a removal that leaves a rule too few of them.
@@ -68,8 +71,8 @@ class RuleCheck {
 
   /// The rule that this line breaks, or null.
   const PlacementRule* apply(const Line& line) {
-    if (line.component == Component::Tikv && line.action == Action::ScaleOut) add(line);
-    if (line.component == Component::Tikv && line.action == Action::CreateStatefulSet) {
+    if (is_of_region_store(line) && line.action == Action::ScaleOut) add(line);
+    if (is_of_region_store(line) && line.action == Action::CreateStatefulSet) {
       for (std::int64_t i = 0; i < line.count; ++i) add(line);
     }
     const auto leaving = stores_.find(line.object);
@@ -91,7 +94,7 @@ class RuleCheck {
   /// A new store has the labels that all stores of its set share, and those that its spec sets.
   void add(const Line& line) {
     std::optional<StoreLabels> shared;
-    if (const LiveSet* set = input_.live.find(Component::Tikv, line.set)) {
+    if (const LiveSet* set = input_.live.find(*line.component, line.set)) {
       for (const LivePod& pod : set->pods) {
         const Store* store = input_.live.store_of(pod.name);
         if (store == nullptr) continue;
@@ -100,7 +103,7 @@ class RuleCheck {
       }
     }
     StoreLabels labels = shared.value_or(StoreLabels());
-    if (const SetSpec* spec = input_.desired.find(Component::Tikv, line.set)) {
+    if (const SetSpec* spec = input_.desired.find(*line.component, line.set)) {
       constexpr std::string_view kPrefix = "config.server.labels.";
       for (const auto& [key, value] : spec->placement.node_selector) {
         if (key == "topology.kubernetes.io/zone" || key == "zone") labels["zone"] = value;
@@ -119,7 +122,7 @@ class RuleCheck {
 void check_placement_rules(const Input& input, Outcome& outcome) {
   const Live& live = input.live;
   const bool removes_store = std::ranges::any_of(outcome.steps, [](const Line& line) {
-    return line.action == Action::ScaleIn && line.component == Component::Tikv;
+    return line.action == Action::ScaleIn && is_of_region_store(line);
   });
   if (live.placement_rules.empty() || !live.store_labels_known) {
     // Without any output of pd-ctl, the plan already says that it assumes the state of the stores.
@@ -136,23 +139,19 @@ void check_placement_rules(const Input& input, Outcome& outcome) {
     const Line& line = outcome.steps[i];
     const PlacementRule* rule = check.apply(line);
     if (rule == nullptr) continue;
-    const std::string code = "U-PLACEMENT-RULE";
     const std::string required = fmt::format("placement rule {} needs {}", rule->name,
                                              counted(rule->count, "matching store"));
     const std::string observed =
         fmt::format("only {} would remain, so the store of {} would stay Offline",
                     check.matching(*rule), line.object);
+    Line block = blocked(line, "U-PLACEMENT-RULE", required, observed);
     if (input.options.allow_unsafe) {
-      outcome.warnings.push_back({code,
-                                  Severity::Danger,
-                                  fmt::format("{}; {}", required, observed),
-                                  {static_cast<int>(i) + 1},
-                                  {"", line.object, ""}});
+      outcome.warnings.push_back(danger_of(block, i));
       continue;
     }
     Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule", rule->name)};
     remedy.commands = {pdctl(input, "config placement-rules show")};
-    return block_at(outcome, i, blocked(line, code, required, observed), std::move(remedy));
+    return block_at(outcome, i, std::move(block), std::move(remedy));
   }
 }
 

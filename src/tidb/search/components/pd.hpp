@@ -12,8 +12,7 @@
 
 namespace ballast::tidb {
 
-/// PD keeps a Raft quorum and has a leader. The forced upgrade is in pd_forced_upgrade.cpp, and the
-/// rules of operator v2 are in pd_instances.cpp.
+/// PD keeps a Raft quorum and has a leader. The forced upgrade is in pd_forced_upgrade.cpp.
 class PdRules final : public ComponentRules {
  public:
   explicit PdRules(Simulation& simulation) : ComponentRules(simulation, Component::Pd) {}
@@ -46,6 +45,7 @@ class PdRules final : public ComponentRules {
   [[nodiscard]] bool is_quorum_lost() const;
   /// The running sets: first the desired ones, then the removed ones if `with_removed`.
   [[nodiscard]] std::vector<const LiveSet*> running_sets(bool with_removed) const;
+  void warn_if_too_small_to_restart();
   bool require_quorum();
   bool require_unused(const Target& target);
   /// Rejects a removal that leaves `healthy` of `remaining` members, if that is no majority.

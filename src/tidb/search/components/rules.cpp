@@ -76,11 +76,10 @@ bool ComponentRules::await_healthy(const LiveSet& live, LivePod& pod) {
              std::move(cause)}))
       return false;
   } else {
-    Line& step = emit(Action::Wait, at(live.name, pod.name), "ROLLING_CONTINUES",
-                      "the pod was restarted and is not healthy yet", "ready");
-    step.until_ready = true;
-    step.waits = {wait_for(fmt::format("pod {} is Ready and healthy", pod.name))};
-    step.commands = {watch_pod(pod.name)};
+    journal_
+        .emit(make_wait(at(live.name, pod.name), "the pod was restarted and is not healthy yet",
+                        wait_for(fmt::format("pod {} is Ready and healthy", pod.name))))
+        .commands = {watch_pod(pod.name)};
   }
   mark_healthy(pod);
   // The wait ends only when the store is Up, even if it was Offline.
@@ -93,16 +92,12 @@ void ComponentRules::await_min_ready(const LiveSet& live, const LivePod& pod) {
   if (!is_v16() || required == 0 || !pod.ready_since) return;
   const std::int64_t ready_for = input_.options.now - *pod.ready_since;
   if (ready_for > required) return;
-  Line& step = emit(
-      Action::Wait, at(live.name, pod.name), "ROLLING_CONTINUES",
+  Line& step = journal_.emit(make_wait(
+      at(live.name, pod.name),
       fmt::format(
           "the pod has been Ready for {} s, and the min-ready-seconds annotation requires {} s",
           ready_for, required),
-      "ready");
-  step.until_ready = true;
-  step.waits = {wait_for(fmt::format("pod {} has been Ready for {} s", pod.name, required),
-                         fmt::format("{} s", required), fmt::format("{} s", ready_for),
-                         required - ready_for)};
+      min_ready_wait("pod " + pod.name, ready_for)));
   step.commands = {watch_pod(pod.name)};
 }
 
@@ -137,7 +132,7 @@ bool ComponentRules::is_failover_limit_reached(const SetSpec& spec, const std::s
   if (used < spec.max_failover) return false;
   std::vector<std::string>& pods = unreplaced_[spec.name];
   if (!contains(pods, pod)) pods.push_back(pod);
-  std::erase_if(journal_.outcome.warnings, [&](const plan::Warning& w) {
+  std::erase_if(journal_.warnings, [&](const plan::Warning& w) {
     return w.code == "W-FAILOVER-LIMIT" && w.subject.name == spec.statefulset;
   });
   journal_.warn(

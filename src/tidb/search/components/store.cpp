@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "store.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
-#include <algorithm>
 #include <cassert>
 #include <set>
 
@@ -108,8 +108,7 @@ std::set<std::string> StoreRules::fail_over() {
     for (const SetSpec& spec : sets()) {
       LiveSet* live = running(spec.name);
       if (live == nullptr || live->statefulset != split_pod_name(store.pod)->first) continue;
-      const bool is_recorded =
-          std::ranges::find(live->failures, store.pod, &Failure::pod) != live->failures.end();
+      const bool is_recorded = contains(live->failures, store.pod, &Failure::pod);
       if (is_recorded || spec.max_failover == 0 || is_failover_limit_reached(spec, store.pod))
         continue;
       Line& step = record_failure(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // TiDB is stateless. Stopping a pod closes client connections, and some upgrades pause DDL.
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
 #include "rules.hpp"
 #include <algorithm>
@@ -52,8 +53,7 @@ class TidbRules final : public ComponentRules {
         if (pod.healthy ||
             (pod.unhealthy_since && input_.options.now - *pod.unhealthy_since <= period))
           continue;
-        if (std::ranges::find(live->failures, pod.name, &Failure::pod) != live->failures.end())
-          continue;
+        if (contains(live->failures, pod.name, &Failure::pod)) continue;
         if (!pod.scheduled) {
           journal_.note(
               "N-NOT-SCHEDULED",

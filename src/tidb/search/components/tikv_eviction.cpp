@@ -73,7 +73,7 @@ void TikvRules::serve_eviction_annotation(const LiveSet& live, LivePod& pod) {
 std::vector<std::string> TikvRules::pods_just_added(const std::string& set) const {
   std::vector<std::string> pods;
   if (!is_v16() || follows_earlier_change()) return pods;
-  const auto& steps = journal_.steps();
+  const auto& steps = journal_.steps;
   for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
     const bool is_same_batch = pods.empty() || (step->batch && step->batch == steps.back().batch);
     if (step->action != Action::ScaleOut || step->component != component_ || step->set != set ||

@@ -86,8 +86,8 @@ void warn_emptied_zone(const Input& input, const ZoneFinder& zones, Journal& jou
   std::string emptied;
   std::size_t emptied_at = 0;
   std::size_t default_removals = 0;
-  for (std::size_t i = 0; i < journal.steps().size(); ++i) {
-    const Line& step = journal.steps()[i];
+  for (std::size_t i = 0; i < journal.steps.size(); ++i) {
+    const Line& step = journal.steps[i];
     if (step.component != Component::Tikv) continue;
     const SetSpec* spec = input.desired.find(Component::Tikv, step.set);
     if (step.action == Action::ScaleOut) add(step.object, zones.of_pod(step.object, *spec));

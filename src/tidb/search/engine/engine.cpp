@@ -24,7 +24,7 @@ class MemberManager : public Reconciler {
     // A dependency that is down matters only if there is work to do, so try the work first.
     const Simulation before = simulation_;
     sync();
-    if (journal_.steps().size() == before.journal.steps().size()) return;
+    if (journal_.steps.size() == before.journal.steps.size()) return;
     live_ = before.live;
     journal_ = before.journal;
     simulation_.capacity = before.capacity;

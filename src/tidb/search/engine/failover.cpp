@@ -2,6 +2,8 @@
 #include "reconcilers.hpp"
 #include <algorithm>
 
+#include "ballast/core/find.hpp"
+
 namespace ballast::tidb {
 
 bool Failover::recover() {
@@ -30,8 +32,7 @@ bool Failover::recover() {
                       fmt::format("records {}", cleared));
     step.count = cleared;
     for (const Failure& failure : live->failures) {
-      if (std::ranges::find(remaining, failure.pod, &Failure::pod) == remaining.end())
-        step.dropped.push_back(failure.pod);
+      if (!contains(remaining, failure.pod, &Failure::pod)) step.dropped.push_back(failure.pod);
     }
     step.commands = {kubectl(CommandUse::Watch, "get tc {} -o jsonpath='{{.status.{}}}'",
                              input_.desired.name, row_.name)};

@@ -72,7 +72,7 @@ void ObjectManager::update_services() {
   };
   // The cluster-level field `services` configures the Service of PD.
   if (is_changed(kDefaultSet) ||
-      (row_.membership == Membership::PdMember && current.services != input_.desired.services)) {
+      (row_.is_member() && current.services != input_.desired.services)) {
     service(Action::UpdateService, "", client_service(input_.desired.name, component_),
             "its settings change");
   }

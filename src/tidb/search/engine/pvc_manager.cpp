@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/find.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "reconcilers.hpp"
 #include <algorithm>
@@ -26,7 +27,7 @@ bool PvcManager::delete_leftovers(const SetSpec& spec, Line& step) {
     } else {
       journal_.warn(
           "W-CLAIM-REUSED", name,
-          row_.membership == Membership::PdMember
+          row_.is_member()
               ? "the new pod reuses this leftover PVC, and PD may fail to join with old member data"
               : "the new pod reuses this leftover PVC");
     }
@@ -38,7 +39,7 @@ void PvcManager::warn_reused(const SetSpec& spec, const std::vector<std::int64_t
   for (const std::int64_t ordinal : ordinals) {
     for (const std::string& claim_template : spec.claim_templates) {
       const std::string name = claim_name(claim_template, pod_name(spec.statefulset, ordinal));
-      if (std::ranges::find(live_.claims, name, &Claim::name) == live_.claims.end()) continue;
+      if (!contains(live_.claims, name, &Claim::name)) continue;
       journal_.warn("W-CLAIM-REUSED", name,
                     "the new pod reuses this PVC of an earlier set. A pod cannot start on the data "
                     "of a Tombstone store");

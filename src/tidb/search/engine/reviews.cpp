@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "reviews.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
@@ -90,7 +91,7 @@ class ComponentReview : public ComponentView {
   }
 
   void summarize() const {
-    auto& summary = journal_.outcome.summary;
+    auto& summary = journal_.summary;
     for (const SetSpec& spec : sets()) {
       const LiveSet* live = initial(spec.name);
       summary.push_back(
@@ -125,7 +126,7 @@ class ComponentReview : public ComponentView {
   /// An unhealthy pod waits for its turn while other pods of the component are taken down.
   void check_restart_order(const LivePod& pod) const {
     if (pod.ready && pod.healthy) return;
-    const auto& steps = journal_.steps();
+    const auto& steps = journal_.steps;
     const auto own = std::ranges::find_if(steps, [&](const Line& step) {
       return step.action == Action::RestartPod && step.object == pod.name;
     });
@@ -148,7 +149,7 @@ class ComponentReview : public ComponentView {
   void check_marked_pvcs() const {
     if ((input_.desired.reclaim_claims && is_v16()) || row_.pvcs == PvcPolicy::Ignore) return;
     std::vector<std::string> claims;
-    for (const Line& step : journal_.steps()) {
+    for (const Line& step : journal_.steps) {
       if (step.action != Action::ScaleIn || step.component != component_ ||
           initial(step.set) == nullptr)
         continue;
@@ -168,8 +169,7 @@ class ComponentReview : public ComponentView {
     const auto& claims = input_.live.claims;
     for (const std::string& claim_template : set.spec.claim_templates) {
       const auto has_claim = [&](const LivePod& pod) {
-        return std::ranges::find(claims, claim_name(claim_template, pod.name), &Claim::name) !=
-               claims.end();
+        return contains(claims, claim_name(claim_template, pod.name), &Claim::name);
       };
       if (std::ranges::none_of(set.pods, has_claim)) continue;  // The input lists no PVCs.
       for (const LivePod& pod : set.pods) {
@@ -209,7 +209,7 @@ class ComponentReview : public ComponentView {
   }
 
   void later(const std::string& condition, const std::string& effect) const {
-    journal_.outcome.later.push_back({"", fmt::format("if {}, then {}", condition, effect)});
+    journal_.later.push_back({"", fmt::format("if {}, then {}", condition, effect)});
   }
 
   /// Says what happens to the failover pods after the plan has ended.
@@ -264,7 +264,7 @@ class ComponentReview : public ComponentView {
 void note_ordering(Journal& journal) {
   PerComponent<std::set<std::string>> changed_sets;
   std::set<Component> scaled;
-  for (const Line& step : journal.steps()) {
+  for (const Line& step : journal.steps) {
     if (!step.component) continue;
     if (step.action == Action::ScaleIn || step.action == Action::ScaleOut)
       scaled.insert(*step.component);
@@ -333,15 +333,15 @@ void review_input(Simulation& simulation) {
       input.current && (input.current->form == Form::Single || input.current->form == Form::Merged);
   if (was_single && desired.form == Form::List)
     journal.warn("W-LIST-FORM", desired.name, std::string(kListFormWarning));
-  warn_not_planned(input, journal.outcome);
-  add_assumptions(input, journal.outcome);
+  warn_not_planned(input, journal);
+  add_assumptions(input, journal);
 }
 
 void review_outcome(Simulation& simulation,
                     std::span<const std::unique_ptr<ComponentRules>> rules) {
   for (const Component c : kAllComponents) ComponentReview(simulation, c).check_sets();
-  warn_totals(simulation.input, simulation.journal.outcome);
-  warn_downgrades(simulation.input, simulation.journal.outcome);
+  warn_totals(simulation.input, simulation.journal);
+  warn_downgrades(simulation.input, simulation.journal);
   // Notes about the components closest to the clients come first.
   for (auto one = rules.rbegin(); one != rules.rend(); ++one) (*one)->review_spec();
   for (const Component c : kAllComponents) {

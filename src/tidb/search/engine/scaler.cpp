@@ -14,7 +14,7 @@ constexpr std::int64_t kUnlimited = std::numeric_limits<std::int32_t>::max();
 
 /// Completes "every pod is ...".
 std::string_view healthy_text(const ComponentRow& row) {
-  if (row.membership == Membership::PdMember) return "a healthy member";
+  if (row.is_member()) return "a healthy member";
   return row.is_store() ? "Ready and its store is Up" : "Ready and healthy";
 }
 
@@ -40,7 +40,7 @@ std::optional<std::int64_t> Scaler::batch_of(const Line& step) {
   const std::int64_t size = parallelism(step.set, step.action);
   if (size <= 1) return std::nullopt;
   std::int64_t pods = 0;
-  for (auto earlier = journal_.steps().rbegin(); earlier != journal_.steps().rend(); ++earlier) {
+  for (auto earlier = journal_.steps.rbegin(); earlier != journal_.steps.rend(); ++earlier) {
     if (earlier->action != Action::ScaleIn && earlier->action != Action::ScaleOut) continue;
     if (earlier->batch != simulation_.batches || earlier->action != step.action ||
         earlier->component != component_ || earlier->set != step.set)
@@ -177,8 +177,8 @@ bool Scaler::scale_out(const SetSpec& spec) {
       return false;
     if (!scale_out_pod(spec, added[i])) return false;
     if (i < placed->size()) {
-      journal_.outcome.steps.back().node = (*placed)[i].node;
-      journal_.outcome.steps.back().volume = (*placed)[i].volume;
+      journal_.steps.back().node = (*placed)[i].node;
+      journal_.steps.back().volume = (*placed)[i].volume;
     }
   }
   return true;
@@ -194,9 +194,8 @@ bool Scaler::scale_out_pod(const SetSpec& spec, std::int64_t ordinal) {
   step.substeps.push_back(
       fmt::format("raise replicas of {} to {}", spec.statefulset, step.replicas_after));
   step.waits.push_back(
-      ready_wait(row_.membership == Membership::PdMember
-                     ? fmt::format("member {} is healthy", step.object)
-                     : fmt::format("pod {} is {}", step.object, healthy_text(row_))));
+      ready_wait(row_.is_member() ? fmt::format("member {} is healthy", step.object)
+                                  : fmt::format("pod {} is {}", step.object, healthy_text(row_))));
   step.batch = batch_of(step);
   journal_.emit(std::move(step));
   add_pod(spec, live, ordinal);

@@ -26,7 +26,7 @@ bool Suspender::is_delayed(Component component) const {
 
 void Suspender::suspend_all() {
   Journal& journal = simulation_.journal;
-  const std::size_t first = journal.outcome.made().size() + 1;
+  const std::size_t first = journal.made().size() + 1;
   auto rows = kComponentTable;
   std::ranges::sort(rows, {}, &ComponentRow::suspend_rank);
   std::vector<std::string> names;
@@ -34,14 +34,14 @@ void Suspender::suspend_all() {
     if (!is_pending(row)) continue;
     // A block stops only the components that are reconciled after it.
     const Line* fatal = journal.fatal_block();
-    if (fatal != nullptr && reconcile_rank(row.component) >=
-                                reconcile_rank(*journal.outcome.first_block()->component)) {
+    if (fatal != nullptr &&
+        reconcile_rank(row.component) >= reconcile_rank(*journal.first_block()->component)) {
       ComponentView(simulation_, row.component).defer_changes(std::string(fatal->code));
       continue;
     }
-    const std::size_t before = journal.steps().size();
+    const std::size_t before = journal.steps.size();
     suspend(row);
-    if (journal.steps().size() > before) names.emplace_back(row.name);
+    if (journal.steps.size() > before) names.emplace_back(row.name);
   }
   if (names.empty()) return;
   journal.warn("W-SUSPEND", simulation_.input.desired.name,
@@ -58,7 +58,7 @@ void Suspender::suspend(const ComponentRow& row) {
     const LiveSet* live = control.running(spec.name);
     if (live == nullptr) continue;
     const Target target{row.component, spec.name, live->statefulset};
-    const bool has_steps = std::ranges::any_of(journal.steps(), [&](const Line& step) {
+    const bool has_steps = std::ranges::any_of(journal.steps, [&](const Line& step) {
       return step.component == row.component && step.set == spec.name;
     });
     if (!has_steps && is_changing(phase)) {

@@ -19,7 +19,7 @@ std::string_view Upgrader::busy_predecessor() const {
     const auto phase = live_.other_phases.find(std::string(other.name));
     const bool is_busy = phase != live_.other_phases.end() &&
                          (phase->second == "Upgrade" || phase->second == "Scale");
-    const bool is_planned = std::ranges::any_of(journal_.steps(), [&](const Line& step) {
+    const bool is_planned = std::ranges::any_of(journal_.steps, [&](const Line& step) {
       return step.component == other.component && is_step(step);
     });
     if (is_busy && !is_planned) return other.name;

@@ -42,18 +42,18 @@ bool GroupUpdater::has_work() const {
 }
 
 bool GroupUpdater::take_turn() {
-  const std::size_t before = journal_.steps().size();
+  const std::size_t before = journal_.steps.size();
   if (!std::exchange(group_.begun, true) && !begin()) return false;
   do {
     if (!group_.done && !pass()) return false;
-  } while (!group_.done && journal_.steps().size() == before);
+  } while (!group_.done && journal_.steps.size() == before);
   return true;
 }
 
 /// Writes the objects that change once, before the first instance moves.
 bool GroupUpdater::begin() {
   if (group_.live == nullptr) {
-    if (!place(group_.target())) return false;
+    if (!placer().place(group_.target())) return false;
     create();
     return true;
   }
@@ -71,14 +71,14 @@ bool GroupUpdater::begin() {
   expand();
   if (!group_.fields.empty()) update_template();
   const std::int64_t missing = group_.target() - counts_of(group_).actual();
-  return missing <= 0 || place(missing);
+  return missing <= 0 || placer().place(missing);
 }
 
 /// The operator performs a whole pass at once, so a block anywhere in it rejects all of its steps.
 bool GroupUpdater::pass() {
   const Live live = live_;
   const Capacity capacity = simulation_.capacity;
-  std::vector<Line>& steps = journal_.outcome.steps;
+  std::vector<Line>& steps = journal_.steps;
   const auto first = std::ssize(steps);
   if (run_pass()) return true;
   assert(steps.back().action == Action::Blocked);
@@ -92,7 +92,7 @@ bool GroupUpdater::run_pass() {
   settle();
   group_.surges = row_.surges && counts_of(group_).outdated > 0;
   if (wait_until_available()) return true;
-  const std::size_t first = journal_.steps().size();
+  const std::size_t first = journal_.steps.size();
   for (;;) {
     const Move move = next_move(counts_of(group_));
     if (move == Move::Wait) return wait_for_broken(first);
@@ -108,8 +108,8 @@ bool GroupUpdater::take(Move move) {
   const GroupCounts counts = counts_of(group_);
   over_maximum_ = counts.actual() > counts.maximum();
   if (move == Move::Add) return add();
-  if (move == Move::RemoveUpdated) return remove(weakest_of(true, true));
-  if (move == Move::MarkOutdated) return mark(weakest_of(false, true));
+  if (move == Move::RemoveUpdated) return remove(placer().weakest_of(true, true));
+  if (move == Move::MarkOutdated) return mark(placer().weakest_of(false, true));
   return update(move == Move::UpdateBroken);
 }
 
@@ -131,29 +131,25 @@ bool GroupUpdater::wait_until_available() {
   if (group_.waited || group_.desired == nullptr || !has_work()) return false;
   group_.waited = true;
   const std::int64_t required = min_ready_s();
-  const std::size_t before = journal_.steps().size();
+  const std::size_t before = journal_.steps.size();
   for (const Instance& instance : group_.instances) {
     const LivePod& pod = instance.pod;
     if (!pod.ready || !pod.ready_since || instance.marked) continue;
     const std::int64_t ready_for = input_.options.now - *pod.ready_since;
     if (ready_for >= required) continue;
-    Line& step =
-        emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
-             fmt::format("the instance has been Ready for {} s, and the operator waits for {} s",
-                         ready_for, required),
-             "ready");
-    step.until_ready = true;
-    step.waits = {wait_for(fmt::format("{} has been Ready for {} s", pod.name, required),
-                           fmt::format("{} s", required), fmt::format("{} s", ready_for),
-                           required - ready_for)};
+    journal_.emit(make_wait(
+        on(pod.name),
+        fmt::format("the instance has been Ready for {} s, and the operator waits for {} s",
+                    ready_for, required),
+        min_ready_wait(pod.name, ready_for)));
   }
-  return journal_.steps().size() > before;
+  return journal_.steps.size() > before;
 }
 
 /// Ends the pass, whose steps start at index `first`. A pass without steps waits for the instances
 /// that were already broken.
 bool GroupUpdater::wait_for_broken(std::size_t first) {
-  if (journal_.steps().size() > first) {
+  if (journal_.steps.size() > first) {
     group_.paused = true;
     warn_about_removals(first);
     return true;
@@ -174,13 +170,11 @@ bool GroupUpdater::wait_for_broken(std::size_t first) {
                      counts.minimum()),
            cause});
     }
-    Line& step =
-        emit(Action::Wait, on(pod.name), "ROLLING_CONTINUES",
-             cause.empty() ? "the operator waits for this instance before it stops another one"
-                           : fmt::format("assumed to clear by itself: {}", cause),
-             "ready");
-    step.until_ready = true;
-    step.waits = {wait_for(fmt::format("{} is Ready", pod.name))};
+    Line& step = journal_.emit(
+        make_wait(on(pod.name),
+                  cause.empty() ? "the operator waits for this instance before it stops another one"
+                                : fmt::format("assumed to clear by itself: {}", cause),
+                  wait_for(fmt::format("{} is Ready", pod.name))));
     step.commands = {watch(pod.name)};
     pod.ready = pod.running = true;
   }
@@ -206,16 +200,16 @@ bool GroupUpdater::finish(std::size_t first) {
 
 void GroupUpdater::warn_about_removals(std::size_t first) {
   std::vector<int> removals;
-  for (std::size_t i = first; i < journal_.steps().size(); ++i) {
-    if (journal_.steps()[i].action == Action::ScaleIn) removals.push_back(static_cast<int>(i) + 1);
+  for (std::size_t i = first; i < journal_.steps.size(); ++i) {
+    if (journal_.steps[i].action == Action::ScaleIn) removals.push_back(static_cast<int>(i) + 1);
   }
   std::string danger = removals.size() < 2 ? "" : rules_.danger_of_removing(std::ssize(removals));
   if (danger.empty()) return;
-  journal_.outcome.warnings.push_back({"W-LEAVE-TOGETHER",
-                                       Severity::Danger,
-                                       std::move(danger),
-                                       std::move(removals),
-                                       {"", group_.spec().statefulset, ""}});
+  journal_.warnings.push_back({"W-LEAVE-TOGETHER",
+                               Severity::Danger,
+                               std::move(danger),
+                               std::move(removals),
+                               {"", group_.spec().statefulset, ""}});
 }
 
 }  // namespace ballast::tidb

@@ -32,6 +32,7 @@ struct GroupState {
   std::vector<Capacity::Placed> placed;  // nodes of the additions to come, by key
   std::vector<std::size_t> turns;        // topologies of the additions to come
   std::vector<std::string> fields;       // that change and restart instances, sorted
+  std::int64_t keys = 0;                 // how many keys new instances have used
   int start = 1;                         // phase in which its turn comes
   bool begun = false;                    // its objects or its new template are written
   bool done = false;

@@ -38,8 +38,7 @@ Instance GroupUpdater::new_instance() {
     group_.turns.erase(group_.turns.begin());
   }
   // All new instances share one placeholder name, so each adds an entry even if one exists.
-  if (row_.membership == Membership::PdMember)
-    live_.members.emplace_back().name = instance.pod.name;
+  if (row_.is_member()) live_.members.emplace_back().name = instance.pod.name;
   if (row_.is_store()) live_.add_store(component_, instance.pod.name);
   return instance;
 }
@@ -53,8 +52,7 @@ void GroupUpdater::create() {
        "the headless Service gives the instances their DNS names");
   emit(Action::CreateConfigMap, on(spec.statefulset), code,
        "each instance gets a ConfigMap with the group's config");
-  const bool bootstraps =
-      row_.membership == Membership::PdMember && !spec.bootstrapped && !input_.live.exists;
+  const bool bootstraps = row_.is_member() && !spec.bootstrapped && !input_.live.exists;
   Line& step = emit(Action::CreateStatefulSet, on(spec.statefulset), code,
                     bootstraps ? "the instances bootstrap a new PD cluster"
                                : "the instances are created and join the cluster",
@@ -68,7 +66,8 @@ void GroupUpdater::create() {
   if (spec.replicas > 0) {
     step.waits = {wait_for(fmt::format("every instance of {} is Ready", spec.statefulset))};
     if (!spec.spread.empty())
-      step.substeps = {fmt::format("spread by weight: {}", counts_text(spec.spread, spread_of()))};
+      step.substeps = {
+          fmt::format("spread by weight: {}", counts_text(spec.spread, placer().spread_of()))};
   }
   group_.done = true;
 }
@@ -144,7 +143,7 @@ bool GroupUpdater::add() {
     live_.store_of(component_, step.object)->state = StoreState::Up;
     return true;
   }
-  if (group_.placed.empty() && group_.turns.empty() && !place(1)) return false;
+  if (group_.placed.empty() && group_.turns.empty() && !placer().place(1)) return false;
   const GroupCounts counts = counts_of(group_);
   const bool surges = counts.outdated > 0 && counts.actual() >= group_.target();
   Instance& instance = group_.instances.emplace_back(new_instance());
@@ -160,7 +159,7 @@ bool GroupUpdater::add() {
   if (instance.topology) {
     const std::vector<Topology>& spread = group_.spec().spread;
     step.substeps = {fmt::format("comes to {}, then: {}", name_of(spread[*instance.topology]),
-                                 counts_text(spread, spread_of()))};
+                                 counts_text(spread, placer().spread_of()))};
   }
   step.waits = {ready_wait("the new instance is Ready")};
   step.commands = {watch(step.object)};
@@ -211,7 +210,7 @@ bool GroupUpdater::remove(std::size_t index) {
 }
 
 bool GroupUpdater::update(bool broken) {
-  Instance& instance = group_.instances[weakest_of(false, false)];
+  Instance& instance = group_.instances[placer().weakest_of(false, false)];
   Line step =
       make_step(Action::RestartPod, on(instance.pod.name),
                 group_.fields.empty() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "../components/rules.hpp"
+#include "group_placer.hpp"
 #include "group_state.hpp"
 #include <cstdint>
 #include <optional>
@@ -53,17 +54,10 @@ class GroupUpdater : public ComponentView {
   }
   [[nodiscard]] plan::Command watch(const std::string& pod) const;
 
-  // Placement, in group_places.cpp.
-  bool place(std::int64_t count);
-  bool place_by_weight(std::int64_t count);
-  [[nodiscard]] std::size_t weakest_of(bool updated, bool leaves) const;
-  [[nodiscard]] std::optional<std::size_t> topology_of(const Instance& instance) const;
-  [[nodiscard]] std::vector<std::int64_t> spread_of() const;
-  [[nodiscard]] bool is_spread_known() const;
+  [[nodiscard]] GroupPlacer placer() { return {simulation_, group_}; }
 
   ComponentRules& rules_;
   GroupState group_;
-  std::int64_t next_key_ = 0;
   bool took_available_ = false;  ///< the last removal took an available instance
   bool over_maximum_ = false;    ///< the group had too many instances before the last move
 };

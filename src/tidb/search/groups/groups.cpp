@@ -27,8 +27,8 @@ class GroupPlanner {
                              [](Component c) { return row_of(c).group_upgrades_after.size(); });
     for (const Component c : order) reconcile(c);
     sort_by_pass();
-    warn_totals(input_, journal_.outcome);
-    warn_downgrades(input_, journal_.outcome);
+    warn_totals(input_, journal_);
+    warn_downgrades(input_, journal_);
     return simulation_.finish();
   }
 
@@ -47,7 +47,7 @@ class GroupPlanner {
     if (desired.paused)
       journal_.warn("W-PAUSED", desired.name,
                     "the cluster is paused. The plan shows what happens when it is resumed");
-    warn_not_planned(input_, journal_.outcome);
+    warn_not_planned(input_, journal_);
     const auto is_down = [](const Store& store) {
       return !store.tiflash &&
              (store.state == StoreState::Down || store.state == StoreState::Disconnected);
@@ -57,7 +57,7 @@ class GroupPlanner {
       journal_.note("N-NO-FAILOVER",
                     "operator v2 has no failover, so it adds no instance for a failed one");
     }
-    add_assumptions(input_, journal_.outcome);
+    add_assumptions(input_, journal_);
   }
 
   /// Groups start together. If the existing ones keep too few stores, their scale-in can only
@@ -86,7 +86,7 @@ class GroupPlanner {
     const std::string stop_code = block == nullptr ? "" : block->code;
     for (GroupUpdater& group : groups) {
       GroupState& state = group.state();
-      journal_.outcome.summary.push_back(
+      journal_.summary.push_back(
           {c, state.spec().name, state.live == nullptr ? 0 : state.live->replicas, state.target()});
       if (stop_code.empty()) {
         wait_for_predecessors(state);
@@ -108,7 +108,7 @@ class GroupPlanner {
   void wait_for_predecessors(GroupState& group) {
     if (input_.desired.no_constraints || !contains(group.fields, "version")) return;
     const ComponentSet predecessors = row_of(group.component).group_upgrades_after;
-    for (const Line& step : journal_.steps()) {
+    for (const Line& step : journal_.steps) {
       if (is_step(step) && predecessors.contains(*step.component))
         group.start = std::max(group.start, step.phase + 1);
     }
@@ -134,7 +134,7 @@ class GroupPlanner {
 
   /// Interleaves the steps of the components, and renumbers the steps that warnings refer to.
   void sort_by_pass() {
-    Outcome& outcome = journal_.outcome;
+    Outcome& outcome = journal_;
     std::vector<std::size_t> order(outcome.steps.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
     std::ranges::stable_sort(order, {}, [&](std::size_t i) {

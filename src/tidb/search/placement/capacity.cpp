@@ -16,14 +16,14 @@ namespace {
 /// The high availability rule of tidb-scheduler for PD and TiKV. It limits the pods per topology
 /// and keeps only the nodes of the least used topologies.
 struct HighAvailabilityRule {
-  Component component = Component::Pd;
+  Component component{};
   std::string topology_key;
   std::int64_t replicas = 0;
   bool is_v10 = false;
 
   [[nodiscard]] bool allows(std::int64_t count, std::size_t used_topologies) const {
     if (is_v10) return replicas < 3 || count + 1 < (replicas + 1) / 2;
-    if (component == Component::Pd)
+    if (row_of(component).is_member())
       return count < std::max<std::int64_t>(1, (replicas + 1) / 2 - 1);
     return replicas < 3 || count < (used_topologies < 3 ? 1 : (replicas + 2) / 3);
   }

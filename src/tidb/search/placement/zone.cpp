@@ -72,7 +72,7 @@ std::string ZoneFinder::pinned_to(const SetSpec& set) const {
 
 std::string ZoneFinder::of_pod(const std::string& pod, const SetSpec& set) const {
   if (std::string zone = pinned_to(set); !zone.empty()) return zone;
-  if (set.component == Component::Tikv) {
+  if (row_of(set.component).holds_regions()) {
     if (const Store* store = input_.live.store_of(pod)) {
       if (std::string zone = of_store(*store); !zone.empty()) return zone;
     }

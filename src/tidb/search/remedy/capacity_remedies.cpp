@@ -34,8 +34,8 @@ std::optional<std::int64_t> fitting_replicas(const Input& input, const SetSpec& 
 /// What is lost with `n` pods of the set in place of the wished ones.
 Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
   const std::int64_t total = total_replicas(input.desired.of(spec.component)) - spec.replicas + n;
-  if (spec.component == Component::Pd) return {Loss::Redundancy, pd_tolerance(total)};
-  if (spec.component == Component::Tikv && total < input.max_replicas) {
+  if (row_of(spec.component).is_member()) return {Loss::Redundancy, pd_tolerance(total)};
+  if (row_of(spec.component).holds_regions() && total < input.max_replicas) {
     return {Loss::Redundancy, fmt::format("{} cannot hold {} replicas of each Region",
                                           counted(total, "store"), input.max_replicas)};
   }
@@ -98,8 +98,8 @@ void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
   Remedy& remedy = into.add(
       fmt::format("a new set {} with the desired resources and {}, {} at 0", beside.name,
                   counted(beside.replicas, "replica"), spec.name),
-      {Loss::Effort, spec.component == Component::Tikv ? "all data of the set is copied"
-                                                       : "every pod of the set is replaced"},
+      {Loss::Effort, row_of(spec.component).holds_regions() ? "all data of the set is copied"
+                                                            : "every pod of the set is replaced"},
       std::move(set), {}, [c = spec.component, beside, old](Input& tried) {
         *wished_set(tried, c, old.name) = old;
         tried.desired.of(c).push_back(beside);

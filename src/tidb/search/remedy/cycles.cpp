@@ -23,23 +23,22 @@ std::vector<std::string> scale_in_of_store(const Input& input, const Line& block
   });
   if (down != input.live.stores.end() && failover_waits(input)) {
     return {removal, stores, fmt::format("a failover pod for {}", down->pod),
-            fmt::format("{}/{} at its desired replica count", name_of(Component::Tikv), block.set)};
+            fmt::format("{} at its desired replica count", set_label(block))};
   }
   return {removal, stores, "one more TiKV pod",
-          fmt::format("{}/{} at its desired replica count, which is lower",
-                      name_of(Component::Tikv), block.set)};
+          fmt::format("{} at its desired replica count, which is lower", set_label(block))};
 }
 
 std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
-  const SetSpec* spec = input.desired.find(Component::Pd, block.set);
-  const LiveSet* live = input.live.find(Component::Pd, block.set);
+  const SetSpec* spec = input.desired.find(*block.component, block.set);
+  const LiveSet* live = input.live.find(*block.component, block.set);
   const bool leaves = live != nullptr && (spec == nullptr || spec->replicas < live->replicas);
   const bool sick =
       std::ranges::any_of(input.live.members, [](const Member& m) { return !m.healthy; });
   if (!leaves || !sick || !failover_waits(input)) return {};
   return {fmt::format("scale-in of {}", block.object), "a majority of healthy members",
           "the unhealthy members replaced by failover",
-          fmt::format("{}/{} at its desired replica count", name_of(Component::Pd), block.set)};
+          fmt::format("{} at its desired replica count", set_label(block))};
 }
 
 /// A failover pod that finds no node is wanted until the failed pod is well, which is restarted

@@ -24,9 +24,10 @@ void quorum(Candidates& into, const Input& input, const Line& block) {
   if (input.options.profile == Profile::V2) {
     into.add(fmt::format("change one PD group at a time: {} first, and the others in later edits",
                          block.set),
-             {Loss::Effort, "two edits"}, {}, {}, [set = block.set](Input& changed) {
-               for (SetSpec& other : changed.desired.of(Component::Pd)) {
-                 const LiveSet* live = changed.live.find(Component::Pd, other.name);
+             {Loss::Effort, "two edits"}, {}, {},
+             [c = component_of(block), set = block.set](Input& changed) {
+               for (SetSpec& other : changed.desired.of(c)) {
+                 const LiveSet* live = changed.live.find(c, other.name);
                  if (other.name != set && live != nullptr) other = live->spec;
                }
              });
@@ -35,9 +36,9 @@ void quorum(Candidates& into, const Input& input, const Line& block) {
 }
 
 /// Whether PD's template is what keeps it down: its pods restart for a new one, or cannot start.
-bool template_is_the_cause(const Input& input) {
-  return std::ranges::any_of(input.live.of(Component::Pd), [&](const LiveSet& live) {
-    const SetSpec* spec = input.desired.find(Component::Pd, live.name);
+bool template_is_the_cause(const Input& input, Component c) {
+  return std::ranges::any_of(input.live.of(c), [&](const LiveSet& live) {
+    const SetSpec* spec = input.desired.find(c, live.name);
     const bool changes = spec != nullptr && !restart_fields(live.spec, *spec).empty();
     return changes && (live.rolling() || std::ranges::any_of(live.pods, [](const LivePod& pod) {
                          return !pod.waiting_reason.empty();
@@ -45,8 +46,9 @@ bool template_is_the_cause(const Input& input) {
   });
 }
 
-void no_quorum(Candidates& into, const Input& input) {
-  const bool template_helps = template_is_the_cause(input) && !input.desired.force_upgrade;
+void no_quorum(Candidates& into, const Input& input, const Line& block) {
+  const bool template_helps =
+      template_is_the_cause(input, component_of(block)) && !input.desired.force_upgrade;
   const auto bring_back = [&] {
     into.add(fmt::format("{}bring back {}",
                          template_helps ? "" : "no edit helps: ", join(sick_members(input), ", ")),
@@ -101,7 +103,7 @@ void check(Candidates& into, const Input& input) {
 void member_remedies(Candidates& into, const Input& input, const Line& block) {
   const std::string& code = block.code;
   if (code == "U-PD-QUORUM") quorum(into, input, block);
-  if (code == "B-PD-NO-QUORUM") no_quorum(into, input);
+  if (code == "B-PD-NO-QUORUM") no_quorum(into, input, block);
   if (code == "B-PD-IN-USE") in_use(into, input, block);
   if (code == "B-PD-UNHEALTHY") into.add("repair the named member first", {}, {}, {}, heal_members);
   if (code == "B-PD-CHECK") check(into, input);

@@ -3,6 +3,7 @@
 #include "ballast/core/words.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/components/table.hpp"
 #include "ballast/tidb/search/remedy/remedies.hpp"
@@ -25,11 +26,10 @@ Remedy& Candidates::add(std::string text, Price price, std::vector<std::string> 
   return list_.back().remedy;
 }
 
-Component component_of(const Line& block) { return block.component.value_or(Component::Pd); }
+Component component_of(const Line& block) { return block.component.value_or(Component{}); }
 
 SetSpec* wished_set(Input& input, Component c, const std::string& set) {
-  const auto found = std::ranges::find(input.desired.of(c), set, &SetSpec::name);
-  return found == input.desired.of(c).end() ? nullptr : &*found;
+  return find_by(input.desired.of(c), set, &SetSpec::name);
 }
 
 std::string annotate(const Input& input, const std::string& what) {

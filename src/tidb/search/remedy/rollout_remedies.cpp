@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
 
 #include <fmt/format.h>
-
-#include <algorithm>
 
 namespace ballast::tidb {
 
@@ -63,9 +62,7 @@ void make_well(Input& changed, Component c, const std::string& set, const std::s
 
 const LivePod* pod_named(const Input& input, Component c, const Line& block) {
   const LiveSet* live = input.live.find(c, block.set);
-  if (live == nullptr) return nullptr;
-  const auto pod = std::ranges::find(live->pods, block.object, &LivePod::name);
-  return pod == live->pods.end() ? nullptr : &*pod;
+  return live == nullptr ? nullptr : find_by(live->pods, block.object, &LivePod::name);
 }
 
 /// A pod that finds no node: room for it, or nobody who wants it any longer.

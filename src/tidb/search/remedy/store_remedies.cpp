@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
 #include "ballast/tidb/search/steps/plan_steps.hpp"
@@ -22,16 +23,14 @@ bool gets_through(const Input& input, const std::function<void(Input&)>& apply) 
 /// The smallest set beside the others that lets the scale-in through; as many pods as there are,
 /// where none does.
 void more_stores(Candidates& into, const Input& input, const Line& block) {
-  const Component c = Component::Tikv;
+  const Component c = component_of(block);
   const LiveSet* live = input.live.find(c, block.set);
   if (live == nullptr) return;
   const SetSpec* wished = input.desired.find(c, block.set);
   const SetSpec& spec = wished != nullptr ? *wished : live->spec;
   for (std::int64_t n = 1; n <= live->replicas; ++n) {
     const SetSpec beside = set_beside(input, spec, n);
-    const auto apply = [beside](Input& tried) {
-      tried.desired.of(Component::Tikv).push_back(beside);
-    };
+    const auto apply = [c, beside](Input& tried) { tried.desired.of(c).push_back(beside); };
     if (n < live->replicas && !gets_through(input, apply)) continue;
     into.add(fmt::format("add stores first: a set {} with {} beside it", beside.name,
                          counted(n, "replica")),
@@ -134,8 +133,8 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
       return one.name.ends_with("-" + next->object) && !one.deferred;
     });
     if (claim == tried.live.claims.end()) break;
-    holds_a_store = holds_a_store ||
-                    (next->component == Component::Tikv && may_be_a_store(input, next->object));
+    holds_a_store = holds_a_store || (row_of(component_of(*next)).holds_regions() &&
+                                      may_be_a_store(input, next->object));
     claims.push_back(claim->name);
     commands.push_back(kubectl(input, "delete pvc " + claim->name));
     tried.live.claims.erase(claim);
@@ -159,9 +158,7 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
   const Component c = component_of(block);
   const auto pod_of = [c, set = block.set, name = block.object](Input& changed) -> LivePod* {
     LiveSet* live = changed.live.find(c, set);
-    if (live == nullptr) return nullptr;
-    const auto pod = std::ranges::find(live->pods, name, &LivePod::name);
-    return pod == live->pods.end() ? nullptr : &*pod;
+    return live == nullptr ? nullptr : find_by(live->pods, name, &LivePod::name);
   };
   Input copy = input;
   const LivePod* pod = pod_of(copy);

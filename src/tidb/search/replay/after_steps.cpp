@@ -2,6 +2,7 @@
 #include "ballast/tidb/search/replay/after_steps.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
 #include "live_edit.hpp"
 
@@ -110,8 +111,7 @@ class Applier {
         if (wished != nullptr && concerned) set.service = wished->service;
       }
     }
-    if (row_of(*step.component).membership == Membership::PdMember)
-      result_.current->services = result_.desired.services;
+    if (row_of(*step.component).is_member()) result_.current->services = result_.desired.services;
   }
 
   void create(const SetSpec& spec, const Line& step) {
@@ -141,8 +141,7 @@ class Applier {
       for (const Component other : kAllComponents) result_.current->of(other).clear();
     }
     auto& listed = result_.current->of(c);
-    if (std::ranges::find(listed, spec.name, &SetSpec::name) == listed.end())
-      listed.push_back(spec);
+    if (!contains(listed, spec.name, &SetSpec::name)) listed.push_back(spec);
     result_.current->given_of(c) = true;
   }
 
@@ -317,7 +316,7 @@ class Applier {
     failure.id = member != nullptr ? member->id : step.store;
     failure.created = result_.options.now;
     set.failures.push_back(std::move(failure));
-    if (row_of(set.component).membership == Membership::TikvStore && live_.failover_uid.empty())
+    if (row_of(set.component).holds_regions() && live_.failover_uid.empty())
       live_.failover_uid = "planned";
   }
 

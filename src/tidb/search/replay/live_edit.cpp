@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "live_edit.hpp"
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ LivePod LiveEdit::fresh(const LiveSet& set, const std::string& name, std::int64_
   LivePod pod;
   pod.name = name;
   const auto is_taken = [&](const std::string& other) {
-    return std::ranges::find(set.pods, other, &LivePod::name) != set.pods.end();
+    return contains(set.pods, other, &LivePod::name);
   };
   while (!named_ && (pod.name.ends_with('?') || is_taken(pod.name)))
     pod.name = fmt::format("{}-n{:05}", set.statefulset, ++names_);
@@ -46,7 +47,7 @@ void LiveEdit::join(Component component, const std::string& pod) {
     Store& store = live_.add_store(component, pod);
     if (live_.stores_known) store.id = next_store_++;
   }
-  if (row_of(component).membership == Membership::PdMember && live_.member_of(pod) == nullptr) {
+  if (row_of(component).is_member() && live_.member_of(pod) == nullptr) {
     Member member;
     member.name = pod;
     if (live_.members_known) member.id = next_member_++;
@@ -91,10 +92,7 @@ LivePod* LiveEdit::instance(LiveSet& set, const std::string& name, bool leaves) 
   const auto named = std::ranges::find(set.pods, name, &LivePod::name);
   if (named != set.pods.end()) return &*named;
   if (!name.ends_with('?')) return nullptr;
-  const auto pick = [&](auto&& fits) {
-    const auto found = std::ranges::find_if(set.pods, fits);
-    return found == set.pods.end() ? nullptr : &*found;
-  };
+  const auto pick = [&](auto&& fits) { return find_where(set.pods, fits); };
   if (!leaves) return pick([](const LivePod& p) { return !p.updated && !p.marked; });
   if (LivePod* pod = pick([](const LivePod& p) { return p.marked; })) return pod;
   return pick([](const LivePod&) { return true; });

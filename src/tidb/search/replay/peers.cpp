@@ -56,7 +56,7 @@ Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
   }
   for (const ComponentRow& row : kComponentTable) {
     Side& side = of(row.component);
-    if (row.membership == Membership::PdMember) {
+    if (row.is_member()) {
       for (const Member& member : input.live.members) side.add(member.name, member.healthy);
     } else if (row.is_store()) {
       for (const Store& store : input.live.stores) {
@@ -121,8 +121,8 @@ std::vector<plan::Margin> Peers::margins() const {
     const Side& side = sides_[index_of(c)];
     const std::string where(name_of(c));
     if (side.is_touched)
-      margins.push_back({row_of(c).membership == Membership::PdMember ? "quorum" : "replicas",
-                         where, side.left(), required(c), where});
+      margins.push_back(
+          {row_of(c).is_member() ? "quorum" : "replicas", where, side.left(), required(c), where});
   }
   return margins;
 }

@@ -36,8 +36,8 @@ class Rules : public plan::StateOf<Line> {
     return !input_.options.allow_unsafe && !input_.options.assume_healthy;
   }
 
-  static bool is_member(Component c) { return row_of(c).membership == Membership::PdMember; }
-  static bool holds_regions(Component c) { return row_of(c).membership == Membership::TikvStore; }
+  static bool is_member(Component c) { return row_of(c).is_member(); }
+  static bool holds_regions(Component c) { return row_of(c).holds_regions(); }
 
   const Input& input_;
 

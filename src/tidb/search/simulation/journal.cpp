@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "journal.hpp"
-#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include <algorithm>
 #include <cassert>
@@ -22,84 +22,81 @@ Line make_step(Action action, Target target, std::string reason_code, std::strin
   return step;
 }
 
+Line make_wait(Target pod, std::string reason, plan::Wait wait) {
+  Line step =
+      make_step(Action::Wait, std::move(pod), "ROLLING_CONTINUES", std::move(reason), "ready");
+  step.until_ready = true;
+  step.waits = {std::move(wait)};
+  return step;
+}
+
 Line& Journal::emit(Line step) {
   step.phase = pass;
-  return outcome.steps.emplace_back(std::move(step));
+  return record(std::move(step));
+}
+
+Line Journal::make_block(Target target, Violation violation) const {
+  Line step = make_step(Action::Blocked, std::move(target), "", "");
+  step.phase = pass;
+  return blocked(std::move(step), std::move(violation.code), std::move(violation.required),
+                 std::move(violation.observed));
 }
 
 bool Journal::block(Target target, Violation violation) {
-  emit(blocked(make_step(Action::Blocked, std::move(target), "", ""), std::move(violation.code),
-               std::move(violation.required), std::move(violation.observed)));
+  record(make_block(std::move(target), std::move(violation)));
   return false;
 }
 
 bool Journal::block_or_wait(Target target, Violation violation) {
-  if (!input_->options.assume_healthy) return block(std::move(target), std::move(violation));
-  Line& step = emit(make_step(
-      Action::Wait, std::move(target), "ROLLING_CONTINUES",
+  Line wait = make_wait(
+      target,
       fmt::format("assumed to clear by itself ({}): {}", violation.code, violation.observed),
-      "ready"));
-  step.until_ready = true;
-  step.waits = {wait_for(violation.required, violation.required, violation.observed)};
-  step.commands = {
-      {CommandUse::Watch, kubectl(*input_, fmt::format("get pod {} -o wide", step.object))}};
-  return true;
+      wait_for(violation.required, violation.required, violation.observed));
+  wait.phase = pass;
+  wait.commands = {
+      {CommandUse::Watch, kubectl(*input_, fmt::format("get pod {} -o wide", wait.object))}};
+  return Shared::block_or_wait(make_block(std::move(target), std::move(violation)),
+                               std::move(wait));
 }
 
 bool Journal::reject(Target target, Violation violation) {
-  assert(violation.code.starts_with("U-"));
-  if (!input_->options.allow_unsafe) return block(std::move(target), std::move(violation));
-  outcome.wave_through(violation.code, target.object, violation.required, violation.observed);
-  return true;
+  assert(operators::is_refusal(violation.code));
+  const Line block = make_block(std::move(target), std::move(violation));
+  return Shared::reject(block, danger_of(block, steps.size()));
 }
 
 void Journal::defer(Target target, const std::string& code) {
   Line step = make_step(Action::Deferred, std::move(target), "",
                         fmt::format("not reconciled until the block {} is resolved", code), code);
   step.code = code;
-  outcome.steps.push_back(std::move(step));
+  record(std::move(step));
 }
 
 void Journal::warn(std::string code, std::string subject, std::string text) {
-  add_warning(outcome, std::move(code), std::move(subject), std::move(text));
-}
-
-void Journal::note(std::string code, std::string text) {
-  plan::CodedText note{std::move(code), std::move(text)};
-  if (!contains(outcome.notes, note)) outcome.notes.push_back(std::move(note));
-}
-
-void Journal::assume(std::string code, std::string text) {
-  plan::CodedText assumption{std::move(code), std::move(text)};
-  if (!contains(outcome.assumptions, assumption))
-    outcome.assumptions.push_back(std::move(assumption));
+  add_warning(*this, std::move(code), std::move(subject), std::move(text));
 }
 
 bool Journal::has_steps(Component component) const {
-  return std::ranges::any_of(steps(),
-                             [&](const Line& step) { return step.component == component; });
+  return contains(steps, component, &Line::component);
 }
 
 const Line* Journal::fatal_block() const {
-  const auto found = std::ranges::find_if(steps(), [](const Line& line) {
+  return find_where(steps, [](const Line& line) {
     return line.action == Action::Blocked && line.code != "B-GATE" && line.code != "B-PD-IN-USE";
   });
-  return found == steps().end() ? nullptr : &*found;
 }
 
 const Line* Journal::block_in(ComponentSet components) const {
-  const auto found = std::ranges::find_if(steps(), [&](const Line& line) {
+  return find_where(steps, [&](const Line& line) {
     return line.action == Action::Blocked && line.code != "B-GATE" &&
            components.contains(*line.component);
   });
-  return found == steps().end() ? nullptr : &*found;
 }
 
 Outcome Journal::finish() {
-  std::ranges::stable_sort(outcome.warnings, {}, [](const plan::Warning& w) {
-    return std::pair(w.code, w.subject.name);
-  });
-  return std::move(outcome);
+  std::ranges::stable_sort(
+      warnings, {}, [](const plan::Warning& w) { return std::pair(w.code, w.subject.name); });
+  return std::move(static_cast<Outcome&>(*this));
 }
 
 }  // namespace ballast::tidb

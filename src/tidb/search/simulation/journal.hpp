@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "ballast/operators/plan/journal.hpp"
 #include "ballast/tidb/search/basis/input.hpp"
 #include "ballast/tidb/search/basis/outcome.hpp"
 #include <string>
@@ -25,14 +26,18 @@ struct Violation {
 Line make_step(Action action, Target target, std::string reason_code, std::string reason,
                std::string detail = "-");
 
+/// A step in which the operator waits for the pod to become Ready.
+Line make_wait(Target pod, std::string reason, plan::Wait wait);
+
 /// Records what the simulated operator does. Planning continues after a block, because other
 /// components may proceed.
 ///
 /// Throughout the simulation, a function that returns false has recorded a block, and its caller
 /// stops reconciling that component.
-class Journal {
+class Journal : public operators::Journal<Outcome> {
  public:
-  explicit Journal(const Input& input) : input_(&input) {}
+  explicit Journal(const Input& input)
+      : Shared(input.options.assume_healthy, input.options.allow_unsafe), input_(&input) {}
 
   /// The reference is valid until the next line is recorded.
   Line& emit(Line step);
@@ -45,12 +50,8 @@ class Journal {
   /// The set has changes that the operator does not reach, because of the block `code`.
   void defer(Target target, const std::string& code);
 
-  /// Each of these ignores repetitions.
+  /// Ignores a second warning with the same code and subject.
   void warn(std::string code, std::string subject, std::string text);
-  void note(std::string code, std::string text);
-  void assume(std::string code, std::string text);
-
-  [[nodiscard]] const std::vector<Line>& steps() const { return outcome.steps; }
   [[nodiscard]] bool has_steps(Component component) const;
   /// The block that ends the v1 reconcile with an error, so that later components are skipped; null
   /// if there is none.
@@ -60,10 +61,13 @@ class Journal {
   /// Sorts the warnings and returns the result.
   Outcome finish();
 
-  Outcome outcome;
   int pass = 0;  ///< v2: the reconcile that new steps belong to, from 1
 
  private:
+  using Shared = operators::Journal<Outcome>;
+
+  [[nodiscard]] Line make_block(Target target, Violation violation) const;
+
   const Input* input_;
 };
 

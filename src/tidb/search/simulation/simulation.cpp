@@ -5,7 +5,7 @@
 namespace ballast::tidb {
 
 Outcome Simulation::finish() {
-  if (capacity.is_active()) journal.outcome.leftovers = capacity.leftovers();
+  if (capacity.is_active()) journal.leftovers = capacity.leftovers();
   for (const auto& [code, text] : capacity.assumptions()) journal.assume(code, text);
   return journal.finish();
 }
@@ -101,7 +101,7 @@ bool ComponentView::has_changes(const SetSpec& spec) const {
 }
 
 bool ComponentView::follows_earlier_change() const {
-  const auto& steps = journal_.steps();
+  const auto& steps = journal_.steps;
   // The operator adds the pod for a newly found failure only in a later reconcile.
   const auto is_new_failover = [&](const Line& added) {
     return added.reason_code == "FAILOVER_RECORDED" &&

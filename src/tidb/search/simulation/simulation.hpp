@@ -88,6 +88,13 @@ class ComponentView {
     return wait_for(std::move(text), "", "", min_ready_s());
   }
 
+  /// The rest of minReadySeconds, for something that has been Ready for `ready_s` seconds.
+  [[nodiscard]] plan::Wait min_ready_wait(std::string_view what, std::int64_t ready_s) const {
+    return wait_for(fmt::format("{} has been Ready for {} s", what, min_ready_s()),
+                    fmt::format("{} s", min_ready_s()), fmt::format("{} s", ready_s),
+                    min_ready_s() - ready_s);
+  }
+
   template <class... Args>
   [[nodiscard]] plan::Command kubectl(CommandUse use, fmt::format_string<Args...> format,
                                       Args&&... args) const {

@@ -92,8 +92,7 @@ void StatefulSetControl::erase_set(const LiveSet& live) const {
 }
 
 void StatefulSetControl::register_pod(const std::string& pod) const {
-  if (row_.membership == Membership::PdMember && live_.member_of(pod) == nullptr)
-    live_.members.emplace_back().name = pod;
+  if (row_.is_member() && live_.member_of(pod) == nullptr) live_.members.emplace_back().name = pod;
   if (row_.is_store()) live_.add_store(component_, pod);
 }
 

@@ -40,6 +40,8 @@ enum class Action : std::uint8_t {
   Deferred
 };
 std::string_view name_of(Action action);
+/// The kind of object that the action changes, such as "pod".
+std::string_view object_kind(Action action);
 
 using plan::CommandUse;
 using plan::Severity;
@@ -89,6 +91,10 @@ struct Line {
   std::vector<std::string> cycle;
 };
 
+std::string component_label(const Line& line);
+/// "COMPONENT/SET", with "-" if the line has no set.
+std::string set_label(const Line& line);
+
 /// Becomes a step of the plan: it is neither blocked nor deferred.
 bool is_step(const Line& line);
 /// Whether a step runs at the same time as the one before it: in one phase of groups, or in one
@@ -103,7 +109,7 @@ using plan::Loss;
 Severity severity_of(std::string_view code);
 
 struct SetSummary {
-  Component component = Component::Pd;
+  Component component{};
   std::string set;
   std::int64_t now = 0;
   std::int64_t wished = 0;
@@ -132,5 +138,7 @@ struct Outcome {
 
 /// The line as one that is blocked.
 Line blocked(Line at, std::string code, std::string required, std::string observed);
+/// What --allow-unsafe reports instead of `block`, for the unsafe line at `index`.
+plan::Warning danger_of(const Line& block, std::size_t index);
 
 }  // namespace ballast::tidb

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/operators/plan/event.hpp"
+
+#include <algorithm>
+
+#include "ballast/plan/outcome.hpp"
+
+namespace ballast::operators {
+
+plan::Blocked to_blocked(Block block) {
+  plan::Blocked blocked;
+  blocked.text = block_text(block.code);
+  if (!block.demand.empty()) blocked.text += ": " + block.demand;
+  blocked.gate = gate_of(block.code);
+  blocked.code = std::move(block.code);
+  blocked.subject = std::move(block.subject);
+  blocked.required = std::move(block.required);
+  blocked.observed = std::move(block.observed);
+  return blocked;
+}
+
+int append(plan::Plan& plan, Event event) {
+  if (auto* blocked = std::get_if<plan::Blocked>(&event.what))
+    plan.blocked.push_back(std::move(*blocked));
+  if (auto* deferral = std::get_if<Deferral>(&event.what))
+    plan.deferred.push_back({std::move(deferral->code), std::move(deferral->text)});
+  auto* step = std::get_if<plan::Step>(&event.what);
+  if (step == nullptr) return 0;
+  const int previous = plan.steps.empty() ? 0 : plan.steps.back().phase;
+  step->n = static_cast<int>(plan.steps.size()) + 1;
+  step->phase = event.phase.value_or(event.is_concurrent ? std::max(previous, 1) : previous + 1);
+  return plan.steps.emplace_back(std::move(*step)).n;
+}
+
+void set_totals(plan::Plan& plan) {
+  plan.result = plan::outcome_of(plan);
+  plan.totals.steps = std::ssize(plan.steps);
+  const auto count = [&](std::string_view verb) -> std::optional<std::int64_t> {
+    const auto steps = std::ranges::count_if(
+        plan.steps, [&](const plan::Step& step) { return step.action.starts_with(verb); });
+    return steps == 0 ? std::nullopt : std::optional<std::int64_t>(steps);
+  };
+  plan.totals.added = count("create-");
+  plan.totals.removed = count("delete-");
+  plan.totals.restarted = count("restart-");
+  plan.totals.phases = plan.steps.empty() ? 0 : plan.steps.back().phase;
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#pragma once
+
+#include <fmt/format.h>
+
+#include "ballast/doc/access.hpp"
+#include "ballast/operators/input/map_reader.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+
+namespace ballast::tidb {
+
+/// The shared reader of mappings, with the value types and the error codes of htidb. Anything but
+/// a mapping reads as an empty one.
+class FieldReader : public operators::MapReader {
+ public:
+  FieldReader(const doc::Tree* node, std::string path, Diagnostics& errors)
+      : MapReader(or_null(node).is_map() ? node : nullptr, std::move(path),
+                  {&errors, nullptr, nullptr, {"E015", "E015", "E015"}}) {}
+
+  FieldReader child(std::string_view key) { return {raw(key), path_of(key), errors()}; }
+
+  /// Calls `visit(name, reader)` for each entry of the mapping at `key`.
+  template <class Visit>
+  void each(std::string_view key, Visit visit) {
+    for (const auto& [name, value] : entries_of(raw(key)))
+      visit(name, FieldReader(&value, fmt::format("{}.{}", path_of(key), name), errors()));
+  }
+
+  /// `fallback` stands in for an empty or absent value.
+  std::string string(std::string_view key, const std::string& fallback = {}) {
+    const std::string& value = or_null(raw(key)).text();
+    return value.empty() ? fallback : value;
+  }
+  /// `fallback` stands in for anything but a boolean, without an error.
+  bool flag(std::string_view key, bool fallback = false) {
+    return or_null(raw(key)).as_bool().value_or(fallback);
+  }
+  std::optional<std::int64_t> number(std::string_view key) {
+    return whole_number(raw(key), path_of(key), errors());
+  }
+  /// The ID of a store or member; 0 if it is absent.
+  std::uint64_t id(std::string_view key) {
+    return known_id(raw(key), path_of(key), errors()).value_or(0);
+  }
+  std::optional<std::int64_t> units(std::string_view key) {
+    return quantity_units(raw(key), path_of(key), errors());
+  }
+  /// Reads a Kubernetes resource list. An absent amount is 0.
+  void cpu_and_memory(std::int64_t& cpu_milli, std::int64_t& memory_bytes) {
+    cpu_milli = quantity_milli(raw("cpu"), path_of("cpu"), errors()).value_or(0);
+    memory_bytes = units("memory").value_or(0);
+  }
+
+ private:
+  [[nodiscard]] Diagnostics& errors() const { return *context().errors; }
+};
+
+/// Reports a document that is none of the expected ones. `file` is the place of an empty document.
+inline void reject_document(const doc::Tree& document, const std::string& file, std::string message,
+                            Diagnostics& errors) {
+  errors.add("E015", "-", std::move(message),
+             document.place().file.empty() ? Place{file, 1, 1} : document.place());
+}
+
+}  // namespace ballast::tidb
