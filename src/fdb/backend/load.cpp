@@ -9,6 +9,7 @@
 
 #include "assume_running.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/edit.hpp"
@@ -398,8 +399,7 @@ class Loader {
     if (found.empty()) check_id_label(found);
     for (const Diagnostic& error : found.sorted()) blame(error);
     for (const UnknownKey& key : unknown) {
-      const bool is_new =
-          std::ranges::find(unknown_, key.path, &UnknownKey::path) == unknown_.end();
+      const bool is_new = !contains(unknown_, key.path, &UnknownKey::path);
       if (is_new) refuse_path(key);
     }
     for (Remark& note : notes) {
@@ -442,8 +442,7 @@ class Loader {
     if ((cluster.groups.empty() && !request_.desired) || contains(cluster.spec.id_labels, label))
       return;
     const auto has_label = [&](const ProcessGroup& group) {
-      return !group.pod || std::ranges::find(group.pod->labels, label, &Pairs::value_type::first) !=
-                               group.pod->labels.end();
+      return !group.pod || contains(group.pod->labels, label, &Pairs::value_type::first);
     };
     if (cluster.given.pods && std::ranges::all_of(cluster.groups, has_label)) return;
     const Tree* labels = result_.desired_spec.at({"labels", "processGroupIDLabels"});

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/object.hpp"
 
@@ -25,6 +26,16 @@ inline std::string label(const kube::ObjectMeta& metadata, const std::string& ke
   auto found = metadata.labels.find(key);
   if (found == metadata.labels.end()) found = metadata.labels.find(older);
   return found == metadata.labels.end() ? std::string() : found->second;
+}
+
+/// Reads the security context of a pod spec into a Pod or a PodTemplate.
+template <class Target>
+void read_security(const doc::Tree& spec, Target& target) {
+  const doc::Tree& security = value_at(spec, {"securityContext"});
+  target.run_as_user = value_at(security, {"runAsUser"}).as_int();
+  target.run_as_group = value_at(security, {"runAsGroup"}).as_int();
+  target.fs_group = value_at(security, {"fsGroup"}).as_int();
+  target.fs_group_change_policy = text_at(security, {"fsGroupChangePolicy"});
 }
 
 /// The pod as the object shows it; what cannot be read is told to the context.

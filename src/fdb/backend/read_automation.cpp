@@ -97,14 +97,10 @@ void read_automation(MapReader reader, Automation& options, bool is_v1beta1) {
   }
   reader.boolean("configureDatabase", options.configure_database);
   reader.boolean("killProcesses", options.kill_processes);
-  if (const auto i =
-          reader.one_of("podUpdateStrategy", {"Replace", "ReplaceTransactionSystem", "Delete"})) {
-    options.update_strategy = static_cast<UpdateStrategy>(*i);
-  }
-  if (const auto i = reader.one_of("deletionMode", kModes))
-    options.deletion_mode = static_cast<Mode>(*i);
-  if (const auto i = reader.one_of("removalMode", kModes))
-    options.removal_mode = static_cast<Mode>(*i);
+  reader.choice("podUpdateStrategy", {"Replace", "ReplaceTransactionSystem", "Delete"},
+                options.update_strategy);
+  reader.choice("deletionMode", kModes, options.deletion_mode);
+  reader.choice("removalMode", kModes, options.removal_mode);
   reader.integer("waitBetweenRemovalsSeconds", options.wait_between_removals_seconds);
   if (options.wait_between_removals_seconds < 0) options.wait_between_removals_seconds = 60;
   reader.integer("maxConcurrentReplacements", options.max_concurrent_replacements, 0);
@@ -121,8 +117,7 @@ void read_automation(MapReader reader, Automation& options, bool is_v1beta1) {
   maintenance.boolean("resetMaintenanceMode", options.reset_maintenance);
   maintenance.integer("maintenanceModeTimeSeconds", options.maintenance_seconds, 0);
   maintenance.finish();
-  if (const auto i = reader.one_of("synchronizationMode", {"local", "global"}))
-    options.is_global = *i == 1;
+  reader.choice("synchronizationMode", {"local", "global"}, options.is_global);
   reader.one_of("databaseInteractionMode", {"fdbcli", "managementapi"});
   reader.texts("ignoreLogGroupsForUpgrade", options.ignored_log_groups);
   reader.ignore({"cacheDatabaseStatusForReconciliation", "useManagementAPI"});

@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -22,29 +24,15 @@ constexpr std::int64_t kMostServers = 10'000;  ///< of a pod; more are no number
 
 std::optional<std::int64_t> whole_at(const Tree& node,
                                      std::initializer_list<std::string_view> path) {
-  const Tree* found = node.at(path);
-  if (found == nullptr) return std::nullopt;
-  if (const auto value = found->as_int()) return value;
-  const auto value = found->as_double();
+  const Tree& found = value_at(node, path);
+  if (const auto value = found.as_int()) return value;
+  const auto value = found.as_double();
   if (!value || std::abs(*value) > 9e18) return std::nullopt;
   return static_cast<std::int64_t>(*value);
 }
 
-std::optional<double> status_number(const Tree& node,
-                                    std::initializer_list<std::string_view> path) {
-  const Tree* found = node.at(path);
-  return found == nullptr ? std::nullopt : found->as_double();
-}
-
 bool flag_at(const Tree& node, std::initializer_list<std::string_view> path, bool fallback) {
-  const Tree* found = node.at(path);
-  return found == nullptr ? fallback : found->as_bool().value_or(fallback);
-}
-
-const std::vector<Tree>& items_at(const Tree& node, std::initializer_list<std::string_view> path) {
-  static const std::vector<Tree> kNone;
-  const Tree* found = node.at(path);
-  return found != nullptr && found->is_list() ? found->items() : kNone;
+  return value_at(node, path).as_bool().value_or(fallback);
 }
 
 void add(std::optional<std::int64_t>& sum, const std::optional<std::int64_t>& value) {
@@ -52,7 +40,7 @@ void add(std::optional<std::int64_t>& sum, const std::optional<std::int64_t>& va
 }
 
 void read_roles(const Tree& node, Process& process) {
-  for (const Tree& role : items_at(node, {"roles"})) {
+  for (const Tree& role : items_of(node.at({"roles"}))) {
     const std::string kind = text_at(role, {"role"});
     if (kind == "coordinator") {
       process.is_coordinator = true;
@@ -88,11 +76,7 @@ void read_addresses(const Tree& node, Process& process) {
   if (at == std::string::npos) return;
   std::string_view rest = std::string_view(process.command_line).substr(at + kOption.size());
   rest = rest.substr(0, rest.find(' '));
-  while (!rest.empty()) {
-    const auto comma = rest.find(',');
-    add_address(rest.substr(0, comma));
-    rest = comma == std::string_view::npos ? std::string_view() : rest.substr(comma + 1);
-  }
+  for (const std::string_view address : split(rest, ',')) add_address(address);
 }
 
 Process read_process(const Tree& node, Time now) {
@@ -107,11 +91,11 @@ Process read_process(const Tree& node, Time now) {
   process.data_hall = text_at(node, {"locality", "data_hall"});
   process.dns_name = text_at(node, {"locality", "dns_name"});
   process.is_excluded = flag_at(node, {"excluded"}, false);
-  process.run_loop_busy = status_number(node, {"run_loop_busy"}).value_or(0);
+  process.run_loop_busy = value_at(node, {"run_loop_busy"}).as_double().value_or(0);
   if (const auto uptime = whole_at(node, {"uptime_seconds"})) process.started = now - *uptime;
   process.disk_free_bytes = whole_at(node, {"disk", "free_bytes"});
   process.disk_total_bytes = whole_at(node, {"disk", "total_bytes"});
-  for (const Tree& message : items_at(node, {"messages"})) {
+  for (const Tree& message : items_of(node.at({"messages"}))) {
     const std::string kind = text_at(message, {"name"});
     process.has_io_error = process.has_io_error || kind == "io_error" || kind == "io_timeout";
   }
@@ -252,17 +236,17 @@ void read_data(const Tree& document, Database& db) {
   db.data_is_healthy = flag_at(*data, {"state", "healthy"}, true);
   if (data->find("team_trackers") == nullptr) return;
   db.replicas_remaining.emplace();
-  for (const Tree& tracker : items_at(*data, {"team_trackers"})) {
+  for (const Tree& tracker : items_of(data->at({"team_trackers"}))) {
     const auto least = whole_at(tracker, {"state", "min_replicas_remaining"});
     if (least) db.replicas_remaining->push_back(static_cast<int>(*least));
   }
 }
 
 void read_clients(const Tree& document, Database& db) {
-  for (const Tree& node : items_at(document, {"cluster", "clients", "supported_versions"})) {
+  for (const Tree& node : items_of(document.at({"cluster", "clients", "supported_versions"}))) {
     ClientVersion version{
         text_at(node, {"client_version"}), text_at(node, {"protocol_version"}), {}};
-    for (const Tree& client : items_at(node, {"max_protocol_clients"})) {
+    for (const Tree& client : items_of(node.at({"max_protocol_clients"}))) {
       version.clients.emplace_back(text_at(client, {"address"}), text_at(client, {"log_group"}));
     }
     db.clients.push_back(std::move(version));
@@ -280,16 +264,16 @@ void read_cluster_section(const Tree& document, Cluster& cluster, Time now,
     db.active_generations = static_cast<int>(*count);
   db.recovery_state = text_at(*section, {"recovery_state", "name"});
   db.data_lag_seconds =
-      status_number(*section, {"qos", "worst_data_lag_storage_server", "seconds"});
+      value_at(*section, {"qos", "worst_data_lag_storage_server", "seconds"}).as_double();
   db.durability_lag_seconds =
-      status_number(*section, {"qos", "worst_durability_lag_storage_server", "seconds"});
+      value_at(*section, {"qos", "worst_durability_lag_storage_server", "seconds"}).as_double();
   db.log_queue_bytes = whole_at(*section, {"qos", "worst_queue_bytes_log_server"});
   db.storage_queue_bytes = whole_at(*section, {"qos", "worst_queue_bytes_storage_server"});
   db.limited_by = text_at(*section, {"qos", "performance_limited_by", "name"});
   db.can_clean_bounce = flag_at(*section, {"bounce_impact", "can_clean_bounce"}, true);
   db.maintenance_zone = text_at(*section, {"maintenance_zone"});
   if (db.maintenance_zone == "0") db.maintenance_zone.clear();
-  if (const auto left = status_number(*section, {"maintenance_seconds_remaining"}))
+  if (const auto left = value_at(*section, {"maintenance_seconds_remaining"}).as_double())
     db.maintenance_until = now + static_cast<Time>(*left);
   db.layers_missing_configuration =
       text_at(*section, {"layers", "_error"}) == "configurationMissing";
@@ -297,20 +281,18 @@ void read_cluster_section(const Tree& document, Cluster& cluster, Time now,
   if (section->find("full_replication") != nullptr)
     db.full_replication = flag_at(*section, {"full_replication"}, true);
   db.active_primary = text_at(*section, {"active_primary_dc"});
-  for (const Tree& message : items_at(*section, {"messages"}))
+  for (const Tree& message : items_of(section->at({"messages"})))
     db.messages.insert(text_at(message, {"name"}));
-  for (const Tree& item : items_at(*section, {"incompatible_connections"})) {
+  for (const Tree& item : items_of(section->at({"incompatible_connections"}))) {
     if (const auto address = parse_address(item.text()))
       db.incompatible_connections.push_back(*address);
   }
   if (const Tree* configuration = section->find("configuration");
       configuration != nullptr && configuration->is_map()) {
-    ReadContext quiet = context;
-    quiet.notes = nullptr;
-    quiet.unknown_keys = nullptr;
-    db.configuration = read_configuration(configuration, "cluster.configuration",
-                                          normalised_configuration(cluster.spec), quiet, true);
-    for (const Tree& server : items_at(*configuration, {"excluded_servers"})) {
+    db.configuration =
+        read_configuration(configuration, "cluster.configuration",
+                           normalised_configuration(cluster.spec), context.without_notes(), true);
+    for (const Tree& server : items_of(configuration->at({"excluded_servers"}))) {
       const std::string locality = text_at(server, {"locality"});
       if (!locality.empty()) db.exclusions.insert(locality);
       if (const auto address = parse_address(text_at(server, {"address"})))
@@ -340,7 +322,7 @@ void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Ti
   db.timestamp = database_time(document);
   const Time at = db.timestamp.value_or(now.value_or(cluster.now));
   db.is_available = flag_at(document, {"client", "database_status", "available"}, true);
-  for (const Tree& message : items_at(document, {"client", "messages"})) {
+  for (const Tree& message : items_of(document.at({"client", "messages"}))) {
     if (db.client_message.empty()) db.client_message = text_at(message, {"name"});
   }
   read_coordinators(document, cluster);

@@ -11,6 +11,7 @@
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/kube/objects.hpp"
 
+#include "ballast/doc/access.hpp"
 #include "object_fields.hpp"
 
 namespace ballast::fdb {
@@ -160,11 +161,8 @@ class ObjectReader {
     cluster_.given.config_maps = true;
     if (metadata.name != config_map_name(cluster_.name) || name_space != cluster_.name_space)
       return;
-    std::map<std::string, std::string> data;
-    if (const Tree* node = object.find("data"); node != nullptr && node->is_map()) {
-      for (const auto& [key, value] : node->entries()) data[key] = value.text();
-    }
-    cluster_.config_map = std::move(data);
+    auto& data = cluster_.config_map.emplace();
+    for (const auto& [key, value] : entries_of(object.find("data"))) data[key] = value.text();
   }
 
   void read_pod(const Tree& object, const ObjectMeta& metadata, ProcessGroup& group) {

@@ -37,8 +37,7 @@ void read_fault_domain(MapReader reader, ClusterSpec& spec) {
   domain.distribution.domains = redundancy.minimum_domains;
   const Tree* wanted = packing.raw("desiredFaultDomains");
   packing.integer("desiredFaultDomains", domain.distribution.domains);
-  if (const auto i = packing.one_of("mode", {"preferred", "required"}))
-    domain.distribution.is_required = *i == 1;
+  packing.choice("mode", {"preferred", "required"}, domain.distribution.is_required);
   packing.finish();
   reader.finish();
   if (given == nullptr || !domain.distribution.enabled) return;
@@ -60,8 +59,7 @@ void read_fault_domain(MapReader reader, ClusterSpec& spec) {
 
 void read_routing(MapReader reader, Routing& routing, bool is_v1beta1) {
   if (is_v1beta1) routing.dns_in_cluster_file = false;
-  if (const auto i = reader.one_of("publicIPSource", {"pod", "service"}))
-    routing.public_ip_source = static_cast<IpSource>(*i);
+  reader.choice("publicIPSource", {"pod", "service"}, routing.public_ip_source);
   std::int64_t family = 0;
   reader.integer("podIPFamily", family);
   if (family != 0 && family != 4 && family != 6) {

@@ -22,12 +22,8 @@ void read_phase(const Tree& object, Pod& pod) {
   if (phase == "Pending") pod.phase = Phase::Pending;
   if (phase == "Failed") pod.phase = Phase::Failed;
   if (phase == "Succeeded") pod.phase = Phase::Succeeded;
-  const Tree* statuses = object.at({"status", "containerStatuses"});
-  if (statuses != nullptr && statuses->is_list()) {
-    for (const Tree& status : statuses->items()) {
-      const Tree* ready = status.find("ready");
-      if (ready != nullptr && !ready->as_bool().value_or(true)) pod.is_ready = false;
-    }
+  for (const Tree& status : items_of(object.at({"status", "containerStatuses"}))) {
+    if (value_at(status, {"ready"}).as_bool() == false) pod.is_ready = false;
   }
   if (pod.phase != Phase::Pending) return;
   for (const kube::Condition& condition :
@@ -35,19 +31,6 @@ void read_phase(const Tree& object, Pod& pod) {
     if (condition.reason == "Unschedulable")
       pod.unschedulable = condition.message.empty() ? "Unschedulable" : condition.message;
   }
-}
-
-void read_security(const Tree& object, Pod& pod) {
-  const Tree* security = object.at({"spec", "securityContext"});
-  if (security == nullptr) return;
-  const auto number = [&](std::string_view key) {
-    const Tree* value = security->find(key);
-    return value == nullptr ? std::nullopt : value->as_int();
-  };
-  pod.run_as_user = number("runAsUser");
-  pod.run_as_group = number("runAsGroup");
-  pod.fs_group = number("fsGroup");
-  pod.fs_group_change_policy = text_at(*security, {"fsGroupChangePolicy"});
 }
 
 /// A number that is written in the object as text; `fallback` where it is none, which is told.
@@ -64,18 +47,10 @@ int number_in(const ReadContext& context, const std::string& text, const Tree& a
 
 int servers_of(const ReadContext& context, const Tree& object, ProcessClass c,
                const std::string& path) {
-  std::string variable(name(c));
-  std::transform(variable.begin(), variable.end(), variable.begin(), [](char x) {
-    return x >= 'a' && x <= 'z' ? static_cast<char>(x - 'a' + 'A') : x;
-  });
-  variable += "_SERVERS_PER_POD";
+  const std::string variable = servers_variable(c);
   for (const std::string_view list : {"containers", "initContainers"}) {
-    const Tree* containers = object.at({"spec", list});
-    if (containers == nullptr || !containers->is_list()) continue;
-    for (const Tree& container : containers->items()) {
-      const Tree* env = container.find("env");
-      if (env == nullptr || !env->is_list()) continue;
-      for (const Tree& entry : env->items()) {
+    for (const Tree& container : items_of(object.at({"spec", list}))) {
+      for (const Tree& entry : items_of(container.find("env"))) {
         if (text_at(entry, {"name"}) != variable) continue;
         return number_in(context, text_at(entry, {"value"}), entry, path + ".env." + variable, 1,
                          100, 1);
@@ -99,15 +74,11 @@ int family_of(const ReadContext& context, const Tree& object, const ObjectMeta& 
     return number_in(context, number, object,
                      path + ".metadata.annotations.launcher-current-configuration", 0, 6, 0);
   }
-  const Tree* containers = object.at({"spec", "containers"});
-  if (containers == nullptr || !containers->is_list()) return 0;
-  for (const Tree& container : containers->items()) {
-    const Tree* args = container.find("args");
-    if (args == nullptr || !args->is_list()) continue;
-    for (std::size_t i = 0; i + 1 < args->items().size(); ++i) {
-      if (args->items()[i].text() == "--public-ip-family")
-        return number_in(context, args->items()[i + 1].text(), args->items()[i + 1], path + ".args",
-                         0, 6, 0);
+  for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
+    const std::vector<Tree>& args = items_of(container.find("args"));
+    for (std::size_t i = 0; i + 1 < args.size(); ++i) {
+      if (args[i].text() == "--public-ip-family")
+        return number_in(context, args[i + 1].text(), args[i + 1], path + ".args", 0, 6, 0);
     }
   }
   return 0;
@@ -121,13 +92,10 @@ void read_ips(const Tree& object, const ObjectMeta& metadata, Pod& pod) {
     return;
   }
   if (pod.ip_family == 0) {
-    const std::string ip = text_at(object, {"status", "podIP"});
-    if (is_address_text(ip)) pod.public_ips.push_back(ip);
+    if (is_address_text(pod.own_ip)) pod.public_ips.push_back(pod.own_ip);
     return;
   }
-  const Tree* list = object.at({"status", "podIPs"});
-  if (list == nullptr || !list->is_list()) return;
-  for (const Tree& item : list->items()) {
+  for (const Tree& item : items_of(object.at({"status", "podIPs"}))) {
     const std::string ip = text_at(item, {"ip"});
     const bool is_v6 = ip.find(':') != std::string::npos;
     if (is_address_text(ip) && is_v6 == (pod.ip_family == 6)) pod.public_ips.push_back(ip);
@@ -135,9 +103,7 @@ void read_ips(const Tree& object, const ObjectMeta& metadata, Pod& pod) {
 }
 
 void read_claim_name(const Tree& object, Pod& pod) {
-  const Tree* volumes = object.at({"spec", "volumes"});
-  if (volumes == nullptr || !volumes->is_list()) return;
-  for (const Tree& volume : volumes->items()) {
+  for (const Tree& volume : items_of(object.at({"spec", "volumes"}))) {
     const std::string claim = text_at(volume, {"persistentVolumeClaim", "claimName"});
     if (!claim.empty()) pod.claim_name = claim;
   }
@@ -191,21 +157,17 @@ Pod pod_of(const Tree& object, const ObjectMeta& metadata, ProcessClass c,
   pod.created = kube::parse_time(metadata.creation_timestamp);
   if (!metadata.deletion_timestamp.empty())
     pod.terminating_since = kube::parse_time(metadata.deletion_timestamp);
-  const Tree* finalizers = object.at({"metadata", "finalizers"});
-  pod.is_held = finalizers != nullptr && finalizers->is_list() && !finalizers->items().empty();
+  pod.is_held = !items_of(object.at({"metadata", "finalizers"})).empty();
   read_phase(object, pod);
   const std::string path = "Pod/" + metadata.name;
   pod.containers =
       read_containers(object.at({"spec", "containers"}), path + ".spec.containers", context);
   pod.init_containers = read_containers(object.at({"spec", "initContainers"}),
                                         path + ".spec.initContainers", context);
-  if (const Tree* selector = object.at({"spec", "nodeSelector"});
-      selector != nullptr && selector->is_map()) {
-    for (const auto& [key, value] : selector->entries())
-      pod.node_selector.emplace_back(key, value.text());
-    std::sort(pod.node_selector.begin(), pod.node_selector.end());
-  }
-  read_security(object, pod);
+  for (const auto& [key, value] : entries_of(object.at({"spec", "nodeSelector"})))
+    pod.node_selector.emplace_back(key, value.text());
+  std::ranges::sort(pod.node_selector);
+  read_security(value_at(object, {"spec"}), pod);
   pod.labels.assign(metadata.labels.begin(), metadata.labels.end());
   pod.annotations.assign(metadata.annotations.begin(), metadata.annotations.end());
   pod.servers = servers_of(context, object, c, path);

@@ -11,6 +11,7 @@
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "crd.hpp"
+#include "object_fields.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -31,9 +32,7 @@ constexpr std::array<std::string_view, 10> kReserved = {"cluster-file",
 /// Variables of a container that have a value of their own, by name.
 Pairs plain_environment(const Tree& container) {
   Pairs env;
-  const Tree* list = container.find("env");
-  if (list == nullptr || !list->is_list()) return env;
-  for (const Tree& entry : list->items()) {
+  for (const Tree& entry : items_of(container.find("env"))) {
     const Tree* name = entry.find("name");
     const Tree* value = entry.find("value");
     if (name != nullptr && value != nullptr && value->is_scalar())
@@ -54,22 +53,8 @@ std::int64_t quantity(const Tree* node, const std::string& path, const ReadConte
   return in_milli ? value->milli : value->value();
 }
 
-std::optional<std::int64_t> number_at(const Tree* node, std::string_view key) {
-  const Tree* value = node == nullptr ? nullptr : node->find(key);
-  return value == nullptr ? std::nullopt : value->as_int();
-}
-
-Tree& child_map(Tree& parent, std::string_view key) {
-  Tree* found = parent.find(key);
-  if (found == nullptr || !found->is_map()) {
-    parent.set(key, Tree::map());
-    found = parent.find(key);
-  }
-  return *found;
-}
-
 void fill_resources(Tree& container, std::string_view cpu, std::string_view memory) {
-  Tree& resources = child_map(container, "resources");
+  Tree& resources = map_at(container, "resources");
   const Tree* requests = resources.find("requests");
   // An empty mapping is kept, which is how a spec turns the defaults off.
   if (requests == nullptr || !requests->is_map()) {
@@ -90,10 +75,7 @@ void fill_container(Tree& spec, std::string_view list, std::string_view name, st
     containers = spec.find(list);
   }
   for (Tree& container : containers->items()) {
-    const Tree* own = container.find("name");
-    if (own == nullptr || own->text() != name) continue;
-    fill_resources(container, cpu, memory);
-    return;
+    if (text_at(container, {"name"}) == name) return fill_resources(container, cpu, memory);
   }
   Tree container = Tree::map({{"name", Tree::string(std::string(name))}});
   fill_resources(container, cpu, memory);
@@ -133,7 +115,7 @@ Tree effective_pod_spec(const Tree& written, const ClusterSpec& cluster) {
         continue;
       container.erase("args");
       if (is_split && name == "foundationdb") container.erase("command");
-      Tree& security = child_map(container, "securityContext");
+      Tree& security = map_at(container, "securityContext");
       if (doc::is_true(security.find("readOnlyRootFilesystem")))
         security.erase("readOnlyRootFilesystem");
       if (security.entries().empty()) container.erase("securityContext");
@@ -144,9 +126,7 @@ Tree effective_pod_spec(const Tree& written, const ClusterSpec& cluster) {
 
 void check_images(const Tree* pod_spec, const std::string& path, const ReadContext& context) {
   for (const std::string_view list : {"containers", "initContainers"}) {
-    const Tree* containers = pod_spec == nullptr ? nullptr : pod_spec->find(list);
-    if (containers == nullptr) continue;
-    for (const Tree& container : containers->items()) {
+    for (const Tree& container : items_of(or_null(pod_spec).find(list))) {
       const Tree* name = container.find("name");
       const Tree* image = container.find("image");
       if (image == nullptr || name == nullptr || name->text().rfind("foundationdb", 0) != 0)
@@ -185,13 +165,7 @@ PodTemplate read_template(const Tree* node, const std::string& path, const Clust
   result.containers = read_containers(spec.find("containers"), path + ".spec.containers", context);
   result.init_containers =
       read_containers(spec.find("initContainers"), path + ".spec.initContainers", context);
-  const Tree* security = spec.find("securityContext");
-  result.run_as_user = number_at(security, "runAsUser");
-  result.run_as_group = number_at(security, "runAsGroup");
-  result.fs_group = number_at(security, "fsGroup");
-  if (const Tree* policy = security == nullptr ? nullptr : security->find("fsGroupChangePolicy")) {
-    result.fs_group_change_policy = policy->text();
-  }
+  read_security(spec, result);
   return result;
 }
 
@@ -261,8 +235,7 @@ Entry read_entry(const Tree* node, const std::string& path, const ReadContext& c
 
 std::vector<std::string> parameter_list(const Tree* node) {
   std::vector<std::string> list;
-  if (node == nullptr) return list;
-  for (const Tree& item : node->items()) {
+  for (const Tree& item : items_of(node)) {
     // The operator trims the name and the value, and drops what follows a second equals sign.
     const std::string& text = item.text();
     const auto equals = text.find('=');
@@ -278,10 +251,7 @@ void settle_class(ProcessSettings& settings, const Entry& own, const Entry& gene
                   const ClusterSpec& cluster, const ReadContext& context) {
   // Problems were recorded once where the text stands; here they would repeat for each class.
   operators::Diagnostics dropped;
-  ReadContext quiet = context;
-  quiet.errors = &dropped;
-  quiet.notes = nullptr;
-  quiet.unknown_keys = nullptr;
+  const ReadContext quiet{&dropped, nullptr, nullptr, context.codes};
   settings.pod_is_general = own.pod == nullptr;
   settings.volume_is_general = own.volume == nullptr;
   settings.pod =
@@ -323,8 +293,8 @@ std::vector<Container> read_containers(const doc::Tree* list, const std::string&
       container.memory_bytes =
           quantity(requests->find("memory"), path + ".resources.requests.memory", context, false);
     }
-    container.run_as_user = number_at(node.find("securityContext"), "runAsUser");
-    container.run_as_group = number_at(node.find("securityContext"), "runAsGroup");
+    container.run_as_user = value_at(node, {"securityContext", "runAsUser"}).as_int();
+    container.run_as_group = value_at(node, {"securityContext", "runAsGroup"}).as_int();
     container.env = plain_environment(node);
     result.push_back(std::move(container));
   }
@@ -335,17 +305,15 @@ void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadCon
   MapReader reader(processes, "spec.processes", context);
   const Entry general = read_entry(reader.raw("general"), "spec.processes.general", context);
   PerClass<Entry> own;
-  if (reader.node() != nullptr) {
-    for (const auto& [key, value] : reader.node()->entries()) {
-      if (key == "general") continue;
-      const auto c = parse_process_class(key);
-      if (!c) {
-        context.errors->add("F008", "spec.processes." + key,
-                            quoted(key) + ": expected a process class", value.place());
-        continue;
-      }
-      own[index(*c)] = read_entry(&value, "spec.processes." + key, context);
+  for (const auto& [key, value] : entries_of(reader.node())) {
+    if (key == "general") continue;
+    const auto c = parse_process_class(key);
+    if (!c) {
+      context.errors->add("F008", "spec.processes." + key,
+                          quoted(key) + ": expected a process class", value.place());
+      continue;
     }
+    own[index(*c)] = read_entry(&value, "spec.processes." + key, context);
   }
   const auto check = [&](const Entry& entry) {
     if (entry.pod != nullptr) read_template(entry.pod, entry.path + ".podTemplate", spec, context);

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/canonical.hpp"
 #include "crd.hpp"
 #include "spec_parts.hpp"
@@ -23,8 +24,7 @@ std::string json_or_empty(const Tree* node) {
 }
 
 void read_counts(MapReader reader, ClusterSpec& spec) {
-  if (reader.node() == nullptr) return;
-  for (const auto& [key, value] : reader.node()->entries()) {
+  for (const auto& [key, value] : entries_of(reader.node())) {
     const auto c = parse_process_class(key);
     if (!c) {
       reader.complain("F008", value, key, quoted(key) + ": expected a process class");
@@ -70,8 +70,7 @@ std::string image_for(const std::vector<ImageConfig>& configs, const ClusterSpec
 
 void read_images(MapReader& reader, ClusterSpec& spec, bool is_v1beta1) {
   spec.image_type = is_v1beta1 ? ImageType::Split : ImageType::Unified;
-  if (const auto i = reader.one_of("imageType", {"split", "unified"}))
-    spec.image_type = static_cast<ImageType>(*i);
+  reader.choice("imageType", {"split", "unified"}, spec.image_type);
   MapReader main = reader.map("mainContainer");
   MapReader sidecar = reader.map("sidecarContainer");
   main.boolean("enableTls", spec.enable_tls);
@@ -97,8 +96,7 @@ void read_images(MapReader& reader, ClusterSpec& spec, bool is_v1beta1) {
   }
   spec.sidecar_settings = settings;
   const auto is_on = [&](std::string_view key, bool fallback) {
-    const Tree* node = sidecar.raw(key);
-    return node == nullptr ? fallback : node->as_bool().value_or(fallback);
+    return or_null(sidecar.raw(key)).as_bool().value_or(fallback);
   };
   std::vector<std::string> variables;
   reader.texts("sidecarVariables", variables);
@@ -150,14 +148,10 @@ void read_locks(MapReader reader, ClusterSpec& spec) {
 }
 
 void read_config_map(MapReader reader, ClusterSpec& spec) {
-  if (const Tree* data = reader.raw("data"); data != nullptr && data->is_map()) {
-    for (const auto& [key, value] : data->entries()) spec.config_map_overlay[key] = value.text();
-  }
-  const Tree* metadata = reader.raw("metadata");
+  for (const auto& [key, value] : entries_of(reader.raw("data")))
+    spec.config_map_overlay[key] = value.text();
   for (const char* kind : {"labels", "annotations"}) {
-    const Tree* map = metadata != nullptr && metadata->is_map() ? metadata->find(kind) : nullptr;
-    if (map == nullptr || !map->is_map()) continue;
-    for (const auto& [key, value] : map->entries())
+    for (const auto& [key, value] : entries_of(or_null(reader.raw("metadata")).find(kind)))
       spec.config_map_metadata[std::string(kind) + "." + key] = value.text();
   }
 }
@@ -181,9 +175,7 @@ void read_buggify(MapReader reader, Buggify& buggify) {
 void read_version(MapReader& reader, ClusterSpec& spec, bool is_lenient) {
   const Tree* node = reader.raw("version");
   if (node == nullptr) {
-    const Place place = reader.node() == nullptr ? Place{} : reader.node()->place();
-    reader.context().errors->add("F006", reader.path_of("version"), "missing: expected x.y.z",
-                                 place);
+    reader.complain("F006", or_null(reader.node()), "version", "missing: expected x.y.z");
     return;
   }
   const auto version = parse_version(node->is_scalar() ? node->text() : "");

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/address.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -198,17 +199,13 @@ void read_pending_removals(MapReader& reader, Cluster& cluster) {
     for (const auto& [id, value] : node->entries()) {
       ProcessGroup* group = old_group(cluster, id);
       if (group == nullptr) continue;
-      const Tree* address = value.find("address");
-      const Tree* complete = value.find("exclusionComplete");
-      mark_old(*group, address == nullptr ? "" : address->text(),
-               complete != nullptr && complete->as_bool().value_or(false), cluster.now);
+      mark_old(*group, text_at(value, {"address"}), is_true(value.find("exclusionComplete")),
+               cluster.now);
     }
   }
-  if (const Tree* node = reader.raw("pendingRemovalsByPod"); node != nullptr && node->is_map()) {
-    for (const auto& [pod, address] : node->entries()) {
-      if (ProcessGroup* group = old_group(cluster, pod))
-        mark_old(*group, address.text(), false, cluster.now);
-    }
+  for (const auto& [pod, address] : entries_of(reader.raw("pendingRemovalsByPod"))) {
+    if (ProcessGroup* group = old_group(cluster, pod))
+      mark_old(*group, address.text(), false, cluster.now);
   }
 }
 
@@ -269,8 +266,7 @@ void read_densities(MapReader& reader, std::string_view key, std::vector<int>& l
 void read_generations(MapReader& reader, Cluster& cluster) {
   const Tree* node = reader.raw("generations");
   if (node == nullptr || !node->is_map()) return;
-  const Tree* reconciled = node->find("reconciled");
-  const std::int64_t success = reconciled == nullptr ? 0 : reconciled->as_int().value_or(0);
+  const std::int64_t success = value_at(*node, {"reconciled"}).as_int().value_or(0);
   cluster.status.is_reconciled = success > 0 && success == cluster.generation;
   for (const auto& [state, generation] : node->entries()) {
     if (state == "reconciled" || state == "hasPendingRemoval") continue;
@@ -313,22 +309,16 @@ void read_fields(MapReader& reader, Cluster& cluster) {
   reader.text("connectionString", status.connection_string);
   if (const Tree* configuration = reader.raw("databaseConfiguration")) {
     // The database tells more than anybody can wish for.
-    ReadContext quiet = reader.context();
-    quiet.notes = nullptr;
-    quiet.unknown_keys = nullptr;
     status.configuration = read_configuration(configuration, "status.databaseConfiguration",
-                                              normalised_configuration(cluster.spec), quiet, true);
+                                              normalised_configuration(cluster.spec),
+                                              reader.context().without_notes(), true);
   }
-  if (reader.has("requiredAddresses")) {
-    status.required = {false, false};
-    MapReader required = reader.map("requiredAddresses");
-    required.boolean("tls", status.required.tls);
-    required.boolean("nonTLS", status.required.non_tls);
-    if (!status.required.tls && !status.required.non_tls)
-      status.required = {cluster.spec.enable_tls, !cluster.spec.enable_tls};
-  } else {
+  status.required = {false, false};
+  MapReader required = reader.map("requiredAddresses");
+  required.boolean("tls", status.required.tls);
+  required.boolean("nonTLS", status.required.non_tls);
+  if (!status.required.tls && !status.required.non_tls)
     status.required = {cluster.spec.enable_tls, !cluster.spec.enable_tls};
-  }
   read_densities(reader, "storageServersPerDisk", status.storage_densities);
   read_densities(reader, "logServersPerDisk", status.log_densities);
   std::vector<std::string> images;

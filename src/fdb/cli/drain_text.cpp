@@ -15,17 +15,6 @@ std::string step_text(const std::optional<int>& step, bool is_done) {
   return is_done ? "already" : "never";
 }
 
-std::string without_trailing_blanks(const std::string& text) {
-  std::string result;
-  for (const char c : text) {
-    if (c == '\n') {
-      while (result.ends_with(' ')) result.pop_back();
-    }
-    result += c;
-  }
-  return result;
-}
-
 }  // namespace
 
 std::string drain_to_text(const Drain& drain) {

@@ -9,12 +9,24 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/fdb/backend/load.hpp"
 #include "ballast/fdb/cli/settings.hpp"
+#include "ballast/fdb/search/plan/planner.hpp"
+#include "ballast/fdb/search/plan/together.hpp"
 #include "ballast/fdb/search/step/trace_step.hpp"
+#include "ballast/operators/cli/system.hpp"
 #include "ballast/plan/plan.hpp"
 
 namespace ballast::fdb {
 
 using operators::Answer;
+using operators::OrLines;
+
+/// Both simulate, convert and replay. The error lists the rules that the replay finds broken.
+OrLines<Planned> checked_plan(const Cluster& snapshot, const ClusterSpec& desired,
+                              const PlanOptions& options, std::int64_t generation);
+OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOptions& options);
+
+/// The plan or its rollback for another program, which prints it.
+OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback);
 
 /// What is said besides the plan: before it in the form text, as its notes in the other forms.
 struct Opening {

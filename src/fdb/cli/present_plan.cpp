@@ -98,12 +98,29 @@ Answer present(plan::Plan& plan, const std::vector<TraceStep>& trace, const std:
 
 }  // namespace
 
+OrLines<Planned> checked_plan(const Cluster& snapshot, const ClusterSpec& desired,
+                              const PlanOptions& options, std::int64_t generation) {
+  Planned planned = make_plan(snapshot, desired, options, generation);
+  auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
+  if (!problems.empty()) return tl::unexpected(std::move(problems));
+  return planned;
+}
+
+OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOptions& options) {
+  std::vector<ObjectWish> wishes;
+  wishes.reserve(objects.size());
+  for (const Loaded& loaded : objects)
+    wishes.push_back({&loaded.snapshot, loaded.desired, loaded.desired_generation});
+  JointPlan joint = plan_together(wishes, options);
+  if (!joint.problems.empty()) return tl::unexpected(std::move(joint.problems));
+  return joint;
+}
+
 Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Settings& settings,
                     const Preface& preface, cli::Streams& streams) {
-  Planned planned = make_plan(loaded.snapshot, desired, settings.plan, loaded.desired_generation);
-  const auto problems =
-      find_broken_rules({loaded.snapshot, desired, settings.plan, planned.simulation.steps});
-  if (!problems.empty()) return operators::refuse_broken(kProgram, settings, problems, streams);
+  auto checked = checked_plan(loaded.snapshot, desired, settings.plan, loaded.desired_generation);
+  if (!checked) return operators::refuse_broken(kProgram, settings, checked.error(), streams);
+  Planned& planned = *checked;
   if (!settings.write_state.empty()) {
     if (auto written = write_state(loaded, desired, settings, planned.simulation); !written)
       return tl::unexpected(written.error());
@@ -131,14 +148,9 @@ std::vector<LoadRequest> requests_of(const Settings& settings) {
 
 Answer present_plan_together(const std::vector<Loaded>& objects, const Settings& settings,
                              cli::Streams& streams) {
-  std::vector<ObjectWish> wishes;
-  wishes.reserve(objects.size());
-  for (const Loaded& loaded : objects)
-    wishes.push_back({&loaded.snapshot, loaded.desired, loaded.desired_generation});
-  JointPlan joint = plan_together(wishes, settings.plan);
-  if (!joint.problems.empty())
-    return operators::refuse_broken(kProgram, settings, joint.problems, streams);
-  return present(joint.plan, joint.trace, "", settings, streams);
+  auto joint = checked_plan(objects, settings.plan);
+  if (!joint) return operators::refuse_broken(kProgram, settings, joint.error(), streams);
+  return present(joint->plan, joint->trace, "", settings, streams);
 }
 
 }  // namespace ballast::fdb

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "ballast/core/visible.hpp"
+#include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/fdb/cli/settings.hpp"
 #include "present.hpp"
 
@@ -73,15 +74,17 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   return answer;
 }
 
+constexpr operators::System<Settings> kSystem{kProgram, usage, option_table, answer_to,
+                                              plan_for_caller};
+
 }  // namespace
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  Settings settings;
-  const operators::Planner planner{kProgram, usage(), option_table(settings), &settings,
-                                   [&](const std::string& command, cli::Streams& to) {
-                                     return answer_to(command, settings, to);
-                                   }};
-  return operators::run(planner, invocation, streams);
+  return operators::run(kSystem, invocation, streams);
+}
+
+OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
+  return operators::plan_from_words(kSystem, words, is_way_back);
 }
 
 }  // namespace ballast::fdb

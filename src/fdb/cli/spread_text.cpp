@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
@@ -70,8 +71,7 @@ class ClassBlock {
                                        std::string_view key) const {
     std::vector<std::string> parts;
     for (const std::string& id : groups) {
-      const bool leaves =
-          std::ranges::find(row_.victims, id, &SpreadVictim::id) != row_.victims.end();
+      const bool leaves = contains(row_.victims, id, &SpreadVictim::id);
       parts.push_back(leaves ? id + " (leaves)" : id);
     }
     for (const SpreadNewcomer& newcomer : row_.newcomers) {

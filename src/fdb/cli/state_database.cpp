@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ballast/core/sha256.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/release.hpp"
@@ -19,12 +20,13 @@ namespace {
 
 using doc::Tree;
 
+using kube::put;
 using kube::text;
 
 Tree messages_node(const std::set<std::string>& names) {
-  Tree list = Tree::list();
-  for (const std::string& name : names) list.items().push_back(Tree::map({{"name", text(name)}}));
-  return list;
+  return doc::to_list(names, [](const std::string& name) {
+    return Tree::map({{"name", text(name)}});
+  });
 }
 
 class DatabaseStatus {
@@ -70,8 +72,7 @@ class DatabaseStatus {
 
   void set_cluster(Tree& cluster) {
     set_configuration(cluster);
-    if (!world_.status.connection_string.empty())
-      cluster.set("connection_string", text(world_.status.connection_string));
+    put(cluster, "connection_string", world_.status.connection_string);
     set_data(cluster);
     set_logs(cluster);
     set_recovery(cluster);
@@ -113,9 +114,8 @@ class DatabaseStatus {
   void set_data(Tree& cluster) const {
     if (!db_.total_kv_bytes && !db_.replicas_remaining && cluster.find("data") == nullptr) return;
     Tree& data = map_at(cluster, "data");
-    if (db_.total_kv_bytes) data.set("total_kv_size_bytes", Tree::integer(*db_.total_kv_bytes));
-    if (db_.total_disk_used_bytes)
-      data.set("total_disk_used_bytes", Tree::integer(*db_.total_disk_used_bytes));
+    put(data, "total_kv_size_bytes", db_.total_kv_bytes);
+    put(data, "total_disk_used_bytes", db_.total_disk_used_bytes);
     std::int64_t moving = 0;
     for (const Member& group : world_.groups) {
       if (group.exclude_running) moving += group.stored_bytes().value_or(0);
@@ -123,8 +123,7 @@ class DatabaseStatus {
     map_at(data, "moving_data").set("in_queue_bytes", Tree::integer(moving));
     map_at(data, "state").set("healthy", Tree::boolean(db_.data_is_healthy));
     if (!db_.replicas_remaining) return;
-    const Tree old =
-        data.find("team_trackers") == nullptr ? Tree::list() : *data.find("team_trackers");
+    const Tree& old = value_at(data, {"team_trackers"});
     Tree trackers = Tree::list();
     for (std::size_t i = 0; i < db_.replicas_remaining->size(); ++i) {
       Tree tracker =
@@ -161,17 +160,14 @@ class DatabaseStatus {
   }
 
   Tree processes() {
-    const Tree* given = given_.at({"cluster", "processes"});
     std::map<std::string, const Tree*> by_address;
     Tree map = Tree::map();
-    if (given != nullptr) {
-      for (const auto& [key, node] : given->entries()) {
-        if (is_foreign(node)) {
-          map.entries().emplace_back(key, node);
-        } else if (const Tree* address = node.find("address")) {
-          by_address[address->text()] = &node;
-          keys_[address->text()] = key;
-        }
+    for (const auto& [key, node] : entries_of(given_.at({"cluster", "processes"}))) {
+      if (is_foreign(node)) {
+        map.entries().emplace_back(key, node);
+      } else if (const Tree* address = node.find("address")) {
+        by_address[address->text()] = &node;
+        keys_[address->text()] = key;
       }
     }
     for (const Member& group : world_.groups) {
@@ -191,13 +187,10 @@ class DatabaseStatus {
   }
 
   [[nodiscard]] bool is_foreign(const Tree& node) const {
-    const Tree* locality = node.find("locality");
-    const Tree* id = locality == nullptr ? nullptr : locality->find("instance_id");
-    if (id == nullptr && locality != nullptr) id = locality->find("process_id");
-    if (id == nullptr) return true;
-    const std::string group =
-        id == locality->find("instance_id") ? id->text() : group_of_process_id(id->text());
-    return world_.snapshot->find(group) == nullptr;
+    const Tree* id = node.at({"locality", "instance_id"});
+    return world_.snapshot->find(id != nullptr ? id->text()
+                                               : group_of_process_id(text_at(
+                                                     node, {"locality", "process_id"}))) == nullptr;
   }
 
   [[nodiscard]] std::int64_t uptime(const Process& process) const {
@@ -210,7 +203,7 @@ class DatabaseStatus {
     Tree node = given;
     node.set("excluded", Tree::boolean(process.is_excluded));
     if (process.started) node.set("uptime_seconds", Tree::integer(uptime(process)));
-    if (!process.version.empty()) node.set("version", text(process.version));
+    put(node, "version", process.version);
     if (const std::string line = reported_command(world_, group, process);
         !line.empty() && !process.is_incomplete)
       node.set("command_line", text(line));
@@ -227,9 +220,9 @@ class DatabaseStatus {
       locality.set("process_id", text(fmt::format("{}-{}", group.id, process.number)));
     locality.set("zoneid", text(process.zone));
     locality.set("machineid", text(process.machine_or_zone()));
-    if (!process.data_center.empty()) locality.set("dcid", text(process.data_center));
-    if (!process.data_hall.empty()) locality.set("data_hall", text(process.data_hall));
-    if (!process.dns_name.empty()) locality.set("dns_name", text(process.dns_name));
+    put(locality, "dcid", process.data_center);
+    put(locality, "data_hall", process.data_hall);
+    put(locality, "dns_name", process.dns_name);
     Tree node = Tree::map();
     if (!process.addresses.empty()) node.set("address", text(to_string(process.addresses.front())));
     node.set("class_type", text(name(process.process_class)));
@@ -254,12 +247,10 @@ class DatabaseStatus {
 
   static Tree storage_role(const Tree& given, const Process& process) {
     Tree role = given;
-    if (process.stored_bytes) role.set("stored_bytes", Tree::integer(*process.stored_bytes));
-    if (process.used_bytes) role.set("kvstore_used_bytes", Tree::integer(*process.used_bytes));
-    if (process.store_free_bytes)
-      role.set("kvstore_free_bytes", Tree::integer(*process.store_free_bytes));
-    if (process.store_total_bytes)
-      role.set("kvstore_total_bytes", Tree::integer(*process.store_total_bytes));
+    put(role, "stored_bytes", process.stored_bytes);
+    put(role, "kvstore_used_bytes", process.used_bytes);
+    put(role, "kvstore_free_bytes", process.store_free_bytes);
+    put(role, "kvstore_total_bytes", process.store_total_bytes);
     if (process.store_free_bytes)
       role.set("kvstore_available_bytes",
                Tree::integer(*process.store_free_bytes + process.reusable_bytes));

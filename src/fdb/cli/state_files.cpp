@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
 #include "ballast/report/plan_json.hpp"
 
@@ -23,11 +24,8 @@ class Concrete {
     switch (node.kind()) {
       case Tree::Kind::String:
         return Tree::string(text(node.text()));
-      case Tree::Kind::List: {
-        Tree list = Tree::list();
-        for (const Tree& item : node.items()) list.items().push_back(of(item));
-        return list;
-      }
+      case Tree::Kind::List:
+        return doc::to_list(node.items(), [this](const Tree& item) { return of(item); });
       case Tree::Kind::Map: {
         Tree map = Tree::map();
         for (const auto& [key, value] : node.entries()) map.entries().emplace_back(key, of(value));

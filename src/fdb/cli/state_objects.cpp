@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ballast/core/sha256.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/map_hash.hpp"
@@ -189,16 +190,10 @@ class Objects {
     Tree spec = Tree::map();
     put(spec, "nodeName", pod.node);
     if (!pod.node_selector.empty()) spec.set("nodeSelector", texts(pod.node_selector));
-    Tree list = Tree::list();
-    for (const Container& own : pod.containers)
-      list.items().push_back(container(group, own, own.name == kMain));
-    spec.set("containers", std::move(list));
-    if (!pod.init_containers.empty()) {
-      Tree init = Tree::list();
-      for (const Container& own : pod.init_containers)
-        init.items().push_back(container(group, own, false));
-      spec.set("initContainers", std::move(init));
-    }
+    const auto convert = [&](const Container& own) { return container(group, own); };
+    spec.set("containers", doc::to_list(pod.containers, convert));
+    if (!pod.init_containers.empty())
+      spec.set("initContainers", doc::to_list(pod.init_containers, convert));
     Tree security = Tree::map();
     put(security, "runAsUser", pod.run_as_user);
     put(security, "runAsGroup", pod.run_as_group);
@@ -224,19 +219,15 @@ class Objects {
     return own.name == kSidecar ? of_version(pod.sidecar_version).sidecar_image : std::string();
   }
 
-  [[nodiscard]] Tree container(const Member& group, const Container& own, bool is_main) const {
+  [[nodiscard]] Tree container(const Member& group, const Container& own) const {
     const Pod& pod = *group.pod;
     Tree node = Tree::map({{"name", text(own.name)}});
     put(node, "image", image_of(pod, own));
     Tree env = Tree::list();
     for (const auto& [key, value] : own.env)
       env.items().push_back(Tree::map({{"name", text(key)}, {"value", text(value)}}));
-    if (is_main && pod.servers > 1) {
-      std::string variable(name(group.process_class));
-      std::ranges::transform(variable, variable.begin(), [](char c) {
-        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-      });
-      env.items().push_back(Tree::map({{"name", text(variable + "_SERVERS_PER_POD")},
+    if (own.name == kMain && pod.servers > 1) {
+      env.items().push_back(Tree::map({{"name", text(servers_variable(group.process_class))},
                                        {"value", text(std::to_string(pod.servers))}}));
     }
     if (!env.items().empty()) node.set("env", std::move(env));

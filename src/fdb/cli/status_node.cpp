@@ -2,6 +2,7 @@
 #include <array>
 #include <utility>
 
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
@@ -16,9 +17,7 @@ using kube::put;
 using kube::text;
 
 Tree numbers(const std::vector<int>& list) {
-  Tree node = Tree::list();
-  for (const int number : list) node.items().push_back(Tree::integer(number));
-  return node;
+  return doc::to_list(list, [](int number) { return Tree::integer(number); });
 }
 
 /// The first design spells conditions as its other words: missingPvc.
@@ -46,11 +45,7 @@ Tree group_node(const Member& group, bool with_id) {
   Tree node = Tree::map();
   if (with_id) node.set("processGroupID", text(group.id));
   node.set("processClass", text(name(group.process_class)));
-  if (!group.addresses.empty()) {
-    Tree addresses = Tree::list();
-    for (const std::string& address : group.addresses) addresses.items().push_back(text(address));
-    node.set("addresses", std::move(addresses));
-  }
+  if (!group.addresses.empty()) node.set("addresses", doc::to_list(group.addresses, text));
   kube::put_time(node, "removalTimestamp", group.marked);
   kube::put_time(node, "exclusionTimestamp", group.excluded);
   if (group.exclusion_skipped) node.set("exclusionSkipped", Tree::boolean(true));
@@ -80,12 +75,8 @@ Tree configuration_node(const DatabaseConfiguration& configuration) {
   Tree node = Tree::map({{"redundancy_mode", text(configuration.redundancy_mode)},
                          {"storage_engine", text(configuration.storage_engine)},
                          {"usable_regions", Tree::integer(configuration.usable_regions)}});
-  if (!configuration.regions.empty()) {
-    Tree regions = Tree::list();
-    for (const Region& region : configuration.regions)
-      regions.items().push_back(region_node(region));
-    node.set("regions", std::move(regions));
-  }
+  if (!configuration.regions.empty())
+    node.set("regions", doc::to_list(configuration.regions, region_node));
   const auto counts = std::to_array<std::pair<std::string_view, int>>(
       {{"logs", configuration.logs},
        {"proxies", configuration.proxies},

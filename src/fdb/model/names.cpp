@@ -122,4 +122,10 @@ int coordinator_count(const Redundancy& redundancy, int usable_regions) {
   return redundancy.minimum_domains + redundancy.fault_tolerance;
 }
 
+std::string servers_variable(ProcessClass c) {
+  std::string variable(name(c));
+  for (char& letter : variable) letter = static_cast<char>(std::toupper(letter));
+  return variable + "_SERVERS_PER_POD";
+}
+
 }  // namespace ballast::fdb

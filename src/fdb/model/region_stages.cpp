@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "ballast/core/find.hpp"
+
 namespace ballast::fdb {
 namespace {
 
@@ -12,8 +14,7 @@ using Priorities = std::map<std::string, int>;  ///< of main data centers
 
 template <class R>
 auto main_of(R& region) {
-  const auto found = std::ranges::find(region.data_centers, false, &DataCenter::is_satellite);
-  return found == region.data_centers.end() ? nullptr : &*found;
+  return find_by(region.data_centers, false, &DataCenter::is_satellite);
 }
 
 int priority_of(const Region& region) {

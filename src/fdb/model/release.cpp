@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/find.hpp"
+
 namespace ballast::fdb {
 namespace {
 
@@ -38,8 +40,7 @@ std::string reported_engine(std::string_view engine, const Version& version) {
   if (engine.empty() || engine == "ssd") return "ssd-2";
   for (const auto column :
        {&Release::redwood, &Release::rocksdb, &Release::memory, &Release::radix_tree}) {
-    if (std::ranges::find(kReleases, engine, column) != kReleases.end())
-      return std::string(release_of(version).*column);
+    if (contains(kReleases, engine, column)) return std::string(release_of(version).*column);
   }
   return std::string(engine);
 }

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace ballast::fdb {
@@ -52,5 +53,8 @@ bool is_stateful(ProcessClass c);
 bool is_log_class(ProcessClass c);
 /// Everything but storage; these are replaced, not recreated, under the default update strategy.
 inline bool is_transaction_system(ProcessClass c) { return c != ProcessClass::Storage; }
+
+/// The environment variable with the number of servers per pod, such as STORAGE_SERVERS_PER_POD.
+std::string servers_variable(ProcessClass c);
 
 }  // namespace ballast::fdb

@@ -7,6 +7,7 @@
 #include <cctype>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/fdb/model/identity.hpp"
 
@@ -14,10 +15,9 @@ namespace ballast::fdb {
 namespace {
 
 const ProcessGroup* holder_of(const Cluster& cluster, const std::string& host) {
-  const auto found = std::ranges::find_if(cluster.groups, [&](const ProcessGroup& group) {
+  return find_where(cluster.groups, [&](const ProcessGroup& group) {
     return contains(group.addresses, host) || (group.pod && contains(group.pod->public_ips, host));
   });
-  return found == cluster.groups.end() ? nullptr : &*found;
 }
 
 /// Where the group is now: what its pod says, else the latest address that the status knows.

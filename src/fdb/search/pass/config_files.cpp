@@ -146,8 +146,7 @@ void update_pod_config(World& world) {
     if (group.pod->config == wanted) continue;
     if (group.is_marked()) {
       // Its files stay as they are; only their hash is noted.
-      if (!group.pod->terminating_since) group.pod->config = wanted;
-      world.rouse(group);
+      if (Pod& pod = *world.edit(group).pod; !pod.terminating_since) pod.config = wanted;
       continue;
     }
     if (group.pod->terminating_since || !can_sync(group)) continue;
@@ -157,12 +156,11 @@ void update_pod_config(World& world) {
       late.push_back(group.id);
       continue;
     }
-    group.pod->config = wanted;
+    // The condition stays until the next update of the status: servers restart a pass later.
+    world.edit(group).pod->config = wanted;
     if (group.was_touched && group.processes.empty() && !world.status.connection_string.empty()) {
       start_processes(world, group);
     }
-    // The condition stays until the next update of the status: servers restart a pass later.
-    world.rouse(group);
     ready.push_back(group.id);
   }
   if (!late.empty()) {

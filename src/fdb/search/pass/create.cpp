@@ -106,6 +106,7 @@ void add_groups(World& world) {
   if (!any_missing) return;
   PerClass<ClassState> states = class_states(world);
   const PerClass<ClassState> before = states;
+  std::vector<Member> added;
   std::map<std::string, std::string> places;
   std::vector<std::string> ids;
   for (std::size_t i = 0; i < kClassCount; ++i) {
@@ -129,15 +130,11 @@ void add_groups(World& world) {
         places[group.id] = group.fault_domain;
       }
       ids.push_back(group.id);
-      world.groups.push_back(std::move(group));
-      world.forget_departing();
+      added.push_back(std::move(group));
     }
   }
   if (ids.empty()) return;
-  const auto by_id = [](const Member& a, const Member& b) { return a.id < b.id; };
-  const auto first_new = world.groups.end() - static_cast<std::ptrdiff_t>(ids.size());
-  std::sort(first_new, world.groups.end(), by_id);
-  std::inplace_merge(world.groups.begin(), first_new, world.groups.end(), by_id);
+  world.add_groups(std::move(added));
   std::string detail = "count";
   if (!places.empty()) {
     detail.clear();
@@ -161,9 +158,8 @@ void add_services(World& world) {
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
     if (group.has_service || group.is_leaving() || group.resources_deleted) continue;
-    group.has_service = true;
+    world.edit(group).has_service = true;
     group.conditions.clear(Condition::MissingService);
-    world.rouse(group);
     ids.push_back(group.id);
   }
   if (!ids.empty()) {

@@ -175,7 +175,7 @@ void replace_failed(World& world) {
       has_more = true;
       continue;
     }
-    mark(world, group);
+    world.mark(group);
     group.exclusion_skipped = group.exclusion_skipped || skips;
     marked.push_back(group.id);
     reasons.add(*condition);

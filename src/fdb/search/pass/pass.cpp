@@ -114,7 +114,7 @@ void forget_timed_waits(World& world) {
   const Time next_pass = world.now + world.pass.requeue();
   const auto rest =
       std::remove_if(world.first_open_step(), world.steps.end(), [&](const TraceStep& step) {
-        return step.action == Action::Wait && step.pass == world.pass.number && !step.is_released &&
+        return is_open_wait(step) && step.pass == world.pass.number &&
                step.gate != "exclude-budget" && !(step.until && *step.until <= next_pass);
       });
   world.steps.erase(rest, world.steps.end());
@@ -252,9 +252,7 @@ void follow_maintenance(World& world) {
 }  // namespace
 
 void run_pass(World& world) {
-  world.pass = PassState{};
-  world.pass.number = ++world.passes;
-  world.forget_awake();
+  world.begin_pass();
   world.pass.tolerance_lack = lacks_fault_tolerance(world);
   follow_maintenance(world);
   const std::size_t first_step = world.steps.size();

@@ -193,10 +193,7 @@ void include(World& world, const std::vector<Member*>& terminating) {
   }
   world.emit(kRemover, Action::DropProcessGroup, ids_of(gone)).because =
       "all their resources are gone";
-  const std::vector<std::string> dropped = world.steps.back().targets;
-  std::erase_if(world.groups,
-                [&](const Member& group) { return std::ranges::binary_search(dropped, group.id); });
-  world.forget_departing();
+  world.drop_groups(world.steps.back().targets);
 }
 
 /// False where removals came too quickly after each other; the pass ends then.

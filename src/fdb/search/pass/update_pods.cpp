@@ -286,8 +286,7 @@ void delete_buggified_pods(World& world) {
     if (!differs(old.no_schedule, now.no_schedule, group.id) &&
         !differs(old.crash_loop, now.crash_loop, group.id))
       continue;
-    group.pod_deleted = true;
-    world.rouse(group);
+    world.edit(group).pod_deleted = true;
     changed.push_back(group.id);
   }
   if (changed.empty()) return;

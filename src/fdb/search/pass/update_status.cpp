@@ -22,7 +22,7 @@ void mark_named(World& world) {
     if (!names_any && group.process_class != ProcessClass::Test) return;
     const bool skips = contains(without, group.id);
     if (!group.is_marked() && (skips || contains(removal, group.id))) {
-      mark(world, group);
+      world.mark(group);
       named.push_back(group.id);
     }
     if (group.is_marked() && (skips || group.process_class == ProcessClass::Test) &&
@@ -282,8 +282,9 @@ std::string required_text(const RequiredAddresses& required) {
 }
 
 template <class T>
-void set_field(World& world, std::string_view field, T& value, T wanted,
+void set_field(World& world, std::string_view field, T ClusterStatus::*member, T wanted,
                std::string (*text)(const T&)) {
+  const T& value = world.status.*member;
   if (value == wanted) return;
   if (!world.is_seed()) {
     TraceStep& step = world.emit(Reconciler::UpdateStatus, Action::SetStatus, {},
@@ -291,8 +292,7 @@ void set_field(World& world, std::string_view field, T& value, T wanted,
     step.because = "the status follows what the pods and the spec show";
     add_change(step.changes, fmt::format("status.{}", field), text(value), text(wanted));
   }
-  value = std::move(wanted);
-  world.clear_signature_cache();
+  world.set_status(member, std::move(wanted));
 }
 
 RequiredAddresses required_addresses(const World& world) {
@@ -328,25 +328,20 @@ void update_fields(World& world) {
   std::sort(storage.begin(), storage.end());
   std::sort(logs.begin(), logs.end());
   std::sort(images.begin(), images.end());
-  ClusterStatus& status = world.status;
-  set_field(world, "requiredAddresses", status.required, required_addresses(world), &required_text);
-  set_field(world, "storageServersPerDisk", status.storage_densities, std::move(storage),
+  set_field(world, "requiredAddresses", &ClusterStatus::required, required_addresses(world),
+            &required_text);
+  set_field(world, "storageServersPerDisk", &ClusterStatus::storage_densities, std::move(storage),
             &list_text);
-  set_field(world, "logServersPerDisk", status.log_densities, std::move(logs), &list_text);
-  set_field(world, "imageTypes", status.image_types, std::move(images), &image_text);
+  set_field(world, "logServersPerDisk", &ClusterStatus::log_densities, std::move(logs), &list_text);
+  set_field(world, "imageTypes", &ClusterStatus::image_types, std::move(images), &image_text);
 }
-
-}  // namespace
-
-namespace {
 
 /// A new object with a seed connection string joins a database that is configured already.
 void join_database(World& world) {
   const std::string& seed = world.spec.seed_connection_string;
   if (seed.empty() || world.status.is_configured || world.db.layers_missing_configuration) return;
   if (world.status.connection_string.empty()) {
-    world.status.connection_string = seed;
-    world.clear_signature_cache();
+    world.set_status(&ClusterStatus::connection_string, seed);
     world.emit(Reconciler::UpdateStatus, Action::SetStatus, {}, "connectionString ->" + seed)
         .because = "the cluster joins the existing database that seedConnectionString names";
   }
@@ -356,11 +351,7 @@ void join_database(World& world) {
 
 }  // namespace
 
-void mark(World& world, Member& group) {
-  world.rouse(group);
-  group.marked = world.now;
-  world.forget_departing();
-}
+void mark(World& world, Member& group) { world.mark(group); }
 
 void update_status(World& world) {
   // Where only removals are under way, nothing happens to the groups that stay.
@@ -392,7 +383,6 @@ void update_status(World& world) {
   }
   // Conditions are judged by the commands of the status that was read, not of the one to write.
   follow_listen_addresses(world);
-  world.forget_awake();
 }
 
 }  // namespace ballast::fdb

@@ -95,10 +95,9 @@ void follow_running_version(World& world) {
   if (world.status.running_version == running ||
       world.status.running_version == Version{running.major, running.minor, running.patch})
     return;
-  world.status.running_version = running;
+  world.set_status(&ClusterStatus::running_version, running);
   // The status of a snapshot that was taken right after the restart still has the old version.
   world.is_upgrading = !is_protocol_compatible(running, world.spec.version);
-  world.clear_signature_cache();
 }
 
 void check_client_compatibility(World& world) {
@@ -168,8 +167,7 @@ void generate_cluster_file(World& world) {
   const Reconciler self = Reconciler::GenerateInitialClusterFile;
   // join_database() leaves this to us if the seed names a database that was never configured.
   if (!world.spec.seed_connection_string.empty()) {
-    world.status.connection_string = world.spec.seed_connection_string;
-    world.clear_signature_cache();
+    world.set_status(&ClusterStatus::connection_string, world.spec.seed_connection_string);
     world.emit(self, Action::SetStatus, {}, "connectionString ->" + world.status.connection_string)
         .because = "the spec brings a connection string";
     return;
@@ -195,8 +193,8 @@ void generate_cluster_file(World& world) {
   }
   std::string name = world.snapshot->name;
   std::replace(name.begin(), name.end(), '-', '_');
-  world.status.connection_string = to_string(ConnectionString{name, "<random>", choice->addresses});
-  world.clear_signature_cache();
+  world.set_status(&ClusterStatus::connection_string,
+                   to_string(ConnectionString{name, "<random>", choice->addresses}));
   for (const Address& address : choice->addresses) world.db.coordinators.push_back({address, true});
   world.db.coordinators_given = true;
   TraceStep& step = world.emit(self, Action::SetStatus, {},

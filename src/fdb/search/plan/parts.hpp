@@ -10,7 +10,7 @@
 
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/plan/planner.hpp"
-#include "ballast/operators/plan/trace.hpp"
+#include "ballast/operators/plan/event.hpp"
 
 namespace ballast::fdb {
 
@@ -44,8 +44,10 @@ void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simula
                plan::Plan& plan);
 /// What stands behind fewer copies once a step has taken pods away, and what may come of it.
 void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan& plan);
-void add_dead_end(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
-                  const Simulation& simulation, const TraceStep& step, operators::Trace& trace);
+/// A block with its cycle and its remedies.
+plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
+                       const PlanOptions& options, const Simulation& simulation,
+                       const TraceStep& step);
 
 plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
                        const Simulation& simulation);

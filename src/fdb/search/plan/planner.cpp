@@ -11,6 +11,7 @@
 
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/operators/plan/event.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "parts.hpp"
@@ -22,14 +23,14 @@ namespace {
 /// the first time only.
 class WaitNames {
  public:
-  void shorten(const TraceStep& step, plan::Step& out) {
+  void shorten(const TraceStep& step, int number, plan::Step& out) {
     constexpr std::size_t kFew = 8;
     if (step.action != Action::Wait || step.targets.size() <= kFew) return;
     Named& named = named_[{step.reconciler, step.gate}];
     const bool is_known =
         named.targets != nullptr && std::ranges::includes(*named.targets, step.targets);
     if (!is_known) {
-      named = {&step.targets, out.n};
+      named = {&step.targets, number};
       return;
     }
     out.targets.clear();
@@ -70,20 +71,17 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   const std::vector<Wave> waves = waves_of(simulation);
   GroupClasses classes(snapshot);
   WaitNames wait_names;
-  operators::Trace trace(plan);
-  for (std::size_t w = 0; w < waves.size(); ++w) {
-    for (std::size_t i = waves[w].first; i < waves[w].last; ++i) {
-      const TraceStep& step = simulation.steps[i];
-      if (step.action == Action::Blocked) {
-        add_dead_end(snapshot, desired, options, simulation, step, trace);
-      } else {
-        plan::Step& told = trace.emit(
-            plan_step(snapshot, classes, simulation.steps, i, static_cast<int>(w) + 1), false);
-        told.phase = step.pass;
-        wait_names.shorten(step, told);
-      }
-    }
-  }
+  std::size_t wave = 0;
+  const auto describe = [&](const TraceStep& step, int number) -> operators::Event {
+    if (step.action == Action::Blocked)
+      return {block_of(snapshot, desired, options, simulation, step)};
+    const auto i = static_cast<std::size_t>(&step - simulation.steps.data());
+    while (waves[wave].last <= i) ++wave;
+    plan::Step out = plan_step(snapshot, classes, simulation.steps, i, static_cast<int>(wave) + 1);
+    wait_names.shorten(step, number, out);
+    return {std::move(out), false, step.pass};
+  };
+  operators::to_plan(simulation.steps, {}, describe, plan);
   add_gates(snapshot, desired, simulation, plan);
   plan.assumptions = list_assumptions(snapshot, options, simulation);
   if (desired.automation.is_global && !plan.steps.empty()) {

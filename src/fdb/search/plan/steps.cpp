@@ -171,18 +171,20 @@ void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan
   }
 }
 
-void add_dead_end(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
-                  const Simulation& simulation, const TraceStep& step, operators::Trace& trace) {
+plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
+                       const PlanOptions& options, const Simulation& simulation,
+                       const TraceStep& step) {
   operators::Block block{step.gate, {"cluster", snapshot.name, ""}};
   if (!step.targets.empty()) {
     block.subject = {"process_group", step.targets.front(),
                      GroupClasses(snapshot).of(step.targets.front())};
   }
   if (step.required > 0) block.required = step.required;
-  plan::Blocked& blocked = trace.block(std::move(block));
+  plan::Blocked blocked = operators::to_blocked(std::move(block));
   blocked.text = step.observed;
   blocked.cycle = find_cycle(simulation.world, step);
   blocked.remedies = find_remedies(snapshot, desired, options, simulation, step);
+  return blocked;
 }
 
 }  // namespace ballast::fdb

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "parts.hpp"
@@ -83,7 +84,7 @@ void flag_proposal(const Cluster& snapshot, const ClusterSpec& desired, plan::Pl
                                       field, note.text),
                           {},
                           {}};
-    if (std::ranges::find(plan.warnings, warning.text, &plan::Warning::text) == plan.warnings.end())
+    if (!contains(plan.warnings, warning.text, &plan::Warning::text))
       plan.warnings.push_back(std::move(warning));
   }
   if (!desired.uses_distribution()) return;

@@ -138,10 +138,8 @@ class Meeting {
       world.now = std::max(world.now, own.simulation.world.now);
       world.pass = PassState{};
       world.pass.number = world.passes;
-      for (Member& group : world.groups) {
-        group.is_killed = group.pod && !group.processes.empty();
-        world.rouse(group);
-      }
+      for (Member& group : world.groups)
+        world.edit(group).is_killed = group.pod && !group.processes.empty();
       settle(world);
       shared_ = world.db;
     }

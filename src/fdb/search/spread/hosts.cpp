@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
 
 namespace ballast::fdb {
@@ -47,8 +48,7 @@ void add_tenants(const Spread& spread, std::size_t class_row,
     std::map<std::string, Tenant> here;
     for (const std::string& id : domains[row].groups) {
       const auto host = hosts.find(id);
-      if (host == hosts.end() || std::ranges::find(victims, id, &SpreadVictim::id) != victims.end())
-        continue;
+      if (host == hosts.end() || contains(victims, id, &SpreadVictim::id)) continue;
       Tenant& tenant = here[host->second];
       tenant.class_row = class_row;
       tenant.domain_row = row;

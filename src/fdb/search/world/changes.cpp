@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"
 
 namespace ballast::fdb {
@@ -85,8 +86,7 @@ std::string density_path(ProcessClass c) {
 }
 
 const Container* container_named(const std::vector<Container>& list, std::string_view name) {
-  const auto found = std::ranges::find(list, name, &Container::name);
-  return found == list.end() ? nullptr : &*found;
+  return find_by(list, name, &Container::name);
 }
 
 /// What the pod itself shows to be other than wanted, whatever the specs say.

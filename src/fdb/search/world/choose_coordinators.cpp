@@ -149,8 +149,7 @@ void set_coordinators(World& world, Reconciler reconciler, const CoordinatorChoi
   if (connection.generation.empty() || connection.generation.front() != '<')
     connection.generation = "<new>";
   connection.coordinators = choice.addresses;
-  world.status.connection_string = to_string(connection);
-  world.clear_signature_cache();
+  world.set_status(&ClusterStatus::connection_string, to_string(connection));
   world.recovered();
 }
 

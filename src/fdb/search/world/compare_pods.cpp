@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
 namespace ballast::fdb {
@@ -16,8 +17,7 @@ constexpr std::string_view kMain = "foundationdb";
 constexpr std::string_view kSidecar = "foundationdb-kubernetes-sidecar";
 
 const Container* named(const std::vector<Container>& list, std::string_view name) {
-  const auto found = std::ranges::find(list, name, &Container::name);
-  return found == list.end() ? nullptr : &*found;
+  return find_by(list, name, &Container::name);
 }
 
 /// The image that the spec gives to a container; empty where the spec leaves it to others.

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/identity.hpp"
 
 namespace ballast::fdb {
@@ -49,8 +50,7 @@ std::string dns_of(const World& world, const Server& server) {
 }
 
 const Address* wanted_address(const World& world, const Process& process) {
-  const auto found = std::ranges::find(process.addresses, world.spec.enable_tls, &Address::is_tls);
-  return found == process.addresses.end() ? nullptr : &*found;
+  return find_by(process.addresses, world.spec.enable_tls, &Address::is_tls);
 }
 
 bool all_listen_as_wanted(const World& world) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/host.hpp"
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
@@ -170,8 +171,7 @@ CoordinatorCheck check_coordinators(const World& world) {
 }
 
 bool holds_coordinator(const World& world, const Member& group) {
-  return std::ranges::find(world.db.coordinators, group.id, &CoordinatorState::held_by) !=
-         world.db.coordinators.end();
+  return contains(world.db.coordinators, group.id, &CoordinatorState::held_by);
 }
 
 }  // namespace ballast::fdb

@@ -26,19 +26,23 @@ void describe_targets(const World& world, TraceStep& step) {
   }
 }
 
-bool is_subset(const std::vector<std::string>& small, const std::vector<std::string>& large) {
-  return std::includes(large.begin(), large.end(), small.begin(), small.end());
+TraceStep new_step(const World& world, Reconciler reconciler, Action action,
+                   std::vector<std::string> targets, std::string detail) {
+  TraceStep step;
+  step.pass = world.pass.number;
+  step.reconciler = reconciler;
+  step.action = action;
+  step.targets = std::move(targets);
+  step.detail = std::move(detail);
+  step.at = world.now;
+  describe_targets(world, step);
+  return step;
 }
 
-/// A wait is told once, at the last pass that gets no further.
-void forget_earlier(std::vector<TraceStep>& steps, std::vector<TraceStep>::iterator first,
-                    const TraceStep& wait) {
-  const auto rest = std::remove_if(first, steps.end(), [&](const TraceStep& step) {
-    return step.action == Action::Wait && !step.is_released && step.reconciler == wait.reconciler &&
-           step.gate == wait.gate && step.required == wait.required &&
-           is_subset(step.targets, wait.targets);
-  });
-  steps.erase(rest, steps.end());
+/// A wait is reported once, at the last pass that gets no further.
+bool replaces_wait(const TraceStep& wait, const TraceStep& earlier) {
+  return earlier.reconciler == wait.reconciler && earlier.gate == wait.gate &&
+         earlier.required == wait.required && std::ranges::includes(wait.targets, earlier.targets);
 }
 
 }  // namespace
@@ -47,43 +51,28 @@ TraceStep& World::emit(Reconciler reconciler, Action action, std::vector<std::st
                        std::string detail) {
   // An update of the status writes all its fields at once.
   if (reconciler != Reconciler::UpdateStatus) capture();
-  TraceStep step;
-  step.pass = pass.number;
+  TraceStep step = new_step(*this, reconciler, action, std::move(targets), std::move(detail));
   step.serial = ++serial;
-  step.reconciler = reconciler;
-  step.action = action;
-  step.targets = std::move(targets);
-  step.detail = std::move(detail);
-  step.at = now;
-  describe_targets(*this, step);
   if (action != Action::Wait && action != Action::Blocked) pass.made_progress = true;
   if (captures.wanted.contains(serial)) captures.due.insert(serial);
-  steps.push_back(std::move(step));
-  return steps.back();
+  return record(std::move(step));
 }
 
 void World::wait(Reconciler reconciler, std::string gate, std::int64_t required,
                  std::vector<std::string> targets, std::optional<Time> until, std::string observed,
                  std::string stopped_by, bool tells_always) {
-  TraceStep step;
-  step.pass = pass.number;
-  step.reconciler = reconciler;
-  step.action = Action::Wait;
-  step.targets = std::move(targets);
-  step.detail = gate + " " + std::to_string(required);
+  TraceStep step = new_step(*this, reconciler, Action::Wait, std::move(targets),
+                            gate + " " + std::to_string(required));
   step.gate = std::move(gate);
   step.required = required;
-  step.at = now;
   step.until = until;
   step.observed = std::move(observed);
   step.stopped_by = std::move(stopped_by);
-  describe_targets(*this, step);
   pass.waits.push_back(step);
   if (step.targets.empty() && !tells_always) return;  // nothing is held up
   step.serial = ++serial;
   if (captures.wanted.contains(serial)) captures.after_pass.insert(serial);
-  forget_earlier(steps, first_open_step(), step);
-  steps.push_back(std::move(step));
+  record_open_wait(std::move(step), replaces_wait);
 }
 
 void World::look_again(std::string gate, std::optional<Time> until) {
@@ -94,42 +83,21 @@ void World::look_again(std::string gate, std::optional<Time> until) {
 
 void World::block(Reconciler reconciler, std::string gate, std::vector<std::string> targets,
                   std::string observed) {
-  TraceStep step;
-  step.pass = pass.number;
-  step.reconciler = reconciler;
-  step.action = Action::Blocked;
-  step.targets = std::move(targets);
-  step.detail = gate;
+  TraceStep step = new_step(*this, reconciler, Action::Blocked, std::move(targets), gate);
   step.gate = std::move(gate);
   step.observed = std::move(observed);
-  step.at = now;
-  describe_targets(*this, step);
   pass.blocks.push_back(std::move(step));
 }
 
 void World::release(Reconciler reconciler, std::string_view gate, std::int64_t required) {
-  for (auto step = first_open_step(); step != steps.end(); ++step) {
-    const bool is_meant =
-        step->reconciler == reconciler && step->gate == gate && step->required == required;
-    if (step->action == Action::Wait && is_meant) step->is_released = true;
-  }
+  release_waits([&](const TraceStep& step) {
+    return step.reconciler == reconciler && step.gate == gate && step.required == required;
+  });
 }
 
 void World::release_gate(Reconciler reconciler, std::string_view gate) {
-  for (auto step = first_open_step(); step != steps.end(); ++step) {
-    if (step->action == Action::Wait && step->reconciler == reconciler && step->gate == gate)
-      step->is_released = true;
-  }
-}
-
-std::vector<TraceStep>::iterator World::first_open_step() {
-  closed_steps_ = std::min(closed_steps_, steps.size());
-  while (closed_steps_ < steps.size()) {
-    const TraceStep& step = steps[closed_steps_];
-    if (step.action == Action::Wait && !step.is_released) break;
-    ++closed_steps_;
-  }
-  return steps.begin() + static_cast<std::ptrdiff_t>(closed_steps_);
+  release_waits(
+      [&](const TraceStep& step) { return step.reconciler == reconciler && step.gate == gate; });
 }
 
 void World::capture() {

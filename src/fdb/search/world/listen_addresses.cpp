@@ -45,9 +45,8 @@ void follow_listen_addresses(World& world) {
   const bool has_all =
       names_listen_address(world.spec) &&
       (!world.began_without_own_ips || std::ranges::none_of(world.groups, is_in_the_way));
-  if (has_all == world.status.has_listen_ips) return;
-  world.status.has_listen_ips = has_all;
-  world.clear_signature_cache();
+  if (has_all != world.status.has_listen_ips)
+    world.set_status(&ClusterStatus::has_listen_ips, has_all);
 }
 
 }  // namespace ballast::fdb

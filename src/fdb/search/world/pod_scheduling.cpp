@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
 namespace ballast::fdb {
@@ -162,8 +163,7 @@ void PodScheduling::place(World& world, Member& group) {
       {std::make_shared<const kube::PodRules>(std::move(rules))}, {world.spec.fault_domain.key});
   Pod& pod = *group.pod;
   if (!bindings && world.options.allow_unsafe) {
-    if (std::ranges::find(assumptions_, "A-NEW-NODES-NOT-MODELLED", &Remark::code) ==
-        assumptions_.end()) {
+    if (!contains(assumptions_, "A-NEW-NODES-NOT-MODELLED", &Remark::code)) {
       assumptions_.push_back(
           {"A-NEW-NODES-NOT-MODELLED",
            fmt::format("nodes are added for pods that do not fit now, starting with {} ({})",
@@ -174,8 +174,7 @@ void PodScheduling::place(World& world, Member& group) {
   if (!bindings) {
     pending_.try_emplace(group.id, Pending{world.now, ""}).first->second.reason =
         bindings.error().reason;
-    if (group.pod_created) world.rouse(group);
-    group.pod_created = false;
+    if (group.pod_created) world.edit(group).pod_created = false;
     pod.phase = Phase::Pending;
     pod.is_ready = false;
     pod.unschedulable = bindings.error().reason;
@@ -191,8 +190,7 @@ void PodScheduling::place(World& world, Member& group) {
     if (has_moved) group.fault_domain = zone;
   }
   if (pending_.erase(group.id) == 0) return;
-  group.pod_created = true;
-  world.rouse(group);
+  world.edit(group).pod_created = true;
   world.is_quiet = world.pass.is_quiet = false;
 }
 

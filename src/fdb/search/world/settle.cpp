@@ -18,9 +18,8 @@ namespace {
 /// claim.
 bool hangs(World& world, Member& group) {
   if (!group.pod || !group.pod->is_held) return false;
-  group.pod_deleted = group.resources_deleted = false;
+  world.edit(group).pod_deleted = group.resources_deleted = false;
   if (!group.pod->terminating_since) group.pod->terminating_since = world.now;
-  world.rouse(group);
   return true;
 }
 
@@ -34,8 +33,7 @@ void delete_everything(World& world, Member& group) {
   world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
   group.resources_deleted = false;
   group.pod_created = false;
-  world.rouse(group);
-  group.pod.reset();
+  world.edit(group).pod.reset();
   group.volume.reset();
   group.has_service = false;
   group.service_ip.clear();
@@ -46,8 +44,7 @@ void delete_pod(World& world, Member& group) {
   if (hangs(world, group)) return;
   world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
   group.pod_deleted = false;
-  world.rouse(group);
-  group.pod.reset();
+  world.edit(group).pod.reset();
   group.processes.clear();
   // Its servers are not missed yet: the operator asks for those of pods that exist.
   group.conditions.set(Condition::MissingPod, world.now);
@@ -66,7 +63,7 @@ bool vanish(World& world, Member& group) {
   if (is_vanishing(world, group) && group.pod) {
     if (group.is_leaving()) {
       world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
-      group.pod.reset();
+      world.edit(group).pod.reset();
       group.processes.clear();
     } else {
       delete_pod(world, group);
@@ -75,7 +72,7 @@ bool vanish(World& world, Member& group) {
   }
   // A claim stays as long as a pod uses it.
   if (group.volume && group.volume->is_terminating && !group.pod) {
-    group.volume.reset();
+    world.edit(group).volume.reset();
     happened = true;
   }
   return happened;
@@ -124,17 +121,15 @@ void finish_upgrade(World& world) {
   const std::string old = to_string(world.status.running_version);
   for (Member& group : world.groups) {
     if (!group.pod || group.pod->is_assumed || group.pod->version != old) continue;
-    group.pod->spec_differs = true;
-    world.rouse(group);
+    world.edit(group).pod->spec_differs = true;
   }
-  world.status.running_version = world.spec.version;
+  world.set_status(&ClusterStatus::running_version, world.spec.version);
   // Those of other objects were killed along with them, where the operators share a lock.
   if (!world.has_peers && (world.spec.uses_locks || !world.db.is_given)) {
     for (ForeignProcess& other : world.db.foreign)
       other.process.version = to_string(world.spec.version);
   }
   world.pods_changed = true;
-  world.clear_signature_cache();
 }
 
 }  // namespace
@@ -172,7 +167,6 @@ void settle_group(World& world, NewZones& zones, Member& group, Events& events) 
     delete_pod(world, group);
     events.happened = true;
   } else if (vanish(world, group)) {
-    world.rouse(group);
     events.happened = true;
   }
   if (group.pod_created) {

@@ -111,8 +111,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
   world.coordinators_moved =
       world.coordinators_moved || holds_coordinator(world, group) ||
       !std::ranges::all_of(world.db.coordinators, &CoordinatorState::is_reachable);
-  world.rouse(group);
-  group.carried.clear_all();
+  world.edit(group).carried.clear_all();
   pod.phase = Phase::Running;
   pod.is_ready = true;
   pod.created = world.now;
@@ -141,8 +140,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
 }
 
 void restart(World& world, Member& group) {
-  group.is_killed = false;
-  world.rouse(group);
+  world.edit(group).is_killed = false;
   if (!group.pod) return;
   const int command =
       world.command_id(group.process_class, group.pod->image_type, group.pod->servers);

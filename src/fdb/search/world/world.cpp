@@ -2,6 +2,8 @@
 #include "ballast/fdb/search/world/coordinators.hpp"
 
 #include <algorithm>
+#include <cassert>
+#include <iterator>
 #include <map>
 
 #include "ballast/core/contains.hpp"
@@ -171,6 +173,32 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   world.is_upgrading = world.status.running_version.is_known() &&
                        !is_protocol_compatible(world.status.running_version, desired.version);
   return world;
+}
+
+void World::begin_pass() {
+  pass = PassState{};
+  pass.number = ++passes;
+  forget_awake();
+}
+
+void World::mark(Member& group) {
+  edit(group).marked = now;
+  forget_departing();
+}
+
+void World::add_groups(std::vector<Member> added) {
+  const auto old_size = std::ssize(groups);
+  std::ranges::sort(added, {}, &Member::id);
+  std::ranges::move(added, std::back_inserter(groups));
+  std::ranges::inplace_merge(groups, groups.begin() + old_size, {}, &Member::id);
+  forget_departing();
+}
+
+void World::drop_groups(const std::vector<std::string>& ids) {
+  assert(std::ranges::is_sorted(ids));
+  std::erase_if(groups,
+                [&](const Member& group) { return std::ranges::binary_search(ids, group.id); });
+  forget_departing();
 }
 
 Member* World::find(std::string_view id) {

@@ -165,6 +165,11 @@ struct TraceStep {
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.
 std::string to_brief(const std::vector<TraceStep>& steps);
 
+/// A later reconcile may still replace this wait.
+inline bool is_open_wait(const TraceStep& step) {
+  return step.action == Action::Wait && !step.is_released;
+}
+
 /// The step takes the servers of its groups out of work; an exclude of former addresses does not.
 inline bool excludes_servers(const TraceStep& step) {
   return step.action == Action::Exclude && step.reason != "former-address";

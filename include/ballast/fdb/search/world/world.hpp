@@ -19,6 +19,7 @@
 #include "ballast/fdb/search/step/options.hpp"
 #include "ballast/fdb/search/step/trace_step.hpp"
 #include "ballast/fdb/search/world/pod_scheduling.hpp"
+#include "ballast/operators/plan/journal.hpp"
 
 namespace ballast::fdb {
 
@@ -95,7 +96,9 @@ struct Captures {
   std::set<int> after_pass;  ///< waits: due once the world has moved
 };
 
-struct World {
+/// Caches depend on `status` and `groups`. Change those through the methods under "Changes", which
+/// keep the caches valid.
+struct World : operators::Journal<operators::Log<TraceStep>> {
   const Cluster* snapshot = nullptr;
   ClusterSpec spec;
   PlanOptions options;
@@ -113,7 +116,6 @@ struct World {
   Interner commands;
   Interner configs;
   PassState pass;
-  std::vector<TraceStep> steps;
   Footprint latest_footprint;
   int passes = 0;
   int serial = 0;                 ///< of the latest step, dropped ones counted
@@ -151,9 +153,27 @@ struct World {
   Member* find(std::string_view id);
   [[nodiscard]] const Member* find(std::string_view id) const;
 
-  // Not operators::Trace, which writes the plan's steps for good: a wait is a line of the plan only
-  // if no later pass opens its gate at once, so lines stay open (release, first_open_step) until
-  // the last pass is known, and fdb/search/plan makes steps of them then.
+  // Changes.
+
+  void begin_pass();
+  /// Sets a field of the status on which start commands and configuration files depend.
+  template <class T>
+  void set_status(T ClusterStatus::*field, std::type_identity_t<T> value) {
+    status.*field = std::move(value);
+    clear_signature_cache();
+  }
+  /// Returns the group for a change, after which its conditions are evaluated again.
+  Member& edit(Member& group) {
+    rouse(group);
+    return group;
+  }
+  /// Marks the group for removal.
+  void mark(Member& group);
+  /// Both invalidate all pointers to groups. `ids` must be sorted.
+  void add_groups(std::vector<Member> added);
+  void drop_groups(const std::vector<std::string>& ids);
+
+  // The journal.
 
   /// Appends a step of this pass. Classes and target order come from `targets`.
   TraceStep& emit(Reconciler reconciler, Action action, std::vector<std::string> targets,
@@ -172,8 +192,6 @@ struct World {
   void release_gate(Reconciler reconciler, std::string_view gate);
   /// Takes the captures that are due: between two steps, or after a reconciler.
   void capture();
-  /// Waits that were told and may still be dropped, among the steps.
-  [[nodiscard]] std::vector<TraceStep>::iterator first_open_step();
   void end_pass(std::int64_t delay);
   void delay_pass(std::int64_t delay);
 
@@ -182,34 +200,18 @@ struct World {
   void recovered() { db.recovered_at = now; }
   [[nodiscard]] int command_id(ProcessClass c, ImageType image, int density);
   [[nodiscard]] int config_id(ProcessClass c, ImageType image, int density);
-  /// Start commands and configurations may differ from now on.
-  void clear_signature_cache() {
-    command_cache_.clear();
-    config_cache_.clear();
-    ++epoch_;
-    forget_awake();
-  }
   /// Its conditions stay as they are until something happens to the group.
   [[nodiscard]] bool is_settled(const Member& group) const { return group.settled_in == epoch_; }
-  void settle_down(Member& group) const { group.settled_in = epoch_; }
-  /// Something happens to the group: its conditions are looked at again.
-  void rouse(Member& group) {
-    group.settled_in = 0;
-    forget_awake();
+  void settle_down(Member& group) const {
+    group.settled_in = epoch_;
+    knows_awake_ = false;
   }
   /// Positions of the groups to which a pass may do something: those that have not settled, and the
   /// departing ones. The others are as wished, or wait untouched until their replacement begins.
   /// The list stays as it is while it is walked, but not when groups come or go.
   const std::vector<std::size_t>& awake();
-  /// It is put together anew when it is asked for next.
-  void forget_awake() { knows_awake_ = false; }
-  /// Positions of the groups that are marked or whose resources are terminating. Whoever marks,
-  /// adds or drops groups calls `forget_departing`.
+  /// Positions of the groups that are marked or whose resources are terminating.
   const std::vector<std::size_t>& departing();
-  void forget_departing() {
-    departing_.reset();
-    forget_awake();
-  }
   /// Groups of each class, all and unmarked.
   struct Counts {
     PerClass<int> all{};
@@ -227,13 +229,29 @@ struct World {
   /// Servers that the group should have.
   [[nodiscard]] int expected_processes(const Member& group) const;
 
+  // Only World calls these. They stay public for released programs.
+  void clear_signature_cache() {
+    command_cache_.clear();
+    config_cache_.clear();
+    ++epoch_;
+    forget_awake();
+  }
+  void rouse(Member& group) {
+    group.settled_in = 0;
+    forget_awake();
+  }
+  void forget_awake() { knows_awake_ = false; }
+  void forget_departing() {
+    departing_.reset();
+    forget_awake();
+  }
+
  private:
   int epoch_ = 1;
   std::optional<std::vector<std::size_t>> departing_;
   Counts counts_;  ///< of the time when `departing_` was put together
   std::vector<std::size_t> awake_;
-  bool knows_awake_ = false;
-  std::size_t closed_steps_ = 0;  ///< none of the first ones is a wait that may still change
+  mutable bool knows_awake_ = false;
   std::map<std::tuple<ProcessClass, ImageType, int>, int> command_cache_;
   std::map<std::tuple<ProcessClass, ImageType, int>, int> config_cache_;
 };
