@@ -56,8 +56,9 @@ std::vector<std::string> size_changes(const Outcome& outcome, bool is_new) {
   std::vector<std::string> parts;
   for (const SetSummary& set : outcome.summary) {
     if (set.now == set.wished) continue;
-    parts.push_back(is_new ? fmt::format("{} {}", set.wished, summary_label(set))
-                           : fmt::format("{} {} -> {} pods", summary_label(set), set.now, set.wished));
+    parts.push_back(is_new
+                        ? fmt::format("{} {}", set.wished, summary_label(set))
+                        : fmt::format("{} {} -> {} pods", summary_label(set), set.now, set.wished));
   }
   return parts;
 }
