@@ -152,4 +152,4 @@ ballast_no_source_forgotten()
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
 ballast_hot_loops(ganeti/score/panel.cpp ganeti/score/column_deviations.cpp ganeti/search/balance/fast_kernels.cpp
   ganeti/search/balance/gain_kernels.cpp ganeti/search/allocate/pair_loops.cpp
-  ganeti/search/ends/end_state.cpp ganeti/score/sheet_each.cpp)
+  ganeti/search/ends/end_state.cpp ganeti/score/sheet_each.cpp ganeti/search/capacity/failure_arrays.cpp)

@@ -20,6 +20,7 @@ VARIED_SIZES = [(512, 10240, 1), (1024, 20480, 1), (2048, 20480, 2), (4096, 4096
                 (12288, 307200, 4)]
 VARIED_WEIGHTS = [22, 24, 22, 14, 9, 6, 3]
 EXCLUSIVE_SPINDLES = 48
+POOL_MIB = 2**30
 
 
 class Random:
@@ -155,12 +156,14 @@ def place(args, rnd, nodes, instances, total_memory, total_disk):
         inst["primary"], inst["secondary"] = primary, secondary
 
 
-def storage_column(node, disk):
+def storage_column(node, disk, has_pools):
     entries = []
     for unit, share in (("hdd", 0.8), ("ssd", 0.5)):
         total = int(disk * share)
         entries.append(f"{max(0, total - node.units_used.get(unit, 0))},{total},drbd8,{unit}")
         entries.append(f"{max(0, total - node.units_used.get(unit, 0))},{total},lvm-vg,{unit}")
+        if has_pools:
+            entries += [f"{POOL_MIB // 2},{POOL_MIB},{kind},{unit}" for kind in ("rados", "sharedfile")]
     return "|" + ";".join(entries)
 
 
@@ -203,7 +206,7 @@ def main():
         spindles = f"{EXCLUSIVE_SPINDLES}|{tags}|Y|{EXCLUSIVE_SPINDLES - node.disks}" if args.exclusive else f"8|{tags}|N|0"
         line = (f"{node.name}|{memory}|0|{memory - node.memory_used}|{disk}|{disk - node.disk_used}|"
                 f"{int(16 * node.factor) * growth}|{'Y' if node.offline else 'N'}|uuid-{node.group}|{spindles}|1|1.0")
-        out.append(line + (storage_column(node, disk) if args.storage else ""))
+        out.append(line + (storage_column(node, disk, args.kind in ("mixed", "shared", "light")) if args.storage else ""))
     out.append("")
     types = {"drbd": "drbd8", "plain": "lvm-vg", "rbd": "rados", "sharedfile": "sharedfile"}
     for inst in instances:

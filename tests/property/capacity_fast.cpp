@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <string>
 
+#include "../../src/ganeti/search/capacity/failure_simulator.hpp"
 #include "../../src/ganeti/search/capacity/finder.hpp"
 #include "../../src/ganeti/search/capacity/room.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
@@ -41,6 +42,9 @@ std::vector<CapacityCandidate> candidates_of(const Cluster& cluster, bool is_pai
   return all;
 }
 
+/// How often the arrays decided a failure, which shows that the comparison is not empty.
+std::uint64_t decided_failures = 0;
+
 class Filling {
  public:
   /// The sizes take turns.
@@ -53,6 +57,8 @@ class Filling {
         wanted_(snapshot_.cluster, options_, sizes_.front()),
         finder_(snapshot_.cluster, snapshot_.state, candidates_) {
     finder_.set_wanted(wanted_);
+    if (alloc::FailureArrays::supports(snapshot_.cluster, snapshot_.state))
+      simulator_.emplace(snapshot_.cluster, snapshot_.state);
   }
 
   /// What is wrong; empty: nothing.
@@ -74,6 +80,7 @@ class Filling {
       if (std::string wrong = compare_accepted(step); !wrong.empty()) return where + ": " + wrong;
       add(std::move(*fast.placed));
       if (std::string wrong = compare_room(); !wrong.empty()) return where + ": " + wrong;
+      if (std::string wrong = compare_failures(); !wrong.empty()) return where + ": " + wrong;
     }
     return "";
   }
@@ -88,6 +95,7 @@ class Filling {
     for (auto& [node, state] : placed.states) {
       snapshot_.state[node] = std::move(state);
       finder_.update(node);
+      if (simulator_) simulator_->changed(node);
       if (room_ && !room_->update(node)) room_.reset();
     }
     if (!room_) room_.emplace(snapshot_.cluster, snapshot_.state, nodes_);
@@ -126,6 +134,19 @@ class Filling {
     return "";
   }
 
+  std::string compare_failures() {
+    if (!simulator_) return "";
+    EvacuationCheck model(snapshot_.cluster, snapshot_.state, nodes_);
+    for (const NodeId node : nodes_) {
+      const alloc::Verdict verdict = simulator_->can_evacuate(node);
+      if (verdict == alloc::Verdict::Unknown) continue;
+      ++decided_failures;
+      if ((verdict == alloc::Verdict::Holds) != (model.can_evacuate(node) == Evacuation::Possible))
+        return "the arrays misjudge the failure of " + snapshot_.cluster[node].name;
+    }
+    return "";
+  }
+
   /// One more instance on the node.
   std::string compare_newcomer(NodeId node) {
     const Instance& instance = wanted_.of(snapshot_.cluster[node].group);
@@ -152,6 +173,7 @@ class Filling {
   alloc::Wanted wanted_;
   alloc::CapacityFinder finder_;
   std::optional<alloc::CapacityRoom> room_;
+  std::optional<alloc::FailureSimulator> simulator_;
 };
 
 /// Nodes of one or two sizes and nothing on them: where failures are played through on kinds.
@@ -243,7 +265,9 @@ int main(int argc, char** argv) {
                   wrong.c_str());
       return 1;
     }
-    const std::string text = ballast::test::ClusterGenerator(seed).make().text();
+    // Pairs are bounded from 16 online nodes on.
+    const std::string text =
+        ballast::test::ClusterGenerator(seed).make(seed % 8 == 0 ? 16 : 0).text();
     const auto snapshot = load(text);
     if (!snapshot) continue;
     if (const std::string wrong = check_seed(seed, *snapshot); !wrong.empty()) {
@@ -252,6 +276,7 @@ int main(int argc, char** argv) {
       return 1;
     }
   }
-  std::printf("%llu seeds hold\n", static_cast<unsigned long long>(seeds));
-  return 0;
+  std::printf("%llu seeds hold, %llu failures compared\n", static_cast<unsigned long long>(seeds),
+              static_cast<unsigned long long>(decided_failures));
+  return decided_failures > 0 ? 0 : 1;
 }

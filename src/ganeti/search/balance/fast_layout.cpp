@@ -10,6 +10,7 @@
 
 #include "ballast/ganeti/score/node_values.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
+#include "ballast/ganeti/search/balance/channel_amounts.hpp"
 #include "fast_boxes.hpp"
 #include "fast_metrics.hpp"
 
@@ -88,14 +89,6 @@ void for_each_take(const Instance& instance, Visit visit) {
   }
 }
 
-double unit_amount(const Cluster& cluster, const Instance& instance, StorageKeyId unit) {
-  double amount = 0;
-  for_each_take(instance, [&](StorageKeyId asked, std::int64_t size) {
-    if (draws_on(cluster, asked, unit)) amount += static_cast<double>(size);
-  });
-  return amount;
-}
-
 /// As primary and as secondary.
 std::pair<double, double> amounts_in(const Cluster& cluster, const Layout& layout,
                                      const Instance& instance, const Channel& channel) {
@@ -154,20 +147,6 @@ Amounts amounts_of(const Cluster& cluster, const Instance& instance, const Layou
   return result;
 }
 
-std::vector<Channel> all_channels(const Cluster& cluster, const Layout& layout) {
-  std::vector<Channel> channels;
-  for (const MetricId metric : kSummedMetrics) {
-    if (cluster.has_storage && is_storage(metric)) {
-      const double weight =
-          weight_of(metric) / static_cast<double>(std::max<std::size_t>(1, layout.units.size()));
-      for (const StorageKeyId unit : layout.units) channels.push_back({metric, unit, weight});
-    } else {
-      channels.push_back({metric, {}, weight_of(metric)});
-    }
-  }
-  return channels;
-}
-
 /// Equal on each node and for each instance, so equal for ever.
 bool are_equal(const Cluster& cluster, const State& state, const Layout& layout,
                const std::vector<InstanceId>& movable, const Channel& a, const Channel& b) {
@@ -188,7 +167,7 @@ bool are_equal(const Cluster& cluster, const State& state, const Layout& layout,
 
 void merge_channels(const Cluster& cluster, const State& state, Layout& layout,
                     const std::vector<InstanceId>& movable) {
-  for (const Channel& channel : all_channels(cluster, layout)) {
+  for (const Channel& channel : all_channels(cluster, layout.units)) {
     const auto same =
         std::find_if(layout.channels.begin(), layout.channels.end(), [&](const Channel& other) {
           return are_equal(cluster, state, layout, movable, channel, other);
@@ -243,6 +222,34 @@ Layout layout_of(const Cluster& cluster, const State& state, const Part& part,
 }
 
 }  // namespace
+
+std::vector<Channel> all_channels(const Cluster& cluster, std::span<const StorageKeyId> units) {
+  std::vector<Channel> channels;
+  for (const MetricId metric : kSummedMetrics) {
+    if (cluster.has_storage && is_storage(metric)) {
+      const double weight =
+          weight_of(metric) / static_cast<double>(std::max<std::size_t>(1, units.size()));
+      for (const StorageKeyId unit : units) channels.push_back({metric, unit, weight});
+    } else {
+      channels.push_back({metric, {}, weight_of(metric)});
+    }
+  }
+  return channels;
+}
+
+double unit_amount(const Cluster& cluster, const Instance& instance, StorageKeyId unit) {
+  double amount = 0;
+  for_each_take(instance, [&](StorageKeyId asked, std::int64_t size) {
+    if (draws_on(cluster, asked, unit)) amount += static_cast<double>(size);
+  });
+  return amount;
+}
+
+double amount_on_primary(const Cluster& cluster, const Instance& instance, const Channel& channel) {
+  if (channel.unit.is_none()) return primary_amount(instance, channel.metric);
+  if (instance.is_forthcoming && !channel.is_forth()) return 0;
+  return unit_amount(cluster, instance, channel.unit);
+}
 
 bool is_in_spindles(const Cluster& cluster, const Channel& channel) {
   return is_storage(channel.metric) &&

@@ -68,20 +68,38 @@ void CapacityClasses::leave(NodeId node) {
   if (old == kNoClass) return;
   auto& members = classes_[old].members;
   members.erase(std::lower_bound(members.begin(), members.end(), node));
-  if (members.empty()) live_.erase(old);
+  if (!members.empty()) return;
+  std::erase(live_, old);
+  by_signature_.erase(classes_[old].signature);
+  unused_.push_back(old);
 }
 
 void CapacityClasses::update(NodeId node) {
   if (!is_candidate(node)) return;
-  const auto [place, is_new] =
-      by_signature_.try_emplace(node_signature(cluster_, node, state_[node]), classes_.size());
-  if (class_of_[node.index()] == place->second) return;
+  std::string signature = node_signature(cluster_, node, state_[node]);
+  const ClassId old = class_of_[node.index()];
+  if (old != kNoClass && classes_[old].signature == signature) return;
   leave(node);
-  if (is_new) classes_.push_back({cluster_[node].group, {}});
-  class_of_[node.index()] = place->second;
-  auto& members = classes_[place->second].members;
+  const auto [place, is_new] =
+      by_signature_.try_emplace(signature, unused_.empty() ? classes_.size() : unused_.back());
+  const ClassId id = place->second;
+  if (is_new) {
+    if (id == classes_.size()) {
+      classes_.emplace_back();
+    } else {
+      unused_.pop_back();
+    }
+    classes_[id] = {cluster_[node].group,
+                    {},
+                    std::move(signature),
+                    columns_.values_of(node, state_[node]),
+                    {},
+                    {}};
+    live_.push_back(id);
+  }
+  class_of_[node.index()] = id;
+  auto& members = classes_[id].members;
   members.insert(std::lower_bound(members.begin(), members.end(), node), node);
-  live_.insert(place->second);
 }
 
 void CapacityClasses::update_all() {
@@ -90,11 +108,14 @@ void CapacityClasses::update_all() {
 
 void CapacityClasses::set_wanted(const Wanted& wanted) {
   wanted_ = &wanted;
-  primaries_.clear();
-  secondaries_.clear();
+  for (const ClassId id : live_) {
+    classes_[id].as_primary.reset();
+    classes_[id].as_secondary.clear();
+  }
 }
 
-ClassChange CapacityClasses::change_of(NodeId node, bool is_primary, std::int64_t peer_mib) {
+ClassChange CapacityClasses::change_of(const Class& one, bool is_primary, std::int64_t peer_mib) {
+  const NodeId node = one.members.front();
   const NodeId nobody(cluster_.nodes.size());
   InstanceRef ref{wanted_->id, &wanted_->of(cluster_[node].group), {node, NodeId(), 0}, true};
   ClassChange change;
@@ -102,30 +123,36 @@ ClassChange CapacityClasses::change_of(NodeId node, bool is_primary, std::int64_
     change.refusal = put_primary(cluster_, state_[node], ref, scratch_);
   } else {
     ref.placement.primary = nobody;
-    NodeState before = state_[node];
     if (peer_mib != 0) {
-      before.peers.emplace_back(nobody, peer_mib);
-      std::rotate(before.peers.begin(), before.peers.end() - 1, before.peers.end());
+      with_peer_ = state_[node];
+      with_peer_.peers.emplace(with_peer_.peers.begin(), nobody, peer_mib);
     }
-    change.refusal = put_secondary(cluster_, node, before, ref, scratch_);
+    change.refusal =
+        put_secondary(cluster_, node, peer_mib == 0 ? state_[node] : with_peer_, ref, scratch_);
   }
   if (!change.fits()) return change;
-  change.before = columns_.values_of(node, state_[node]);
+  change.before = one.values;
   change.after = columns_.values_of(node, scratch_);
+  change.columns.reserve(change.after.size());
+  for (std::size_t c = 0; c < change.after.size(); ++c) {
+    const double before = change.before[c];
+    if (before != change.after[c] && ScoreColumns::counts(c, before, false))
+      change.columns.push_back({c, ScoreColumns::is_deviation(c), before, change.after[c]});
+  }
   return change;
 }
 
 const ClassChange& CapacityClasses::as_primary(ClassId id) {
-  const auto known = primaries_.find(id);
-  if (known != primaries_.end()) return known->second;
-  return primaries_.emplace(id, change_of(members(id).front(), true, 0)).first->second;
+  Class& one = classes_[id];
+  if (!one.as_primary) one.as_primary = change_of(one, true, 0);
+  return *one.as_primary;
 }
 
 const ClassChange& CapacityClasses::as_secondary(ClassId id, std::int64_t peer_mib) {
-  const auto known = secondaries_.find({id, peer_mib});
-  if (known != secondaries_.end()) return known->second;
-  const std::pair key(id, peer_mib);
-  return secondaries_.emplace(key, change_of(members(id).front(), false, peer_mib)).first->second;
+  Class& one = classes_[id];
+  const auto [place, is_new] = one.as_secondary.try_emplace(peer_mib);
+  if (is_new) place->second = change_of(one, false, peer_mib);
+  return place->second;
 }
 
 }  // namespace ballast::ganeti::alloc

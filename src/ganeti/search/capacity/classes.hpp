@@ -4,7 +4,7 @@
 #pragma once
 
 #include <map>
-#include <set>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -19,11 +19,19 @@ using ClassId = std::size_t;
 /// Everything of the node that decides what an instance without tags does to it.
 std::string node_signature(const Cluster& cluster, NodeId node, const NodeState& state);
 
+struct ColumnChange {
+  std::size_t column;
+  bool is_deviation;
+  double before;
+  double after;
+};
+
 /// A node of the class before and after the instance came, or why it cannot come.
 struct ClassChange {
   MaybeRefusal refusal;
   ColumnValues before;
   ColumnValues after;
+  std::vector<ColumnChange> columns;  ///< those that differ and count in the score
   [[nodiscard]] bool fits() const { return !refusal; }
 };
 
@@ -39,8 +47,8 @@ class CapacityClasses {
   /// The instance that is asked about from now on.
   void set_wanted(const Wanted& wanted);
 
-  /// Classes that have members now.
-  [[nodiscard]] const std::set<ClassId>& live() const { return live_; }
+  /// Classes that have members now. The id of a class that loses its last member is used again.
+  [[nodiscard]] const std::vector<ClassId>& live() const { return live_; }
   /// Ascending; at least one in a live class.
   [[nodiscard]] const std::vector<NodeId>& members(ClassId id) const {
     return classes_[id].members;
@@ -58,9 +66,14 @@ class CapacityClasses {
   struct Class {
     GroupId group;
     std::vector<NodeId> members;
+    std::string signature;
+    ColumnValues values;  ///< of a member
+    // These belong to the wanted instance.
+    std::optional<ClassChange> as_primary;
+    std::map<std::int64_t, ClassChange> as_secondary;  ///< by the memory reserved for the primary
   };
   void leave(NodeId node);
-  [[nodiscard]] ClassChange change_of(NodeId node, bool is_primary, std::int64_t peer_mib);
+  [[nodiscard]] ClassChange change_of(const Class& one, bool is_primary, std::int64_t peer_mib);
 
   const Cluster& cluster_;
   const State& state_;
@@ -69,10 +82,10 @@ class CapacityClasses {
   std::vector<Class> classes_;
   std::vector<ClassId> class_of_;
   std::vector<bool> is_candidate_;
-  std::set<ClassId> live_;
+  std::vector<ClassId> live_;
+  std::vector<ClassId> unused_;
   std::unordered_map<std::string, ClassId> by_signature_;
-  std::unordered_map<ClassId, ClassChange> primaries_;
-  std::map<std::pair<ClassId, std::int64_t>, ClassChange> secondaries_;
+  NodeState with_peer_;
   NodeState scratch_;
 };
 

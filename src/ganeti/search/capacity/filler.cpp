@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/ganeti/search/redundancy/emptying_check.hpp"
-
 #include "ballast/ganeti/model/ids_of.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
+
+constexpr std::int64_t kSmallBurst = 10;
 
 std::int64_t divided_toward_minus_infinity(std::int64_t a, std::int64_t b) {
   const std::int64_t quotient = a / b;
@@ -52,11 +52,14 @@ CapacityFiller::CapacityFiller(const Cluster& cluster, const State& state,
       nodes_(whole_part(cluster).nodes),
       tested_(tested_nodes(cluster, nodes_, scene.redundancy)),
       worse_(cluster, state, scene.redundancy.exempt_nodes),
+      uses_room_(cluster.instances.empty() && !is_mirrored()),
       has_broken_instance_(is_broken(cluster, state)) {}
 
 ReasonCounts CapacityFiller::fill(const InstanceSize& size, Limit limit) {
   last_size_ = size;
   keeps_burst_ = false;
+  // htools accepts negative sizes, and such an instance adds free capacity.
+  if (size.memory_mib < 0 || size.disk_mib < 0) is_hopeless_ = false;
   trial_.forget();
   if (!scene_.options.capacity_checks) return fill_plainly(size, false, limit).failures;
   // Mirrored instances are never placed by a test, and bursts that fail one are made again without:
@@ -103,12 +106,10 @@ Attempt CapacityFiller::attempt_plain(const InstanceSize& size, bool with_failur
 }
 
 Attempt CapacityFiller::attempt_tested(const Wanted& wanted, Limit limit) {
-  const auto judge = [&](NodeId node) {
-    return room().judge(node, wanted.of(cluster_[node].group));
-  };
+  const auto verdict = [&](NodeId node) { return judge(node, wanted); };
   const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
   if (limit != 0 && worse_.is_empty()) {
-    if (auto attempt = finder_.attempt_accepted(judge, accept)) return *std::move(attempt);
+    if (auto attempt = finder_.attempt_accepted(verdict, accept)) return *std::move(attempt);
   }
   return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
 }
@@ -125,6 +126,7 @@ CapacityFiller::Ended CapacityFiller::fill_in_bursts(const InstanceSize& size, L
       return first;
     if (is_huge && size.memory_mib == 0 && (!first.nothing_fits || (limit && is_redundant())))
       throw CapacityStop{CapacityFailure::NoMemory};
+    if (is_hopeless_) return fill_plainly(size, true, limit);
 
     const std::int64_t step = first.nothing_fits ? 0 : burst_of(size, is_huge);
     const std::int64_t burst = limit ? std::min(step, *limit) : step;
@@ -135,16 +137,18 @@ CapacityFiller::Ended CapacityFiller::fill_in_bursts(const InstanceSize& size, L
       limit = rest;
       continue;
     }
+    // A small burst would only repeat a huge one that ended this early.
+    const bool was_small = !is_huge || cluster_.instances.size() - before <= kSmallBurst;
     remove_all_after(before);
-    if (!is_huge) return fill_plainly(size, true, limit);
+    note_rejection();
+    if (was_small) return fill_plainly(size, true, limit);
     is_huge = false;
   }
 }
 
 std::int64_t CapacityFiller::burst_of(const InstanceSize& size, bool is_huge) const {
-  constexpr std::int64_t kSmall = 10;
   constexpr std::int64_t kLeast = 20;
-  if (!is_huge) return kSmall;
+  if (!is_huge) return kSmallBurst;
   std::int64_t available = 0;
   for (const NodeId node : nodes_) available += available_mem(cluster_[node], state()[node]);
   const std::int64_t guess = divided_toward_minus_infinity(available, size.memory_mib) -
@@ -161,8 +165,7 @@ void CapacityFiller::add(const Wanted& wanted, Placed&& placed) {
   trial_.add(placed.placement);
   for (auto& [node, state] : placed.states) {
     trial_.replace(node, std::move(state));
-    finder_.update(node);
-    if (room_ && !room_->update(node)) room_.reset();
+    changed(node);
   }
   if (!keeps_burst_) trial_.forget();
   forget();
@@ -176,14 +179,17 @@ void CapacityFiller::forget() {
 void CapacityFiller::remove_all_after(std::size_t count) {
   for (std::size_t i = state().placements.size(); i-- > count;)
     ahead_.push_back(state().placements[i].primary);
-  std::set<NodeId> changed;
-  trial_.back_to(0, [&](NodeId node) { changed.insert(node); });
+  std::set<NodeId> restored;
+  trial_.back_to(0, [&](NodeId node) { restored.insert(node); });
   forget();
   cluster_.instances.resize(count);
-  for (const NodeId node : changed) {
-    finder_.update(node);
-    if (room_ && !room_->update(node)) room_.reset();
-  }
+  for (const NodeId node : restored) changed(node);
+}
+
+void CapacityFiller::changed(NodeId node) {
+  finder_.update(node);
+  if (room_ && !room_->update(node)) room_.reset();
+  if (check_) check_->changed(node);
 }
 
 CapacityRoom& CapacityFiller::room() {
@@ -191,26 +197,55 @@ CapacityRoom& CapacityFiller::room() {
   return *room_;
 }
 
+RedundancyCheck& CapacityFiller::check() {
+  if (!check_) check_.emplace(cluster_, state(), tested_);
+  return *check_;
+}
+
+Verdict CapacityFiller::judge(NodeId node, const Wanted& wanted) {
+  if (is_hopeless_) return Verdict::Fails;
+  return uses_room_ ? room().judge(node, wanted.of(cluster_[node].group)) : Verdict::Unknown;
+}
+
+bool CapacityFiller::passes_test(NodeId suspect) {
+  if (!has_broken_instance_) return check().holds(suspect) && worse_.holds(cluster_, state());
+  // The order of the nodes decides whether htools reaches the broken instance.
+  return worse_.holds(cluster_, state()) &&
+         answer_of(global_redundancy(cluster_, state(), nodes_, scene_.redundancy));
+}
+
+void CapacityFiller::note_rejection() {
+  if (uses_room_ || has_broken_instance_ || hopeful_at_ == placed()) return;
+  is_hopeless_ = check().is_hopeless();
+  hopeful_at_ = placed();
+}
+
 bool CapacityFiller::is_redundant() {
-  if (!worse_.holds(cluster_, state())) return false;
-  if (const Verdict verdict = room().judge(); verdict != Verdict::Unknown)
-    return verdict == Verdict::Holds;
-  return answer_of(global_redundancy(cluster_, state(), nodes_, scene_.redundancy));
+  const Verdict verdict = uses_room_ ? room().judge() : Verdict::Unknown;
+  if (verdict == Verdict::Unknown) return passes_test({});
+  return verdict == Verdict::Holds && worse_.holds(cluster_, state());
 }
 
 bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed) {
-  const Instance& instance = wanted.of(cluster_[placed.placement.primary].group);
-  const Verdict verdict = room().judge(placed.placement.primary, instance);
+  const NodeId primary = placed.placement.primary;
+  const Verdict verdict = judge(primary, wanted);
   if (verdict != Verdict::Unknown && (verdict == Verdict::Fails || worse_.is_empty()))
     return verdict == Verdict::Holds;
+  const auto tell_check = [&] {
+    for (const auto& [node, after] : placed.states) {
+      if (check_) check_->changed(node);
+    }
+  };
   const TrialState::Mark before = trial_.mark();
-  cluster_.instances.push_back(instance);
+  cluster_.instances.push_back(wanted.of(cluster_[primary].group));
   trial_.add(placed.placement);
   for (const auto& [node, after] : placed.states) trial_.replace(node, NodeState(after));
-  const bool answer = worse_.holds(cluster_, state()) &&
-                      answer_of(global_redundancy(cluster_, state(), nodes_, scene_.redundancy));
+  tell_check();
+  const bool answer = passes_test(primary);
   trial_.back_to(before);
   cluster_.instances.pop_back();
+  tell_check();
+  if (!answer) note_rejection();
   return answer;
 }
 
@@ -246,6 +281,7 @@ ReasonCounts CapacityFiller::fill_shrinking(const InstanceSize& size, Limit limi
 }
 
 std::optional<InstanceSize> CapacityFiller::fit_by_any(const Tier& tier) {
+  if (is_hopeless_) return std::nullopt;
   std::vector<FailReason> reasons = by_frequency(tier.failures);
   std::reverse(reasons.begin(), reasons.end());
   for (const FailReason reason : reasons) {
@@ -278,43 +314,18 @@ std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const Inst
 
 Attempt CapacityFiller::ask(const InstanceSize& size) {
   if (const auto known = failed_.find(size); known != failed_.end()) return {{}, known->second};
-  const Cluster& cluster = cluster_;
-  Wanted wanted(cluster, scene_.options, size);
+  Wanted wanted(cluster_, scene_.options, size);
+  wanted.id = InstanceId(cluster_.instances.size());
   finder_.set_wanted(wanted);
   Attempt untested = finder_.attempt(false);
   if (!untested.placed || !scene_.options.capacity_checks) return untested;
-  if (!worse_.is_empty()) {
-    wanted.id = InstanceId(cluster.instances.size());
-    return place_one_by_one(cluster, state(), wanted, scene_.candidates,
-                            [&](const Placed& placed) { return stays_redundant(wanted, placed); });
-  }
-  const auto judge = [&](NodeId node) {
-    return room().judge(node, wanted.of(cluster[node].group));
-  };
-  if (auto attempt = finder_.attempt_accepted(judge)) return *std::move(attempt);
-  ScopedCluster scope;
-  scope.cluster = &cluster;
-  scope.nodes = nodes_;
-  for (const NodeState& node : state().nodes) scope.states.push_back(&node);
-  for (const InstanceId id : instance_ids(cluster)) {
-    scope.instances.set(id.value(), Record{id, &cluster[id], state()[id], false});
-  }
-  const bool tests_all = tested_.size() == nodes_.size();
-  const CapacityTest test(scope, tests_all ? std::nullopt : std::optional(tested_));
-  const Acceptance accept = [&](const Placed& placed) {
-    const Instance& instance = wanted.of(cluster[placed.placement.primary].group);
-    const Verdict verdict = room().judge(placed.placement.primary, instance);
-    if (verdict != Verdict::Unknown) return verdict == Verdict::Holds;
-    const Record record{InstanceId(), &instance, placed.placement, true};
-    std::vector<ChangedNode> changes;
-    for (const auto& [node, state] : placed.states) changes.push_back({node, &state});
-    try {
-      return test.holds({changes, &record});
-    } catch (const ReferenceDies&) {
-      throw CapacityStop{CapacityFailure::ReferenceWouldDie};
-    }
-  };
-  return place_one_by_one(cluster, state(), wanted, scene_.candidates, accept);
+  if (!is_mirrored()) return attempt_tested(wanted, std::nullopt);
+  // The caller only asks whether any pair passes, and the best one usually does.
+  const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
+  if (accept(*untested.placed)) return untested;
+  // The reasons only lead to smaller sizes, and none of them can pass.
+  if (is_hopeless_) return {};
+  return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
 }
 
 std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason) {

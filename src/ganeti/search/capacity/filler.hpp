@@ -13,6 +13,7 @@
 #include "ballast/ganeti/search/redundancy/nplus1.hpp"
 #include "finder.hpp"
 #include "no_worse.hpp"
+#include "redundancy_check.hpp"
 #include "room.hpp"
 
 namespace ballast::ganeti::alloc {
@@ -75,7 +76,15 @@ class CapacityFiller {
   void forget();
   /// Takes the last instances off again, all of one size and placed by attempt_plain().
   void remove_all_after(std::size_t count);
+  void changed(NodeId node);
   CapacityRoom& room();
+  RedundancyCheck& check();
+  /// What is known about one more instance on the node without trying it.
+  [[nodiscard]] Verdict judge(NodeId node, const Wanted& wanted);
+  /// The exact test of the present state. `suspect` is the node that is most likely to fail it.
+  [[nodiscard]] bool passes_test(NodeId suspect);
+  /// Call after a placement that failed the test has been taken back.
+  void note_rejection();
   [[nodiscard]] bool is_redundant();
   /// With the candidate in place.
   [[nodiscard]] bool stays_redundant(const Wanted& wanted, const Placed& placed);
@@ -97,7 +106,11 @@ class CapacityFiller {
   std::vector<NodeId> tested_;        ///< must be evacuable
   NoWorse worse_;                     ///< need not be, but may not get worse
   std::optional<CapacityRoom> room_;  ///< of the present state
-  bool has_broken_instance_ = false;  ///< a redundancy test may end the reference
+  std::optional<RedundancyCheck> check_;   ///< once it is needed
+  bool uses_room_;                         ///< most nodes are alike, because the cluster was empty
+  bool is_hopeless_ = false;               ///< no further instance can pass the test
+  std::optional<std::size_t> hopeful_at_;  ///< placed() when that was last found to be false
+  bool has_broken_instance_ = false;       ///< a redundancy test may end the reference
   InstanceSize last_size_;
   /// Nodes that the next attempts without a test will choose for that size, the next one last:
   /// bursts are repeated in smaller ones from the same state on.

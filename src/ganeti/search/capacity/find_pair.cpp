@@ -1,12 +1,34 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Mirrored instances: the score of a pair depends on the classes of its nodes alone.
+// Mirrored instances: the score of a pair depends only on the classes of its nodes, and on the
+// memory that the secondary already reserves for the primary.
+#include <algorithm>
 #include <cmath>
 #include <range/v3/view/cartesian_product.hpp>
 #include <range/v3/view/reverse.hpp>
 
+#include "ballast/core/contains.hpp"
+#include "ballast/ganeti/score/root_bounds.hpp"
 #include "finder.hpp"
 
 namespace ballast::ganeti::alloc {
+
+namespace {
+
+/// Whether one more MiB of reserved memory on the node raises the score by more than rounding can
+/// lower it.
+bool is_reserve_decisive(const Running& sums, double score, const Node& node) {
+  const Running::Aggregate& reserved = sums[MetricId::ReservedMem];
+  const double weight = weight_of(MetricId::ReservedMem);
+  const double rise = weight_of(MetricId::ReservedTotal) - weight / std::sqrt(reserved.count);
+  return rise / node.total_mem >
+         4 * weight * deviation_error(reserved, 0) + 1e-13 * std::abs(score);
+}
+
+bool is_same_answer(const MaybeRefusal& a, const MaybeRefusal& b) {
+  return a && b ? a->rule == b->rule : !a && !b;
+}
+
+}  // namespace
 
 std::int64_t CapacityFinder::common_tags(ClassId primary, ClassId secondary) const {
   if (!has_location_tags_) return 0;
@@ -14,89 +36,111 @@ std::int64_t CapacityFinder::common_tags(ClassId primary, ClassId secondary) con
                               cluster_[classes_.members(secondary).front()]);
 }
 
-/// The last pair in the reference's order that is no exception.
-std::optional<CapacityFinder::Pair> CapacityFinder::regular_pair(ClassId primary,
-                                                                 ClassId secondary) const {
+// Of equal scores the last pair wins, so each reserved amount is scored on its last pair only.
+void CapacityFinder::offer_pairs(const Running& with_primary, ClassId primary, ClassId secondary,
+                                 std::optional<ScoredPair>& best) {
   using ranges::views::reverse;
   const auto pairs = ranges::views::cartesian_product(reverse(classes_.members(primary)),
                                                       reverse(classes_.members(secondary)));
+  std::vector<std::int64_t> seen;
   for (const auto& [first, second] : pairs) {
-    if (first != second && peer_memory(state_[second], first) == 0) return Pair(first, second);
+    const std::int64_t peer_mib = peer_memory(state_[second], first);
+    if (first == second || contains(seen, peer_mib)) continue;
+    seen.push_back(peer_mib);
+    const ClassChange& change = classes_.as_secondary(secondary, peer_mib);
+    if (!change.fits()) continue;
+    Running both = with_primary;
+    both.update(change.before, change.after);
+    both.add_to_sum(MetricId::Location, static_cast<double>(common_tags(primary, secondary)));
+    const ScoredPair next{{first, second}, both.score()};
+    if (!std::isfinite(next.score)) found_infinite_ = true;
+    if (!best || next.score < best->score || (next.score == best->score && best->pair < next.pair))
+      best = next;
+    if (peer_mib == 0 && !has_negative_memory_ &&
+        is_reserve_decisive(both, next.score, cluster_[second]))
+      return;
   }
-  return std::nullopt;
 }
 
+// The bounds take a secondary to reserve nothing for the primary yet. If it does, the pair fits no
+// better and, in a cluster of enough nodes, scores no lower.
 std::optional<CapacityFinder::Pair> CapacityFinder::find_pair() {
-  std::optional<Pair> best;
-  double best_score = 0;
-  const auto offer = [&](double score, auto&& find) {
-    if (!std::isfinite(score)) found_infinite_ = true;
-    if (best && best_score < score) return;
-    const std::optional<Pair> pair = find();
-    if (!pair || (best && best_score == score && *pair < *best)) return;
-    best = pair;
-    best_score = score;
+  std::vector<BoundedClass> primaries;
+  std::vector<BoundedClass> secondaries;
+  for (const ClassId id : classes_.live()) {
+    if (const ClassChange& change = classes_.as_primary(id); change.fits())
+      primaries.push_back({id, &change});
+  }
+  if (primaries.empty()) return std::nullopt;
+  for (const ClassId id : classes_.live()) {
+    if (const ClassChange& change = classes_.as_secondary(id, 0);
+        change.fits() || has_negative_memory_)
+      secondaries.push_back({id, &change});
+  }
+  if (secondaries.empty()) return std::nullopt;
+  const bool is_bounded =
+      !has_negative_memory_ && is_more_reserve_worse(running()[MetricId::ReservedMem].count);
+  if (is_bounded) set_bounds(running(), primaries, secondaries);
+  std::ranges::sort(primaries, {}, &BoundedClass::bound);
+  std::ranges::sort(secondaries, {}, &BoundedClass::bound);
+  std::optional<ScoredPair> best;
+  const auto loses = [&](const BoundedClass& first, const BoundedClass& second) {
+    return is_bounded && best && first.bound + second.bound > best->score;
   };
-  std::map<ClassId, Running> with_primary;
-  Running both = running();
-  const auto score_of = [&](const Running& with_first, ClassId first, ClassId second,
-                            const ClassChange& secondary) {
-    both = with_first;
-    both.update(secondary.before, secondary.after);
-    both.add_to_sum(MetricId::Location, static_cast<double>(common_tags(first, second)));
-    return both.score();
-  };
-  for (const ClassId first : classes_.live()) {
-    const ClassChange& primary = classes_.as_primary(first);
-    if (!primary.fits()) continue;
-    Running& with_first = with_primary.emplace(first, running()).first->second;
-    with_first.update(primary.before, primary.after);
-    for (const ClassId second : classes_.live()) {
-      if (classes_.group(second) != classes_.group(first)) continue;
-      const ClassChange& secondary = classes_.as_secondary(second, 0);
-      if (!secondary.fits()) continue;
-      offer(score_of(with_first, first, second, secondary),
-            [&] { return regular_pair(first, second); });
+  for (const BoundedClass& first : primaries) {
+    if (loses(first, secondaries.front())) break;
+    Running with_primary = running();
+    with_primary.update(first.change->before, first.change->after);
+    for (const BoundedClass& second : secondaries) {
+      if (loses(first, second)) break;
+      if (classes_.group(second.id) == classes_.group(first.id))
+        offer_pairs(with_primary, first.id, second.id, best);
     }
   }
-  for (const auto& [exception, pairs] : exceptions_) {
-    const auto with_first = with_primary.find(exception.primary);
-    if (with_first == with_primary.end()) continue;
-    const ClassChange& secondary = classes_.as_secondary(exception.secondary, exception.peer_mib);
-    if (!secondary.fits()) continue;
-    offer(score_of(with_first->second, exception.primary, exception.secondary, secondary),
-          [last = *pairs.rbegin()] { return std::optional<Pair>(last); });
-  }
-  return best;
+  return best ? std::optional(best->pair) : std::nullopt;
 }
 
 void CapacityFinder::count_pair_failures(ReasonCounts& failures) {
   const auto add = [&](const MaybeRefusal& refusal, std::int64_t count) {
     failures[static_cast<std::size_t>(refusal->reason)] += count;
   };
-  const auto size = [&](ClassId id) {
-    return static_cast<std::int64_t>(classes_.members(id).size());
-  };
-  for (const ClassId first : classes_.live()) {
-    const ClassChange& primary = classes_.as_primary(first);
-    for (const ClassId second : classes_.live()) {
-      if (classes_.group(second) != classes_.group(first)) continue;
-      const std::int64_t pairs = size(first) * (size(second) - (first == second ? 1 : 0));
-      const ClassChange& secondary = classes_.as_secondary(second, 0);
-      if (!primary.fits()) {
-        add(primary.refusal, pairs);
-      } else if (!secondary.fits()) {
-        add(secondary.refusal, pairs);
-      }
-    }
+  std::vector<std::int64_t> nodes(cluster_.groups.size());
+  std::vector<std::int64_t> primaries(cluster_.groups.size());
+  for (const ClassId id : classes_.live()) {
+    nodes[classes_.group(id).index()] += std::ssize(classes_.members(id));
+    if (classes_.as_primary(id).fits())
+      primaries[classes_.group(id).index()] += std::ssize(classes_.members(id));
   }
-  for (const auto& [exception, pairs] : exceptions_) {
-    if (!classes_.as_primary(exception.primary).fits()) continue;
-    const auto count = static_cast<std::int64_t>(pairs.size());
-    const ClassChange& usual = classes_.as_secondary(exception.secondary, 0);
-    if (!usual.fits()) add(usual.refusal, -count);
-    const ClassChange& own = classes_.as_secondary(exception.secondary, exception.peer_mib);
-    if (!own.fits()) add(own.refusal, count);
+  for (const ClassId id : classes_.live()) {
+    const std::size_t group = classes_.group(id).index();
+    const std::int64_t size = std::ssize(classes_.members(id));
+    const ClassChange& primary = classes_.as_primary(id);
+    if (!primary.fits()) add(primary.refusal, size * (nodes[group] - 1));
+    const std::int64_t partners = primaries[group] - (primary.fits() ? 1 : 0);
+    if (partners == 0) continue;
+    const ClassChange& secondary = classes_.as_secondary(id, 0);
+    if (!secondary.fits()) add(secondary.refusal, size * partners);
+    count_peer_failures(id, failures);
+  }
+}
+
+// Corrects the counts for the pairs whose secondary already reserves memory for the primary.
+void CapacityFinder::count_peer_failures(ClassId secondary, ReasonCounts& failures) {
+  const MaybeRefusal& usual = classes_.as_secondary(secondary, 0).refusal;
+  const std::int64_t largest = state_[classes_.members(secondary).front()].reserved_mem;
+  if (!has_negative_memory_ &&
+      is_same_answer(usual, classes_.as_secondary(secondary, largest).refusal))
+    return;
+  for (const NodeId node : classes_.members(secondary)) {
+    for (const auto& [primary, peer_mib] : state_[node].peers) {
+      if (primary == node || !classes_.is_candidate(primary) ||
+          cluster_[primary].group != cluster_[node].group ||
+          !classes_.as_primary(classes_.of(primary)).fits())
+        continue;
+      if (usual) --failures[static_cast<std::size_t>(usual->reason)];
+      if (const MaybeRefusal& own = classes_.as_secondary(secondary, peer_mib).refusal)
+        ++failures[static_cast<std::size_t>(own->reason)];
+    }
   }
 }
 

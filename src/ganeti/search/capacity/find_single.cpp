@@ -4,35 +4,52 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <iterator>
 #include <limits>
 
 #include "finder.hpp"
 
 namespace ballast::ganeti::alloc {
 
-std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
-  struct Screened {
-    ClassId id;
-    double least;
-  };
-  std::vector<Screened> screened;
-  double bound = std::numeric_limits<double>::infinity();
-  Running with = running();
+std::vector<BoundedClass> CapacityFinder::screen_singles(const NodeFilter& filter) {
+  std::vector<BoundedClass> fitting;
+  fitting.reserve(classes_.live().size());
   for (const ClassId id : classes_.live()) {
     const ClassChange& change = classes_.as_primary(id);
-    const auto& members = classes_.members(id);
-    if (!change.fits() || (filter && std::none_of(members.begin(), members.end(), filter)))
-      continue;
+    if (change.fits() && (!filter || std::ranges::any_of(classes_.members(id), filter)))
+      fitting.push_back({id, &change});
+  }
+  if (fitting.size() > 1) set_bounds(running(), fitting, {});
+  return fitting;
+}
+
+std::vector<NodeId> CapacityFinder::rank_singles(const NodeFilter& filter) {
+  std::vector<BoundedClass> fitting = screen_singles(filter);
+  std::ranges::sort(fitting, {}, &BoundedClass::bound);
+  std::vector<NodeId> nodes;
+  for (const BoundedClass& one : fitting)
+    std::ranges::copy_if(classes_.members(one.id), std::back_inserter(nodes), filter);
+  return nodes;
+}
+
+std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
+  std::vector<BoundedClass> fitting = screen_singles(filter);
+  if (fitting.empty()) return std::nullopt;
+  std::iter_swap(fitting.begin(), std::ranges::min_element(fitting, {}, &BoundedClass::bound));
+  double bound = std::numeric_limits<double>::infinity();
+  Running with = running();
+  for (BoundedClass& one : fitting) {
+    if (one.bound > bound) continue;
     with = running();
-    with.update(change.before, change.after);
+    with.update(one.change->before, one.change->after);
     const Running::Estimate estimate = with.estimate();
     if (!std::isfinite(estimate.score)) found_infinite_ = true;
-    screened.push_back({id, estimate.least()});
+    one.bound = estimate.least();
     bound = std::min(bound, estimate.most());
   }
   std::vector<NodeId> nodes;
-  for (const Screened& one : screened) {
-    if (one.least > bound) continue;
+  for (const BoundedClass& one : fitting) {
+    if (one.bound > bound) continue;
     const auto& members = classes_.members(one.id);
     const auto added = nodes.insert(nodes.end(), members.begin(), members.end());
     std::inplace_merge(nodes.begin(), added, nodes.end());
@@ -113,16 +130,25 @@ std::optional<Attempt> CapacityFinder::attempt_accepted(const std::function<Verd
       if (verdict == Verdict::Fails) ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
     }
   }
-  const auto best = [&] {
-    return find_single([&](NodeId one) { return is_accepted[one.index()]; });
+  const NodeFilter is_open = [&](NodeId one) { return is_accepted[one.index()]; };
+  NodeId passed;
+  const auto passes = [&](NodeId one) {
+    if (one == passed || judge(one) == Verdict::Holds || accept(placed_on(one))) {
+      passed = one;
+      return true;
+    }
+    is_accepted[one.index()] = false;
+    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+    return false;
   };
   // What is not known of nodes that lose anyway does not matter.
-  auto node = best();
-  for (; node && judge(*node) == Verdict::Unknown; node = best()) {
-    if (!accept) return std::nullopt;
-    if (accept(placed_on(*node))) break;
-    is_accepted[node->index()] = false;
-    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+  auto node = find_single(is_open);
+  if (node && !accept && judge(*node) == Verdict::Unknown) return std::nullopt;
+  for (; node && !passes(*node); node = find_single(is_open)) {
+    // One ranking serves many rejections, whereas each exact choice looks at all classes.
+    for (const NodeId next : rank_singles(is_open)) {
+      if (passes(next)) break;
+    }
   }
   if (found_infinite_) return std::nullopt;
   count_single_failures(attempt.failures);

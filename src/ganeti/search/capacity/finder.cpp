@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "finder.hpp"
 
+#include <algorithm>
+
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 
@@ -14,17 +16,16 @@ CapacityFinder::CapacityFinder(const Cluster& cluster, const State& state,
       sheet_(cluster, state, whole_part(cluster).nodes),
       classes_(cluster, state, sheet_.columns(), candidates),
       is_pair_(!candidates.empty() && !candidates.front().secondaries.empty()),
-      partners_(cluster.nodes.size()) {
+      has_negative_memory_(std::ranges::any_of(
+          cluster.instances, [](const Instance& one) { return one.memory_mib < 0; })) {
   for (const CapacityCandidate& candidate : candidates)
     has_location_tags_ = has_location_tags_ || !cluster[candidate.primary].location_tags.empty();
-  for (const NodeId node : node_ids(cluster)) update_exceptions(node);
 }
 
 void CapacityFinder::update(NodeId node) {
   classes_.update(node);
   sheet_.update(node);
   running_.reset();
-  update_exceptions(node);
 }
 
 void CapacityFinder::update_all() {
@@ -34,36 +35,8 @@ void CapacityFinder::update_all() {
 void CapacityFinder::set_wanted(const Wanted& wanted) {
   wanted_ = &wanted;
   classes_.set_wanted(wanted);
-}
-
-void CapacityFinder::update_exceptions(NodeId node) {
-  if (!is_pair_ || !classes_.is_candidate(node)) return;
-  for (const auto& [primary, memory] : state_[node].peers) {
-    if (classes_.is_candidate(primary) && cluster_[primary].group == cluster_[node].group) {
-      partners_[node.index()].insert(primary);
-      partners_[primary.index()].insert(node);
-    }
-  }
-  const std::set<NodeId> partners = partners_[node.index()];
-  for (const NodeId other : partners) {
-    set_exception(node, other);
-    set_exception(other, node);
-  }
-}
-
-void CapacityFinder::set_exception(NodeId primary, NodeId secondary) {
-  const Pair pair(primary, secondary);
-  if (const auto old = exception_of_.find(pair); old != exception_of_.end()) {
-    const auto group = exceptions_.find(old->second);
-    group->second.erase(pair);
-    if (group->second.empty()) exceptions_.erase(group);
-    exception_of_.erase(old);
-  }
-  const std::int64_t peer = peer_memory(state_[secondary], primary);
-  if (peer == 0) return;
-  const Exception exception{classes_.of(primary), classes_.of(secondary), peer};
-  exceptions_[exception].insert(pair);
-  exception_of_.emplace(pair, exception);
+  if (!candidates_.empty() && wanted.of(cluster_[candidates_.front().primary].group).memory_mib < 0)
+    has_negative_memory_ = true;
 }
 
 const Running& CapacityFinder::running() {
@@ -76,8 +49,9 @@ const Running& CapacityFinder::running() {
 bool CapacityFinder::is_usable() {
   if (candidates_.empty()) return true;
   const Instance& instance = wanted_->of(cluster_[candidates_.front().primary].group);
-  const bool is_shared =
-      cluster_.has_storage && mirroring_of(instance.disk_template) == Mirroring::External;
+  const bool is_shared = cluster_.has_storage &&
+                         mirroring_of(instance.disk_template) == Mirroring::External &&
+                         !instance.disks.front().unit.is_none();
   return running().is_finite() && !is_shared;
 }
 

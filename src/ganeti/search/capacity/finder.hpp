@@ -4,13 +4,11 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "ballast/ganeti/search/redundancy/emptying_summary.hpp"
-#include "classes.hpp"
+#include "class_bounds.hpp"
 
 namespace ballast::ganeti::alloc {
 
@@ -38,26 +36,28 @@ class CapacityFinder {
  private:
   /// The nodes to choose from; empty: all.
   using NodeFilter = std::function<bool(NodeId)>;
-  /// Secondary nodes that reserve memory for the primary already are told apart from their class.
-  struct Exception {
-    ClassId primary;
-    ClassId secondary;
-    std::int64_t peer_mib;
-    friend auto operator<=>(const Exception&, const Exception&) = default;
-  };
   using Pair = std::pair<NodeId, NodeId>;  ///< primary, secondary
 
   [[nodiscard]] const Running& running();
   [[nodiscard]] bool is_usable();
-  void update_exceptions(NodeId node);
-  void set_exception(NodeId primary, NodeId secondary);
+  struct ScoredPair {
+    Pair pair;
+    double score;
+  };
   [[nodiscard]] std::optional<Pair> find_pair();
-  [[nodiscard]] std::optional<Pair> regular_pair(ClassId primary, ClassId secondary) const;
+  /// Replaces `best` if a pair from these two classes is better. The sums include the primary.
+  void offer_pairs(const Running& with_primary, ClassId primary, ClassId secondary,
+                   std::optional<ScoredPair>& best);
   /// What both nodes of a pair have in common adds to the score.
   [[nodiscard]] std::int64_t common_tags(ClassId primary, ClassId secondary) const;
   void count_pair_failures(ReasonCounts& failures);
+  void count_peer_failures(ClassId secondary, ReasonCounts& failures);
   Attempt attempt_pair(bool with_failures);
 
+  /// The classes that take the instance and have a node that passes the filter.
+  [[nodiscard]] std::vector<BoundedClass> screen_singles(const NodeFilter& filter);
+  /// Their nodes that pass the filter, roughly from best to worst.
+  [[nodiscard]] std::vector<NodeId> rank_singles(const NodeFilter& filter);
   [[nodiscard]] std::optional<NodeId> find_single(const NodeFilter& filter);
   [[nodiscard]] NodeId best_exactly(std::span<const NodeId> nodes);
   void count_single_failures(ReasonCounts& failures);
@@ -73,9 +73,7 @@ class CapacityFinder {
   const Wanted* wanted_ = nullptr;
   bool is_pair_;
   bool has_location_tags_ = false;
-  std::map<Exception, std::set<Pair>> exceptions_;
-  std::map<Pair, Exception> exception_of_;
-  std::vector<std::set<NodeId>> partners_;  ///< by node: nodes with which it makes exceptions
+  bool has_negative_memory_;  ///< htools accepts it, and such an instance lowers a reserve
   bool found_infinite_ = false;
 };
 

@@ -46,7 +46,7 @@ CapacityRoom::CapacityRoom(const Cluster& cluster, const State& state,
   for (const NodeId node : node_ids(cluster)) enter(node);
 }
 
-/// Spindles and migration tags need a closer look, as does a broken record.
+/// Spindles, migration tags and mirrored instances need a closer look, as does a broken record.
 bool CapacityRoom::is_understood(NodeId id) const {
   const Node& node = cluster_[id];
   if (node.has_exclusive_storage || !node.migration_tags.empty()) return false;
@@ -56,7 +56,7 @@ bool CapacityRoom::is_understood(NodeId id) const {
   return std::all_of(primaries.begin(), primaries.end(), [&](InstanceId one) {
     const Instance& instance = cluster_[one];
     return instance.memory_mib >= 0 && instance.disk_mib >= 0 && state_[one].primary == id &&
-           (!has_secondary(instance.disk_template) || !state_[one].secondary.is_none());
+           !has_secondary(instance.disk_template);
   });
 }
 
@@ -64,7 +64,6 @@ std::string CapacityRoom::signature(NodeId node, const Leaving& leaving) const {
   std::string text = node_signature(cluster_, node, state_[node]);
   append(text, leaving.shared);
   append(text, leaving.never);
-  if (!leaving.loads.empty()) append(text, node);
   for (const Need& need : leaving.needs) append(text, need);
   for (const std::int64_t memory : leaving.order) append(text, memory);
   if (!cluster_.has_storage) return text;
@@ -79,7 +78,6 @@ std::string CapacityRoom::signature(NodeId node, const Leaving& leaving) const {
 
 void CapacityRoom::enter(NodeId node) {
   Leaving leaving = leaving_of(node);
-  has_loads_ = has_loads_ || !leaving.loads.empty();
   const auto [place, is_new] = by_signature_.try_emplace(signature(node, leaving), classes_.size());
   if (is_new)
     classes_.push_back({cluster_[node].group, free_[node.index()], std::move(leaving), {}, 0});
@@ -90,7 +88,7 @@ void CapacityRoom::enter(NodeId node) {
 }
 
 bool CapacityRoom::update(NodeId node) {
-  if (has_loads_ || !is_usable_ || !is_understood(node)) return false;
+  if (!is_usable_ || !is_understood(node)) return false;
   free_[node.index()] = {unallocated_mem(cluster_[node], state_[node]), state_[node].free_disk};
   Class& left = classes_[class_of_[node.index()]];
   left.members.erase(std::find(left.members.begin(), left.members.end(), node));
@@ -98,7 +96,7 @@ bool CapacityRoom::update(NodeId node) {
   enter(node);
   totals_.clear();
   judged_.clear();
-  return !has_loads_;
+  return true;
 }
 
 CapacityRoom::Need CapacityRoom::need_of(const Instance& instance) {
@@ -123,27 +121,11 @@ CapacityRoom::Leaving CapacityRoom::leaving_of(NodeId node) const {
   Leaving leaving;
   const std::vector<InstanceId>& newest_first = state_[node].primaries;
   for (auto place = newest_first.rbegin(); place != newest_first.rend(); ++place) {
-    const InstanceId id = *place;
-    const Instance& instance = cluster_[id];
-    if (!has_secondary(instance.disk_template)) {
-      const bool is_made_anew = !is_shared_for_evacuation(instance.disk_template);
-      leaving.never =
-          leaving.never || (is_made_anew && check_policy(cluster_, node, instance).has_value());
-      insert_newest(leaving, instance);
-      continue;
-    }
-    const NodeId secondary = state_[id].secondary;
-    auto load = std::find_if(leaving.loads.begin(), leaving.loads.end(),
-                             [&](const Load& one) { return one.secondary == secondary; });
-    if (load == leaving.loads.end()) load = leaving.loads.insert(load, {secondary, 0});
-    load->memory_mib += used_memory(instance);
-    const bool keeps_disk = free_[secondary.index()].disk_mib > 0 &&
-                            (cluster_[node].is_offline || free_[node.index()].disk_mib > 0);
-    leaving.never = leaving.never || !keeps_disk;
-  }
-  for (const Load& load : leaving.loads) {
+    const Instance& instance = cluster_[*place];
+    const bool is_made_anew = !is_shared_for_evacuation(instance.disk_template);
     leaving.never =
-        leaving.never || free_[load.secondary.index()].memory_mib - load.memory_mib <= 0;
+        leaving.never || (is_made_anew && check_policy(cluster_, node, instance).has_value());
+    insert_newest(leaving, instance);
   }
   return leaving;
 }
@@ -166,21 +148,13 @@ std::int64_t CapacityRoom::total(const Question& question) {
   return place->second;
 }
 
-/// The sum over all nodes but the failed one, after its mirrored instances have moved.
-std::int64_t CapacityRoom::room(const Class& failing, const Leaving& leaving,
-                                const Question& question, const Newcomer* newcomer) {
+/// The sum over all nodes but the failed one.
+std::int64_t CapacityRoom::room(const Class& failing, const Question& question,
+                                const Newcomer* newcomer) {
   std::int64_t sum = total(question) - count(failing.free, question);
   const bool is_near = newcomer != nullptr && cluster_[newcomer->node].group == failing.group;
   if (is_near)
     sum += count(newcomer->free, question) - count(free_[newcomer->node.index()], question);
-  for (const Load& load : leaving.loads) {
-    if (cluster_[load.secondary].group != failing.group) continue;
-    Free free = is_near && load.secondary == newcomer->node ? newcomer->free
-                                                            : free_[load.secondary.index()];
-    sum -= count(free, question);
-    free.memory_mib -= load.memory_mib;
-    sum += count(free, question);
-  }
   return sum;
 }
 
@@ -188,11 +162,6 @@ std::int64_t CapacityRoom::room(const Class& failing, const Leaving& leaving,
 Verdict CapacityRoom::judge_class(const Class& failing, const Leaving& leaving,
                                   const Newcomer* newcomer) {
   if (leaving.never) return Verdict::Fails;
-  for (const Load& load : leaving.loads) {
-    if (newcomer != nullptr && load.secondary == newcomer->node &&
-        newcomer->free.memory_mib - load.memory_mib <= 0)
-      return Verdict::Fails;
-  }
   if (leaving.needs.empty()) return Verdict::Holds;
   // Each unit has room of its own: that is played through.
   if (cluster_.has_storage) return Verdict::Unknown;
@@ -205,19 +174,18 @@ Verdict CapacityRoom::judge_class(const Class& failing, const Leaving& leaving,
   }
   const auto all = static_cast<std::int64_t>(leaving.needs.size());
   // With the least needs and pieces no larger than they are, each node takes at most that many.
-  if (room(failing, leaving, {failing.group, least, least}, newcomer) < all) return Verdict::Fails;
+  if (room(failing, {failing.group, least, least}, newcomer) < all) return Verdict::Fails;
   for (std::size_t i = leaving.needs.size(); i-- > 0;) {
     const Need& need = leaving.needs[i];
     if (i + 1 < leaving.needs.size() && need == leaving.needs[i + 1]) continue;
     const auto before = static_cast<std::int64_t>(i);
-    if (room(failing, leaving, {failing.group, need, largest}, newcomer) <= before)
-      return Verdict::Unknown;
+    if (room(failing, {failing.group, need, largest}, newcomer) <= before) return Verdict::Unknown;
   }
   return Verdict::Holds;
 }
 
 Verdict CapacityRoom::drill(const Class* failing, const Newcomer* newcomer) {
-  if (has_loads_ || !can_drill(cluster_)) return Verdict::Unknown;
+  if (!can_drill(cluster_)) return Verdict::Unknown;
   if (!columns_) columns_ = std::make_shared<ScoreColumns>(cluster_, whole_part(cluster_).nodes);
   NodeId gone = newcomer != nullptr ? newcomer->node : NodeId();
   if (failing != nullptr)
@@ -285,16 +253,12 @@ Verdict CapacityRoom::judge(NodeId node, const Instance& instance) {
   const Need need = need_of(instance);
   const std::tuple key(class_of_[node.index()], need, instance.memory_mib,
                        is_shared_for_evacuation(instance.disk_template));
-  if (!has_loads_) {
-    if (const auto known = judged_.find(key); known != judged_.end()) return known->second;
-  }
+  if (const auto known = judged_.find(key); known != judged_.end()) return known->second;
   Newcomer newcomer{node, free_[node.index()], classes_[class_of_[node.index()]].leaving,
                     &instance};
   newcomer.free.memory_mib -= need.memory_mib;
   newcomer.free.disk_mib -= need.disk_mib;
   insert_newest(newcomer.leaving, instance);
-  newcomer.leaving.never =
-      newcomer.leaving.never || (!newcomer.leaving.loads.empty() && newcomer.free.disk_mib <= 0);
   return judged_[key] = judge_all(&newcomer);
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Global N+1 from counts: how many instances the other nodes of a group surely take, and how many
 // at most. Where both agree, no failure has to be played through; else it is, on kinds of nodes.
-// Equal nodes with equal instances are looked at once.
+// Equal nodes with equal instances are looked at once. It says nothing about a cluster with
+// mirrored instances.
 #pragma once
 
 #include <map>
@@ -49,19 +50,14 @@ class CapacityRoom {
     std::int64_t memory_mib = 0;
     std::int64_t disk_mib = 0;
   };
-  struct Load {
-    NodeId secondary;
-    std::int64_t memory_mib = 0;
-  };
   /// What has to leave a node that fails: first those that only move, then those made anew.
   struct Leaving {
     std::vector<Need> needs;          ///< in the order of the test
     std::vector<std::int64_t> order;  ///< recorded memory of each, by which the latter are sorted
     std::size_t shared = 0;           ///< how many of them only move
-    std::vector<Load> loads;          ///< of mirrored instances, by secondary
     bool never = false;               ///< cannot be emptied, whatever room there is
   };
-  /// Nodes that are alike; one whose mirrored instances have their own partners is alone.
+  /// Nodes that are alike.
   struct Class {
     GroupId group;
     Free free;
@@ -89,8 +85,7 @@ class CapacityRoom {
   /// `failing` is a class; the newcomer itself fails where that is none.
   Verdict drill(const Class* failing, const Newcomer* newcomer);
   Verdict judge_class(const Class& failing, const Leaving& leaving, const Newcomer* newcomer);
-  std::int64_t room(const Class& failing, const Leaving& leaving, const Question& question,
-                    const Newcomer* newcomer);
+  std::int64_t room(const Class& failing, const Question& question, const Newcomer* newcomer);
 
   const Cluster& cluster_;
   const State& state_;
@@ -103,7 +98,6 @@ class CapacityRoom {
   std::map<Question, std::int64_t> totals_;
   std::map<std::tuple<std::size_t, Need, std::int64_t, bool>, Verdict> judged_;
   bool is_usable_ = true;
-  bool has_loads_ = false;
 };
 
 }  // namespace ballast::ganeti::alloc

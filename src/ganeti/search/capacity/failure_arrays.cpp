@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "failure_arrays.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/wide_vectors.hpp"
+#include "ballast/ganeti/model/ids_of.hpp"
+#include "ballast/ganeti/score/sheet.hpp"
+#include "ballast/ganeti/search/balance/channel_amounts.hpp"
+
+namespace ballast::ganeti::alloc {
+namespace {
+
+/// The free space of a shared pool, which an existing instance never exceeds.
+constexpr double kUnlimited = 1e100;
+/// Each key is a row of the arrays.
+constexpr std::size_t kMostStorageKeys = 64;
+/// Each read adds a rounding error to the sums.
+constexpr std::size_t kMostReads = 1000;
+
+/// One weighted deviation after one node has received an amount; see screens.md, section 1.
+struct DeviationAfter {
+  double amount;
+  double count;
+  double sum;
+  double spread;
+  double factor;
+
+  double operator()(double value, double scale) const {
+    const double d = amount * scale;
+    const double after = spread + d * (2 * (count * value - sum) + (count - 1) * d);
+    return factor * std::sqrt(after > 0 ? after : 0);
+  }
+};
+
+BALLAST_WIDE_VECTORS void add_deviations(const DeviationAfter deviation,
+                                         const double* __restrict values,
+                                         const double* __restrict scales, std::size_t count,
+                                         double* __restrict out) {
+  for (std::size_t i = 0; i < count; ++i) out[i] += deviation(values[i], scales[i]);
+}
+
+bool is_consistent(const Cluster& cluster, const State& state, NodeId id) {
+  const Node& node = cluster[id];
+  const NodeState& now = state[id];
+  if (!node.is_offline && now.fails_n1 != (unallocated_mem(node, now) <= now.reserved_mem))
+    return false;
+  std::vector<InstanceId> primaries = now.primaries;
+  std::ranges::sort(primaries);
+  return std::ranges::adjacent_find(primaries) == primaries.end() &&
+         std::ranges::all_of(primaries, [&](InstanceId one) { return state[one].primary == id; }) &&
+         std::ranges::all_of(now.capacities, [](const Capacity& capacity) {
+           return capacity.excess_mib == 0 && capacity.forth_excess_mib == 0;
+         });
+}
+
+}  // namespace
+
+bool FailureArrays::supports(const Cluster& cluster, const State& state) {
+  if (cluster.nodes.empty() || cluster.storage_keys.size() > kMostStorageKeys) return false;
+  for (const NodeId node : node_ids(cluster)) {
+    if (cluster[node].has_exclusive_storage || !is_consistent(cluster, state, node)) return false;
+  }
+  return fast::is_ordinary(cluster, state, whole_part(cluster));
+}
+
+FailureArrays::FailureArrays(const Cluster& cluster, const State& state)
+    : cluster_(cluster),
+      state_(state),
+      count_(cluster.nodes.size()),
+      score_columns_(cluster, whole_part(cluster).nodes),
+      initial_score_(ScoreSheet(cluster, state, whole_part(cluster).nodes).total()),
+      free_((kFirstUnit + (cluster.has_storage ? cluster.storage_keys.size() : 0)) * count_, -1),
+      total_(free_.size()),
+      reserved_(count_),
+      residents_(count_),
+      row_(count_) {
+  for (const fast::Channel& channel : fast::all_channels(cluster, score_columns_.units()))
+    add_column(channel);
+  // A score divides the weight of a storage metric among the units that its nodes have.
+  for (std::size_t scope = 0; scope <= cluster.groups.size(); ++scope) {
+    for (Column& column : columns_) {
+      const auto shares = std::ranges::count_if(columns_, [&](const Column& other) {
+        return other.channel.metric == column.channel.metric && other.sums[scope].count > 0;
+      });
+      if (shares > 0)
+        column.sums[scope].weight = weight_of(column.channel.metric) / static_cast<double>(shares);
+    }
+  }
+  for (const NodeId node : node_ids(cluster)) read(node);
+}
+
+void FailureArrays::add_column(const fast::Channel& channel) {
+  Column& column = columns_.emplace_back();
+  column.channel = channel;
+  column.index = ScoreColumns::column_of(channel.metric);
+  if (!channel.unit.is_none()) {
+    const auto units = score_columns_.units();
+    column.index = score_columns_.first_unit_of(channel.metric) +
+                   static_cast<std::size_t>(std::ranges::find(units, channel.unit) - units.begin());
+  }
+  column.values.resize(count_);
+  column.scales.resize(count_);
+  column.counts.resize(count_);
+  column.sums.resize(cluster_.groups.size() + 1);
+  for (const NodeId node : node_ids(cluster_)) {
+    if (cluster_[node].is_offline) continue;
+    const fast::Cell cell = fast::cell_of(cluster_, state_, node, channel);
+    if (!cell.held) continue;
+    column.counts[node.index()] = true;
+    column.scales[node.index()] = cell.scale;
+    column.largest_scale = std::max(column.largest_scale, std::abs(cell.scale));
+    column.sums[cluster_[node].group.index()].count += 1;
+    column.sums.back().count += 1;
+  }
+}
+
+void FailureArrays::read(NodeId id) {
+  const Node& node = cluster_[id];
+  const NodeState& state = state_[id];
+  const auto cell = [&](std::size_t resource) { return resource * count_ + id.index(); };
+  // Some memory and some of the node's disk must remain, whereas a unit may become full.
+  free_[cell(kMemory)] = as_double(unallocated_mem(node, state)) - 1;
+  free_[cell(kDisk)] = as_double(state.free_disk) - 1;
+  for (std::size_t u = 0; cluster_.has_storage && u < node.units.size(); ++u) {
+    const Capacity& capacity = state.capacities[static_cast<std::size_t>(node.units[u].capacity)];
+    const std::size_t at = cell(kFirstUnit + node.units[u].key.index());
+    free_[at] = capacity.is_shared ? kUnlimited : as_double(capacity.free_mib);
+    total_[at] = capacity.is_shared ? kUnlimited : as_double(capacity.total_mib);
+  }
+  reserved_[id.index()] = as_double(state.reserved_mem);
+  residents_[id.index()] = static_cast<double>(state.primaries.size() + state.secondaries.size());
+  const ColumnValues values = score_columns_.values_of(id, state);
+  for (Column& column : columns_) {
+    if (column.counts[id.index()]) set_value(column, id, values[column.index]);
+  }
+  journal_.clear();
+  if (++reads_ == kMostReads) add_up();
+}
+
+void FailureArrays::add_up() {
+  reads_ = 0;
+  for (Column& column : columns_) {
+    for (Sums& sums : column.sums) sums.sum = sums.squares = 0;
+    for (const NodeId node : node_ids(cluster_)) {
+      const double value = column.values[node.index()];
+      for (Sums* sums : {&column.sums[cluster_[node].group.index()], &column.sums.back()}) {
+        sums->sum += value;
+        sums->squares += value * value;
+      }
+    }
+  }
+}
+
+Footprint FailureArrays::footprint_of(const Instance& instance) const {
+  Footprint footprint;
+  footprint.needs.push_back({kMemory, instance.uses_memory() ? as_double(instance.memory_mib) : 0});
+  if (!cluster_.has_storage && uses_local_disk(instance.disk_template))
+    footprint.needs.push_back({kDisk, as_double(instance.disk_mib)});
+  footprint.takes = footprint.needs;
+  for (std::size_t resource = kFirstUnit; resource < resources(); ++resource) {
+    const StorageKeyId key(resource - kFirstUnit);
+    const Footprint::Entry entry{resource, fast::unit_amount(cluster_, instance, key)};
+    if (entry.amount > 0) footprint.takes.push_back(entry);
+    if (std::ranges::any_of(instance.disks, [&](const Disk& disk) {
+          return disk.unit == key || disk.meta_unit == key;
+        }))
+      footprint.needs.push_back(entry);
+  }
+  footprint.values.reserve(columns_.size());
+  for (std::size_t c = 0; c < columns_.size(); ++c) {
+    const double amount = fast::amount_on_primary(cluster_, instance, columns_[c].channel);
+    if (amount != 0 && columns_[c].largest_scale > 0) footprint.values.push_back({c, amount});
+  }
+  return footprint;
+}
+
+bool FailureArrays::are_alike(NodeId a, NodeId b) const {
+  const auto is_equal = [&](const auto& row) { return row[a.index()] == row[b.index()]; };
+  for (std::size_t resource = 0; resource < resources(); ++resource) {
+    if (free(resource, a) != free(resource, b)) return false;
+  }
+  return is_equal(reserved_) && is_equal(residents_) &&
+         std::ranges::all_of(columns_, [&](const Column& column) {
+           return is_equal(column.values) && is_equal(column.scales) && is_equal(column.counts);
+         });
+}
+
+double FailureArrays::count_change(const Footprint& footprint, NodeId node) const {
+  if (cluster_[node].is_offline)
+    return weight_of(MetricId::OfflineAll) + weight_of(MetricId::OfflinePrimary);
+  const double spare = free(kMemory, node) + 1 - reserved_[node.index()];
+  if (spare > footprint.memory()) return 0;
+  return weight_of(MetricId::FailingN1) * (spare > 0 ? residents_[node.index()] + 1 : 1);
+}
+
+// docs/internals/screens.md, section 9, derives the error.
+double FailureArrays::estimate(const Footprint& footprint, GroupId group,
+                               std::span<const NodeId> targets, std::vector<double>& costs) {
+  constexpr double kEpsilon = std::numeric_limits<double>::epsilon();
+  const bool is_dense = 4 * targets.size() > count_;
+  if (is_dense) std::ranges::fill(row_, 0);
+  costs.clear();
+  for (const NodeId node : targets) costs.push_back(count_change(footprint, node));
+  const auto roundings = static_cast<double>(count_ + reads_ + journal_.size());
+  double error = 0;
+  for (const auto& [c, amount] : footprint.values) {
+    const Column& column = columns_[c];
+    const Sums& sums = group.is_none() ? column.sums.back() : column.sums[group.index()];
+    if (sums.count == 0) continue;
+    const DeviationAfter after{amount, sums.count, sums.sum,
+                               sums.count * sums.squares - sums.sum * sums.sum,
+                               sums.weight / sums.count};
+    if (is_dense) {
+      add_deviations(after, column.values.data(), column.scales.data(), count_, row_.data());
+    } else {
+      for (std::size_t i = 0; i < targets.size(); ++i)
+        costs[i] += after(column.values[targets[i].index()], column.scales[targets[i].index()]);
+    }
+    const double change = std::abs(amount) * column.largest_scale;
+    const double largest = column.largest_value + change;
+    const double of_variance = (16 * roundings + 200) * kEpsilon * largest * largest;
+    const double least =
+        (std::sqrt(std::max(0.0, after.spread)) - change * std::sqrt(sums.count)) / sums.count;
+    error += sums.weight * of_variance / std::max(least, std::sqrt(of_variance));
+  }
+  for (std::size_t i = 0; is_dense && i < targets.size(); ++i) costs[i] += row_[targets[i].index()];
+  double score = std::abs(initial_score_) + 32 * static_cast<double>(cluster_.instances.size());
+  for (const Column& column : columns_) score += column.largest_value;
+  return error + 4 * kMetricCount * kEpsilon * score;
+}
+
+void FailureArrays::set_value(Column& column, NodeId node, double value) {
+  const double before = column.values[node.index()];
+  if (value == before) return;
+  set(column.values[node.index()], value);
+  column.largest_value = std::max(column.largest_value, std::abs(value));
+  for (Sums* sums : {&column.sums[cluster_[node].group.index()], &column.sums.back()}) {
+    add(sums->sum, value - before);
+    add(sums->squares, value * value - before * before);
+  }
+}
+
+void FailureArrays::add_value(const Footprint::Entry& entry, NodeId node, double sign) {
+  Column& column = columns_[entry.row];
+  set_value(column, node,
+            column.values[node.index()] + sign * entry.amount * column.scales[node.index()]);
+}
+
+void FailureArrays::fail_over(const Footprint& footprint, NodeId from, NodeId to) {
+  for (const Footprint::Entry& entry : footprint.values) {
+    if (kMetrics[columns_[entry.row].channel.metric].counts_on_secondary) continue;
+    add_value(entry, from, -1);
+    add_value(entry, to, 1);
+  }
+}
+
+void FailureArrays::add_primary(const Footprint& footprint, NodeId node) {
+  for (const auto& [resource, amount] : footprint.takes)
+    add(free_[resource * count_ + node.index()], -amount);
+  for (const Footprint::Entry& entry : footprint.values) add_value(entry, node, 1);
+  add(residents_[node.index()], 1);
+}
+
+void FailureArrays::remove_primary(const Footprint& footprint, NodeId node) {
+  for (const Footprint::Entry& entry : footprint.values) add_value(entry, node, -1);
+}
+
+void FailureArrays::undo(std::size_t mark) {
+  for (; journal_.size() > mark; journal_.pop_back())
+    *journal_.back().first = journal_.back().second;
+}
+
+}  // namespace ballast::ganeti::alloc

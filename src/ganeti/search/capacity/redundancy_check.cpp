@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "redundancy_check.hpp"
+
+#include <algorithm>
+
+#include "ballast/ganeti/search/redundancy/nplus1.hpp"
+
+namespace ballast::ganeti::alloc {
+
+RedundancyCheck::RedundancyCheck(const Cluster& cluster, const State& state,
+                                 std::span<const NodeId> tested)
+    : cluster_(cluster),
+      state_(state),
+      tested_(tested.begin(), tested.end()),
+      is_tested_(cluster.nodes.size()) {
+  for (const NodeId node : tested) is_tested_[node.index()] = true;
+  if (FailureArrays::supports(cluster, state)) simulator_.emplace(cluster, state);
+}
+
+bool RedundancyCheck::holds(NodeId suspect) {
+  std::vector<NodeId> undecided;
+  const auto fails_on_arrays = [&](NodeId node) {
+    const Verdict verdict = simulator_ ? simulator_->can_evacuate(node) : Verdict::Unknown;
+    if (verdict == Verdict::Unknown) undecided.push_back(node);
+    return verdict == Verdict::Fails;
+  };
+  if (!suspect.is_none() && is_tested_[suspect.index()] && fails_on_arrays(suspect)) return false;
+  auto stuck = std::ranges::find_if(
+      tested_, [&](NodeId node) { return node != suspect && fails_on_arrays(node); });
+  if (stuck == tested_.end() && !undecided.empty()) {
+    EvacuationCheck model(cluster_, state_, whole_part(cluster_).nodes);
+    const auto found = std::ranges::find_if(
+        undecided, [&](NodeId node) { return model.can_evacuate(node) != Evacuation::Possible; });
+    if (found != undecided.end()) stuck = std::ranges::find(tested_, *found);
+  }
+  if (stuck == tested_.end()) return true;
+  std::rotate(tested_.begin(), stuck, stuck + 1);
+  return false;
+}
+
+bool RedundancyCheck::is_hopeless() {
+  return simulator_ &&
+         std::ranges::any_of(tested_, [&](NodeId node) { return simulator_->is_hopeless(node); });
+}
+
+}  // namespace ballast::ganeti::alloc
