@@ -25,6 +25,8 @@ USES = [re.compile(pattern) for pattern in (
     r'"[A-Z_]{4,}"(?=,\s*"[a-z]+ )',
     r'\bk(?:RuleNames|Actions) = [^;]*;',
 )]
+# In a table whose rows have two strings, only the first is a code.
+SECOND_COLUMN = re.compile(rf'(?<=\{{)("{WORD}"), "{WORD}"(?=\}})')
 PRINTED = re.compile(rf'"(?:code|gate)": ?"({WORD})"|^h\w+: (?:blocked|danger|warning|note): ({WORD}):', re.MULTILINE)
 
 # These show that each way of collecting still works.
@@ -37,7 +39,7 @@ def codes_in_source():
         text = re.sub(r"^\s*//.*", "", path.read_text(), flags=re.MULTILINE)
         for use in USES:
             for piece in use.findall(text):
-                yield from ((code, path) for code in LITERAL.findall(piece))
+                yield from ((code, path) for code in LITERAL.findall(SECOND_COLUMN.sub(r"\1", piece)))
 
 
 def codes_in_golden_outputs():
