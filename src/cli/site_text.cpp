@@ -29,8 +29,8 @@ std::string_view unquoted(std::string_view key) {
 std::string_view lack_of(std::string_view value) {
   const bool is_text = value.starts_with('"') || value.starts_with('\'');
   if (is_text && value.find(value.front(), 1) == std::string_view::npos)
-    return "a second quotation mark";
-  return value.starts_with('[') && value.find(']') == std::string_view::npos ? "] in the same line"
+    return "a closing quotation mark";
+  return value.starts_with('[') && value.find(']') == std::string_view::npos ? "] on the same line"
                                                                              : "";
 }
 
@@ -97,9 +97,9 @@ Status SiteText::check() const {
     }
     const Place first = place_of(row.section, row.key);
     if (!row.key.empty() && !row.value.empty() && first.line != row.line) {
-      return fail(
-          Error{fmt::format("{}: is given twice, first in line {}", quoted(row.key), first.line),
-                at(row)});
+      return fail(Error{
+          fmt::format("{}: the option is set twice, first on line {}", quoted(row.key), first.line),
+          at(row)});
     }
   }
   return {};

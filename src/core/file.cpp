@@ -273,7 +273,7 @@ bool is_writable_or_new(const std::string& path) {
 
 Error describe_file_error(const std::string& path, const FileError& error) {
   return Error{!error.cause.empty() ? error.cause
-               : error.is_input     ? "was read in this run: an input is not written over"
+               : error.is_input     ? "is an input of this run and cannot be overwritten"
                : error.is_directory ? "is a directory, not a file"
                                     : std::strerror(error.error_number),
                Place{path == "-" ? "standard input" : path, 0, 0}, Fault::Input};

@@ -43,7 +43,8 @@ class PathReader {
         path.push_back(std::move(step));
       }
       if (path.size() > kMaxNesting)
-        return fail(fmt::format("{}: more than {} steps", quoted(text_), kMaxNesting));
+        return fail(
+            fmt::format("{}: the path has more than {} components", quoted(text_), kMaxNesting));
       path.back().path = std::string(text_.substr(0, at_));
     }
     if (at_ == text_.size() || path.empty())
@@ -130,8 +131,8 @@ Result<std::size_t> element_index(const Tree& list, const PathPart& step, std::s
   const auto& items = list.items();
   if (step.kind == PathPart::Kind::Index) {
     if (step.index < items.size()) return step.index;
-    return fail(fmt::format("{}: expected an element that exists, the list has {}",
-                            quoted(step.path), items.size()));
+    return fail(fmt::format("{}: no such element; the length of the list is {}", quoted(step.path),
+                            items.size()));
   }
   const auto it = std::ranges::find_if(items, [&](const Tree& item) {
     const Tree* value = item.find(step.key);

@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::size_t kFewKeys = 16;
 constexpr std::size_t kLongestLine = std::size_t{8} << 20;  ///< no object of Kubernetes is larger
-constexpr std::string_view kTooDeep = "nested too deep";
-constexpr std::string_view kTooLarge = "anchors and aliases expand too far";
+constexpr std::string_view kTooDeep = "the document is nested too deeply";
+constexpr std::string_view kTooLarge = "anchors and aliases expand to too many values";
 constexpr std::string_view kTooMany = "too many values for a file of this size";
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
@@ -74,7 +74,7 @@ Status check_line_lengths(const Source& source) {
   while (text.size() - start > kLongestLine) {
     const std::size_t end = std::min(text.find('\n', start), text.size());
     if (end - start > kLongestLine) {
-      return fail(fmt::format("{}...: a line of {} bytes: expected YAML, of lines up to {} bytes",
+      return fail(fmt::format("{}...: the line has {} bytes; the limit for YAML is {} bytes",
                               quoted(text.substr(start, 20)), end - start, kLongestLine),
                   source.place_at(start));
     }
@@ -112,7 +112,7 @@ bool KeySet::add(const std::vector<Tree::Entry>& entries, std::string_view key) 
 Error duplicate_key(const Source& source, std::string_view key, Position second,
                     const Tree& first) {
   return {
-      fmt::format("key {} is given twice, first at line {}", quoted(key), first.key_place().line),
+      fmt::format("key {} appears twice, first on line {}", quoted(key), first.key_place().line),
       source.place(second), Fault::Input};
 }
 

@@ -142,7 +142,7 @@ Result<Tree> resolve_tagged(const std::string& tag, const std::string& text) {
                     (name == "bool" && node.kind() == Kind::Bool) ||
                     (name == "int" && node.kind() == Kind::Integer) ||
                     (name == "float" && node.kind() == Kind::Float);
-  if (!fits) return fail("expected no tag, or one of the core schema that fits");
+  if (!fits) return fail("unsupported YAML tag; use no tag, or a matching tag of the core schema");
   return node;
 }
 
@@ -194,7 +194,7 @@ std::string with_whole_escapes(std::string_view text) {
 Error foreign_error(const Source& source, std::size_t offset, std::string_view message) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kWords{{
       {"illegal map value",
-       "expected no mapping here (wrong indentation, or a string that needs quotes?)"},
+       "a mapping is not allowed here; check the indentation, or quote the string"},
       {"illegal tab", kNoTabs},
       {"end of sequence flow", "expected a comma or a closing bracket"},
       {"end of map flow", "expected a comma or a closing brace"},

@@ -128,7 +128,8 @@ class Builder : public YAML::EventHandler {
     if (!status) stop(status.error());
   }
   [[noreturn]] void refuse_tag(const YAML::Mark& mark) {
-    stop(source_.error_at(offset(mark), "expected no tag, or one of the core schema that fits"));
+    stop(source_.error_at(
+        offset(mark), "unsupported YAML tag; use no tag, or a matching tag of the core schema"));
   }
 
   static std::size_t offset(const YAML::Mark& mark) {
@@ -167,7 +168,7 @@ class Builder : public YAML::EventHandler {
             YAML::EmitterStyle::value style) {
     if (expects_key()) {
       stop(source_.error_at(offset(mark),
-                            "expected a key that is a string (or is a bracket not closed?)"));
+                            "expected a string as the key; check for an unclosed bracket"));
     }
     if (frames_.size() >= kMaxNesting) stop(too_deep(source_.place_at(offset(mark))));
     node.set_origin(source_.file(), position(mark));

@@ -20,10 +20,11 @@ class Inspector {
     if (plan_.totals.peak) expect_step(std::nullopt, "totals", plan_.totals.peak->step);
     if (plan_.totals.steps != count_) {
       add(std::nullopt, "totals",
-          fmt::format("{} steps are counted, {} are listed", plan_.totals.steps, count_));
+          fmt::format("the total is {} steps, but {} are listed", plan_.totals.steps, count_));
     }
     if (plan_.result == Outcome::NoChange && count_ != 0) {
-      add(std::nullopt, "result", fmt::format("no change, but {} steps are listed", count_));
+      add(std::nullopt, "result",
+          fmt::format("the result is \"no change\", but {} steps are listed", count_));
     }
     return std::move(flaws_);
   }

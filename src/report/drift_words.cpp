@@ -2,6 +2,7 @@
 #include "ballast/report/drift_words.hpp"
 #include "ballast/core/words.hpp"
 
+#include "ballast/report/document_words.hpp"
 #include "ballast/report/figures.hpp"
 #include "ballast/report/words.hpp"
 
@@ -27,7 +28,7 @@ std::string sized_text(const Value& figures) {
 }
 
 std::string object_text(const plan::Drift& drift) {
-  const std::string name = fmt::format("{} {}", drift.kind, drift.name);
+  const std::string name = fmt::format("{} {}", key_in_words(drift.kind), drift.name);
   const bool is_bytes = drift.figure.find("_bytes") != std::string::npos;
   switch (plan::change_of(drift)) {
     case plan::DriftChange::Came:
@@ -42,6 +43,12 @@ std::string object_text(const plan::Drift& drift) {
   }
   return fmt::format("{} changed: {} {} -> {}", name, words_of_key(drift.figure),
                      figure_text(is_bytes, drift.planned), figure_text(is_bytes, drift.found));
+}
+
+std::string_view change_word(const plan::Drift& drift) {
+  const plan::DriftChange change = plan::change_of(drift);
+  if (change == plan::DriftChange::Came) return "added";
+  return change == plan::DriftChange::Went ? "removed" : to_string(change);
 }
 
 std::string drift_text(const plan::Drift& drift, std::string_view before) {
@@ -60,8 +67,10 @@ std::string drift_text(const plan::Drift& drift, std::string_view before) {
 }  // namespace
 
 std::string words_of_key(std::string_view key) {
-  if (key.ends_with(kBytesSuffix)) key.remove_suffix(kBytesSuffix.size());
-  return key_in_words(key);
+  // In "storage_bytes.drbd8/my_vg", the part after the dot is a name and keeps its spelling.
+  const std::size_t dot = key.find('.');
+  if (dot == std::string_view::npos) return key_words(key);
+  return fmt::format("{} {}", key_words(key.substr(0, dot)), key.substr(dot + 1));
 }
 
 std::string drifts_text(std::string_view title, const std::vector<plan::Drift>& drifts,
@@ -72,16 +81,17 @@ std::string drifts_text(std::string_view title, const std::vector<plan::Drift>& 
 }
 
 DataTable drift_table(std::string name, const std::vector<plan::Drift>& drifts) {
-  DataTable table{std::move(name), {"what", "figure", "change", "before", "now"}, {}};
+  DataTable table{std::move(name), {"object", "metric", "change", "before", "now"}, {}};
   for (const plan::Drift& drift : drifts) {
     const bool is_bytes = drift.figure.find("_bytes") != std::string::npos;
     const bool is_whole = !drift.kind.empty() && drift.figure.empty();
     const auto text = [&](const Value& side) {
       return side.is_null() ? "" : is_whole ? sized_text(side) : figure_text(is_bytes, side);
     };
-    const std::string what = drift.kind.empty() ? drift.name : drift.kind + " " + drift.name;
-    table.rows.push_back({what, words_of_key(drift.figure), to_string(plan::change_of(drift)),
-                          text(drift.planned), text(drift.found)});
+    const std::string what =
+        drift.kind.empty() ? drift.name : key_in_words(drift.kind) + " " + drift.name;
+    table.rows.push_back({what, words_of_key(drift.figure), change_word(drift), text(drift.planned),
+                          text(drift.found)});
   }
   return table;
 }

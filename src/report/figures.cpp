@@ -2,6 +2,7 @@
 #include "ballast/report/figures.hpp"
 #include "ballast/core/words.hpp"
 
+#include "ballast/report/document_words.hpp"
 #include "ballast/report/words.hpp"
 
 #include <fmt/format.h>
@@ -37,7 +38,8 @@ class Collector {
 
   /// The words that lead to a value below its name.
   struct Path {
-    std::string figure;
+    std::string figure;  ///< metric names derive from it
+    std::string label;
     std::string unit;
     bool is_bytes = false;
   };
@@ -57,6 +59,7 @@ class Collector {
       if (path.figure.empty()) {
         // Only our own keys have underscores for blanks; below them stand names of units.
         below.figure = key_in_words(word);
+        below.label = key_words(key);
       } else {
         below.unit += (path.unit.empty() ? "" : " ") + word;
       }
@@ -66,7 +69,8 @@ class Collector {
 
   FigureRow& row(const Path& path, const std::string& name) {
     const std::string figure = path.figure.empty() ? std::string(kPlainFigure) : path.figure;
-    const std::string title = path.unit.empty() ? figure : figure + " " + path.unit;
+    const std::string label = path.label.empty() ? figure : path.label;
+    const std::string title = path.unit.empty() ? label : label + " " + path.unit;
     const auto [section, is_new] = section_of_.try_emplace(title, sections_.size());
     if (is_new) {
       sections_.push_back({title, figure, path.unit, path.is_bytes, false, {}});

@@ -233,7 +233,13 @@ OutlineItem item_of(const Run& run) {
     text += fmt::format(" ({} to copy)",
                         size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))));
   }
-  return {run.front().step->n, run.back().step->n, text + "."};
+  const plan::Step& step = *run.front().step;
+  OutlineItem item{step.n, run.back().step->n, text + "."};
+  const auto command =
+      std::ranges::find(step.commands, plan::CommandUse::Hand, &plan::Command::use);
+  if (run.size() == 1 && step.action == "kill-processes" && command != step.commands.end())
+    item.command = command->text;
+  return item;
 }
 
 }  // namespace

@@ -32,9 +32,11 @@ std::string_view ShortNames::shown(std::string_view name) const {
 std::string ShortNames::shorten(std::string text) const {
   if (ending_.empty()) return text;
   const auto goes_on = [&](std::size_t at) {
+    // A dot continues the name only if another label follows. Otherwise it ends the sentence.
+    if (at < text.size() && text[at] == '.') ++at;
     const char next = at < text.size() ? text[at] : ' ';
-    return next == '.' || next == '-' || (next >= '0' && next <= '9') ||
-           (next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z');
+    return next == '-' || (next >= '0' && next <= '9') || (next >= 'a' && next <= 'z') ||
+           (next >= 'A' && next <= 'Z');
   };
   for (std::size_t at = text.find(ending_); at != std::string::npos; at = text.find(ending_, at)) {
     if (at == 0 || text[at - 1] == ' ' || goes_on(at + ending_.size())) {

@@ -12,6 +12,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/words.hpp"
+#include "exposures.hpp"
 #include "sentences.hpp"
 
 namespace ballast::report {
@@ -23,6 +24,7 @@ struct Evidence {
   std::vector<std::string> cautions;
   std::vector<std::string> assurances;
   std::vector<std::string> side_effects;  ///< full sentences, printed after any assessment
+  std::string outage;                     ///< when the database is unavailable: "at step 3"
 };
 
 void add_clause(std::vector<std::string>& clauses, std::string clause) {
@@ -38,8 +40,11 @@ std::string moment_of(const plan::Weakest& margin) {
   return margin.step ? fmt::format("at step {}", *margin.step) : "already";
 }
 
+constexpr std::string_view kEditedCode = "PLAN_EDITED";
+
 /// These are warnings and not dangers, but "Safe" would be the wrong word for their plans.
 constexpr auto kCautionCodes = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {kEditedCode, "the plan file was edited, so its safety is unknown"},
     {"not-checked", "some preconditions were not checked, because an input is missing"},
     {"fewer-copies", "the change lowers the number of replicas"},
     {"W-DRAIN-NO-ROOM", "a removal may never finish"},
@@ -81,24 +86,24 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
     if (step.action == "stop" || step.system.find("stopped_bytes") != nullptr)
       stopped.insert(step.subject.name);
     for (const plan::Unprotected& loss : step.unprotected) {
-      const auto says = [&](const char* word) { return loss.what.find(word) != std::string::npos; };
-      if (says("service") || says("stopped")) stopped.insert(loss.name);
-      if (says("N+1")) {
-        add_clause(found.cautions, loss.until_step ? "a node fails N+1 for a while"
+      const ExposureRow exposure = exposure_of(loss.what);
+      if (exposure.is_stopped) stopped.insert(loss.name);
+      if (loss.what == plan::exposure::kNPlusOne) {
+        add_clause(found.cautions, loss.until_step ? "a node temporarily fails N+1"
                                                    : "the plan leaves a node that fails N+1");
       }
-      if (says("mirror")) unmirrored.insert(loss.name);
+      if (exposure.lacks_secondary) unmirrored.insert(loss.name);
     }
   }
   if (stopped.empty()) {
     found.assurances.emplace_back("no instance is shut down");
   } else {
-    found.cautions.push_back(fmt::format("{} {} shut down for a while",
+    found.cautions.push_back(fmt::format("{} {} temporarily shut down",
                                          counted(stopped.size(), "instance"),
                                          of_count(stopped.size(), "is", "are")));
   }
   if (unmirrored.empty()) return;
-  found.side_effects.push_back(fmt::format("{} {} no DRBD mirror for a while.",
+  found.side_effects.push_back(fmt::format("{} temporarily {} no synchronized DRBD secondary.",
                                            counted(unmirrored.size(), "instance"),
                                            of_count(unmirrored.size(), "has", "have")));
 }
@@ -111,8 +116,7 @@ void weigh_fdb(const plan::Plan& plan, Evidence& found) {
       least = &margin;
     if (margin.what == "quorum" && left < number_in(margin.required))
       add_clause(found.unsafe, "the coordinators have no quorum " + moment_of(margin));
-    if (margin.what == "availability" && found.side_effects.empty())
-      found.side_effects.push_back(fmt::format("It is briefly unavailable {}.", moment_of(margin)));
+    if (margin.what == "availability" && found.outage.empty()) found.outage = moment_of(margin);
   }
   if (least == nullptr) {
     found.assurances.emplace_back("the database keeps its fault tolerance");
@@ -137,6 +141,7 @@ bool restarts_tikv(const plan::Plan& plan) {
 /// TiDB, and planners of plain pods.
 void weigh_pods(const plan::Plan& plan, Evidence& found) {
   std::vector<std::string> stay_up;
+  std::int64_t members_up = 0;
   for (const plan::Weakest& margin : plan.weakest) {
     const std::int64_t left = number_in(margin.left);
     const std::int64_t required = number_in(margin.required);
@@ -158,10 +163,11 @@ void weigh_pods(const plan::Plan& plan, Evidence& found) {
                                   counted(required, member_noun(margin.where)), when));
     } else {
       stay_up.push_back(counted(left, member_noun(margin.where)));
+      members_up += left;
     }
   }
   if (!stay_up.empty()) {
-    const bool is_one = stay_up.size() == 1 && stay_up.front().starts_with("1 ");
+    const bool is_one = stay_up.size() == 1 && members_up == 1;
     found.assurances.push_back(
         fmt::format("at least {} {} up", joined_with_and(stay_up), is_one ? "stays" : "stay"));
   }
@@ -229,12 +235,13 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
         "Safe{}: {}.", warnings == 0 ? "" : ", with " + counted(std::int64_t{warnings}, "warning"),
         join(found.assurances, "; ")));
   }
-  for (std::string sentence : found.side_effects) {
+  if (!found.outage.empty()) {
     // "It" needs the database of an assurance before it.
-    if (verdict.safety != Safety::Safe && sentence.starts_with("It "))
-      sentence.replace(0, 2, "The database");
-    sentences.push_back(std::move(sentence));
+    sentences.push_back(fmt::format("{} is briefly unavailable {}.",
+                                    verdict.safety == Safety::Safe ? "It" : "The database",
+                                    found.outage));
   }
+  sentences.insert(sentences.end(), found.side_effects.begin(), found.side_effects.end());
   verdict.assessment = join(sentences, " ");
 }
 
@@ -279,8 +286,9 @@ std::string effort_of(const plan::Plan& plan) {
   } else {
     parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
   }
-  const bool has_rate = std::ranges::any_of(plan.assumptions, [](const plan::CodedText& text) {
-    return text.text.find("MiB/s") != std::string::npos;
+  // Only --rate gives a duration to a step that copies. A wait has one of its own.
+  const bool has_rate = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
+    return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
   });
   const bool omits_copying = is_unknown || (has_bytes && !has_rate);
   const std::string work = join(parts, ", ");
@@ -293,6 +301,18 @@ std::string effort_of(const plan::Plan& plan) {
 }
 
 }  // namespace
+
+void mark_as_edited(plan::Plan& plan) {
+  if (std::ranges::find(plan.warnings, kEditedCode, &plan::Warning::code) != plan.warnings.end())
+    return;
+  plan.warnings.insert(
+      plan.warnings.begin(),
+      {std::string(kEditedCode),
+       plan::Severity::Warning,
+       "The plan file does not match its checksum. Run hplan check before you use it.",
+       {},
+       {}});
+}
 
 Verdict verdict_of(const plan::Plan& plan) {
   Verdict verdict;

@@ -7,6 +7,7 @@
 #include "ballast/report/document_words.hpp"
 
 #include "ballast/core/visible.hpp"
+#include "exposures.hpp"
 
 #include <fmt/format.h>
 
@@ -16,6 +17,37 @@
 
 namespace ballast::report {
 namespace {
+
+using KeyLabel = std::pair<std::string_view, std::string_view>;
+
+/// JSON keys cannot change, so those that do not read well have a label.
+constexpr auto kKeyLabels = std::to_array<KeyLabel>({
+    {"initial", "now"},
+    {"final", "after rebalancing"},
+    {"n_plus_one", "passes N+1"},
+    {"cpus_used", "vCPUs used"},
+    {"vcpus", "vCPUs"},
+    {"vcpu_ratio", "vCPU ratio"},
+    {"vcpu_limit", "vCPU ratio limit"},
+    {"wanted", "desired"},
+    {"wished", "desired"},
+    {"price", "penalty"},
+    {"why", "reason"},
+    {"claim", "PVC"},
+    {"fate", "outcome"},
+    {"ways", "options"},
+    {"way", "option"},
+    {"room_on", "could run on"},
+    {"arrivals", "instances added"},
+    {"memory_wanted_bytes", "memory needed"},
+    {"without_mirror", "without a secondary"},
+    {"over_committed_nodes", "overcommitted nodes"},
+    {"each_node_gone", "single node failures"},
+    {"nodes_that_may_leave", "nodes that can be removed"},
+    {"no_more_room", "what limits the capacity"},
+    {"was_so_before", "existing problem"},
+    {"ended_by", "limited by"},
+});
 
 void append_part(std::string& text, const std::string& part) {
   if (part.empty()) return;
@@ -54,8 +86,8 @@ std::string bytes_text(const plan::Plan& plan) {
 bool is_of_bytes(std::string_view key) { return key.ends_with("_bytes"); }
 
 std::string key_words(std::string_view key) {
-  if (key == "initial") return "now";
-  if (key == "final") return "after rebalancing";
+  const auto* label = std::ranges::find(kKeyLabels, key, &KeyLabel::first);
+  if (label != kKeyLabels.end()) return std::string(label->second);
   if (key.starts_with("is_")) key.remove_prefix(std::string_view("is_").size());
   if (is_of_bytes(key)) key.remove_suffix(std::string_view("_bytes").size());
   std::string words = key_in_words(key);
@@ -225,7 +257,7 @@ std::vector<std::string> unprotected_texts(const std::vector<plan::Unprotected>&
   }
   std::vector<std::string> texts;
   for (const Loss& loss : losses) {
-    std::string text = loss.first->what;
+    std::string text(exposure_of(loss.first->what).words);
     std::string names;
     for (const std::string& name : loss.names) append_part(names, name);
     if (!names.empty()) text = fmt::format("{}: {}", names, text);

@@ -37,7 +37,10 @@ using namespace ganeti::cli;  // NOLINT(google-build-using-namespace): the tool 
 
 const Frame& frame() {
   static const Frame kFrame{
-      {"hail", "", "Answers one allocator request of Ganeti, from FILE or standard input (-).", {}},
+      {"hail",
+       "",
+       "Responds to one Ganeti allocator request, read from FILE or standard input (-).",
+       {}},
       {"print-nodes", "save", "text-data", "simulate", "verbose", "ignore-dynu",
        "ignore-soft-errors", "no-capacity-checks", "restrict-allocation-to", "mond", "mond-xen",
        "static-kvm-node-memory",
@@ -84,8 +87,9 @@ Exit print_answer(const std::string& line, Output& output) {
   output.say(std::string_view(line).substr(0, bad));
   output.flush();
   if (bad == std::string::npos) return ballast::cli::kDone;
-  return output.fail(fmt::format(
-      "{}: the answer holds a lone surrogate, which no encoding can carry\n", output.program()));
+  return output.fail(
+      fmt::format("{}: the response contains an unpaired surrogate, which cannot be encoded\n",
+                  output.program()));
 }
 
 Exit finish(const ganeti::Snapshot& snapshot, const HailSettings& settings,

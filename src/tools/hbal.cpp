@@ -112,7 +112,7 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
   }
   output.say((found.is_settled ? std::string() : report.summary()) + found.remark);
   output.say(
-      breach_lines("Rules that stay broken:\n", snapshot.cluster, report.result().state, part));
+      breach_lines("Rules that remain broken:\n", snapshot.cluster, report.result().state, part));
   if (how.commands_file) {
     if (auto printed = report.print_commands(*how.commands_file, output); !printed) return printed;
   }
@@ -192,7 +192,7 @@ std::string too_many_aims(const HbalSettings& settings, const SearchWish& wish) 
   if (!wish.only_above.empty()) aims.emplace_back("--only-above");
   if (wish.asks_for_search()) aims.emplace_back("--search");
   if (aims.size() < 2) return "";
-  return fmt::format("{} and {} cannot be asked together", aims[0], aims[1]);
+  return fmt::format("{} and {} cannot be used together", aims[0], aims[1]);
 }
 
 }  // namespace
@@ -205,9 +205,9 @@ int run_hbal(const cli::Invocation& invocation, cli::Streams& streams) {
   const HbalSettings& settings = started->settings;
   Output& output = started->output;
   if (settings.execute && !settings.limits.added_nodes.empty())
-    return output.wrong_usage("-X cannot move instances to the imaginary nodes of --add-node");
+    return output.wrong_usage("-X cannot move instances to the simulated nodes of --add-node");
   if (settings.execute && settings.tool.explained_instance)
-    return output.wrong_usage("-X: --explain makes no plan that could be executed");
+    return output.wrong_usage("-X cannot be used with --explain, which makes no plan");
   if (settings.tool.explained_instance && settings.output.format == cli::PlanFormat::Shell) {
     return output.wrong_usage(
         "--format shell: --explain makes no plan; expected one of text|brief|json|markdown|html");

@@ -58,24 +58,23 @@ OrExit<void> check_forms(const HcheckSettings& settings, Output& output) {
   const auto refuse = [&](std::string_view why) { return tl::unexpected(output.wrong_usage(why)); };
   if (!is_plan && how.format == ballast::cli::PlanFormat::Shell) {
     return refuse(
-        "--format shell is a form of a plan, which --what-if tier=NAMES:TYPE/KEY asks for; "
-        "expected one of text|brief|json|markdown|html");
+        "--format shell needs a plan, which only --what-if tier=NAMES:TYPE/KEY makes; expected one "
+        "of text|brief|json|markdown|html");
   }
   if (!is_plan && (how.plan_file || how.detailed_exit_code)) {
     return refuse(
-        "--save-plan and --detailed-exit-code need a plan, which --what-if tier=NAMES:TYPE/KEY "
-        "asks for");
+        "--save-plan and --detailed-exit-code need a plan, which only --what-if "
+        "tier=NAMES:TYPE/KEY makes");
   }
   const bool has_more = !output.is_text() || how.report_file || how.plan_file || how.metrics_file;
   if (is_plan && settings.tool.doctor && has_more) {
     return refuse(
-        "--what-if tier=NAMES:TYPE/KEY gives a plan and --doctor a report: ask them one by one");
+        "--what-if tier=NAMES:TYPE/KEY and --doctor cannot be used together; run them separately");
   }
   if (!settings.output.machine_readable) return {};
   if (output.is_text() && !settings.tool.doctor && settings.tool.what_if.empty()) return {};
   return refuse(
-      "--machine-readable does not combine with another --format, --doctor and --what-if; --json "
-      "tells programs what these find");
+      "--machine-readable cannot be used with --format, --doctor or --what-if; use --json instead");
 }
 
 struct Answer {
@@ -149,10 +148,11 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
   const std::string* question = whole_question(losses);
   if (question != nullptr && losses.size() > 1) {
     return output.wrong_usage("--what-if " + *question +
-                              " cannot be asked together with another loss");
+                              " cannot be combined with another --what-if");
   }
   if (question != nullptr && ganeti::cli::asked_to_leave(*question) == 0)
-    return output.wrong_usage("--what-if " + *question + ": expected leave=N, N nodes");
+    return output.wrong_usage("--what-if " + *question +
+                              ": expected leave=N, where N is the number of nodes to remove");
   const auto loss =
       question != nullptr ? Result<Loss>(Loss{}) : ganeti::cli::read_loss(snapshot.cluster, losses);
   if (!loss) return output.fail_at(loss.error());

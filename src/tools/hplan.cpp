@@ -92,13 +92,14 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
   std::vector<cli::Option> plan{
       cli::only_for(
           {"check", "resume", "undo", "after"},
-          cli::integer_option("made", "N", "the steps up to number N are made", 0, kMostSteps,
+          cli::integer_option("made", "N", "treat steps 1 to N as done", 0, kMostSteps,
                               [&wishes](std::int64_t n) { wishes.made = static_cast<int>(n); })),
-      cli::only_for({"resume"},
-                    cli::flag_option("strict", "leave no step out that cannot be made any more",
-                                     [&wishes] { wishes.is_strict = true; }))};
-  auto options = cli::option_groups({{"The snapshot", std::move(snapshot)},
-                                     {"The plan", std::move(plan)},
+      cli::only_for(
+          {"resume"},
+          cli::flag_option("strict", "fail instead of skipping steps that are no longer valid",
+                           [&wishes] { wishes.is_strict = true; }))};
+  auto options = cli::option_groups({{"Read a Ganeti cluster", std::move(snapshot)},
+                                     {"Select the steps", std::move(plan)},
                                      {"Output", cli::plan_output_options(wishes.output)}});
   add_operator_options(options, wishes.operator_words);
   return options;
@@ -117,16 +118,20 @@ class Run {
   int run(const std::string& command) {
     const auto text = read_input(file_);
     if (!text) return failure(text.error());
-    const auto read = report::plan_from_json(*text, file_ == "-" ? "standard input" : file_);
+    auto read = report::plan_from_json(*text, file_ == "-" ? "standard input" : file_);
     if (!read) return failure(read.error());
     seal_holds_ = read->seal_holds;
     if (!seal_holds_) {
-      streams_.err(
-          fmt::format("hplan: {}: edited since it was written (the seal does not hold)\n", file_));
+      streams_.err(fmt::format(
+          "hplan: {}: warning: the file was edited after it was written (checksum mismatch)\n",
+          file_));
     }
-    if (command == "show") return cli::print_plan(read->plan, wishes_.output, "hplan", streams_);
+    if (command == "show") {
+      if (!seal_holds_) report::mark_as_edited(read->plan);
+      return cli::print_plan(std::move(read->plan), wishes_.output, "hplan", streams_);
+    }
     if (static_cast<std::size_t>(wishes_.made) > read->plan.steps.size()) {
-      return failure({fmt::format("--made {}: out of range: the plan has {}", wishes_.made,
+      return failure({fmt::format("--made {} is out of range: the plan has {}", wishes_.made,
                                   counted(read->plan.steps.size(), "step")),
                       {}});
     }
@@ -164,7 +169,7 @@ class Run {
       found.problems = std::move(problems);
       return print_check(plan, std::move(found));
     }
-    streams_.err("hplan: these steps stand in the way:\n" +
+    streams_.err("hplan: cannot continue, because these steps are not valid:\n" +
                  report::problems_to_text(plan, problems));
     return cli::kBlocked;
   }
@@ -179,14 +184,14 @@ class Run {
   int against_operator(const std::string& command, const plan::Plan& plan) {
     if (command == "after") {
       return failure(
-          {"after: only for plans of Ganeti's tools: an operator's plan has no snapshot "
-           "of its own to write",
+          {"\"after\" works only with Ganeti plans; it cannot write a snapshot of an operator's "
+           "cluster",
            {}});
     }
     if (wishes_.made > 0) {
       return failure(
-          {"--made: only for plans of Ganeti's tools: which steps of an operator's plan are made, "
-           "its present state tells",
+          {"--made works only with Ganeti plans; the progress of an operator's plan is read from "
+           "the current state",
            {}});
     }
     const bool is_way_back = command == "undo";
@@ -216,7 +221,7 @@ class Run {
     if (wishes_.output.format == cli::PlanFormat::Text ||
         wishes_.output.format == cli::PlanFormat::Brief)
       return report::check_to_text(plan, found);
-    report::DocumentPage page{report::check_summary(plan, found), "Every step holds.", {}};
+    report::DocumentPage page{report::check_summary(plan, found), "Every step is valid.", {}};
     page.nodes.before = plan.before;
     page.nodes.after = plan.after;
     page.nodes.objects = plan.objects;
@@ -243,8 +248,9 @@ bool has_form(std::string_view command, cli::PlanFormat format) {
 
 int wrong_usage(const Wishes& wishes, const std::string& what, cli::Streams& streams) {
   const int status = cli::usage_status(wishes.output.detailed_exit_code);
-  const Error error{fmt::format("{}: {}", what, usage().synopsis), {}, Fault::Usage};
-  streams.err(fmt::format("hplan: {}\n", error.message));
+  const Error error{what, {}, Fault::Usage};
+  streams.err(
+      fmt::format("hplan: {}\nRun 'hplan --help' for the options and examples.\n", error.message));
   if (wishes.output.is_json()) streams.out(report::error_to_json(error, "hplan", status));
   return status;
 }
@@ -255,18 +261,20 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   const cli::Opening opening = cli::open_command_line(usage(), options, invocation.words, streams);
   if (opening.status) return *opening.status;
   const auto& words = opening.arguments;
-  if (words.empty()) return wrong_usage(wishes, "no command", streams);
+  if (words.empty())
+    return wrong_usage(wishes, "missing command (show, check, resume, undo, after or diff)",
+                       streams);
   constexpr std::array<std::string_view, 6> kCommands = {"show", "check", "resume",
                                                          "undo", "after", "diff"};
   if (!contains(kCommands, words[0])) {
-    return wrong_usage(wishes,
-                       quoted(words[0]) + ": no such command" + did_you_mean(words[0], kCommands),
-                       streams);
+    return wrong_usage(
+        wishes, "unknown command " + quoted(words[0]) + did_you_mean(words[0], kCommands), streams);
   }
   if (!has_form(words[0], wishes.output.format)) {
-    return wrong_usage(
-        wishes, fmt::format("{}: not a form of {}", cli::word_of(wishes.output.format), words[0]),
-        streams);
+    return wrong_usage(wishes,
+                       fmt::format("{1} does not support --format {0}",
+                                   cli::word_of(wishes.output.format), words[0]),
+                       streams);
   }
   wishes.settings.output.format = wishes.output.format;
   if (words[0] == "diff") {

@@ -44,10 +44,12 @@ class Differ {
     if (first->is_plan != second->is_plan) {
       const std::string& plan = first->is_plan ? first_file : second_file;
       return failure(
-          {fmt::format("{} is a plan, the other file is none: expected two of a kind", plan), {}});
+          {fmt::format("{} is a plan, but the other file is not; give two plans or two snapshots",
+                       plan),
+           {}});
     }
     if (first->plan.system != second->plan.system)
-      return failure({"the two are of different systems", {}});
+      return failure({"the two files describe different systems and cannot be compared", {}});
     plan::Diff diff = plan::diff_of(first->plan, second->plan);
     diff.is_of_plans = first->is_plan;
     if (!diff.is_of_plans) diff.summary_end.clear();

@@ -49,8 +49,8 @@ bool is_of_operators(const cli::Option& option) {
 
 void add_collecting(std::vector<cli::Option>& options, cli::Option option, std::string_view tool,
                     std::vector<std::string>& words) {
-  option.help = fmt::format("for plans of {}: {}", tool, option.help);
-  option.group = "Of the planner of an operator";
+  option.help = fmt::format("{}: {}", tool, option.help);
+  option.group = "Read an operator's cluster, for plans of hfdb and htidb";
   option.commands.clear();
   option.needs.clear();
   option.excludes.clear();
@@ -75,7 +75,7 @@ void add_operator_options(std::vector<cli::Option>& options, std::vector<std::st
       if (known == options.end()) {
         add_collecting(options, std::move(option), tool, words);
       } else {
-        known->help = "for plans of hfdb and htidb: as there";
+        known->help += fmt::format("; {}: {}", tool, option.help);
         if (known->value_name != option.value_name) known->value_name = "WORD";
         if (known->completion != option.completion) known->completion = "none";
       }
@@ -86,13 +86,14 @@ void add_operator_options(std::vector<cli::Option>& options, std::vector<std::st
 Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::string>& words,
                               bool is_way_back) {
   if (plan.system == plan::System::Kubernetes)
-    return fail(fmt::format("{}: its planner is a program of its own: ask that one again",
+    return fail(fmt::format("hplan cannot recompute a plan of {}; run that program again",
                             quoted(plan.tool)));
   const bool is_fdb = plan.system == plan::System::Fdb;
   if (is_way_back && !is_fdb && tidb::makes_cluster(plan)) {
     return fail(
-        "the plan makes a new cluster, so there is no earlier state to go back to: delete the "
-        "cluster's object instead; volumes stay or go by its pvReclaimPolicy");
+        "the plan creates the cluster, so there is no earlier state to restore. To remove the "
+        "cluster, delete its custom resource; pvReclaimPolicy decides whether its volumes are "
+        "kept");
   }
   const auto all = cli::planner_words(plan, words);
   auto made =

@@ -93,9 +93,8 @@ Result<State> state_of(const std::string& path) {
   }
   if (!state.system) {
     return fail(
-        fmt::format("{}: holds no cluster: expected a FoundationDBCluster, a TidbCluster, a "
-                    "Cluster or a values "
-                    "file",
+        fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
+                    "Cluster or a values file",
                     path));
   }
   return state;

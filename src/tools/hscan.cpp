@@ -67,12 +67,13 @@ class Scanner {
                             : Result<Snapshot>(fail(options.error()));
     if (!snapshot && snapshot.error().message.ends_with(ganeti::json::kBadBytes))
       return dies(snapshot.error());
-    return finish(shown_address(address), std::move(snapshot),
-                  [&](const ganeti::Cluster& cluster) -> Result<ganeti::StorageFacts> {
-                    if (ganeti::is_rapi_folder(address))
-                      return fail("--storage asks a master, which saved answers are not");
-                    return query_storage(ganeti::rapi_url(address), cluster, *options);
-                  });
+    return finish(
+        shown_address(address), std::move(snapshot),
+        [&](const ganeti::Cluster& cluster) -> Result<ganeti::StorageFacts> {
+          if (ganeti::is_rapi_folder(address))
+            return fail("--storage needs a live master and cannot be used with saved responses");
+          return query_storage(ganeti::rapi_url(address), cluster, *options);
+        });
   }
 
   Exit end() {

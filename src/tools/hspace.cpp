@@ -74,7 +74,7 @@ int run_hspace(const ballast::cli::Invocation& invocation, ballast::cli::Streams
     return output.fail_with("This program doesn't take any arguments.");
   if (!output.is_text() && settings.output.machine_readable) {
     return output.wrong_usage(fmt::format(
-        "{} and --machine-readable exclude each other",
+        "{} and --machine-readable cannot be used together",
         output.json() ? "--json"
                       : fmt::format("--format {}", ballast::cli::word_of(settings.output.format))));
   }

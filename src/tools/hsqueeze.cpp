@@ -157,7 +157,7 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
   if (const auto holds =
           replay(plan.cluster, snapshot.state, whole_part(plan.cluster), plan.balance.steps, false);
       !holds) {
-    return output.fail(fmt::format("hsqueeze: internal error: the plan is not shown, since {}\n",
+    return output.fail(fmt::format("hsqueeze: internal error: the plan is not shown, because {}\n",
                                    holds.error().message));
   }
   say_plan(snapshot.cluster, plan, settings, output);

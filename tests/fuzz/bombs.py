@@ -36,8 +36,8 @@ def fdb(spec, command="hfdb plan --current @f"):
 
 
 for count in (100_000_000, 100_001, 2 ** 63 - 1):
-    bomb(f"simulate {count} nodes", f"hspace --simulate p,{count},1t,64g,16", 1, "more than 100000 nodes are not simulated")
-bomb("simulate two groups", "hspace --simulate p,60000,1t,64g,16 --simulate p,60000,1t,64g,16", 1, "more than 100000 nodes are not simulated")
+    bomb(f"simulate {count} nodes", f"hspace --simulate p,{count},1t,64g,16", 1, "at most 100000 nodes can be simulated")
+bomb("simulate two groups", "hspace --simulate p,60000,1t,64g,16 --simulate p,60000,1t,64g,16", 1, "at most 100000 nodes can be simulated")
 bomb("simulate node count beyond 64 bits", "hspace --simulate p,99999999999999999999,1t,64g,16", 1, "")
 for command in ("hbal -t", "hail", "hplan show", "hfdb plan --current", "htidb plan --current"):
     bomb(f"an endless file for {command}", f"{command} /dev/zero", 1, "input limit of 512 MiB", limits=(MOST_SECONDS, 800))

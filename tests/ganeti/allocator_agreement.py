@@ -77,7 +77,7 @@ def main():
             document.write_text(json.dumps(request(memory, disk, template)))
             hail = run("hail", str(document), "-t", str(data), "--explain")
             answer = json.loads(hail.stdout)["success"] if hail.stdout.startswith("{") else None
-            explained = re.search(r"candidates?, (\d+) of them fit", hail.stderr)
+            explained = re.search(r"fits on (\d+) of \d+ candidate", hail.stderr)
             told = explained is not None and int(explained.group(1)) > 0
             room = run("hbal", "-t", str(data), "--make-room", f"memory={memory},disk={disk},template={template}")
             makes = re.search(r"fits already on [^,\n]*\.", room.stdout) is not None

@@ -134,9 +134,9 @@ def check_reference(table):
     table.row("hbal", "a value of the reference's option", ["-t", OFFICE, "-l", "many"], 1)
     table.row("hbal", "a choice of the reference's option", ["-t", OFFICE, "--priority", "urgent"], 1)
     table.row("hbal", "an instance that is not there", ["-t", OFFICE, "--explain", "nobody"], 1)
-    table.row("hbal", "two questions", ["-t", "/no/such/file", "--explain", "a", "--repair"], 2, "cannot be asked together")
+    table.row("hbal", "two questions", ["-t", "/no/such/file", "--explain", "a", "--repair"], 2, "cannot be used together")
     table.row("hcheck", "a cluster that is not well", ["-t", OFFICE], 1)
-    table.row("hspace", "keys and a form", ["-t", "/no/such/file", "--machine-readable", "--format", "markdown"], 2, "exclude each other")
+    table.row("hspace", "keys and a form", ["-t", "/no/such/file", "--machine-readable", "--format", "markdown"], 2, "cannot be used together")
 
 
 def check_planners(table, plan):

@@ -84,10 +84,10 @@ class Checks:
 
 
 def unchecked(address):
-    """What is said before a password goes to a server whose certificate nobody checks."""
-    where = ("to a server that nobody checks (--rapi-ca checks it)" if address.lower().startswith("https://")
-             else "over a connection that is not encrypted (https:// encrypts it)")
-    return f"Warning: {address}: a password goes {where}\n"
+    """What is said before the password is sent to a server whose certificate nobody checks."""
+    where = ("to an unverified server; use --rapi-ca to verify it" if address.lower().startswith("https://")
+             else "without encryption; use https://")
+    return f"Warning: {address}: the password is sent {where}\n"
 
 
 def silent():

@@ -80,7 +80,7 @@ class Bench:
         if pathlib.Path(name).read_bytes() != before:
             self.faults.append(f"{command}: {name} is not what it was")
             pathlib.Path(name).write_bytes(before)
-        if "was read in this run" not in run.stdout + run.stderr or (fails and run.returncode == 0):
+        if "is an input of this run" not in run.stdout + run.stderr or (fails and run.returncode == 0):
             self.faults.append(f"{command}: {run.returncode} {run.stdout[-200:]}{run.stderr[-200:]}")
         for more in set(os.listdir()) - set(self.names):
             pathlib.Path(more).unlink()

@@ -65,7 +65,7 @@ WANTED_NODES = ["90000,204800,drbd8,hdd;30000,102400,drbd8,ssd;45000,51200,file,
                 "150000,204800,drbd8,hdd;60000,102400,drbd8,ssd;40000,51200,file,/srv/images;150000,204800,lvm-vg,hdd;60000,102400,lvm-vg,ssd"]
 WANTED_DISKS = {"db": "1152,drbd8,ssd;2048,drbd8,hdd;128,drbd8,ssd", "web": "4096,lvm-vg,hdd", "images": "512,file,/srv/images",
                 "san": "8192,ext,netapp"}
-WARNING = "the storage units of 1 instance cannot be told: pool\n"
+WARNING = "the storage units of 1 instance cannot be determined: pool\n"
 
 
 class Master:
@@ -191,7 +191,7 @@ def run(checks):
     checks.check(done.returncode == 2 and 'job 1 ended as error: [["OpPrereqError", ["no such storage", "wrong_input"]]]' in done.stdout,
                  "a job that fails", done.stdout)
     done = checks.by_luxi(Master(ends=False), "--storage", "--timeout=1")
-    checks.check(done.returncode == 2 and "job 1 has not ended within 1 s" in done.stdout, "a job that does not end", done.stdout)
+    checks.check(done.returncode == 2 and "job 1 did not finish within 1 s" in done.stdout, "a job that does not end", done.stdout)
 
 
 def main():

@@ -16,6 +16,8 @@ struct OutlineItem {
   int first = 0;  ///< step numbers
   int last = 0;
   std::string text;  ///< "Restart 3 pods, one at a time: a, b, c."
+  /// What the operator runs, for the one kind of step that interrupts the whole database.
+  std::string command{};
 
   /// "4" or "4-9".
   [[nodiscard]] std::string range() const;

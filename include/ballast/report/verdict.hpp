@@ -26,4 +26,8 @@ struct Verdict {
 /// Derived from the plan alone, so a stored plan gets the same verdict as a fresh one.
 Verdict verdict_of(const plan::Plan& plan);
 
+/// Adds the warning PLAN_EDITED to a plan whose file does not match its checksum. The verdict of
+/// such a plan is never "Safe".
+void mark_as_edited(plan::Plan& plan);
+
 }  // namespace ballast::report

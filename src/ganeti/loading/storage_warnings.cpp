@@ -24,7 +24,7 @@ void warn_unknown_types(const Cluster& cluster, Lines& lines) {
     if (!is_known_storage_type(key.type)) types.insert(key.type);
   }
   for (const std::string& type : types)
-    lines.push_back("storage type " + quoted(type) + " is not known; it is kept as it is");
+    lines.push_back("storage type " + quoted(type) + " is unknown and is left unchanged");
 }
 
 void warn_missing_field(const Cluster& cluster, Lines& lines) {
@@ -32,7 +32,9 @@ void warn_missing_field(const Cluster& cluster, Lines& lines) {
   for (const Node& node : cluster.nodes) {
     if (!node.is_offline && !node.storage_told) names += (names.empty() ? "" : ", ") + node.name;
   }
-  if (!names.empty()) lines.push_back("nodes without storage units, where no disk fits: " + names);
+  if (!names.empty())
+    lines.push_back("no disk is placed on these nodes, because they have no storage units: " +
+                    names);
 }
 
 void warn_different_parameters(const Cluster& cluster, Lines& lines) {
@@ -47,7 +49,8 @@ void warn_different_parameters(const Cluster& cluster, Lines& lines) {
   Names names;
   for (const StorageKeyId key : differ) names.push_back(to_string(cluster[key]));
   if (!names.empty())
-    lines.push_back("storage units with different parameters on different nodes: " + listed(names));
+    lines.push_back("these storage units have different parameters on different nodes: " +
+                    listed(names));
 }
 
 std::optional<bool> exclusive_flag(const StorageKey& key, const StorageUnit& unit) {
@@ -69,8 +72,9 @@ void warn_exclusive_flags(const Cluster& cluster, Lines& lines) {
     }
   }
   if (names.empty()) return;
-  lines.push_back("the node's exclusive storage flag counts, not the different one of its unit: " +
-                  listed(names));
+  lines.push_back(
+      "the exclusive storage flag of these units differs from their node's, which is used: " +
+      listed(names));
 }
 
 void warn_volume_groups(const Snapshot& snapshot, Lines& lines) {
@@ -87,7 +91,7 @@ void warn_volume_groups(const Snapshot& snapshot, Lines& lines) {
   }
   if (names.empty()) return;
   lines.push_back(
-      "drbd8 and lvm-vg tell different figures for one volume group, the smaller count: " +
+      "drbd8 and lvm-vg report different sizes for these volume groups, so the smaller is used: " +
       listed(names));
 }
 
@@ -98,10 +102,12 @@ void warn_disk_sums(const Cluster& cluster, Lines& lines) {
     std::int64_t sum = 0;
     for (const Disk& disk : instance.disks) sum += disk.taken_mib + disk.meta_mib;
     if (sum != instance.disk_mib)
-      names.push_back(fmt::format("{} ({} instead of {})", instance.name, sum, instance.disk_mib));
+      names.push_back(
+          fmt::format("{} ({} MiB instead of {} MiB)", instance.name, sum, instance.disk_mib));
   }
   if (!names.empty())
-    lines.push_back("disks do not add up to the instance's disk: " + listed(names));
+    lines.push_back("the disks of these instances do not add up to their total disk size: " +
+                    listed(names));
 }
 
 void warn_unknown_units(const Cluster& cluster, Lines& lines) {
@@ -110,8 +116,10 @@ void warn_unknown_units(const Cluster& cluster, Lines& lines) {
     if (instance.is_unit_unknown) names.push_back(instance.name);
   }
   if (names.empty()) return;
-  lines.push_back("storage unit unknown, so not moved (--default-storage TYPE=KEY tells it): " +
-                  listed(names));
+  lines.push_back(
+      "these instances are not moved, because their storage unit is unknown (use --default-storage "
+      "TYPE=KEY): " +
+      listed(names));
 }
 
 /// Free space plus what the instances on the node take must not be above the total.
@@ -142,7 +150,7 @@ void warn_overfull(const Snapshot& snapshot, Lines& lines) {
     }
   }
   if (!names.empty())
-    lines.push_back("free space and disks are more than the storage unit's total: " +
+    lines.push_back("free space plus disks exceed the total size of these storage units: " +
                     listed(names));
 }
 

@@ -68,7 +68,7 @@ Status UnitResolver::resolve_request(Instance& instance, GroupId group) {
       candidates += (candidates.empty() ? "" : ", ") + cluster_[key].key;
     }
     return fail(fmt::format(
-        "disk {} of instance {}: {}; --default-storage {}=KEY tells which to use", i, instance.name,
+        "disk {} of instance {}: {}; select one with --default-storage {}=KEY", i, instance.name,
         candidates.empty()
             ? fmt::format("no node of group {} has a storage unit of type {}", cluster_[group].name,
                           *type)

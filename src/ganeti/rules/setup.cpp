@@ -209,7 +209,7 @@ void warn_of_strangers(const RuleSpec& spec, const Selection& selection,
     const bool is_known = std::ranges::any_of(
         all, [&](const Known& one) { return is_named(pattern, one.name, *one.tags); });
     if (!is_known)
-      warnings.push_back(fmt::format("{}: no {} is {}{}", spec.name, what, quoted(pattern),
+      warnings.push_back(fmt::format("{}: no {} matches {}{}", spec.name, what, quoted(pattern),
                                      near_name(pattern, all)));
   }
 }
@@ -235,7 +235,7 @@ Status check_spec(const Cluster& cluster, const RuleSpec& spec) {
 void warn_of_empty_pins(const Cluster& cluster, std::vector<std::string>& warnings) {
   for (const PlacementRule& rule : cluster.rules.list) {
     if (rule.kind != RuleKind::Pin || contains(rule.allowed, true)) continue;
-    warnings.push_back(fmt::format("{}: no node is allowed", rule.name));
+    warnings.push_back(fmt::format("{}: the rule allows no node", rule.name));
   }
 }
 

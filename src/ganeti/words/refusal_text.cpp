@@ -64,19 +64,19 @@ class Teller {
   [[nodiscard]] std::string unit_text() const {
     switch (refusal_.rule) {
       case Rule::UnitMissing:
-        return fmt::format("{} needs {} MiB of {}, no such unit{}", disk_name(), wanted(),
-                           unit_name(), where());
+        return fmt::format("{} needs {} MiB of {}, but there is no such storage unit{}",
+                           disk_name(), wanted(), unit_name(), where());
       case Rule::UnitFull:
-        return fmt::format("{} needs {} MiB of {}, {} MiB free{}", disk_name(), wanted(),
-                           unit_name(), available(), where());
+        return fmt::format("{} needs {} MiB of {}, but only {} MiB is free{}", disk_name(),
+                           wanted(), unit_name(), available(), where());
       case Rule::ForthcomingUnitFull:
         return fmt::format(
-            "{} needs {} MiB of {}, {} MiB free{} after counting forthcoming instances",
+            "{} needs {} MiB of {}, but only {} MiB is free{}, counting forthcoming instances",
             disk_name(), wanted(), unit_name(), available(), where());
       case Rule::UnitUnknown:
         return fmt::format("the storage unit of {} is not known", disk_name());
       default:
-        return fmt::format("{}: {} MiB of {} would be left{}, {} MiB must stay free",
+        return fmt::format("{}: only {} MiB of {} would be left{}, but {} MiB must stay free",
                            unit_rule(refusal_.rule)->wish, available(), unit_name(), where(),
                            wanted());
     }
@@ -111,7 +111,7 @@ class Teller {
   [[nodiscard]] std::string cpu_limit() const {
     const Group& group = cluster_[node().group];
     const bool is_policy = group.policy.vcpu_ratio == node().vcpu_ratio;
-    return is_policy ? "policy of group " + group.name : "--max-cpu";
+    return is_policy ? "the policy of group " + group.name : "--max-cpu";
   }
 
   [[nodiscard]] std::string tag_text() const {
@@ -119,11 +119,11 @@ class Teller {
       for (const InstanceId other : node_state().forth_primaries) {
         const auto& tags = cluster_[other].exclusion_tags;
         if (!contains(tags, tag)) continue;
-        return fmt::format("exclusion tag {}: {} with the same tag is{}",
+        return fmt::format("{1} has the same exclusion tag ({0}) and runs{2}",
                            cluster_.symbols[tag.index()], cluster_[other].alias, where());
       }
     }
-    return "exclusion tag" + where();
+    return "an instance with the same exclusion tag runs" + where();
   }
 
   [[nodiscard]] std::string migration_text() const {
@@ -194,18 +194,19 @@ class Teller {
   [[nodiscard]] std::string memory_text() const {
     switch (refusal_.rule) {
       case Rule::MemoryUnallocated:
-        return fmt::format("memory: needs {}{} MiB, {} MiB unallocated{}", more_than(), wanted(),
-                           available(), where());
+        return fmt::format("it needs {}{} MiB of memory, but only {} MiB is unallocated{}",
+                           more_than(), wanted(), available(), where());
       case Rule::ForthcomingMemory:
-        return fmt::format("memory: needs {} MiB, {} MiB free{} once {} instances are counted",
-                           wanted(), available(), where(),
-                           has_forthcoming() ? "stopped and forthcoming" : "stopped");
+        return fmt::format(
+            "it needs {} MiB of memory, but only {} MiB is free{}, counting {} instances", wanted(),
+            available(), where(), has_forthcoming() ? "stopped and forthcoming" : "stopped");
       case Rule::SecondaryMemory:
-        return fmt::format("memory: {}{} MiB to reserve, {} MiB unallocated{}", more_than(),
-                           wanted(), available(), where());
+        return fmt::format("a failover needs {}{} MiB of memory, but only {} MiB is unallocated{}",
+                           more_than(), wanted(), available(), where());
       default:
         return fmt::format(
-            "N+1: {} MiB would be unallocated{}, but more than {} MiB is needed, because {}",
+            "N+1: only {} MiB of memory would be unallocated{}, but more than {} MiB is needed, "
+            "because {}",
             available(), where(), wanted(), reservation_reason());
     }
   }
@@ -213,26 +214,32 @@ class Teller {
   [[nodiscard]] std::string disk_text() const {
     switch (refusal_.rule) {
       case Rule::DiskFree:
-        return fmt::format("disk: needs {} MiB, {} MiB free{}", wanted(), available(), where());
+        return fmt::format("it needs {} MiB of disk, but only {} MiB is free{}", wanted(),
+                           available(), where());
       case Rule::ForthcomingDisk:
-        return fmt::format("disk: needs {} MiB, {} MiB free{} after counting forthcoming instances",
-                           wanted(), available(), where());
+        return fmt::format(
+            "it needs {} MiB of disk, but only {} MiB is free{}, counting forthcoming instances",
+            wanted(), available(), where());
       case Rule::NodeReserve:
-        return fmt::format("reserve: {} MiB of disk would be left{}, {} MiB must stay free",
-                           available(), where(), wanted());
+        return fmt::format(
+            "reserve: only {} MiB of disk would be left{}, but {} MiB must stay free", available(),
+            where(), wanted());
       default:
-        return fmt::format("--min-disk: {} MiB of disk would be left{}, {} MiB must stay free",
-                           available(), where(), wanted());
+        return fmt::format(
+            "--min-disk: only {} MiB of disk would be left{}, but {} MiB must stay free",
+            available(), where(), wanted());
     }
   }
 
   [[nodiscard]] std::string spindle_text() const {
     if (refusal_.rule == Rule::Spindles || refusal_.rule == Rule::ForthcomingSpindles) {
-      const std::string needed = refusal_.wanted < 0 ? "an unknown number" : wanted();
-      return fmt::format("spindles: needs {}, {} free{}", needed, available(), where());
+      const std::string needed = refusal_.wanted < 0 ? "unknown" : wanted();
+      return fmt::format("too few spindles are free{2} (needed: {0}, free: {1})", needed,
+                         available(), where());
     }
-    return fmt::format("spindle load would be {}{}, at most {} by the policy of group {}", wanted(),
-                       where(), available(), cluster_[node().group].name);
+    return fmt::format(
+        "the spindle use would be {0}{1}, but the policy of group {3} allows at most {2}", wanted(),
+        where(), available(), cluster_[node().group].name);
   }
 
   [[nodiscard]] std::string node_text() const {
@@ -255,8 +262,9 @@ class Teller {
         return spindle_text();
       case Rule::CpuRatio:
       case Rule::ForthcomingCpuRatio:
-        return fmt::format("vcpu ratio would be {}{}, at most {} by {}", fixed(refusal_.wanted, 2),
-                           where(), fixed(refusal_.available, 2), cpu_limit());
+        return fmt::format("the vCPU ratio would be {0}{1}, but {3} allows at most {2}",
+                           fixed(refusal_.wanted, 2), where(), fixed(refusal_.available, 2),
+                           cpu_limit());
       case Rule::ExclusionTag:
         return tag_text();
       case Rule::Migration:

@@ -27,7 +27,7 @@ std::int32_t forbidden_by(const Cluster& cluster, NodeId node, StorageKeyId unit
   return held == nullptr ? -1 : held->forbidden_by;
 }
 
-/// "2 nodes (ora1, ora2)"
+/// "ora1, ora2"
 std::string allowed_text(const Cluster& cluster, RuleId id) {
   const PlacementRule* rule = rule_of(cluster, id);
   if (rule == nullptr) return "other nodes";
@@ -35,8 +35,8 @@ std::string allowed_text(const Cluster& cluster, RuleId id) {
   for (std::size_t n = 0; n < rule->allowed.size(); ++n) {
     if (rule->allowed[n]) nodes.push_back(cluster.nodes[n].alias);
   }
-  if (nodes.empty()) return "no node at all";
-  return fmt::format("{} ({})", counted(nodes.size(), "node"), some_of(nodes));
+  if (nodes.empty()) return "no node";
+  return some_of(nodes);
 }
 
 std::string names_of(const Cluster& cluster, const std::vector<InstanceId>& instances) {
@@ -98,25 +98,25 @@ std::string rule_text(const Cluster& cluster, const Refusal& refusal, std::strin
   const bool is_one = refusal.wanted == 1;
   switch (refusal.rule) {
     case Rule::MemoryReserve:
-      return fmt::format("{}: {} MiB of memory would be left{}, {} MiB must stay free", name,
-                         available, where, wanted);
+      return fmt::format("{}: only {} MiB of memory would be left{}, but {} MiB must stay free",
+                         name, available, where, wanted);
     case Rule::Pinned:
-      return fmt::format("{}: pinned to {}, not{}", name,
+      return fmt::format("{}: it is pinned to {} and cannot run{}", name,
                          allowed_text(cluster, refusal.placement_rule), where);
     case Rule::KeptApart:
       return fmt::format("{}: {} of the instances that it must stay apart from {}{}{}", name,
                          wanted, is_one ? "runs" : "run", where, whom);
     case Rule::KeptTogether:
       return fmt::format(
-          "{}: {} of the instances that it must stay with {}{}{}, and {} on the target", name,
+          "{}: {} of the instances that it must stay with {}{}{}, and {} on the target node", name,
           wanted, is_one ? "runs" : "run", where, whom, available);
     case Rule::NodeExcluded:
-      return fmt::format("{}: nothing moves to {}", name, cluster[refusal.node].alias);
+      return fmt::format("{}: no instance may move to {}", name, cluster[refusal.node].alias);
     case Rule::UnitForbidden:
-      return fmt::format("disk {}: {} keeps {} unused{}, but the disk needs {} MiB there",
+      return fmt::format("disk {0} needs {4} MiB of {2}{3}, but that unit is forbidden ({1})",
                          refusal.disk, name, to_string(cluster[refusal.unit]), where, wanted);
     default:
-      return name + " keeps it where it is" + where;
+      return name + ": it must stay" + where;
   }
 }
 
@@ -124,20 +124,21 @@ std::string breach_text(const Cluster& cluster, const State& state, const Breach
   std::string name = name_of_rule(cluster, breach.rule);
   switch (breach.kind) {
     case RuleKind::Pin:
-      return fmt::format("{}: {} on {}, pinned to {}", name, names_of(cluster, breach.instances),
+      return fmt::format("{}: {} on {} must run on {}", name, names_of(cluster, breach.instances),
                          cluster[breach.node].alias, allowed_text(cluster, breach.rule));
     case RuleKind::Apart:
-      return fmt::format("{}: {} on {} must be kept apart", name,
-                         names_of(cluster, breach.instances), place_text(cluster, breach));
+      return fmt::format("{}: {} on {} must run apart", name, names_of(cluster, breach.instances),
+                         place_text(cluster, breach));
     case RuleKind::Together:
-      return fmt::format("{}: {} must be kept together", name,
+      return fmt::format("{}: {} must run together", name,
                          parted_text(cluster, state, breach.instances));
     case RuleKind::ReserveMemory:
-      return fmt::format("{}: {} MiB of memory unallocated on {}, {} MiB must stay free",
-                         name_of_spec(cluster, cluster[breach.node].reserve_by),
-                         breach.available_mib, cluster[breach.node].alias, breach.wanted_mib);
+      return fmt::format(
+          "{}: only {} MiB of memory is unallocated on {}, but {} MiB must stay free",
+          name_of_spec(cluster, cluster[breach.node].reserve_by), breach.available_mib,
+          cluster[breach.node].alias, breach.wanted_mib);
     case RuleKind::ForbidUnits:
-      return fmt::format("{} keeps {} unused on {}: {}",
+      return fmt::format("{0}: {1} on {2} is forbidden, but is used by {3}",
                          name_of_spec(cluster, forbidden_by(cluster, breach.node, breach.unit)),
                          to_string(cluster[breach.unit]), cluster[breach.node].alias,
                          names_of(cluster, breach.instances));

@@ -75,23 +75,24 @@ std::string check_summary(const plan::Plan& plan, const PlanCheck& check) {
   const std::size_t all = plan.steps.size();
   const std::size_t failed = failed_steps(check);
   const std::size_t hold = steps_that_hold(plan, check);
-  const std::string_view elsewhere = check.end_drifts.empty() ? "" : ", but they lead elsewhere";
+  const std::string_view elsewhere =
+      check.end_drifts.empty() ? "" : ", but the result differs from the planned one";
   if (all == 0) return fmt::format("The plan has no steps{}.", elsewhere);
   if (check.made.empty() && failed == 0) {
-    return all == 1 ? fmt::format("The one step holds{}.", elsewhere)
-                    : fmt::format("All {} steps hold{}.", all, elsewhere);
+    return all == 1 ? fmt::format("The only step is valid{}.", elsewhere)
+                    : fmt::format("All {} steps are valid{}.", all, elsewhere);
   }
-  const std::string_view do_not_hold = of_count(failed, "does not hold", "do not hold");
+  const std::string_view do_not_hold = of_count(failed, "is not valid", "are not valid");
   if (check.made.empty())
     return fmt::format("{} of {} {}.", failed, counted(all, "step"), do_not_hold);
   // An operator's steps may also have become needless.
   std::string text =
       fmt::format("{} of {} {} done{} ({} {})", check.made.size(), counted(all, "step"),
                   of_count(check.made.size(), "is", "are"),
-                  plan::has_operator(plan.system) ? ", or not needed any more" : "",
+                  plan::has_operator(plan.system) ? " or no longer needed" : "",
                   of_count(check.made.size(), "step", "steps"), fmt::join(check.made, ", "));
-  if (hold > 0) text += fmt::format(", {} {}", hold, of_count(hold, "holds", "hold"));
-  if (failed > 0) text += fmt::format(", {} {}", failed, do_not_hold);
+  if (hold > 0) text += fmt::format("; {} {} valid", hold, of_count(hold, "is", "are"));
+  if (failed > 0) text += fmt::format("; {} {}", failed, do_not_hold);
   return fmt::format("{}{}.", text, elsewhere);
 }
 
@@ -110,25 +111,25 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
 }
 
 std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
-  std::string text;
+  std::string text = check_summary(plan, check) + "\n";
   if (check.fingerprint == plan.fingerprint) {
-    text += "The snapshot is the one that the plan was made from.\n";
+    text += "The snapshot is the same as when the plan was made.\n";
   } else {
-    text += fmt::format("The snapshot ({}) is not the one that the plan was made from ({}).\n",
+    text += fmt::format("The snapshot ({}) has changed since the plan was made ({}).\n",
                         check.fingerprint.substr(0, 12), one_line(plan.fingerprint.substr(0, 12)));
   }
-  text += drifts_text("What came, went, moved or has another size", check.objects);
+  text += drifts_text("Objects that were added, removed, moved or resized", check.objects);
   // What a made step of Ganeti's has changed is taken back first; operators' drift is as it is.
   const bool is_beyond = !check.made.empty() && plan.system == plan::System::Ganeti;
-  text += drifts_text(is_beyond ? "What differs beyond the steps that are done" : "What differs",
+  text += drifts_text(is_beyond ? "Differences that the finished steps do not explain"
+                                : "Differences in the current state",
                       check.drifts);
-  text += drifts_text("What differs at the end: the plan leads elsewhere", check.end_drifts);
-  if (!check.problems.empty())
-    text += "\nSteps that do not hold\n" + problems_to_text(plan, check.problems);
+  text += drifts_text("Differences in the final state", check.end_drifts);
+  if (!check.problems.empty()) text += "\nInvalid steps\n" + problems_to_text(plan, check.problems);
   if (!check.weakest.empty()) text += "\nLowest margins\n";
   for (const plan::Weakest& weakest : check.weakest)
     text += "  " + one_line(weakest_text(weakest)) + "\n";
-  return text + "\n" + check_summary(plan, check) + "\n";
+  return text;
 }
 
 Document check_document(const plan::Plan& plan, const PlanCheck& check) {
@@ -137,18 +138,18 @@ Document check_document(const plan::Plan& plan, const PlanCheck& check) {
   document.fingerprint = check.fingerprint;
   document.summary.set("steps", plan.steps.size())
       .set("done", check.made.size())
-      .set("hold", steps_that_hold(plan, check))
-      .set("do_not_hold", failed_steps(check))
+      .set("valid", steps_that_hold(plan, check))
+      .set("not_valid", failed_steps(check))
       .set("same_snapshot", plan.fingerprint == check.fingerprint)
-      .set("as_it_was_written", check.seal_holds);
+      .set("checksum_matches", check.seal_holds);
   for (const plan::StepProblem& problem : check.problems) {
     document.findings.push_back({Severity::Error, std::string(problem_word(problem.problem.kind)),
                                  problem_text(plan, problem)});
   }
-  document.tables = {drift_table("objects", check.objects),
-                     drift_table("what_differs", check.drifts),
-                     drift_table("what_differs_at_the_end", check.end_drifts)};
-  DataTable moments{"weakest_moments", {"moment"}, {}};
+  document.tables = {drift_table("changed_objects", check.objects),
+                     drift_table("differences_in_the_current_state", check.drifts),
+                     drift_table("differences_in_the_final_state", check.end_drifts)};
+  DataTable moments{"lowest_margins", {"margin"}, {}};
   for (const plan::Weakest& weakest : check.weakest)
     moments.rows.push_back({weakest_text(weakest)});
   document.tables.push_back(std::move(moments));

@@ -30,7 +30,7 @@ std::string steps_text(std::string_view title, const plan::Plan& plan,
 }
 
 DataTable steps_table(std::string name, const plan::Plan& plan, const std::vector<int>& numbers) {
-  DataTable table{std::move(name), {"step", "action", "what", "where"}, {}};
+  DataTable table{std::move(name), {"step", "action", "subject", "placement"}, {}};
   for (const int number : numbers) {
     const plan::Step& step = step_of(plan, number);
     table.rows.push_back(
@@ -62,28 +62,28 @@ std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
   if (diff.is_empty() || diff.is_of_plans) text = diff_summary(diff) + ".\n";
   if (diff.is_empty()) return text;
   if (diff.is_of_plans && first.score && second.score) {
-    text += fmt::format("Score: {} -> {} in the first, {} -> {} in the second.\n",
+    text += fmt::format("Score: {} -> {} in the first plan, {} -> {} in the second.\n",
                         score_text(first.score->before), score_text(first.score->after),
                         score_text(second.score->before), score_text(second.score->after));
   }
-  text += drifts_text("What came, went, moved or has another size", diff.objects);
-  text += steps_text("Steps that are gone", first, diff.gone);
-  text += steps_text("Steps that are new", second, diff.added);
-  text += lines_text("No longer said", diff.said_before);
-  text += lines_text("Newly said", diff.said_now);
-  text +=
-      drifts_text(diff.is_of_plans ? "Where they begin" : "What differs", diff.summary, "before");
-  text += drifts_text("Where they end", diff.summary_end, "before");
+  text += drifts_text("Objects that were added, removed, moved or resized", diff.objects);
+  text += steps_text("Steps only in the first plan", first, diff.gone);
+  text += steps_text("Steps only in the second plan", second, diff.added);
+  text += lines_text("Messages only in the first plan", diff.said_before);
+  text += lines_text("Messages only in the second plan", diff.said_now);
+  text += drifts_text(diff.is_of_plans ? "Differences in the initial state" : "Differences",
+                      diff.summary, "before");
+  text += drifts_text("Differences in the final state", diff.summary_end, "before");
   // The first part has no line above it.
   return text.starts_with('\n') ? text.substr(1) : text;
 }
 
 std::string diff_summary(const plan::Diff& diff) {
   if (diff.is_empty())
-    return diff.is_of_plans ? "The plans do the same" : "The snapshots are the same";
+    return diff.is_of_plans ? "The plans are equivalent" : "The snapshots are the same";
   if (!diff.is_of_plans) return "The snapshots differ";
-  return fmt::format("{} in both, {} gone, {} new", counted(diff.common, "step"), diff.gone.size(),
-                     diff.added.size());
+  return fmt::format("The plans differ: {} in both, {} only in the first, {} only in the second",
+                     counted(diff.common, "step"), diff.gone.size(), diff.added.size());
 }
 
 Document diff_document(const plan::Diff& diff, const plan::Plan& first, const plan::Plan& second) {
@@ -93,19 +93,20 @@ Document diff_document(const plan::Diff& diff, const plan::Plan& first, const pl
     const auto way = [](const plan::Score& score) {
       return fmt::format("{} → {}", score_text(score.before), score_text(score.after));
     };
-    document.summary.set("score_in_the_first", way(*first.score))
-        .set("score_in_the_second", way(*second.score));
+    document.summary.set("score_of_the_first_plan", way(*first.score))
+        .set("score_of_the_second_plan", way(*second.score));
   }
   for (const std::string& said : diff.said_before)
-    document.findings.push_back({Severity::Note, "no longer said", said});
+    document.findings.push_back({Severity::Note, "only in the first plan", said});
   for (const std::string& said : diff.said_now)
-    document.findings.push_back({Severity::Warning, "newly said", said});
-  const std::string_view begin = diff.is_of_plans ? "where_they_begin" : "what_differs";
-  document.tables = {drift_table("objects", diff.objects),
-                     steps_table("steps_that_are_gone", first, diff.gone),
-                     steps_table("steps_that_are_new", second, diff.added),
+    document.findings.push_back({Severity::Warning, "only in the second plan", said});
+  const std::string_view begin =
+      diff.is_of_plans ? "differences_in_the_initial_state" : "differences";
+  document.tables = {drift_table("changed_objects", diff.objects),
+                     steps_table("steps_only_in_the_first_plan", first, diff.gone),
+                     steps_table("steps_only_in_the_second_plan", second, diff.added),
                      drift_table(std::string(begin), diff.summary),
-                     drift_table("where_they_end", diff.summary_end)};
+                     drift_table("differences_in_the_final_state", diff.summary_end)};
   return document;
 }
 

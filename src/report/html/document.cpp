@@ -82,7 +82,7 @@ class DocumentPrinter {
   void print_cards() {
     const auto* summary = document_.summary.get<ValueMap>();
     if (summary == nullptr) return;
-    out_ += "<ul class=\"cards\" aria-label=\"headline figures\">\n";
+    out_ += "<ul class=\"cards\" aria-label=\"summary\">\n";
     for (const auto& [key, value] : *summary) {
       if (value.is_map() || value.get<ValueList>() != nullptr) continue;
       out_ += fmt::format("<li><b>{}</b>{}</li>\n", html_text(figure_words(key, value)),

@@ -29,7 +29,8 @@ Value large_integer_or(const std::string& text) {
 
 Result<Value> value_of(const Tree& tree, std::size_t depth) {
   if (!tree.is_scalar() && depth > kDeepest)
-    return fail(fmt::format("nested more than {} deep", kDeepest), tree.place());
+    return fail(fmt::format("the document is nested more than {} levels deep", kDeepest),
+                tree.place());
   switch (tree.kind()) {
     case Tree::Kind::Map: {
       ValueMap map;
@@ -53,8 +54,7 @@ Result<Value> value_of(const Tree& tree, std::size_t depth) {
     }
     case Tree::Kind::Integer:
       if (const auto integer = tree.as_int()) return Value(*integer);
-      return fail(fmt::format("{}: expected an integer of at most 63 bits and a sign",
-                              ballast::quoted(tree.text())),
+      return fail(fmt::format("{}: expected a signed 64-bit integer", ballast::quoted(tree.text())),
                   tree.place());
     case Tree::Kind::String:
       return large_integer_or(tree.text());

@@ -24,7 +24,7 @@ std::string plan_to_json(const plan::Plan& plan) { return value_to_json(plan_to_
 
 Result<ReadPlan> plan_from_json(std::string_view text, const std::string& file) {
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
-    return fail("empty: expected a plan in JSON", {file, 1, 1});
+    return fail("the file is empty: expected a plan in JSON", {file, 1, 1});
   }
   auto document = parse_json(text, file);
   if (!document) return fail(document.error());

@@ -219,7 +219,8 @@ std::optional<FieldError> kind_error(const Value& document) {
         fmt::format("{}: {}: expected {}", key, shown_value(*value), shown_value(expected))};
   };
   if (!document.is_map())
-    return FieldError{{}, fmt::format("{}: expected a plan, an object", shown_value(document))};
+    return FieldError{{},
+                      fmt::format("{}: expected a JSON object with a plan", shown_value(document))};
   if (auto error = unlike("kind", "plan")) return error;
   if (auto error = unlike("format", kPlanFormat)) return error;
   return unlike("version", kPlanVersion);

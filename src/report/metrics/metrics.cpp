@@ -73,10 +73,10 @@ void add_score(const plan::Plan& plan, Metrics& metrics) {
   metrics.add("score", "Current score of the cluster", {}, score.before);
   metrics.add("score_reachable", "Score after the plan", {}, score.after);
   for (const plan::MetricRow& row : score.metrics) {
-    metrics.add("score_metric", "A metric of the score before it is weighted",
-                {{"metric", row.name}}, row.before);
-    metrics.add("score_metric_reachable", "The same metric after the plan", {{"metric", row.name}},
-                row.after);
+    metrics.add("score_metric", "Unweighted value of a score metric", {{"metric", row.name}},
+                row.before);
+    metrics.add("score_metric_reachable", "Unweighted value of a score metric after the plan",
+                {{"metric", row.name}}, row.after);
   }
 }
 
@@ -126,8 +126,10 @@ void add_figure(const std::string& name, const FigureSection& section, const Val
     metrics.add(name + "_free" + unit, fmt::format("Free {}{}", section.figure, when), labels,
                 static_cast<double>(gauge->total - gauge->used));
   } else if (const auto number = number_of(value)) {
-    metrics.add(gauge_name(name + unit), capitalised(section.figure) + std::string(when), labels,
-                *number);
+    metrics.add(
+        gauge_name(name + unit),
+        capitalised(section.unit.empty() ? section.title : section.figure) + std::string(when),
+        labels, *number);
   }
 }
 

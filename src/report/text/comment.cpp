@@ -61,7 +61,7 @@ std::string plan_to_comment(const plan::Plan& plan) {
   for (std::string* part : {&verdict.goal, &verdict.assessment, &verdict.effort})
     *part = clipped(*part);
   std::string text = verdict_markdown(verdict, "###");
-  add_list(text, "Read first", remark_items(summary.alerts));
+  add_list(text, "Dangers and warnings", remark_items(summary.alerts));
   std::vector<std::string> items;
   for (const std::string& change : summary.changes)
     items.push_back(fmt::format("- {}\n", escaped(clipped(change))));

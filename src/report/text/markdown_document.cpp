@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/decimal.hpp"
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/document_words.hpp"
 #include "ballast/report/figures.hpp"
@@ -24,7 +25,15 @@ namespace {
 
 std::string figure_words(std::string_view key, const Value& value) {
   if (const auto* is = value.get<bool>()) return *is ? "yes" : "no";
-  return escaped(figure_text(is_of_bytes(key), value));
+  if (const auto* fraction = value.get<double>()) return fixed(*fraction, 3);
+  const auto* map = value.get<ValueMap>();
+  if (map == nullptr || map->empty() || gauge_of(value))
+    return escaped(figure_text(is_of_bytes(key), value));
+  std::vector<std::string> parts;
+  parts.reserve(map->size());
+  for (const auto& [name, item] : *map)
+    parts.push_back(fmt::format("{} {}", escaped(key_words(name)), figure_words(name, item)));
+  return fmt::format("{}", fmt::join(parts, ", "));
 }
 
 std::string row_of(const std::vector<std::string>& cells) {

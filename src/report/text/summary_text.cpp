@@ -65,8 +65,21 @@ class SummaryPrinter {
     heading("Steps:");
     std::size_t width = 0;
     for (const OutlineItem& item : outline.items) width = std::max(width, item.range().size());
-    for (const OutlineItem& item : outline.items)
+    for (const OutlineItem& item : outline.items) {
       paragraph(pad_left(item.range(), width + 2) + ". ", item.text, width + 4);
+      if (!item.command.empty()) print_command(item.command, width + 4);
+    }
+  }
+
+  /// The command may list every process, so only its first line is printed.
+  void print_command(const std::string& command, std::size_t indent) {
+    constexpr std::string_view kMore = " ...";
+    // The extra indentation reserves the columns for kMore.
+    const auto lines = wrapped(
+        std::string(indent + kMore.size(), ' ') + "The operator runs: ", one_line(command), 0);
+    std::string line = lines.front().substr(kMore.size());
+    if (lines.size() > 1) line += kMore;
+    out_ += in_ink(line, Ink::Faint, colour_) + '\n';
   }
 
   bool colour_;

@@ -128,7 +128,7 @@ TEST_CASE_FIXTURE(Site, "whatever the file holds, its errors have a line and a c
     return error.substr(head.size(), error.size() - head.size() - 1);
   };
   CHECK(told("[hfdb]\nrate = 1\n[hbal]\n[hfdb]\nrate = 2\n") ==
-        "5:1: \"rate\": is given twice, first in line 2");
+        "5:1: \"rate\": the option is set twice, first on line 2");
   CHECK(told("[hfdb]\nhfdb.rate = 1\n").starts_with("2:1: [hfdb.hfdb]: expected the name of a"));
   CHECK(told("hfdb.rata = 1\n") ==
         "1:1: \"rata\": hfdb has no such option; did you mean \"rate\"?");
@@ -138,8 +138,9 @@ TEST_CASE_FIXTURE(Site, "whatever the file holds, its errors have a line and a c
   CHECK(told("[hfdb\nrate = 1\n") == "1:1: [hfdb: expected ] after it");
   CHECK(told("[hfdb.plan]\nrate = 1\n").starts_with("1:1: [hfdb.plan]: expected the name of a"));
   CHECK(told("[default]\nrate = 1\n").starts_with("1:1: [default]: expected the name of a"));
-  CHECK(told("[hfdb]\nset = \"a\n") == "2:1: \"set\": \"\\\"a\": expected a second quotation mark");
-  CHECK(told("[hfdb]\nset = [a,\n b]\n") == "2:1: \"set\": \"[a,\": expected ] in the same line");
+  CHECK(told("[hfdb]\nset = \"a\n") ==
+        "2:1: \"set\": \"\\\"a\": expected a closing quotation mark");
+  CHECK(told("[hfdb]\nset = [a,\n b]\n") == "2:1: \"set\": \"[a,\": expected ] on the same line");
   CHECK(told("[hfdb]\n = 3\n") == "2:2: expected the name of an option before =");
   CHECK(told("[hfdb]\n++ = 3\n").starts_with("2:1: \"++\": hfdb has no such option"));
   CHECK(told("{\"hfdb\": {\"rate\": 1}}\n").starts_with("1:1: "));

@@ -65,7 +65,7 @@ TEST_CASE("null and nothing remove") {
 }
 
 TEST_CASE("set_path says what it cannot do") {
-  CHECK(after("{a: [1]}", "a[1]=2") == "\"a[1]\": expected an element that exists, the list has 1");
+  CHECK(after("{a: [1]}", "a[1]=2") == "\"a[1]\": no such element; the length of the list is 1");
   CHECK(after("{a: [{n: x}]}", "a[n=z].v=2") == "\"a[n=z]\": expected an element whose n is \"z\"");
   CHECK(after("{a: 1}", "a.b=2") == "\"a\" is whole number: expected a mapping");
   CHECK(after("{a: {}}", "a[0]=2") == "\"a\" is mapping: expected a list");
@@ -82,7 +82,7 @@ TEST_CASE("set_path says what it cannot do") {
   CHECK(after("{}", "a[99999999999999999999]=1").find("expected [INDEX]") != std::string::npos);
   std::string deep;  // as a tree it would be too much for any stack
   for (int i = 0; i < 100000; ++i) deep += "a.";
-  CHECK(after("{}", deep + "a=1").ends_with("more than 200 steps"));
+  CHECK(after("{}", deep + "a=1").ends_with("more than 200 components"));
   CHECK(after("{}", "a={b: 1").starts_with("value \"{b: 1\": expected"));
   CHECK(after("{}", "a=b: 1") ==
         "value \"b: 1\": expected a scalar, or a mapping or list in flow style");

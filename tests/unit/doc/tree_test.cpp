@@ -146,7 +146,7 @@ TEST_CASE("what no document can begin with is an error, wherever it stands") {
 }
 
 TEST_CASE("YAML that is refused, with its place") {
-  CHECK(yaml_error("a: 1\nb: 2\na: 3\n") == "f:3:1: key \"a\" is given twice, first at line 1");
+  CHECK(yaml_error("a: 1\nb: 2\na: 3\n") == "f:3:1: key \"a\" appears twice, first on line 1");
   CHECK(yaml_error("a:\n\tb: 1\n") ==
         "f:2:1: \"\\x09b: 1\": expected spaces for indentation, not a tab");
   CHECK(yaml_error("a:\n  - x\n  \t- y\n").starts_with("f:3:3: \"\\x09- y\": expected spaces"));
@@ -155,20 +155,21 @@ TEST_CASE("YAML that is refused, with its place") {
         "f:1:4: control character \"\\x00\": expected text");
   CHECK(yaml_error("a: b\n\x04\n") == "f:2:1: control character \"\\x04\": expected text");
   CHECK(yaml_error("a: b\nc: \xFF\n") == "f:2:4: byte \"\\xff\": expected UTF-8");
-  CHECK(yaml_error("a: b: c\n").starts_with("f:1:5: \": c\": expected no mapping here"));
+  CHECK(yaml_error("a: b: c\n").starts_with("f:1:5: \": c\": a mapping is not allowed here"));
   CHECK(yaml_error("a: 1\nfoo\n") == "f:2:1: \"foo\": expected a colon after the key");
   CHECK(yaml_error("a: \"x\nb: 1\n") == "f:1:4: \"\\\"x\": expected a closing quote");
   CHECK(yaml_error("a: 'it''s\n") == "f:1:4: \"'it''s\": expected a closing quote");
   CHECK(yaml_error("a: [1, 2\n") != "");
   CHECK(yaml_error("{a: 1} x\n") == "f:1:8: \"x\": expected the end of the document");
   CHECK(yaml_error("[a]: 1\n") ==
-        "f:1:1: \"[a]: 1\": expected a key that is a string (or is a bracket not closed?)");
+        "f:1:1: \"[a]: 1\": expected a string as the key; check for an unclosed bracket");
   CHECK(yaml_error("a: *nope\n") ==
         "f:1:4: \"*nope\": expected an alias to an anchor that is defined earlier");
   CHECK(yaml_error("a: &x {b: *x}\n") ==
         "f:1:11: \"*x}\": expected an alias to something outside of itself");
   CHECK(yaml_error("a: !thing 1\n") ==
-        "f:1:4: \"!thing 1\": expected no tag, or one of the core schema that fits");
+        "f:1:4: \"!thing 1\": unsupported YAML tag; use no tag, or a matching tag of the core "
+        "schema");
   CHECK(yaml_error("a: !!int x\n") != "");
   CHECK(yaml_error("a: @x\n").starts_with("f:1:4: \"@x\": a YAML value cannot start"));
 }
@@ -180,7 +181,7 @@ TEST_CASE("a tab is no error in flow style, in a block of text or behind a colon
 }
 
 TEST_CASE("JSON that is refused, with its place") {
-  CHECK(json_error("{\"a\": 1,\n \"a\": 2}") == "f:2:2: key \"a\" is given twice, first at line 1");
+  CHECK(json_error("{\"a\": 1,\n \"a\": 2}") == "f:2:2: key \"a\" appears twice, first on line 1");
   CHECK(json_error("{\"a\": 1") == "f:1:8: end of the file: expected a comma or a closing brace");
   CHECK(json_error("{\"a\": 1,}") == "f:1:9: \"}\": expected a key in double quotes");
   CHECK(json_error("[1,]") == "f:1:4: \"]\": expected a value");
@@ -212,8 +213,10 @@ TEST_CASE("nesting and expansion have limits that can be told from syntax errors
   };
   CHECK(doc::parse_json(nested(200), "f").has_value());
   CHECK(doc::parse_yaml(nested(200), "f").has_value());
-  CHECK(json_error(nested(201)) == "f:1:201: nested too deep: expected at most 200 levels");
-  CHECK(yaml_error(nested(201)) == "f:1:201: nested too deep: expected at most 200 levels");
+  CHECK(json_error(nested(201)) ==
+        "f:1:201: the document is nested too deeply: expected at most 200 levels");
+  CHECK(yaml_error(nested(201)) ==
+        "f:1:201: the document is nested too deeply: expected at most 200 levels");
   CHECK(doc::is_limit_error(doc::parse_json(std::string(100000, '['), "f").error()));
   CHECK_FALSE(doc::parse_yaml(std::string(100000, '['), "f").has_value());
   CHECK_FALSE(doc::is_limit_error(doc::parse_json("[", "f").error()));
@@ -227,7 +230,8 @@ TEST_CASE("nesting and expansion have limits that can be told from syntax errors
   REQUIRE_FALSE(exploded.has_value());
   CHECK(doc::is_limit_error(exploded.error()));
   CHECK(exploded.error().message ==
-        "anchors and aliases expand too far: expected at most 20285 nodes in a file of this size");
+        "anchors and aliases expand to too many values: expected at most 20285 nodes in a file of "
+        "this size");
   CHECK(exploded.error().place.line == 4);
 
   std::string long_text = "a: &a \"" + std::string(1000000, 'x') + "\"\nb: [";
@@ -248,7 +252,7 @@ TEST_CASE("every escape of YAML is a character") {
 TEST_CASE("duplicates are found in large maps too") {
   std::string text = "{";
   for (int i = 0; i < 100; ++i) text += "\"k" + std::to_string(i) + "\": 1, ";
-  CHECK(json_error(text + "\"k3\": 1}").find("key \"k3\" is given twice") != std::string::npos);
+  CHECK(json_error(text + "\"k3\": 1}").find("key \"k3\" appears twice") != std::string::npos);
   CHECK(json(text + "\"x\": 1}").entries().size() == 101);
 }
 

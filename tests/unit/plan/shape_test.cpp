@@ -80,10 +80,10 @@ TEST_CASE("each flaw is found") {
   }
   SUBCASE("totals") {
     plan.totals.steps = 1;
-    CHECK(flaw_of(plan) == "totals: 1 steps are counted, 2 are listed");
+    CHECK(flaw_of(plan) == "totals: the total is 1 steps, but 2 are listed");
   }
   SUBCASE("no change with steps") {
     plan.result = Outcome::NoChange;
-    CHECK(flaw_of(plan) == "result: no change, but 2 steps are listed");
+    CHECK(flaw_of(plan) == "result: the result is \"no change\", but 2 steps are listed");
   }
 }

@@ -132,7 +132,7 @@ TEST_CASE("invalid UTF-8 becomes valid JSON") {
 TEST_CASE("what is no plan is named") {
   CHECK(error_of("") == "p.json:1:1: empty: expected a plan in JSON");
   CHECK(error_of(" \n") == "p.json:1:1: empty: expected a plan in JSON");
-  CHECK(error_of("[1]") == "p.json:1:1: a list: expected a plan, an object");
+  CHECK(error_of("[1]") == "p.json:1:1: a list: expected a JSON object with a plan");
   CHECK(error_of("{}") == "p.json:1:1: not a plan: key \"kind\" is missing");
   CHECK(error_of("{\"kind\":\n \"error\"}") == "p.json:2:2: kind: \"error\": expected \"plan\"");
   CHECK(error_of("g|u|preferred") ==
@@ -141,12 +141,11 @@ TEST_CASE("what is no plan is named") {
         "p.json:1:16: end of the file: expected a comma or a closing brace");
   CHECK(error_of(std::string("\0\1\2", 3)).starts_with("p.json:1:1: "));
   CHECK(error_of(std::string(150, '[') + std::string(150, ']')) ==
-        "p.json:1:101: nested more than 100 deep");
+        "p.json:1:101: the document is nested more than 100 levels deep");
   CHECK(error_of("{\"a\": 1,\n\"b\": 2, \"a\": 3\n}") ==
-        "p.json:2:9: key \"a\" is given twice, first at line 1");
+        "p.json:2:9: key \"a\" appears twice, first on line 1");
   CHECK(error_of("{\"a\":\n123456789012345678901234567890}") ==
-        "p.json:2:1: \"123456789012345678901234567890\": expected an integer of at most 63 bits "
-        "and a sign");
+        "p.json:2:1: \"123456789012345678901234567890\": expected a signed 64-bit integer");
 }
 
 TEST_CASE("a wrong version, a missing, an unknown and a mistyped key are named with their place") {
@@ -193,9 +192,9 @@ TEST_CASE("a plan of wrong shape is refused") {
   CHECK(edited("\"step\": 1", "\"step\": 2")
             .ends_with("steps[1].waits_for: waits for step 2, which is not an earlier step"));
   CHECK(edited("\"steps\": 2", "\"steps\": 7")
-            .ends_with("totals: 7 steps are counted, 2 are listed"));
+            .ends_with("totals: the total is 7 steps, but 2 are listed"));
   CHECK(edited("\"changes\"", "\"no_change\"")
-            .ends_with("result: no change, but 2 steps are listed"));
+            .ends_with("result: the result is \"no change\", but 2 steps are listed"));
 }
 
 TEST_CASE("an error is a document too") {

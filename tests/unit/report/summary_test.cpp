@@ -4,7 +4,9 @@
 #include <doctest/doctest.h>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/plan/exposure.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/report/short_names.hpp"
 #include "support/plan_generator.hpp"
 #include "support/sample_plans.hpp"
 
@@ -124,4 +126,44 @@ TEST_CASE("no control character of a plan reaches a summary or a comment") {
     const std::string text = plan_to_summary(plan) + plan_to_comment(plan);
     for (const char c : text) REQUIRE((c == '\n' || static_cast<unsigned char>(c) >= 0x20));
   }
+}
+
+TEST_CASE("an edited plan is not called safe") {
+  plan::Plan plan = tikv_restart(2, 3);
+  mark_as_edited(plan);
+  mark_as_edited(plan);
+  CHECK(plan.warnings.size() == 1);
+  CHECK(verdict_of(plan).assessment ==
+        "Caution: the plan file was edited, so its safety is unknown.");
+}
+
+TEST_CASE("the verdict depends on fields, not on wording") {
+  plan::Plan plan;
+  append_step(plan, "migrate", "web", "");
+  plan.steps[0].cost.bytes = 1 << 30;
+  plan.steps[0].unprotected = {{"a service that is never stopped", "web", 1}};
+  plan.assumptions = {{"LINK", "the link carries 100 MiB/s"}};
+  CHECK(verdict_of(plan).safety == Safety::Safe);
+  CHECK(verdict_of(plan).effort.ends_with("Add --rate to estimate the time."));
+  plan.steps[0].unprotected = {{plan::exposure::kStoppedForMove, "web", 1}};
+  CHECK(verdict_of(plan).safety == Safety::Caution);
+}
+
+TEST_CASE("the common domain is dropped at the end of a sentence, but not inside a longer name") {
+  const ShortNames names({"a.example", "b.example"});
+  CHECK(names.shorten("Move a.example to b.example.") == "Move a to b.");
+  CHECK(names.shorten("Move a.example.org.") == "Move a.example.org.");
+}
+
+TEST_CASE("the command that restarts FoundationDB is shown on one line") {
+  plan::Plan plan;
+  plan.system = plan::System::Fdb;
+  append_step(plan, "kill-processes", "log-1", "log");
+  std::string command = "fdbcli --exec 'kill";
+  for (int i = 1; i <= 40; ++i) command += " 10.0.0." + std::to_string(i) + ":4500";
+  plan.steps[0].commands = {{plan::CommandUse::Hand, command + "'"}};
+  const std::string text = plan_to_summary(plan);
+  CHECK(text.find("The operator runs: fdbcli --exec 'kill 10.0.0.1:4500 ") != std::string::npos);
+  CHECK(text.find(":4500 ...\n") != std::string::npos);
+  for (const auto& line : split(text, '\n')) CHECK(line.size() <= 100);
 }

@@ -94,8 +94,8 @@ Status resolve_disks(NewInstance& wanted, const Cluster& cluster, UnitResolver& 
       resolved = std::move(tried);
     } else if (!has_same_units(*resolved, tried)) {
       return fail("instance " + instance.name +
-                  ": its disks would go to different storage units in different groups; "
-                  "--default-storage TYPE=KEY tells which to use");
+                  ": its disks would use different storage units in different groups; select one "
+                  "with --default-storage TYPE=KEY");
     }
   }
   if (resolved) instance = std::move(*resolved);

@@ -39,7 +39,7 @@ Result<LuxiClient> LuxiClient::connect(const std::string& path, std::chrono::sec
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (target.size() >= sizeof address.sun_path) {
-    return fail(fmt::format("{}: a socket's path has at most {} bytes", quoted(target),
+    return fail(fmt::format("{}: a socket path can have at most {} bytes", quoted(target),
                             sizeof address.sun_path - 1));
   }
   target.copy(static_cast<char*>(address.sun_path), target.size());
@@ -137,7 +137,8 @@ Result<std::string> LuxiClient::call(std::string_view message) {
     }
     seen = received_.size();
     if (seen > most_bytes_)
-      return fail(fmt::format("an answer is longer than {} bytes (--answer-limit)", most_bytes_));
+      return fail(
+          fmt::format("the response is longer than {} bytes; raise --answer-limit", most_bytes_));
     if (auto status = receive(); !status) return fail(status.error());
   }
 }

@@ -69,10 +69,12 @@ Result<StorageUnit> read_entry(Value entry, const Node& node, Cluster& cluster) 
   if (!free) return fail(free.error());
   const auto total = read_size(entry, "total");
   if (!total) return fail(total.error());
-  if (*free > *total) return fail(fmt::format("free {} is above total {}", *free, *total));
+  if (*free > *total)
+    return fail(fmt::format("free space ({} MiB) exceeds the total ({} MiB)", *free, *total));
   const auto is_same = [&](const StorageUnit& other) { return other.key == unit->key; };
   if (std::any_of(node.units.begin(), node.units.end(), is_same)) {
-    return fail(fmt::format("the node has a unit {} already", to_string(cluster[unit->key])));
+    return fail(
+        fmt::format("the node already has a storage unit {}", to_string(cluster[unit->key])));
   }
   StorageUnit result;
   result.key = unit->key;

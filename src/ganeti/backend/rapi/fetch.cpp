@@ -57,7 +57,7 @@ std::string status_text(const std::string& url, const HttpOptions& options, int 
 
 Error worded(const std::string& url, const HttpOptions& options, const HttpError& error) {
   if (error.code == kWriteError) {
-    return Error{fmt::format("the answer of '{}' is longer than {} bytes (--answer-limit)",
+    return Error{fmt::format("the response of '{}' is longer than {} bytes; raise --answer-limit",
                              without_password(url), options.most_bytes),
                  {},
                  Fault::Input};

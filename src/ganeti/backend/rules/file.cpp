@@ -39,7 +39,7 @@ Result<std::vector<std::string>> texts_of(const Tree& node) {
   std::vector<std::string> texts;
   const auto add = [&](const Tree& one) -> Status {
     if (!one.is_scalar() || one.is_null() || one.text().empty())
-      return fail(fmt::format("expected a text, not a {}", doc::to_string(one.kind())),
+      return fail(fmt::format("expected a string, not a {}", doc::to_string(one.kind())),
                   one.place());
     texts.push_back(one.text());
     return {};
@@ -70,7 +70,7 @@ class RuleReader {
       if (const Status read = read_entry(key, value); !read) return fail(read.error());
     }
     if (spec_.kind == RuleKind::Pin && spec_.tag_prefix.empty() && spec_.nodes.empty())
-      return fail("a pin needs the nodes: to: [NODE, ...]", rule_.place());
+      return fail("a pin rule needs a list of nodes: to: [NODE, ...]", rule_.place());
     return std::move(spec_);
   }
 
@@ -80,7 +80,8 @@ class RuleReader {
     for (const KindWord& kind : kKinds) {
       const Tree* value = rule_.find(kind.word);
       if (value == nullptr) continue;
-      if (found != nullptr) return fail("a rule of two kinds: write two rules", value->key_place());
+      if (found != nullptr)
+        return fail("a rule can have only one kind; split it into two rules", value->key_place());
       found = value;
       spec_.kind = kind.kind;
     }
@@ -101,7 +102,8 @@ class RuleReader {
     const bool takes_on = key == "on" && (spec_.kind == RuleKind::ForbidUnits ||
                                           spec_.kind == RuleKind::ReserveMemory);
     if (takes_to || takes_on) return read_list(value, spec_.nodes);
-    return fail(fmt::format("{} does not go with this rule", quoted(key)), value.key_place());
+    return fail(fmt::format("{} is not valid in this kind of rule", quoted(key)),
+                value.key_place());
   }
 
   Status read_subject(const Tree& value) {
@@ -151,7 +153,7 @@ class RuleReader {
   Status read_price(const Tree& value) {
     const auto price = value.as_double();
     if (!price || !std::isfinite(*price) || *price <= 0)
-      return fail("price: expected a number above 0", value.place());
+      return fail("price: expected a number greater than 0", value.place());
     spec_.price = *price;
     return {};
   }
@@ -166,7 +168,7 @@ class RuleReader {
 
   static Status read_text(const Tree& value, std::string& target) {
     if (!value.is_scalar() || value.is_null() || value.text().empty())
-      return fail("expected a text", value.place());
+      return fail("expected a string", value.place());
     target = value.text();
     return {};
   }
@@ -181,7 +183,7 @@ class RuleReader {
 Result<StorageKey> parse_unit(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash == std::string_view::npos || slash == 0 || slash + 1 == text.size())
-    return fail(fmt::format("{} is not TYPE/KEY", quoted(text)));
+    return fail(fmt::format("{}: expected TYPE/KEY", quoted(text)));
   return StorageKey{canonical_storage_type(text.substr(0, slash)),
                     std::string(text.substr(slash + 1))};
 }
@@ -198,8 +200,8 @@ Status parse_memory(std::string_view text, RuleSpec& spec) {
     spec.memory_mib = *size;
     return {};
   }
-  return fail(fmt::format("{}: expected a size such as 4096 (MiB) or 8g, or a share such as 10%",
-                          quoted(text)));
+  return fail(fmt::format(
+      "{}: expected a size such as 4096 (MiB) or 8g, or a percentage such as 10%", quoted(text)));
 }
 
 Result<std::vector<RuleSpec>> read_rules(std::string_view text, const std::string& file) {
@@ -209,7 +211,7 @@ Result<std::vector<RuleSpec>> read_rules(std::string_view text, const std::strin
   for (const Tree& document : *documents) {
     const Tree* rules = document.find("rules");
     if (rules == nullptr || document.entries().size() != 1 || !rules->is_list())
-      return fail("expected \"rules:\" with a list of rules, and nothing beside it",
+      return fail("expected \"rules:\" with a list of rules as the only top-level key",
                   document.place());
     for (const Tree& rule : rules->items()) {
       auto spec = RuleReader(rule, specs.size() + 1).read();

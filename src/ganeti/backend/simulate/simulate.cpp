@@ -75,7 +75,7 @@ Status read_units(Wish& wish, Cluster& cluster) {
     if (!unit) return fail(std::move(unit.error()));
     for (const StorageUnit& other : wish.node.units) {
       if (other.key == unit->key)
-        return fail(fmt::format("storage unit {}: there is a unit {} already", quoted(text),
+        return fail(fmt::format("storage unit {}: the unit {} is already defined", quoted(text),
                                 to_string(cluster[unit->key])));
     }
     wish.node.units.push_back(std::move(*unit));
@@ -157,7 +157,7 @@ Result<Snapshot> simulate(const std::vector<std::string>& specifications, bool i
   for (const Wish& wish : wishes) {
     const std::int64_t more = std::max<std::int64_t>(0, wish.count);
     if (more > kMostNodes - nodes)
-      return fail(fmt::format("more than {} nodes are not simulated", kMostNodes));
+      return fail(fmt::format("at most {} nodes can be simulated", kMostNodes));
     nodes += more;
   }
   for (const Wish& wish : wishes) add_group(snapshot.cluster, wish);

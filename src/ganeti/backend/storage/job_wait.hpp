@@ -21,7 +21,8 @@ Status wait_for_job(const std::string& job, std::chrono::seconds timeout, HasEnd
     if (!ended) return fail(ended.error());
     if (*ended) return {};
     if (steady_clock::now() > deadline)
-      return fail("job " + job + " has not ended within " + std::to_string(timeout.count()) + " s");
+      return fail("job " + job + " did not finish within " + std::to_string(timeout.count()) +
+                  " s");
     std::this_thread::sleep_for(pause);
   }
 }

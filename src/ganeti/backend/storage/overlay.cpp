@@ -348,8 +348,9 @@ class Overlayer {
     if (!instances.empty())
       reasons.push_back("it does not show where the disks of " + listed(instances) + " are");
     if (!changed_nodes_.empty()) {
-      reasons.push_back(fmt::format("instances do not explain how free space in {} changed on {}",
-                                    default_group_, listed(changed_nodes_)));
+      reasons.push_back(
+          fmt::format("the instances do not account for the change of free space in {} on {}",
+                      default_group_, listed(changed_nodes_)));
     }
     return reasons;
   }

@@ -32,7 +32,9 @@ Status run_luxi_job(LuxiClient& client, Json operation, std::chrono::seconds tim
   const auto submitted = ask(client, "SubmitJob", Json::array({Json::array({operation})}));
   if (!submitted) return fail(submitted.error());
   const auto id = json::to_int(submitted->result);
-  if (!id) return fail("submitting a query job: no job number: " + json::pretty(submitted->result));
+  if (!id)
+    return fail("the master returned no job ID for a query job: " +
+                json::pretty(submitted->result));
   const std::string job = std::to_string(*id);
   return wait_for_job(job, timeout, [&]() -> Result<bool> {
     const auto reply = ask(client, "QueryJobs",
@@ -41,7 +43,7 @@ Status run_luxi_job(LuxiClient& client, Json operation, std::chrono::seconds tim
     const Value rows = reply->result;
     if (!rows.is(json::Kind::Array) || rows.size() != 1 || !rows.first().is(json::Kind::Array) ||
         rows.first().size() != 2)
-      return fail(fmt::format("job {}: unknown to the master", job));
+      return fail(fmt::format("the master does not know job {}", job));
     const Value status = rows.first().first();
     const auto result = job_result(status, status.after(), job);
     if (!result) return fail(result.error());

@@ -18,8 +18,9 @@ Status get(const std::string& url, const HttpOptions& options, Read read) {
   // A bare number is no document to the reader; in a list it is.
   const auto document = json::Document::parse("[" + *body + "]");
   if (!document || (*document)->root().size() != 1)
-    return fail(fmt::format("{}: {}", without_password(url),
-                            document ? "not one value" : document.error().message));
+    return fail(fmt::format(
+        "{}: {}", without_password(url),
+        document ? "the response is not a single JSON value" : document.error().message));
   return read((*document)->root().first());
 }
 
@@ -31,7 +32,7 @@ Status run_job(const std::string& url, const std::string& resource, const HttpOp
     // Older masters send the number as text.
     job = std::string(id.raw());
     if (job.empty() || job.find_first_not_of("0123456789") != std::string::npos)
-      return fail(fmt::format("{}: no job number: {}", resource, json::pretty(id)));
+      return fail(fmt::format("{}: the response has no job ID: {}", resource, json::pretty(id)));
     return {};
   });
   if (!status) return status;

@@ -64,13 +64,13 @@ class ColumnReader {
       }
       if (c == '\\' && at_ + 1 == column_.size()) {
         problem = at_;
-        why = "a backslash with nothing after it";
+        why = "the entry ends with a backslash";
         continue;
       }
       if (c == '\\') c = column_[++at_];
       if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) {
         problem = at_;
-        why = "a control character";
+        why = "the entry contains a control character";
       }
       entry.fields.back().text += c;
     }
@@ -89,7 +89,7 @@ class ColumnReader {
 std::string_view read_size(const std::string& text, std::int64_t& size) {
   const char* const end = text.data() + text.size();
   const auto [stop, error] = std::from_chars(text.data(), end, size);
-  if (error == std::errc::result_out_of_range) return "is too large a number";
+  if (error == std::errc::result_out_of_range) return "is too large";
   if (error != std::errc() || stop != end) return "is not a number";
   if (size < 0) return "is negative";
   return {};
@@ -108,7 +108,7 @@ Status read_sizes(const ColumnReader& reader, const Entry& entry,
   const std::size_t needed = names.size() + 2;
   if (entry.fields.size() < needed) {
     return reader.bad(entry, entry.offset,
-                      fmt::format("{} field{} instead of {} or more", entry.fields.size(),
+                      fmt::format("it has {} field{}, but needs at least {}", entry.fields.size(),
                                   entry.fields.size() == 1 ? "" : "s", needed));
   }
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -158,7 +158,8 @@ Result<std::vector<StorageUnit>> read_storage_column(std::string_view column, co
     }
     if (unit.free_mib > unit.total_mib) {
       return reader.bad(entry, entry.offset,
-                        fmt::format("free {} is above total {}", unit.free_mib, unit.total_mib));
+                        fmt::format("free space ({} MiB) exceeds the total ({} MiB)", unit.free_mib,
+                                    unit.total_mib));
     }
     unit.key = intern_storage_key(cluster, entry.fields[2].text, entry.fields[3].text);
     unit.parameters = parameters_from(entry, 4);
@@ -166,7 +167,7 @@ Result<std::vector<StorageUnit>> read_storage_column(std::string_view column, co
                     [&](const StorageUnit& other) { return other.key == unit.key; })) {
       return reader.bad(
           entry, entry.offset,
-          fmt::format("the node has a unit {} already", to_string(cluster[unit.key])));
+          fmt::format("the node already has a storage unit {}", to_string(cluster[unit.key])));
     }
     units.push_back(std::move(unit));
   }

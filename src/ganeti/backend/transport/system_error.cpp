@@ -56,7 +56,7 @@ std::string system_error_text(int error_number) {
 std::string file_error_text(const std::string& path, const FileError& error) {
   if (!error.cause.empty()) return fmt::format("{}: {}", path, error.cause);
   if (error.is_input)
-    return fmt::format("{}: was read in this run: an input is not written over", path);
+    return fmt::format("{}: is an input of this run and cannot be overwritten", path);
   if (!error.is_directory)
     return fmt::format("{}: openFile: {}", path, system_error_text(error.error_number));
   return fmt::format("{}: openFile: {} (is a directory)", path, class_of(error.error_number));

@@ -16,6 +16,7 @@
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/ganeti/words/names.hpp"
 
 namespace ballast::ganeti::cli {
@@ -24,19 +25,19 @@ namespace {
 std::string policy_text(const Cluster& cluster, const Refusal& refusal, std::string_view what,
                         std::string_view unit) {
   const std::string_view end = refusal.wanted < refusal.available ? "minimum" : "maximum";
-  return fmt::format("{} {}{}, policy {} is {}{} (policy of group {})", what,
+  return fmt::format("{} {}{}, but the {} is {}{} (policy of group {})", what,
                      rounded(refusal.wanted), unit, end, rounded(refusal.available), unit,
                      cluster[cluster[refusal.node].group].name);
 }
 
 std::string unit_text(const Cluster& cluster, const Refusal& refusal) {
-  return fmt::format("disk {}: {} MiB wanted in {}, {} MiB free", refusal.disk,
+  return fmt::format("disk {} needs {} MiB of {}, but only {} MiB is free", refusal.disk,
                      rounded(refusal.wanted), to_string(cluster[refusal.unit]),
                      rounded(refusal.available));
 }
 
 std::string mark_text(const Refusal& refusal, std::string_view where) {
-  return fmt::format("{}: {} MiB must stay free, {} MiB would be left", where,
+  return fmt::format("{}: {} MiB must stay free, but only {} MiB would be left", where,
                      rounded(refusal.wanted), rounded(refusal.available));
 }
 
@@ -49,45 +50,52 @@ std::string node_rule_text(const Cluster& cluster, const Refusal& refusal) {
   const std::string available = rounded(refusal.available);
   switch (refusal.rule) {
     case Rule::MemoryUnallocated:
-      return fmt::format("memory: {}{} MiB wanted, {} MiB not allocated",
+      return fmt::format("the instance needs {}{} MiB of memory, but only {} MiB is unallocated",
                          refusal.wanted <= refusal.available ? "more than " : "", wanted,
                          available);
     case Rule::SecondaryMemory:
-      return fmt::format("memory: {} MiB to be reserved for a failover, {} MiB not allocated",
+      return fmt::format("a failover needs {} MiB of memory, but only {} MiB is unallocated",
                          wanted, available);
     case Rule::ForthcomingMemory:
-      return fmt::format("memory, planned instances counted: {} MiB wanted, {} MiB left", wanted,
-                         available);
+      return fmt::format(
+          "the instance needs {} MiB of memory, but only {} MiB is free, counting stopped and "
+          "forthcoming instances",
+          wanted, available);
     case Rule::NPlusOne:
-      return fmt::format("N+1: {} MiB reserved for failovers, {} MiB would be left for them",
+      return fmt::format("N+1: failovers need {} MiB of memory, but only {} MiB would be left",
                          wanted, available);
     case Rule::DiskFree:
-      return fmt::format("disk: {} MiB wanted, {} MiB free", wanted, available);
-    case Rule::ForthcomingDisk:
-      return fmt::format("disk, planned instances counted: {} MiB wanted, {} MiB free", wanted,
+      return fmt::format("the instance needs {} MiB of disk, but only {} MiB is free", wanted,
                          available);
+    case Rule::ForthcomingDisk:
+      return fmt::format(
+          "the instance needs {} MiB of disk, but only {} MiB is free, counting forthcoming "
+          "instances",
+          wanted, available);
     case Rule::DiskLowWater:
     case Rule::ForthcomingDiskLowWater:
     case Rule::NodeReserve:
       return mark_text(refusal, "disk");
     case Rule::Spindles:
     case Rule::ForthcomingSpindles:
-      if (refusal.wanted < 0) return "spindles: the instance does not say how many its disks use";
-      return fmt::format("spindles: {} wanted, {} free", wanted, available);
+      if (refusal.wanted < 0)
+        return "the instance does not specify how many spindles its disks use";
+      return fmt::format("too few spindles are free (needed: {}, free: {})", wanted, available);
     case Rule::SpindleRatio:
     case Rule::ForthcomingSpindleRatio:
-      return fmt::format("spindle ratio {} reached: {} spindle uses of {}",
-                         shown(policy_of(cluster, refusal).spindle_ratio), wanted, available);
+      return fmt::format(
+          "the spindle use would be {1}, but the spindle ratio {0} allows at most {2}",
+          shown(policy_of(cluster, refusal).spindle_ratio), wanted, available);
     case Rule::CpuRatio:
     case Rule::ForthcomingCpuRatio:
-      return fmt::format("vcpu ratio {} reached: it would be {}", shown(refusal.available),
-                         fixed(refusal.wanted, 2));
+      return fmt::format("the vCPU ratio would be {1}, but the limit is {0}",
+                         shown(refusal.available), fixed(refusal.wanted, 2));
     case Rule::ExclusionTag:
       return "an instance with the same exclusion tag runs there";
     case Rule::NotMirrored:
-      return "the disk template has no second copy";
+      return "the disk template has no secondary";
     case Rule::Migration:
-      return "migration tags do not allow it";
+      return "migration tags do not allow the move";
     default:
       return std::string(text_of(refusal.reason));
   }
@@ -144,7 +152,7 @@ std::string move_text(const Cluster& cluster, const BalanceStep& step) {
   const Placement& before = step.before;
   const Placement& after = step.after;
   if (before.primary == after.primary) {
-    return fmt::format("the mirror of {} from {} to {}", name, cluster[before.secondary].name,
+    return fmt::format("the secondary of {} from {} to {}", name, cluster[before.secondary].name,
                        cluster[after.secondary].name);
   }
   const bool keeps_nodes = before.secondary == after.secondary || before.secondary == after.primary;
@@ -160,10 +168,11 @@ std::string room_text(const Cluster& cluster, const MadeRoom& room) {
   std::string where;
   for (const NodeId node : room.nodes) where += (where.empty() ? "" : "/") + cluster[node].name;
   if (room.moves.size() == 1) {
-    return fmt::format("Moving {} would make room for {}.\n",
+    return fmt::format("Moving {} would make it fit on {}.\n",
                        move_text(cluster, room.moves.front()), where);
   }
-  std::string text = fmt::format("{} moves would make room for {}:\n", room.moves.size(), where);
+  std::string text =
+      fmt::format("These {} moves would make it fit on {}:\n", room.moves.size(), where);
   for (const BalanceStep& step : room.moves) {
     text += fmt::format("  {}: {} => {}\n", cluster[step.instance].name,
                         place_names(cluster, step.before), place_names(cluster, step.after));
@@ -171,11 +180,17 @@ std::string room_text(const Cluster& cluster, const MadeRoom& room) {
   return text;
 }
 
+std::string fitting_line(const Instance& instance, std::int64_t fitting, std::size_t candidates) {
+  return fmt::format("Instance {} fits on {} of {}.\n", instance.name, fitting,
+                     counted(candidates, "candidate"));
+}
+
 std::string no_room_text(std::size_t moves_sought) {
   if (moves_sought == 1)
-    return "No single move of an existing instance was found that would make room.\n";
-  return fmt::format("No way to make room was found with at most {} moves of existing instances.\n",
-                     moves_sought);
+    return "No single move of an existing instance was found that makes it fit.\n";
+  return fmt::format(
+      "No sequence of up to {} moves of existing instances was found that makes it fit.\n",
+      moves_sought);
 }
 
 std::string place_text(const Cluster& cluster, const CandidateVerdict& one) {
@@ -186,10 +201,10 @@ std::string place_text(const Cluster& cluster, const CandidateVerdict& one) {
 /// What the figure of a candidate that fits is made of.
 std::string fitting_text(const CandidateVerdict& one) {
   if (!one.dedicated)
-    return one.price == 0 ? "" : shown(one.price) + " of the score is the price of rules";
+    return one.price == 0 ? "" : shown(one.price) + " of the score is the penalty for broken rules";
   return fmt::format(
-      "{}takes the room of {} of the policy's smallest instances, leaves {} MiB of disk",
-      one.price == 0 ? "" : "rules cost " + shown(one.price) + "; ",
+      "{}uses the capacity of {} of the policy's smallest instances and leaves {} MiB of disk",
+      one.price == 0 ? "" : "the rule penalty is " + shown(one.price) + "; ",
       fmt::join(one.dedicated->lost, "/"), one.dedicated->free_disk);
 }
 
@@ -204,20 +219,20 @@ std::string cause_text(const Cluster& cluster, const Instance& wanted, const Ref
     case Rule::ForthcomingUnitFull:
       return unit_text(cluster, refusal);
     case Rule::UnitMissing:
-      return fmt::format("disk {}: no storage unit {}", refusal.disk,
-                         to_string(cluster[refusal.unit]));
+      return fmt::format("disk {} needs storage unit {}, which the node does not have",
+                         refusal.disk, to_string(cluster[refusal.unit]));
     case Rule::UnitUnknown:
-      return fmt::format("disk {}: its storage unit is not known", refusal.disk);
+      return fmt::format("the storage unit of disk {} is not known", refusal.disk);
     case Rule::PolicyMemory:
       return policy_text(cluster, refusal, "memory is", " MiB");
     case Rule::PolicyDiskSize:
       return policy_text(cluster, refusal, fmt::format("disk {} is", refusal.disk), " MiB");
     case Rule::PolicyCpu:
-      return policy_text(cluster, refusal, "virtual CPUs:", "");
+      return policy_text(cluster, refusal, "the number of vCPUs is", "");
     case Rule::PolicySpindleUse:
-      return policy_text(cluster, refusal, "spindle use is", "");
+      return policy_text(cluster, refusal, "the spindle use is", "");
     case Rule::PolicyDiskCount:
-      return policy_text(cluster, refusal, "number of disks is", "");
+      return policy_text(cluster, refusal, "the number of disks is", "");
     case Rule::PolicyTemplate:
       return fmt::format("disk template {} is not allowed (policy of group {})",
                          text_of(wanted.disk_template), cluster[cluster[refusal.node].group].name);
@@ -242,8 +257,7 @@ std::string explanation_summary(const Cluster& cluster, const Instance& wanted,
                                 const AllocationExplanation& explanation) {
   std::int64_t fitting = 0;
   for (const CandidateVerdict& one : explanation.candidates) fitting += one.refusal ? 0 : 1;
-  std::string text = fmt::format("Instance {}: {} candidates, {} of them fit.\n", wanted.name,
-                                 explanation.candidates.size(), fitting);
+  std::string text = fitting_line(wanted, fitting, explanation.candidates.size());
   text += causes_text(cluster, wanted, explanation);
   text += change_text(cluster, wanted, explanation);
   if (explanation.room) {
@@ -259,9 +273,9 @@ std::string verdict_text(const Cluster& cluster, const Instance& wanted,
                          const CandidateVerdict& one) {
   if (!one.refusal) return fitting_text(one);
   if (one.refusal->rule != Rule::GlobalNPlusOne) return cause_text(cluster, wanted, *one.refusal);
-  return fmt::format("node {} could no longer be emptied: instance {} ({} MiB) would find no place",
-                     cluster[one.refusal->node].name, one.stuck_instance,
-                     rounded(one.refusal->wanted));
+  return fmt::format(
+      "node {} could no longer be evacuated, because instance {} ({} MiB) would fit nowhere else",
+      cluster[one.refusal->node].name, one.stuck_instance, rounded(one.refusal->wanted));
 }
 
 std::string explanation_table(const Cluster& cluster, const Instance& wanted,
@@ -295,8 +309,7 @@ std::string move_summary(const Cluster& cluster, const InstanceExplanation& one)
     return fmt::format("Instance {}: {}.\n", one.instance.name, no_candidates_text(one));
   std::int64_t fitting = 0;
   for (const CandidateVerdict& candidate : candidates) fitting += candidate.refusal ? 0 : 1;
-  std::string text = fmt::format("Instance {}: {} candidates, {} of them fit.\n", one.instance.name,
-                                 candidates.size(), fitting);
+  std::string text = fitting_line(one.instance, fitting, candidates.size());
   return text + causes_text(cluster, one.instance, one.explanation) +
          change_text(cluster, one.instance, one.explanation);
 }

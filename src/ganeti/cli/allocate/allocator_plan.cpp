@@ -78,9 +78,9 @@ OrExit<void> check_plan_wish(const PlanWish& wish, const HailSettings& settings,
                              const Request& request, Output& output) {
   if (!is_wanted(wish, settings) || has_plan(request)) return {};
   if (!wish.file && settings.tool.explain) return {};  // the page shows the explanation
-  return tl::unexpected(
-      output.fail("hail: --plan, --report: only relocate, change-group and node-evacuate move "
-                  "instances that exist (--report with --explain shows where new ones fit)\n"));
+  return tl::unexpected(output.fail(
+      "hail: --plan and --report need a request that moves existing instances: relocate, "
+      "change-group or node-evacuate. For new instances, use --report with --explain\n"));
 }
 
 OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& settings,

@@ -40,8 +40,8 @@ report::Finding finding_of(const Cluster& cluster, const InstanceExplanation& on
   finding.code = fitting > 0 ? "fits" : "no-place";
   finding.text = candidates.empty()
                      ? fmt::format("{}: {}", one.instance.name, no_candidates_text(one))
-                     : fmt::format("{}: {}, {} of them fit", one.instance.name,
-                                   counted(candidates.size(), "candidate"), fitting);
+                     : fmt::format("{} fits on {} of {}", one.instance.name, fitting,
+                                   counted(candidates.size(), "candidate"));
   finding.subject.set("instance", one.instance.name);
   finding.action = change_text(cluster, one.instance, one.explanation);
   if (one.explanation.ways)
@@ -167,8 +167,7 @@ report::DocumentPage request_page(const Snapshot& snapshot,
   const auto fitting = std::ranges::count_if(
       all, [](const InstanceExplanation& one) { return count_fitting(one) > 0; });
   report::DocumentPage page;
-  page.headline = fmt::format("{} of {} {} a place", fitting, counted(all.size(), "instance"),
-                              of_count(fitting, "finds", "find"));
+  page.headline = fmt::format("{} of {} can be placed", fitting, counted(all.size(), "instance"));
   page.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
   return page;
 }

@@ -28,7 +28,7 @@ std::string strange(const std::string& name, const std::vector<Named>& all, std:
   });
   const std::string meant = longer != known.end() ? fmt::format("; did you mean \"{}\"?", *longer)
                                                   : did_you_mean(name, known);
-  return fmt::format("{}: no {} is {}{}\n", where, what, quoted(name), meant);
+  return fmt::format("{}: no {} matches {}{}\n", where, what, quoted(name), meant);
 }
 
 }  // namespace

@@ -22,30 +22,30 @@ std::string ways_text(const Cluster& cluster, const Instance& wanted, const Ways
   const bool has_disks = !wanted.disks.empty();
   std::string text;
   for (const std::string& option : ways.options)
-    text += fmt::format("With {} it would fit.\n", option);
-  if (ways.options.empty()) text += "No option of hail would let it through.\n";
+    text += fmt::format("It would fit with {}.\n", option);
+  if (ways.options.empty()) text += "No hail option would make it fit.\n";
   if (!ways.groups.empty()) {
     text += fmt::format(
-        "It would fit in {} if the request named the group: only that group's nodes then need a "
-        "place for what is on them (--independent-groups is hspace's word for it).\n",
+        "It would fit in {} if the request named the group, because only that group's nodes are "
+        "then checked for N+1 (like hspace --independent-groups).\n",
         join(ways.groups, ", "));
   }
   if (ways.less_memory) {
-    text += fmt::format("Largest memory that fits now, the rest as asked for: {} MiB.\n",
+    text += fmt::format("It would fit now with at most {} MiB of memory.\n",
                         ways.less_memory->memory_mib);
   }
   if (ways.less_disk) {
-    text += fmt::format("Largest disk that fits now, the rest as asked for: {} MiB.\n",
-                        ways.less_disk->disk_mib);
+    text +=
+        fmt::format("It would fit now with at most {} MiB of disk.\n", ways.less_disk->disk_mib);
   }
   if (ways.smaller) {
-    text += fmt::format("Largest size in proportion that fits now: {}.\n",
+    text += fmt::format("Scaled down proportionally, it would fit now with {}.\n",
                         size_text(*ways.smaller, has_disks));
   } else {
-    text += "No smaller size in proportion fits now.\n";
+    text += "It would not fit now even if scaled down proportionally.\n";
   }
   if (ways.after_moves) {
-    text += fmt::format("After {} of existing instances: {}.\n",
+    text += fmt::format("After {} of existing instances, it would fit with {}.\n",
                         counted(ways.after_moves->moves, "move"),
                         size_text(*ways.after_moves, has_disks));
   }

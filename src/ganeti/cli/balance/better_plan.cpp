@@ -47,25 +47,26 @@ std::string weakest_text(const Cluster& cluster, const WeakestMoment& weakest) {
   const std::string when = weakest.after_step == 0
                                ? std::string("at the start")
                                : fmt::format("after step {}", weakest.after_step);
-  return fmt::format(", least spare memory {} MiB on {} {}", weakest.spare_mib,
+  return fmt::format("; lowest N+1 margin {} MiB on {} {}", weakest.spare_mib,
                      cluster[weakest.node].alias, when);
 }
 
 std::string figures_line(const Cluster& cluster, std::string_view label,
                          const PlanFigures& figures) {
-  const std::string breaches = cluster.rules.has_prices()
-                                   ? fmt::format(" and {} for rules", fixed(figures.breaches, 8))
-                                   : std::string();
-  return fmt::format("  {:<14} score {}{}, {} steps, {} MiB to copy{}\n", label,
-                     fixed(figures.score, 8), breaches, figures.steps, figures.copied_mib,
+  const std::string breaches =
+      cluster.rules.has_prices()
+          ? fmt::format(" plus a rule penalty of {}", fixed(figures.breaches, 8))
+          : std::string();
+  return fmt::format("  {:<14} score {}{}, {}, {} MiB to copy{}\n", label, fixed(figures.score, 8),
+                     breaches, counted(figures.steps, "step"), figures.copied_mib,
                      weakest_text(cluster, figures.weakest));
 }
 
 /// "left out: archive, 3072 GiB for 0.012"
 std::string left_out_text(const Cluster& cluster, const LeftOut& one) {
   const std::string gib = fixed(static_cast<double>(one.mib) / 1024, one.mib % 1024 == 0 ? 0 : 1);
-  return fmt::format("left out: {}, {} GiB for {}", cluster[one.instance].alias, gib,
-                     fixed(one.gain, 4));
+  return fmt::format("Skipped {}: copying {} GiB would lower the score by only {}",
+                     cluster[one.instance].alias, gib, fixed(one.gain, 4));
 }
 
 /// Empty where the limits prove no more than holds for all plans.
@@ -73,7 +74,7 @@ std::string within_text(const ImproveResult& improved) {
   if (!(improved.at_least_within > improved.at_least.score)) return "";
   const auto [steps, mib] = improved.limits;
   return fmt::format(
-      ", and {} with up to {}{}", fixed(improved.at_least_within, 8), counted(steps, "step"),
+      ", or {} within {}{}", fixed(improved.at_least_within, 8), counted(steps, "step"),
       mib == std::numeric_limits<std::int64_t>::max() ? "" : fmt::format(" and {} MiB", mib));
 }
 
@@ -100,8 +101,8 @@ std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
 }
 
 plan::CodedText bound_note(const Cluster& cluster, const ImproveResult& improved) {
-  return {"BOUND", fmt::format("no plan scores below {}{}: {}", fixed(improved.at_least.score, 8),
-                               within_text(improved),
+  return {"BOUND", fmt::format("no plan can score below {}{}: {}",
+                               fixed(improved.at_least.score, 8), within_text(improved),
                                fmt::join(bound_text(cluster, improved.at_least), "; "))};
 }
 
@@ -122,8 +123,8 @@ Window window_of(const HbalSettings& settings, const SearchWish& wish) {
 std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& steps,
                         const Window& window) {
   if (!window.seconds) return "";
-  return fmt::format("Time: at least {} s of {} s\n", seconds_of(cluster, steps, window),
-                     *window.seconds);
+  return fmt::format("Estimated time: at least {} s of the {} s allowed\n",
+                     seconds_of(cluster, steps, window), *window.seconds);
 }
 
 FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
@@ -241,8 +242,8 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
              mended.steps.size());
     if (!found.remark.empty()) {
       found.remark =
-          fmt::format("Behind the {} that {} rules:\n", counted(mended.steps.size(), "step"),
-                      of_count(count, "mends", "mend")) +
+          fmt::format("After the {} that {} rules:\n", counted(mended.steps.size(), "step"),
+                      of_count(count, "fixes", "fix")) +
           found.remark;
     }
   }
@@ -271,9 +272,9 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSe
   FoundPlan found;
   found.result = std::move(levelled.plan);
   found.heading = fmt::format("Balancing {}...\n", to_string(unit));
-  found.remark =
-      fmt::format("Deviation of {} from {} to {}\n", to_string(unit),
-                  fixed(levelled.deviation_before, 8), fixed(levelled.deviation_after, 8));
+  found.remark = fmt::format("The standard deviation of free space in {} goes from {} to {}\n",
+                             to_string(unit), fixed(levelled.deviation_before, 8),
+                             fixed(levelled.deviation_after, 8));
   return found;
 }
 
@@ -320,7 +321,7 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
                                  settings.balance.ignore_soft_errors);
   if (replayed) return found;
   return tl::unexpected(output.fail(fmt::format(
-      "hbal: internal error: the plan is not shown, since {}\n", replayed.error().message)));
+      "hbal: internal error: the plan is not shown, because {}\n", replayed.error().message)));
 }
 
 }  // namespace ballast::ganeti::cli

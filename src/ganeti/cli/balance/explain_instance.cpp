@@ -109,9 +109,8 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
     std::string hint = near_name(text, snapshot.cluster.instances);
     if (hint.empty() && !index) hint = near_name(text, snapshot.cluster.nodes);
     return tl::unexpected(output.fail_at(
-        Error{fmt::format(
-                  "option --explain: {}: no such instance, and no node of that name, in group {}{}",
-                  quoted(text), snapshot.cluster[part.group].name, hint),
+        Error{fmt::format("option --explain: {}: no such instance or node in group {}{}",
+                          quoted(text), snapshot.cluster[part.group].name, hint),
               {},
               Fault::Input}));
   }

@@ -8,6 +8,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/tables/cluster_tables.hpp"
+#include "ballast/ganeti/report/explain/headline.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -19,8 +20,8 @@ std::string verdict(const Explanation& explanation, std::size_t index) {
   const ExplainedMove& move = explanation.moves[index];
   if (move.refusal)
     return move.blockers.texts.size() > 1 ? join(move.blockers.texts, "; ") : move.why;
-  if (!(*move.score < explanation.score)) return "allowed, but no gain";
-  return index == explanation.best_legal ? "allowed, the best" : "allowed";
+  if (!(*move.score < explanation.score)) return "allowed, no gain";
+  return index == explanation.best_legal ? "allowed, best" : "allowed";
 }
 
 Finding forbidden_finding(const Cluster& cluster, const Explanation& explanation) {
@@ -40,7 +41,7 @@ Finding forbidden_finding(const Cluster& cluster, const Explanation& explanation
     finding.action =
         (best.blockers.changes.size() > 1 ? "all of: " : "") + join(best.blockers.changes, "; ");
   } else {
-    finding.action = "no change was found that allows it";
+    finding.action = "no change was found that allows the move";
   }
   return finding;
 }
@@ -79,8 +80,7 @@ Document explanation_document(Document started, const Cluster& cluster,
 
 report::DocumentPage explanation_page(const Snapshot& snapshot, const Explanation& explanation) {
   report::DocumentPage page;
-  page.headline =
-      fmt::format("Where {} can and cannot move", snapshot.cluster[explanation.instance].name);
+  page.headline = explanation_headline(snapshot.cluster, explanation);
   page.no_findings = "Every move is allowed.";
   page.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
   return page;

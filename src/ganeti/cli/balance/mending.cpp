@@ -29,7 +29,7 @@ std::string counted(std::int64_t count, std::string_view one, std::string_view m
 /// What is left, as lines and as blocks of the plan.
 void add_left(const Cluster& cluster, const std::vector<LeftOver>& left, FoundPlan& found) {
   for (const LeftOver& one : left) {
-    found.remark += fmt::format("  left: {}\n", one.text);
+    found.remark += fmt::format("  Not fixed: {}\n", one.text);
     plan::Blocked blocked;
     blocked.code = "NOT_MENDED";
     blocked.text = one.text;
@@ -102,16 +102,15 @@ Result<Thresholds> parse_thresholds(std::string_view text) {
                                     : name == "cpu"  ? &thresholds.cpu
                                                      : nullptr;
     if (equals == std::string_view::npos || target == nullptr)
-      return fail(
-          fmt::format("{}: expected memory=SHARE%, disk=SHARE% or cpu=SHARE%", quoted(part)));
+      return fail(fmt::format("{}: expected memory=N%, disk=N% or cpu=N%", quoted(part)));
     std::string_view share = part.substr(equals + 1);
     if (share.ends_with('%')) share.remove_suffix(1);
     const auto number = parse_double("share", share);
     if (!number || !(*number >= 0 && *number <= 1000))
-      return fail(fmt::format("{}: expected a share such as 80%", quoted(part)));
+      return fail(fmt::format("{}: expected a percentage such as 80%", quoted(part)));
     *target = *number / 100;
   }
-  if (thresholds.empty()) return fail("expected memory=SHARE%, disk=SHARE% or cpu=SHARE%");
+  if (thresholds.empty()) return fail("expected memory=N%, disk=N% or cpu=N%");
   return thresholds;
 }
 
@@ -131,7 +130,7 @@ FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSett
   const auto goal = repair_goal(cluster, part);
   MendResult mended = mend(cluster, snapshot.state, part, settings.balance, *goal);
   FoundPlan found;
-  found.heading = "Looking for the fewest moves after which no rule is broken...\n";
+  found.heading = "Looking for the fewest moves that fix all broken rules...\n";
   if (mended.before.count == 0) {
     const std::string text = "No rule is broken.";
     found.notes.push_back({"NOTHING_BROKEN", text});
@@ -139,7 +138,7 @@ FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSett
     found.is_settled = true;
   } else {
     found.remark =
-        fmt::format("Broken: {} before, {} after.\n", mended.before.count, mended.after.count);
+        fmt::format("Violations: {} before, {} after.\n", mended.before.count, mended.after.count);
     if (mended.after.count > 0)
       add_left(cluster, left_over(cluster, mended.plan.state, part, settings.balance, *goal),
                found);
@@ -154,7 +153,7 @@ FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSett
   const auto goal = threshold_goal(cluster, thresholds);
   MendResult mended = mend(cluster, snapshot.state, part, settings.balance, *goal);
   FoundPlan found;
-  found.heading = fmt::format("Looking for the fewest moves after which no node is above {}...\n",
+  found.heading = fmt::format("Looking for the fewest moves that bring every node down to {}...\n",
                               limits_text(thresholds));
   if (mended.before.count == 0) {
     const std::string text =
@@ -164,10 +163,10 @@ FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSett
     found.remark = text + "\nSolution length=0\n";
     found.is_settled = true;
   } else {
-    const std::string text =
-        fmt::format("{} above {} before, {} after; the maximum is {}.",
-                    counted(mended.before.count, "figure", "figures"), limits_text(thresholds),
-                    mended.after.count, fullest_text(cluster, mended.plan.state, part, thresholds));
+    const std::string text = fmt::format(
+        "Limit of {1}: {0} before, {2} after; the maximum is then {3}.",
+        counted(mended.before.count, "violation", "violations"), limits_text(thresholds),
+        mended.after.count, fullest_text(cluster, mended.plan.state, part, thresholds));
     found.notes.push_back({"ABOVE_THRESHOLD", text});
     found.remark = text + "\n";
     if (mended.after.count > 0)

@@ -94,12 +94,12 @@ OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const Hba
     made = make_room(cluster, snapshot.state, part, settings.balance, question, options);
   }
   if (!made.is_found)
-    return refuse(fmt::format("no way found to place {} with at most {} moves", to_string(room),
-                              options.most_moves));
+    return refuse(fmt::format("no way was found to place an instance with {} in at most {} moves",
+                              to_string(room), options.most_moves));
   std::string remark = remark_of(cluster, room, made, is_accepted);
   const bool fits_already = made.plan.steps.empty();
   return FoundPlan{std::move(made.plan), std::move(remark), fits_already,
-                   "Trying to make room...\n"};
+                   "Looking for moves that make the instance fit...\n"};
 }
 
 }  // namespace ballast::ganeti::cli

@@ -50,10 +50,10 @@ Result<RoomSpec> parse_room(std::string_view text) {
   for (const std::string_view part : split(text, ',')) {
     if (set_part(room, part)) continue;
     return fail(fmt::format(
-        "cannot read '{}': expected memory=SIZE, disk=SIZE, vcpus=N or template=NAME", part));
+        "cannot parse '{}': expected memory=SIZE, disk=SIZE, vcpus=N or template=NAME", part));
   }
   if (room.memory_mib <= 0)
-    return fail(fmt::format("'{}' asks for no memory: expected memory=SIZE", text));
+    return fail(fmt::format("'{}' does not specify the memory: expected memory=SIZE", text));
   return room;
 }
 

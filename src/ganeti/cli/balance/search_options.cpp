@@ -56,7 +56,8 @@ ballast::cli::Option limit_option(SearchWish& wish, std::string name, std::strin
 Status set_amount(double& target, MaybeText value) {
   double number = 0;
   if (Status read = set_double(number, "number", value); !read) return read;
-  if (!(number >= 0)) return fail(fmt::format("{} is not 0 or more", quoted(value.value_or(""))));
+  if (!(number >= 0))
+    return fail(fmt::format("{}: expected a number of at least 0", quoted(value.value_or(""))));
   target = number;
   return {};
 }
@@ -71,7 +72,8 @@ Status set_price(std::optional<double>& target, MaybeText value) {
 Status set_count(std::int64_t& target, MaybeText value) {
   std::int64_t number = 0;
   if (Status read = set_int(number, "number", value); !read) return read;
-  if (number < 0) return fail(fmt::format("{} is not 0 or more", quoted(value.value_or(""))));
+  if (number < 0)
+    return fail(fmt::format("{}: expected a number of at least 0", quoted(value.value_or(""))));
   target = number;
   return {};
 }
@@ -79,7 +81,8 @@ Status set_count(std::int64_t& target, MaybeText value) {
 Status set_size(std::int64_t& target_mib, MaybeText value) {
   const auto size = parse_size(value.value_or(""));
   if (!size) return fail(size.error());
-  if (*size < 0) return fail(fmt::format("{} is not 0 or more", quoted(value.value_or(""))));
+  if (*size < 0)
+    return fail(fmt::format("{}: expected a number of at least 0", quoted(value.value_or(""))));
   target_mib = *size;
   return {};
 }
@@ -105,9 +108,12 @@ Status set_time(std::optional<std::int64_t>& target, MaybeText value) {
 }
 
 Status set_share(double& percent, MaybeText value) {
+  if (value && value->ends_with('%')) value->remove_suffix(1);
   double number = 0;
   if (Status read = set_amount(number, value); !read) return read;
-  if (number > 100) return fail(fmt::format("{} is more than 100", quoted(value.value_or(""))));
+  if (number > 100)
+    return fail(
+        fmt::format("{}: expected a percentage of at most 100", quoted(value.value_or(""))));
   percent = number;
   return {};
 }
@@ -116,7 +122,7 @@ Status set_unit(std::optional<StorageKey>& unit, MaybeText value) {
   const std::string_view text = value.value_or("");
   const std::size_t slash = text.find('/');
   if (slash == std::string_view::npos || slash == 0 || slash + 1 == text.size())
-    return fail(fmt::format("{} is not TYPE/KEY", quoted(text)));
+    return fail(fmt::format("{}: expected TYPE/KEY", quoted(text)));
   unit = StorageKey{canonical_storage_type(text.substr(0, slash)),
                     std::string(text.substr(slash + 1))};
   return {};
@@ -192,7 +198,7 @@ std::vector<ballast::cli::Option> options_of_aims(SearchWish& wish) {
                    "stop at this percentage of the full gain (default 100)",
                    [](SearchWish& w, MaybeText v) { return set_share(w.stop_at_percent, v); }),
       plain_option(wish, "make-room", Takes::Value, "SPEC", "string",
-                   "find the fewest moves that make room for an instance: "
+                   "find the fewest moves after which a new instance fits: "
                    "memory=SIZE[,disk=SIZE][,vcpus=N][,template=NAME]",
                    [](SearchWish& w, MaybeText v) { return set_room(w.room, v); }),
       ballast::cli::needing(

@@ -52,7 +52,7 @@ Finding unit_finding(const CapacityFindings& findings, const CapacityAnswer& ans
                      const UnitRefusals& refusals) {
   Finding finding;
   finding.code = "unit-without-room";
-  finding.text = fmt::format("The {} run left no room in {}.", word_of(answer.kind),
+  finding.text = fmt::format("The {} run used up {}.", word_of(answer.kind),
                              units_in_words(findings.cluster, {refusals}));
   finding.subject.set("unit", to_string(findings.cluster[refusals.unit]));
   finding.figures.set("full_nodes", refusals.full).set("nodes_without", refusals.missing);
@@ -161,7 +161,7 @@ std::string unit_capacity_table(const CapacityFindings& findings) {
                    {"Free_Tiered", Align::Right},
                    {"Free_Standard", Align::Right},
                    {"Instances", Align::Right},
-                   {"Until", Align::Left}},
+                   {"Limited_By", Align::Left}},
                   {}};
   for (const UnitRow& row : rows) {
     std::vector<std::string> cells{
@@ -184,7 +184,7 @@ std::string capacity_headline(const CapacityFindings& findings) {
                         answer.kind == RunKind::Tiered ? "of decreasing size" : "of the fixed size",
                         placed == 1 ? "s" : "");
   }
-  return text.empty() ? "No run was asked for" : text;
+  return text.empty() ? "No run was requested" : text;
 }
 
 Document capacity_document(const CapacityFindings& findings, Value shaping) {

@@ -45,7 +45,7 @@ Result<std::vector<Dated>> dated_files(const std::vector<std::string>& files,
     return fail(Error{"--forecast needs at least two snapshots: OLD... NEW", {}, Fault::Usage});
   }
   if (!dates.empty() && dates.size() != files.size()) {
-    return fail(fmt::format("--dates names {}, but there are {}", counted(dates.size(), "date"),
+    return fail(fmt::format("--dates has {}, but there are {}", counted(dates.size(), "date"),
                             counted(files.size(), "snapshot")));
   }
   std::vector<Dated> all;
@@ -54,9 +54,8 @@ Result<std::vector<Dated>> dated_files(const std::vector<std::string>& files,
         dates.empty() ? std::filesystem::path(files[i]).filename().string() : dates[i];
     const auto day = find_date(text);
     if (!day) {
-      return fail(
-          fmt::format("{}: no date such as 2026-11-28 or 20261128 in {}", files[i],
-                      dates.empty() ? "its name (--dates names them)" : "\"" + text + "\""));
+      return fail(fmt::format("{}: found no date such as 2026-11-28 or 20261128 in {}", files[i],
+                              dates.empty() ? "the file name; use --dates" : "\"" + text + "\""));
     }
     all.push_back({files[i], *day});
   }
@@ -238,9 +237,9 @@ bool is_counted_down(std::string_view what) { return what == "standard instances
 
 std::string Forecast::text() const {
   TextTable table{{{"Group", TextTable::Align::Left},
-                   {"What", TextTable::Align::Left},
+                   {"Resource", TextTable::Align::Left},
                    {"Used", TextTable::Align::Right},
-                   {"Of", TextTable::Align::Right},
+                   {"Total", TextTable::Align::Right},
                    {"Per_Day", TextTable::Align::Right},
                    {"+-", TextTable::Align::Right},
                    {"Full", TextTable::Align::Left},
@@ -302,7 +301,7 @@ report::Document Forecast::document(std::size_t snapshots) const {
     report::Finding finding;
     finding.code = "will-be-full";
     finding.text = fmt::format(
-        "Group {}: {} {} on {}{}.", row.group, is_down ? "the room for " + row.what : row.what,
+        "Group {}: {} {} on {}{}.", row.group, is_down ? "the capacity for " + row.what : row.what,
         is_down ? "is used up" : "is full", date_in(row.full),
         is_sure ? fmt::format(" (between {} and {})", date_in(row.earliest), date_in(row.latest))
                 : "");
@@ -322,7 +321,7 @@ Exit tell_forecast(const std::vector<std::string>& files, const HspaceSettings& 
   if (source.text_file || source.luxi_socket || source.allocator_file ||
       !source.rapi_address.empty() || !source.simulated.empty())
     return output.wrong_usage(
-        "--forecast reads the snapshots that are named as arguments, and no other source");
+        "--forecast reads only the snapshots that are given as arguments; remove the other source");
   const auto dated = dated_files(files, settings.tool.dates);
   if (!dated) return output.fail_at(dated.error());
   Forecast forecast(settings, output);
@@ -335,7 +334,7 @@ Exit tell_forecast(const std::vector<std::string>& files, const HspaceSettings& 
     report::DocumentPage told;
     told.headline = document.findings.empty()
                         ? "Nothing will be full"
-                        : counted(document.findings.size(), "thing") + " will be full";
+                        : counted(document.findings.size(), "resource") + " will be full";
     told.no_findings = "Nothing will be full at the current rate of growth.";
     return told;
   };

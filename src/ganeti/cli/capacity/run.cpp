@@ -64,10 +64,10 @@ std::string line_of(CapacityFailure failure, const Output& output) {
       return output.program() + ": divide by zero\n";
     case CapacityFailure::ReferenceWouldDie:
       return output.role() +
-             ": a drbd instance has its secondary node outside of its group, or none: its failover "
-             "cannot be tested\n";
+             ": cannot test the failover of a DRBD instance whose secondary node is missing or in "
+             "another group\n";
     case CapacityFailure::TooMany:
-      return fmt::format("{}: more than {} instances fit: -l ends the run earlier\n", output.role(),
+      return fmt::format("{}: more than {} instances fit; use -l to limit the run\n", output.role(),
                          ganeti::kMostPlaced);
   }
   return "";

@@ -97,10 +97,11 @@ std::string barrier_text(const CapacityFindings& findings, const CapacityWhy& wh
     const std::string whose =
         barrier.closest.stuck_instance.empty()
             ? std::string()
-            : fmt::format(", the largest for instance {}", barrier.closest.stuck_instance);
+            : fmt::format(" (the largest is instance {})", barrier.closest.stuck_instance);
     return fmt::format(
-        "nothing was tried, as N+1 is broken already: {} MiB reserved for failovers{}, {} MiB "
-        "unallocated; --no-worse, --accept-existing-errors or --independent-groups allocate anyway",
+        "nothing was tried, because N+1 already fails: failovers need {} MiB of memory{}, but only "
+        "{} MiB is unallocated. To allocate anyway, use --no-worse, --accept-existing-errors or "
+        "--independent-groups",
         fixed(barrier.closest.refusal.wanted, 0), whose,
         fixed(barrier.closest.refusal.available, 0));
   }
@@ -154,8 +155,8 @@ std::string size_text(const InstanceSize& size) {
 std::string thorough_text(const CapacityFindings& findings) {
   const ThoroughFigures& figures = *findings.thorough;
   std::string text = fmt::format(
-      "Thorough search, in standard instances:\n  - these tiers: {}\n  - the default tiers: {}\n  "
-      "- the standard size alone: {}\n",
+      "Capacity found by the thorough search, in standard instances:\n  - these tiers: {}\n  - the "
+      "default tiers: {}\n  - the standard size alone: {}\n",
       fixed(figures.worth, 2), fixed(figures.usual_worth, 2), figures.standard_placed);
   if (figures.smaller.empty()) return text;
   text += "  - more instances fit with a smaller size:\n";
@@ -185,7 +186,7 @@ std::vector<report::Finding> why_findings(const CapacityFindings& findings) {
       report::Finding finding;
       finding.code = "no-more-room";
       finding.text =
-          fmt::format("After the {} run, {} in group {}: {}.", word_of(why.kind),
+          fmt::format("The {} run is limited by {} in group {}: {}.", word_of(why.kind),
                       nodes_text(findings.cluster, barrier.nodes),
                       findings.cluster[barrier.group].name, barrier_text(findings, why, barrier));
       finding.subject.set("group", findings.cluster[barrier.group].name);

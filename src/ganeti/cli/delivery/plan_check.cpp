@@ -30,9 +30,9 @@ std::optional<plan::Problem> score_problem(const plan::Step& step, double score)
   const Value* told = step.system.find("score_after");
   const auto* number = told == nullptr ? nullptr : told->get<double>();
   if (number == nullptr || *number == score) return std::nullopt;
-  return plan::Problem{
-      plan::ProblemKind::BrokenRule,
-      fmt::format("gives the score {}, the plan says {}", shown(score), shown(*number))};
+  return plan::Problem{plan::ProblemKind::BrokenRule,
+                       fmt::format("results in the score {}, but the plan records {}", shown(score),
+                                   shown(*number))};
 }
 
 /// Looks at the score between the steps.
@@ -144,8 +144,8 @@ OrExit<Snapshot> read_as_answered(const Settings& settings, Output& output) {
   if (load.utilisation_file || load.monitoring || load.monitoring_file ||
       !load.exclusion_prefixes.empty()) {
     return tl::unexpected(
-        output.wrong_usage("-I with a plan of hail takes no --dynu-file, --mond, --mond-data or "
-                           "--exclusion-tags"));
+        output.wrong_usage("--dynu-file, --mond, --mond-data and --exclusion-tags cannot be used "
+                           "with -I for a plan of hail"));
   }
   auto document = read_request_file(*settings.source.allocator_file, load, {}, output);
   if (!document) return tl::unexpected(document.error());

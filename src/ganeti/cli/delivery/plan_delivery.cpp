@@ -33,8 +33,8 @@ OrExit<void> replay_fresh(const plan::Plan& plan, const Snapshot& snapshot, cons
   const auto problems = plan::replay(plan, state).problems;
   if (problems.empty()) return {};
   return tl::unexpected(
-      output.fail(fmt::format("{}: internal error: the plan is not shown, since {}", output.role(),
-                              report::problems_to_text(plan, {problems.front()}))));
+      output.fail(fmt::format("{}: internal error: the plan is not shown, because {}",
+                              output.role(), report::problems_to_text(plan, {problems.front()}))));
 }
 
 }  // namespace

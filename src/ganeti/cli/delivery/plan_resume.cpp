@@ -68,9 +68,9 @@ struct Rest {
 /// Instances that left for a reboot and came back are where they were, so that nobody can tell.
 std::string nothing_made_text(const plan::Plan& plan) {
   const auto is_reboot = [](const plan::Step& step) { return step.action == kReboot; };
-  if (std::ranges::none_of(plan.steps, is_reboot)) return "no step is made yet";
-  return "no step shows as made, but reboots leave no trace in a snapshot: --made=N tells how many "
-         "steps are";
+  if (std::ranges::none_of(plan.steps, is_reboot)) return "no step has run yet";
+  return "no step appears to have run, but a snapshot does not show reboots; use --made=N if N "
+         "steps are done";
 }
 
 Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
@@ -83,10 +83,10 @@ Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
   }
   plan::keep_steps(rest.plan, keep);
   rest.plan.headline.clear();
-  rest.plan.notes.push_back(
-      {"RESUMED", rest.done.empty()
-                      ? nothing_made_text(plan)
-                      : fmt::format("steps made already: {}", fmt::join(rest.done, ", "))});
+  rest.plan.notes.push_back({"RESUMED", rest.done.empty()
+                                            ? nothing_made_text(plan)
+                                            : fmt::format("steps that are already done: {}",
+                                                          fmt::join(rest.done, ", "))});
   return rest;
 }
 
@@ -148,7 +148,7 @@ class Worth {
       step.system.set("score_after", after).set("n_plus_one", failing.empty());
       step.detail =
           fmt::format("score {} -> {}; {}", fixed(before, 8), fixed(after, 8),
-                      failing.empty() ? std::string("N+1 holds on all nodes")
+                      failing.empty() ? std::string("all nodes pass N+1")
                                       : fmt::format("N+1 fails on {}", fmt::join(failing, ", ")));
     }
   }
@@ -181,8 +181,9 @@ void tell_left_out(const plan::Plan& plan, const std::vector<plan::StepProblem>&
     rest.warnings.push_back(
         {"LEFT_OUT",
          plan::Severity::Warning,
-         fmt::format("{} cannot be made any more and {} left out", counted(left_out.size(), "step"),
-                     of_count(left_out.size(), "is", "are")),
+         fmt::format("{} {} skipped, because {} no longer valid", counted(left_out.size(), "step"),
+                     of_count(left_out.size(), "is", "are"),
+                     of_count(left_out.size(), "it is", "they are")),
          {},
          {}});
   }
@@ -193,18 +194,18 @@ void tell_worth(std::optional<double> promised, plan::Plan& rest) {
   if (!rest.score || rest.steps.empty()) return;
   const double before = rest.score->before;
   const double after = rest.score->after;
-  std::string text =
-      fmt::format("score {} now, {} after what is left", fixed(before, 8), fixed(after, 8));
+  std::string text = fmt::format("the score is {} now and {} after the remaining steps",
+                                 fixed(before, 8), fixed(after, 8));
   if (promised) text += fmt::format(" ({} when planned)", fixed(*promised, 8));
   rest.notes.push_back({"WORTH", std::move(text)});
   if (after < before) return;
-  rest.warnings.push_back({"NOT_WORTH_IT",
-                           plan::Severity::Warning,
-                           fmt::format("what is left does not lower the score any more ({} -> {}): "
-                                       "plan anew",
-                                       fixed(before, 8), fixed(after, 8)),
-                           {},
-                           {}});
+  rest.warnings.push_back(
+      {"NOT_WORTH_IT",
+       plan::Severity::Warning,
+       fmt::format("the remaining steps no longer lower the score ({} -> {}); make a new plan",
+                   fixed(before, 8), fixed(after, 8)),
+       {},
+       {}});
 }
 
 }  // namespace
@@ -250,8 +251,10 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
   back->options = plan.options;
   back->score = plan.score;
   back->notes.push_back(
-      {"UNDO", is_untouched ? "no step is made yet: this is the way back from the end of the plan"
-                            : "takes back the steps that are made already"});
+      {"UNDO",
+       is_untouched
+           ? "no step has run yet, so this plan starts from the final state of the original plan"
+           : "this plan reverts the steps that are done"});
   std::vector<int> numbers;
   for (const plan::Step& step : plan.steps) {
     if (is_untouched || progress.is_done[static_cast<std::size_t>(step.n) - 1])
@@ -267,7 +270,7 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
     const plan::Step& step = back->steps[static_cast<std::size_t>(problem.step) - 1];
     back->warnings.push_back({"AGAINST_POLICY",
                               plan::Severity::Warning,
-                              "without --ignore-soft-errors this step " + problem.problem.text,
+                              "without --ignore-soft-errors, this step " + problem.problem.text,
                               {step.n},
                               step.subject});
   }

@@ -28,7 +28,7 @@ std::string severities_text(std::span<const Finding> findings) {
 }  // namespace
 
 std::string doctor_text(std::span<const Finding> findings) {
-  if (findings.empty()) return "\nDoctor: nothing found.\n";
+  if (findings.empty()) return "\nDoctor: no problems found.\n";
   std::string text = fmt::format("\nDoctor: {}\n", severities_text(findings));
   for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
     for (const Finding& finding : findings) {

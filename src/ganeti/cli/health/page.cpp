@@ -30,7 +30,7 @@ std::string headline_of(const HealthRun& run) {
   std::string text = now.empty() ? "The cluster needs rebalancing" : now;
   if (!run.rebalancing()) return text;
   const std::string left = counts_text(run.final(), run.broken(Stage::Final).size());
-  return text + (left.empty() ? "; rebalancing would fix all of it"
+  return text + (left.empty() ? "; rebalancing would fix these problems"
                               : "; rebalancing would leave: " + left);
 }
 

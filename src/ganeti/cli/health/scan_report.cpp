@@ -119,13 +119,13 @@ std::string ScanDocument::rendered(ballast::cli::PlanFormat format) const {
   whole.summary.set("clusters_failed", failed_);
   report::DocumentPage page;
   page.headline = counted(read_, "cluster") + " read";
-  if (failed_ > 0) page.headline += fmt::format(", {} not", failed_);
+  if (failed_ > 0) page.headline += fmt::format(", {} failed", failed_);
   if (!headlines_.empty()) page.headline += ": " + join(headlines_, "; ");
   return ballast::cli::render_document(whole, page, format);
 }
 
 std::string unknown_disks_text(const std::vector<std::string>& instances) {
-  return fmt::format("the storage units of {} cannot be told: {}",
+  return fmt::format("the storage units of {} cannot be determined: {}",
                      counted(instances.size(), "instance"), join(instances, ", "));
 }
 

@@ -23,7 +23,7 @@ report::Finding finding_of(const Cluster& cluster, const State& state, const Aff
   finding.figures.set("memory_bytes", bytes_of(cluster[affected.instance].memory_mib));
   finding.action =
       affected.fate == Fate::Stuck
-          ? "free what it lacks on its other node, or place its mirror where there is room"
+          ? "free capacity on its other node, or move its secondary to a node with enough capacity"
           : "keep a backup elsewhere, or convert it to a mirrored or shared disk template";
   return finding;
 }
@@ -33,13 +33,14 @@ report::Finding finding_of(const Cluster& cluster, const Survivor& one) {
   finding.severity = report::Severity::Warning;
   finding.code = "node-over-committed";
   finding.text =
-      fmt::format("{} would be over-committed: {}", cluster[one.node].name, strain_text(one));
+      fmt::format("{} would be overcommitted: {}", cluster[one.node].name, strain_text(one));
   finding.subject.set("node", cluster[one.node].name);
   finding.figures.set("memory_free_bytes", bytes_of(one.free_mib))
       .set("memory_wanted_bytes", bytes_of(one.wanted_mib))
       .set("vcpu_ratio", one.vcpu_ratio)
       .set("vcpu_limit", one.vcpu_limit);
-  finding.action = "move instances away from it, or their secondaries to nodes with more room";
+  finding.action =
+      "move instances away from it, or move their secondaries to nodes with more free capacity";
   return finding;
 }
 

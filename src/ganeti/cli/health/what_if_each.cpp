@@ -59,8 +59,8 @@ EachGone what_if_each(report::Document& document, const Cluster& cluster, const 
   TextTable table{{{"Node", TextTable::Align::Left},
                    {"Affected", TextTable::Align::Right},
                    {"Down", TextTable::Align::Right},
-                   {"No_Mirror", TextTable::Align::Right},
-                   {"Strained", TextTable::Align::Right},
+                   {"No_Secondary", TextTable::Align::Right},
+                   {"Overcommitted", TextTable::Align::Right},
                    {"Why", TextTable::Align::Left}},
                   {}};
   report::DataTable rows{

@@ -66,8 +66,8 @@ Status add_location(const Cluster& cluster, std::string_view tag, Loss& loss) {
   if (loss.nodes.size() > before) return {};
   std::sort(known.begin(), known.end());
   return fail(fmt::format("{}: no node has that tag; {}", quoted(tag),
-                          known.empty() ? std::string("no location is declared")
-                                        : "locations are " + listed(known, 10)));
+                          known.empty() ? std::string("the cluster declares no locations")
+                                        : "the locations are " + listed(known, 10)));
 }
 
 std::optional<StorageKeyId> find_unit(const Cluster& cluster, std::string_view text) {

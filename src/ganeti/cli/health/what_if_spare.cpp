@@ -128,10 +128,8 @@ SpareNodes what_if_leave(report::Document& document, const Cluster& cluster, con
   SpareNodes result;
   const auto found = static_cast<std::int64_t>(leaving.nodes.size());
   result.is_short = found < count;
-  result.text = fmt::format(
-      "Nodes that can be removed, in this order: {} of {} requested "
-      "for.\n",
-      found, count);
+  result.text = fmt::format("Nodes that can be removed, in this order: {} of the {} requested.\n",
+                            found, count);
   if (found > 0) {
     const Node& first = cluster[leaving.nodes.front().node];
     result.text += without_trailing_blanks(table.render("  ")) +

@@ -40,7 +40,7 @@ std::string summary_text(const WhatIf& answer) {
     separator = ", ";
   }
   const std::size_t bare = count_without_mirror(answer);
-  if (bare != 0) text += fmt::format("; {} left without a DRBD secondary", bare);
+  if (bare != 0) text += fmt::format("; {} would have no DRBD secondary", bare);
   return text + ".\n";
 }
 
@@ -60,13 +60,13 @@ std::string instance_rows(const Cluster& cluster, const State& state, const What
 
 std::string survivors_text(const Cluster& cluster, const WhatIf& answer) {
   TextTable table{{{"Node", Align::Left},
-                   {"Comes", Align::Right},
-                   {"MiB_Free", Align::Right},
-                   {"Wanted", Align::Right},
-                   {"Left", Align::Right},
+                   {"Added", Align::Right},
+                   {"Free_MiB", Align::Right},
+                   {"Needed_MiB", Align::Right},
+                   {"Left_MiB", Align::Right},
                    {"CPU_Ratio", Align::Right},
                    {"Limit", Align::Right},
-                   {"Strain", Align::Left}},
+                   {"Problem", Align::Left}},
                   {}};
   for (const Survivor& one : answer.survivors) {
     table.rows.push_back({cluster[one.node].alias, std::to_string(one.arrivals),

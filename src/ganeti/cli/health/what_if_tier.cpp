@@ -28,9 +28,9 @@ std::string move_lines(const Cluster& cluster, const TierMove& move,
   const auto [local, mirror] = move.cost;
   const std::int64_t down = copied_while_down(move.cost, move.before, move.after);
   const bool is_running = cluster[move.instance].is_running();
-  std::string text = fmt::format("  {}: {} MiB copied", name, local + mirror);
+  std::string text = fmt::format("  {}: {} MiB to copy", name, local + mirror);
   text +=
-      is_running ? fmt::format(", {} of them while it is down", down) : "; it is already stopped";
+      is_running ? fmt::format(", {} MiB of it during downtime", down) : "; it is already stopped";
   if (rate_mib && is_running) text += fmt::format(" (at least {} s)", seconds_for(down, *rate_mib));
   text += "\n";
   for (const std::string& command : move.commands) text += "    " + command + "\n";
@@ -40,7 +40,8 @@ std::string move_lines(const Cluster& cluster, const TierMove& move,
 std::string tier_text(const Cluster& cluster, const TierWish& wish,
                       const std::vector<TierMove>& moves, std::optional<double> rate_mib) {
   const std::string where = tier_name(cluster, wish.tier);
-  if (moves.empty()) return fmt::format("No instance {} has to move to {}.\n", wish.names, where);
+  if (moves.empty())
+    return fmt::format("No instance that matches {} needs to move to {}.\n", wish.names, where);
   std::int64_t copied = 0;
   std::size_t possible = 0;
   std::string lines;
@@ -49,7 +50,7 @@ std::string tier_text(const Cluster& cluster, const TierWish& wish,
     copied += move.cost.local_mib + move.cost.mirror_mib;
     if (move.why.empty()) ++possible;
   }
-  return fmt::format("{} of {} can move to {}, {} MiB copied:\n", possible,
+  return fmt::format("{} of {} can move to {}, with {} MiB to copy:\n", possible,
                      counted(moves.size(), "instance"), where, copied) +
          lines +
          (possible == 0

@@ -62,15 +62,16 @@ std::string reason_text(const Cluster& cluster, const State& state, const Affect
     return others == 0 ? text : fmt::format("{}; {} other nodes also reject it", text, others);
   }
   if (affected.fate == Fate::Lost && has_secondary(instance.disk_template))
-    return affected.before.secondary.is_none() ? "it has no secondary" : "both replicas are lost";
+    return affected.before.secondary.is_none() ? "it has no secondary"
+                                               : "both DRBD replicas are lost";
   if (is_down(affected.fate) && affected.now.is_none()) return "no node can take it";
   return instance.is_running() ? "" : "it was not running";
 }
 
 std::string strain_text(const Survivor& survivor) {
   std::string text;
-  if (survivor.lacks_memory()) append(text, "short of memory");
-  if (survivor.exceeds_cpu()) append(text, "above the CPU ratio");
+  if (survivor.lacks_memory()) append(text, "not enough memory");
+  if (survivor.exceeds_cpu()) append(text, "above the vCPU ratio");
   if (survivor.loses_n1) append(text, "no longer N+1 happy");
   return text;
 }

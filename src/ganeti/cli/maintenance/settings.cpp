@@ -13,11 +13,11 @@ namespace {
 const auto kHrollerRows = std::to_array<OptionRow<HrollerSettings>>({
     {0, "offline-maintenance", Takes::Nothing, "", "none", "plan as if every instance were shut down", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.offline_maintenance = true; return {}; }},
-    {0, "node-tags", Takes::Value, "TAG,...", "string", "only nodes with one of these tags", kReference,
+    {0, "node-tags", Takes::Value, "TAG,...", "string", "reboot only nodes that have one of these tags", kReference,
      [](HrollerSettings& s, MaybeText v) -> Status { s.tool.node_tags = comma_list(v); return {}; }},
-    {0, "print-moves", Takes::Nothing, "", "none", "print where the instances go", kReference,
+    {0, "print-moves", Takes::Nothing, "", "none", "print the moves that evacuate each group", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.print_moves = true; return {}; }},
-    {0, "full-evacuation", Takes::Nothing, "", "none", "move secondaries away, too", kReference,
+    {0, "full-evacuation", Takes::Nothing, "", "none", "also move DRBD secondaries away", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.full_evacuation = true; return {}; }},
     {0, "skip-non-redundant", Takes::Nothing, "", "none", "skip nodes that have a non-redundant instance",
      kReference, [](HrollerSettings& s, MaybeText) -> Status { s.tool.skip_non_redundant = true; return {}; }},
@@ -36,9 +36,9 @@ const auto kHrollerRows = std::to_array<OptionRow<HrollerSettings>>({
 // clang-format off
 const auto kHsqueezeRows = std::to_array<OptionRow<HsqueezeSettings>>({
     {0, "minimal-resources", Takes::Value, "FACTOR", "float",
-     "power on a standby node if a node has room for fewer than FACTOR standard instances", kReference,
+     "power on a standby node if a node has capacity for fewer than FACTOR standard instances", kReference,
      [](HsqueezeSettings& s, MaybeText v) { return set_double(s.tool.minimal_resources, "minimal resources", v); }},
-    {0, "target-resources", Takes::Value, "FACTOR", "float", "keep room for FACTOR standard instances on each node after powering nodes off",
+    {0, "target-resources", Takes::Value, "FACTOR", "float", "keep capacity for FACTOR standard instances on each node after powering nodes off",
      kReference, [](HsqueezeSettings& s, MaybeText v) { return set_double(s.tool.target_resources, "target resources", v); }},
 });
 // clang-format on

@@ -14,8 +14,7 @@ namespace {
 
 std::string_view kind_text(DiskTemplate disk_template) {
   if (has_secondary(disk_template)) return "mirrored";
-  return mirroring_of(disk_template) == Mirroring::External ? "on shared storage"
-                                                            : "without a mirror";
+  return mirroring_of(disk_template) == Mirroring::External ? "on shared storage" : "not mirrored";
 }
 
 std::string size_text(const Cluster& cluster, InstanceId id) {
@@ -43,7 +42,7 @@ std::string not_there_text(const Cluster& cluster, const State& state, const Not
   if (!one.why && one.target.is_none()) return "a rule keeps it with an instance that cannot move";
   const std::string whom = is_set ? cluster[one.instance].name + ": " : "";
   if (one.why) return whom + refusal_text(cluster, state, cluster[one.instance], *one.why);
-  return fmt::format("{}must follow its set to {}, which cannot take it", whom,
+  return fmt::format("{}it must stay with instances that move to {}, which cannot take it", whom,
                      cluster[one.target].name);
 }
 

@@ -63,7 +63,7 @@ Status add_excluded_nodes(Settings& settings, MaybeText value) {
   spec.name = "--exclude-nodes";
   spec.nodes = comma_list(value);
   spec.must_match = true;
-  if (spec.nodes.empty()) return fail("expected names of nodes");
+  if (spec.nodes.empty()) return fail("expected node names");
   settings.limits.rules.push_back(std::move(spec));
   return {};
 }
@@ -149,7 +149,8 @@ Status set_answer_limit(Settings& settings, MaybeText value) {
   const auto mib = parse_size(value.value_or(""));
   constexpr std::int64_t kMostMib = std::int64_t{1} << 40;
   if (!mib || *mib < 1 || *mib > kMostMib)
-    return fail(fmt::format("answer limit {}: expected a size", quoted(value.value_or(""))));
+    return fail(
+        fmt::format("{}: expected a size such as 100 (MiB) or 2g", quoted(value.value_or(""))));
   settings.source.most_answer_bytes = *mib * 1024 * 1024;
   return {};
 }
@@ -177,13 +178,13 @@ const auto kInput = std::to_array<CatalogueRow>({
      [](Settings& s, MaybeText) -> Status { s.load.ignore_dynamic = true; return {}; }},
     {0, "mond", Takes::OptionalValue, "CHOICE", "choices=yes,no", "ask the monitoring daemons for utilisation (yes or no)",
      kReference, [](Settings& s, MaybeText v) { return set_choice(s.load.monitoring, v); }},
-    {0, "mond-data", Takes::Value, "FILE", "file", "read the monitoring daemons' answers from FILE", kReference,
+    {0, "mond-data", Takes::Value, "FILE", "file", "read the monitoring daemons' responses from FILE", kReference,
      [](Settings& s, MaybeText v) -> Status { s.load.monitoring_file = text_of_value(v); return {}; }},
     {0, "exit-on-missing-mond-data", Takes::Nothing, "", "none", "fail if a monitoring daemon does not respond",
      kReference, [](Settings& s, MaybeText) -> Status { s.load.monitoring_must_be_complete = true; return {}; }},
     {0, "mond-xen", Takes::Nothing, "", "none", "use the Xen metrics of the monitoring daemons", kReference,
      [](Settings& s, MaybeText) -> Status { s.load.monitoring_xen = true; return {}; }},
-    {0, "exclusion-tags", Takes::Value, "TAG,...", "string", "keep instances apart that share a tag with one of these prefixes",
+    {0, "exclusion-tags", Takes::Value, "TAG,...", "string", "keep instances apart if they share a tag with one of these prefixes",
      kReference, [](Settings& s, MaybeText v) -> Status { s.load.exclusion_prefixes = comma_list(v); return {}; }},
     {0, "select-instances", Takes::Value, "INSTS", "manyinstances", "move only these instances", kReference,
      [](Settings& s, MaybeText v) -> Status { s.load.selected_instances = comma_list(v); return {}; }},
@@ -205,11 +206,11 @@ const auto kInput = std::to_array<CatalogueRow>({
      [](Settings& s, MaybeText v) -> Status { s.source.rapi_user_file = text_of_value(v); return {}; }},
     {0, "rapi-any-name", Takes::Nothing, "", "none", "with --rapi-ca: accept any host name in the certificate", kOurs,
      [](Settings& s, MaybeText) -> Status { s.source.rapi_any_host_name = true; return {}; }},
-    {0, "storage", Takes::Nothing, "", "none", "ask for storage units, too: submits query jobs to the master", kOurs,
+    {0, "storage", Takes::Nothing, "", "none", "also read storage units; this submits query jobs to the master", kOurs,
      [](Settings& s, MaybeText) -> Status { s.source.query_storage = true; return {}; }},
     {0, "storage-from", Takes::Value, "FILE", "file", "take storage units from FILE, a snapshot written by hscan --storage", kOurs,
      [](Settings& s, MaybeText v) -> Status { s.source.storage_file = text_of_value(v); return {}; }},
-    {0, "ignore-storage", Takes::Nothing, "", "none", "ignore storage units: only the nodes' total disk counts", kOurs,
+    {0, "ignore-storage", Takes::Nothing, "", "none", "ignore storage units and use only each node's total disk space", kOurs,
      [](Settings& s, MaybeText) -> Status { s.load.ignore_storage = true; return {}; }},
     {0, "state-of-record", Takes::Nothing, "", "none",
      "with -m: use the configured memory of running instances, as -L and -I always do", kOurs,
@@ -218,7 +219,7 @@ const auto kInput = std::to_array<CatalogueRow>({
      "base the initial N+1 check on unallocated memory, not on reported free memory", kOurs,
      [](Settings& s, MaybeText) -> Status { s.load.corrected_n1 = true; return {}; }},
     {0, "default-storage", Takes::Value, "TYPE=KEY", "string",
-     "assume this storage unit for disks of TYPE that name none; repeatable", kOurs, add_default_storage},
+     "assume this storage unit for disks of TYPE whose unit is unknown; repeatable", kOurs, add_default_storage},
     {0, "reserve", Takes::Value, "[TYPE/KEY=]SIZE", "string",
      "keep SIZE free on every storage unit or on the named one. SIZE is in MiB, has a unit such as g, or is \"largest\" for the largest disk. memory[@NODE]=SIZE or PERCENT% reserves memory; repeatable", kOurs, add_reserve},
     {0, "add-node", Takes::Value, "GROUP,N,DISK,MEMORY,CPUS", "string",
@@ -235,9 +236,9 @@ const auto kInput = std::to_array<CatalogueRow>({
     {0, "together", Takes::Value, "TAG", "string",
      "instances with the same tag TAG:... run on one node; repeatable", kOurs,
      [](Settings& s, MaybeText v) { return add_tag_rule(s, RuleKind::Together, "together", v); }},
-    {0, "exclude-nodes", Takes::Value, "NODE,...", "manynodes", "move nothing to these nodes", kOurs, add_excluded_nodes},
+    {0, "exclude-nodes", Takes::Value, "NODE,...", "manynodes", "do not move instances to these nodes", kOurs, add_excluded_nodes},
     {0, "forbid-unit", Takes::Value, "TYPE/KEY[@NODE]", "string",
-     "put no disk on this storage unit; repeatable", kOurs, add_forbidden_unit},
+     "do not place disks on this storage unit; repeatable", kOurs, add_forbidden_unit},
 });
 
 }  // namespace

@@ -14,7 +14,8 @@ Status set_threads(Settings& settings, MaybeText value) {
   Status read = set_int(threads, "number", value);
   if (!read) return read;
   if (threads < 1 || threads > kMost) {
-    return fail(fmt::format("{} is not between 1 and {}", quoted(value.value_or("")), kMost));
+    return fail(
+        fmt::format("{}: expected a number from 1 to {}", quoted(value.value_or("")), kMost));
   }
   settings.balance.threads = static_cast<int>(threads);
   return {};

@@ -92,12 +92,13 @@ class Adder {
     const auto memory = parse_size(fields[3]);
     const auto cpus = parse_int("cpus", fields[4]);
     const auto spindles = parse_int("spindles", fields.size() > 5 ? fields[5] : "0");
-    if (!disk || *disk < 0) return refuse(spec_, "expected a size of the disk, such as 2t");
+    if (!disk || *disk < 0) return refuse(spec_, "expected a disk size such as 2t");
     if (!memory || *memory <= node_.node_mem)
-      return refuse(spec_,
-                    fmt::format("expected a size of the memory above {} MiB, which the nodes "
-                                "of the group use themselves",
-                                node_.node_mem));
+      return refuse(
+          spec_,
+          fmt::format(
+              "expected a memory size above {} MiB, which each node of the group uses itself",
+              node_.node_mem));
     if (!cpus || *cpus < 1) return refuse(spec_, "expected a number of CPUs");
     if (!spindles || *spindles < 0) return refuse(spec_, "expected a number of spindles");
     node_.total_mem = static_cast<double>(*memory);
@@ -146,8 +147,8 @@ class Adder {
     }
     if (local < 2) return {};
     return refuse(spec_,
-                  "the nodes of the group have several local storage units: say those of the "
-                  "new node (;SIZE,TYPE,KEY)");
+                  "the nodes of the group have several local storage units; specify those of the "
+                  "new node as ;SIZE,TYPE,KEY");
   }
 
   void add_unit(StorageKeyId key, std::int64_t size) {

@@ -28,7 +28,7 @@ Result<HttpOptions> rapi_options(const SourceSettings& source) {
     if (!text) return fail(text.error());
     std::istringstream words(*text);
     if (!(words >> options.user >> options.password)) {
-      return fail("expected a user and a password, with a blank between them",
+      return fail("expected a user and a password, separated by a space",
                   {*source.rapi_user_file, 1, 1});
     }
     return options;
@@ -49,10 +49,9 @@ std::string password_warning(const std::string& address, const HttpOptions& opti
   const std::string url = rapi_url(address);
   const bool is_encrypted = goes_encrypted(url);
   if ((is_encrypted && !options.ca_file.empty()) || !sends_password(url, options)) return "";
-  return fmt::format("Warning: {}: a password goes {}\n", shown_address(address),
-                     is_encrypted
-                         ? "to a server that nobody checks (--rapi-ca checks it)"
-                         : "over a connection that is not encrypted (https:// encrypts it)");
+  return fmt::format("Warning: {}: the password is sent {}\n", shown_address(address),
+                     is_encrypted ? "to an unverified server; use --rapi-ca to verify it"
+                                  : "without encryption; use https://");
 }
 
 Result<LuxiClient> connect_luxi(const SourceSettings& source) {

@@ -162,7 +162,7 @@ OrExit<void> need_unique_names(const Snapshot& snapshot, Output& output) {
   const auto duplicate = duplicate_name(snapshot);
   if (!duplicate) return {};
   return tl::unexpected(output.fail(
-      fmt::format("{}: {}: this answer needs names that mean one\n", output.role(), *duplicate)));
+      fmt::format("{}: {}; this output needs unique names\n", output.role(), *duplicate)));
 }
 
 namespace {

@@ -18,16 +18,16 @@ constexpr auto kChecks = std::to_array<DoctorCheck>({
     {"redundancy", doctor::look_at_redundancy},
     {"exclusion conflicts", doctor::look_at_exclusion},
     {"locations", doctor::look_at_locations},
-    {"rules of administrators", doctor::look_at_rules},
+    {"placement rules", doctor::look_at_rules},
     {"policies", doctor::look_at_policy},
     {"tag declarations", doctor::look_at_tag_declarations},
     {"undeclared tags", doctor::look_at_undeclared_tags},
     {"immovable instances", doctor::look_at_immovable},
-    {"room in storage units", doctor::look_at_unit_room},
+    {"free space in storage units", doctor::look_at_unit_room},
     {"missing storage", doctor::look_at_missing_storage},
     {"figures", doctor::look_at_figures},
-    {"storage figures", doctor::look_at_storage_figures},
-    {"assumed figures", doctor::look_at_assumed_figures},
+    {"storage sizes", doctor::look_at_storage_figures},
+    {"assumed values", doctor::look_at_assumed_figures},
 });
 
 }  // namespace

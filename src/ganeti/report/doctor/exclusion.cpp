@@ -36,8 +36,8 @@ Finding conflict_finding(const Cluster& cluster, const Conflict& conflict, std::
   Finding finding;
   finding.severity = Severity::Error;
   finding.code = "exclusion-conflict";
-  finding.text =
-      fmt::format("{}: {} ({}) run on one node", cluster[conflict.node].name, listed(names), tag);
+  finding.text = fmt::format("{}: {} share the exclusion tag {} but run on the same node",
+                             cluster[conflict.node].name, listed(names), tag);
   finding.subject.set("node", cluster[conflict.node].name)
       .set("tag", tag)
       .set("instances", text_list(names));

@@ -65,12 +65,13 @@ Finding account_finding(const Node& node, const Account& account, const Words& w
   Finding finding;
   finding.severity = Severity::Warning;
   finding.code = fmt::format("{}-{}", words.what, is_missing ? "unaccounted" : "above-total");
-  finding.text = fmt::format(
-      "{}: {} MiB of {} {}: total {}, {}instances {}, free {}", node.name,
-      is_missing ? account.missing() : -account.missing(), words.what,
-      is_missing ? "are in use but belong to no instance" : "are counted beyond the node's total",
-      account.total, account.node != 0 ? fmt::format("node {}, ", account.node) : "",
-      account.instances, account.free);
+  finding.text =
+      fmt::format("{}: {} MiB of {} {} (in MiB: total {}, {}instances {}, free {})", node.name,
+                  is_missing ? account.missing() : -account.missing(), words.what,
+                  is_missing ? "is in use but belongs to no instance"
+                             : "is counted in excess of the node's total",
+                  account.total, account.node != 0 ? fmt::format("node {}, ", account.node) : "",
+                  account.instances, account.free);
   finding.subject.set("node", node.name);
   finding.figures.set("total_bytes", bytes_of(account.total))
       .set("node_bytes", bytes_of(account.node))

@@ -59,9 +59,10 @@ void add_hand_moves(const Patient& patient, const Part& part, const std::vector<
       .set("share_percent", share)
       .set("hand_moves", hand.moves.size())
       .set("copied_bytes", bytes_of(copied));
-  finding.action =
-      fmt::format("convert them to drbd, or move by hand (offline, {} MiB to copy) {}: score {}",
-                  copied, moves_text(patient.cluster, hand.moves), fixed(hand.score_after, 2));
+  finding.action = fmt::format(
+      "convert them to drbd, or move them manually while they are stopped ({} MiB to copy): {}. "
+      "The score would be {}",
+      copied, moves_text(patient.cluster, hand.moves), fixed(hand.score_after, 2));
 }
 
 Finding immovable_finding(const Patient& patient, const Part& part, const std::string& why,
@@ -82,7 +83,7 @@ Finding immovable_finding(const Patient& patient, const Part& part, const std::s
   finding.figures.set("instances", ids.size())
       .set("of_instances", part.instances.size())
       .set("memory_bytes", bytes_of(memory));
-  finding.action = "none, if their current nodes are acceptable";
+  finding.action = "nothing, if their current nodes are acceptable";
   const bool is_bound_by_disks =
       mirroring_of(cluster[ids.front()].disk_template) == Mirroring::None;
   if (is_bound_by_disks) add_hand_moves(patient, part, ids, finding);

@@ -63,7 +63,8 @@ class LocationCheck {
       Finding finding;
       finding.severity = Severity::Warning;
       finding.code = "location-conflict";
-      finding.text = fmt::format("{} ({}) run in {}", listed(names), tag, location);
+      finding.text = fmt::format("{} share the exclusion tag {} but run in the same location ({})",
+                                 listed(names), tag, location);
       finding.subject.set("location", location).set("tag", tag).set("instances", text_list(names));
       finding.figures.set("instances", names.size());
       finding.action = parting_moves(place, instances);
@@ -140,8 +141,9 @@ class LocationCheck {
       }
     }
     if (!best)
-      return "no other location is free for one of them: add nodes elsewhere, or remove a tag";
-    return fmt::format("{} cannot go to {}: {}", cluster_[best_id].name,
+      return "no other location can take one of them; add nodes in another location, or remove a "
+             "tag";
+    return fmt::format("{} cannot move to {}: {}", cluster_[best_id].name,
                        cluster_[best->after.primary].name, best->why);
   }
 

@@ -83,9 +83,9 @@ bool Parting::go_after_another(const Way& way, Told& told) {
   if (!made) return false;
   add_commands(told.commands, commands_of(patient_.cluster, made->other, made->move, made->after));
   const Cluster& cluster = patient_.cluster;
-  told.reasons.push_back(
-      fmt::format("{} can go to {} when {} has left: {}", cluster[way.instance].name,
-                  cluster[way.move.after.primary].name, cluster[made->other].name, way.move.why));
+  told.reasons.push_back(fmt::format(
+      "{0} can move to {1} after {2} has left; until then, {3}", cluster[way.instance].name,
+      cluster[way.move.after.primary].name, cluster[made->other].name, way.move.why));
   state_ = std::move(made->state);
   go(way, told);
   return true;
@@ -98,9 +98,9 @@ std::string Parting::what_keeps(const std::optional<Way>& forbidden) const {
   const std::string& name = cluster[forbidden->instance].name;
   const std::string& target = cluster[forbidden->move.after.primary].name;
   if (const auto other = in_the_way(*forbidden))
-    return fmt::format("{} cannot go to {}: {}; it could if {} left", name, target,
+    return fmt::format("{} cannot move to {}: {}; it could if {} moved away", name, target,
                        forbidden->move.why, cluster[*other].name);
-  return fmt::format("{} cannot go to {}, the best node without that tag: {}", name, target,
+  return fmt::format("{} cannot move to {}, the best node without that tag: {}", name, target,
                      forbidden->move.why);
 }
 

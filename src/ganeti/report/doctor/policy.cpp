@@ -24,8 +24,8 @@ Finding node_finding(const Cluster& cluster, const Node& node, std::string_view 
   Finding finding;
   finding.severity = Severity::Warning;
   finding.code = "node-against-policy";
-  finding.text =
-      fmt::format("{}: {} ratio {} > {}", node.name, what, fixed(now, 2), fixed(most, 2));
+  finding.text = fmt::format("{}: the {} ratio is {}, but the policy allows at most {}", node.name,
+                             what, fixed(now, 2), fixed(most, 2));
   finding.subject.set("node", node.name).set("group", cluster[node.group].name);
   finding.figures.set("ratio", now).set("limit", most);
   finding.action = fmt::format("move instances away (hbal --repair), or gnt-group modify {}={} {}",
@@ -92,7 +92,7 @@ void look_at_templates(const Patient& patient, const Part& part, Findings& findi
     Finding finding;
     finding.severity = Severity::Warning;
     finding.code = "instance-against-policy";
-    finding.text = fmt::format("{}: disk template {} not among {} (policy of group {})",
+    finding.text = fmt::format("{}: disk template {} is not one of {} (policy of group {})",
                                listed(names), text_of(own), listed(allowed_names, 9), group.name);
     finding.subject.set("group", group.name)
         .set("template", std::string(text_of(own)))

@@ -39,9 +39,10 @@ Finding unhappy(const Patient& patient, NodeId id) {
   }
   const NodeId peer = state.peers.front().first;
   const std::vector<std::string> names = names_of(cluster, would_start(patient, id, peer));
-  finding.text =
-      fmt::format("{} needs {} MiB of memory to take over if {} fails, but has {} MiB free: {}",
-                  cluster[id].name, state.reserved_mem, cluster[peer].name, free, listed(names));
+  finding.text = fmt::format(
+      "{} needs {} MiB of memory to take over if {} fails, but has only {} MiB free; affected "
+      "instances: {}",
+      cluster[id].name, state.reserved_mem, cluster[peer].name, free, listed(names));
   finding.subject.set("peer", cluster[peer].name).set("instances", text_list(names));
   finding.action = fmt::format(
       "move the secondary of one of them (gnt-instance replace-disks -n), "

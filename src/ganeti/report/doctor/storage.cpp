@@ -25,7 +25,7 @@ Finding without_storage(const Cluster& cluster, const Node& node) {
         "disks can run there";
   } else if (node.storage_told) {
     finding.text =
-        fmt::format("{} is online and lists no storage unit: no disk fits there", node.name);
+        fmt::format("{} is online but has no storage units, so no disk is placed there", node.name);
     finding.action = fmt::format(
         "add storage to it, or exclude it from allocation: gnt-node modify --drained=yes "
         "--auto-promote {}",

@@ -58,9 +58,9 @@ Finding unit_figures_finding(const Node& node, const std::string& unit, const Ca
   finding.severity = is_missing ? Severity::Note : Severity::Warning;
   finding.code = is_missing ? "unit-space-unaccounted" : "unit-above-total";
   finding.text = fmt::format(
-      "{} on {}: {} MiB {}: total {}, disks {}, free {}", unit, node.name,
+      "{} on {}: {} MiB {} (in MiB: total {}, disks {}, free {})", unit, node.name,
       is_missing ? missing : -missing,
-      is_missing ? "are in use but belong to no instance" : "are counted beyond the total",
+      is_missing ? "is in use but belongs to no instance" : "is counted in excess of the total",
       room.total_mib, used, room.free_mib);
   finding.subject.set("node", node.name).set("unit", unit);
   finding.figures.set("total_bytes", bytes_of(room.total_mib))

@@ -54,7 +54,8 @@ void look_at_cluster_tag(const std::string& tag, Findings& findings) {
     const std::size_t colons = tag.find("::", kAllow.size());
     if (colons != std::string::npos && tag.find("::", colons + 2) == std::string::npos) return;
     Finding finding = about("tag-malformed", tag);
-    finding.text = fmt::format("the cluster tag {} has no effect: it needs one \"::\"", tag);
+    finding.text =
+        fmt::format("the cluster tag {} has no effect, because it needs exactly one \"::\"", tag);
     finding.action =
         "write htools:allowmigration:FROM::TO, with the tags of the source node and of "
         "the target node";
@@ -64,8 +65,8 @@ void look_at_cluster_tag(const std::string& tag, Findings& findings) {
   Finding finding = about("tag-unknown", tag);
   finding.text = fmt::format("the cluster tag {} is not a known htools tag", tag);
   const auto meant = meant_by(tag);
-  finding.action =
-      meant ? fmt::format("write {}... if that was meant", *meant) : "correct or remove it";
+  finding.action = meant ? fmt::format("if this is a typing error, write {}...", *meant)
+                         : "correct or remove it";
   findings.push_back(std::move(finding));
 }
 
@@ -105,7 +106,7 @@ void look_for_carriers(const Cluster& cluster, const std::string& tag, Findings&
     return;
   Finding finding = about("tag-declared-in-vain", tag);
   const std::string_view who = role->is_for_nodes ? "node" : "instance";
-  finding.text = fmt::format("the cluster tag {} declares tags that no {} carries", tag, who);
+  finding.text = fmt::format("the cluster tag {} declares tags that no {} has", tag, who);
   finding.action = vain_action(cluster, *role, prefix, who);
   findings.push_back(std::move(finding));
 }
@@ -172,12 +173,11 @@ void look_for_misplaced(const Cluster& cluster, const std::vector<Tagged>& all,
   }
   for (const auto& [tag, names] : carriers) {
     Finding finding = about("tag-misplaced", tag);
-    finding.text =
-        names.size() == 1
-            ? fmt::format("the {} {} carries {}, which has an effect only as a cluster tag", kind,
-                          names.front(), tag)
-            : fmt::format("{} ({}) carry {}, which has an effect only as a cluster tag",
-                          counted(names.size(), kind), listed(names), tag);
+    finding.text = names.size() == 1
+                       ? fmt::format("the {} {} has the tag {}, which works only as a cluster tag",
+                                     kind, names.front(), tag)
+                       : fmt::format("{} ({}) have the tag {}, which works only as a cluster tag",
+                                     counted(names.size(), kind), listed(names), tag);
     if (names.size() == 1) {
       finding.subject.set(kind, names.front());
     } else {

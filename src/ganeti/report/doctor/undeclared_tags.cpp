@@ -98,13 +98,13 @@ Finding undeclared_on_nodes(const Patient& patient, const std::string& prefix,
   Finding finding;
   finding.severity = crossing.crossing > 0 ? Severity::Warning : Severity::Note;
   finding.code = "node-tags-undeclared";
-  finding.text = fmt::format(
-      "{} carry {}:* tags ({}) that no tag of the cluster declares, so they "
-      "are ignored",
-      counted(nodes.size(), "node"), prefix, listed(values_of(values)));
+  finding.text =
+      fmt::format("{} have {}:* tags ({}) that no cluster tag declares, so they are ignored",
+                  counted(nodes.size(), "node"), prefix, listed(values_of(values)));
   if (crossing.crossing > 0) {
-    finding.text += fmt::format("; {} of {} of the balancing plan would cross", crossing.crossing,
-                                counted(crossing.moves, "move"));
+    finding.text +=
+        fmt::format("; {} of {} of the balancing plan would migrate between different values",
+                    crossing.crossing, counted(crossing.moves, "move"));
   }
   finding.subject.set("tag", prefix);
   finding.figures.set("nodes", nodes.size())
@@ -113,8 +113,8 @@ Finding undeclared_on_nodes(const Patient& patient, const std::string& prefix,
       .set("migrations", crossing.migrations)
       .set("crossing_moves", crossing.crossing);
   finding.action = fmt::format(
-      "gnt-cluster add-tags {} if instances must not migrate between them, {} if they are places "
-      "to spread over",
+      "gnt-cluster add-tags {} if instances must not migrate between these nodes, or {} if the "
+      "tags mark failure domains",
       shell_word("htools:migration:" + prefix), shell_word("htools:nlocation:" + prefix));
   return finding;
 }
@@ -150,8 +150,8 @@ Finding undeclared_on_instances(const Patient& patient, const std::string& prefi
   finding.severity = same_node > 0 ? Severity::Warning : Severity::Note;
   finding.code = "instance-tags-undeclared";
   finding.text = fmt::format(
-      "{} carry {}:* tags ({}) that no tag of the cluster declares, so "
-      "nothing keeps them apart; {} {} on a node with another of the same tag",
+      "{} have {}:* tags ({}) that no cluster tag declares, so nothing keeps them apart; {} {} on "
+      "the same node as another instance with that tag",
       counted(carriers, "instance"), prefix, listed(values_of(values)), same_node,
       of_count(same_node, "is", "are"));
   finding.subject.set("tag", prefix);

@@ -22,16 +22,16 @@ struct Word {
 };
 constexpr std::array<Word, 12> kWords{{
     {"FailMem", "memory"},
-    {"FailDiskCount", "the number of its disks"},
+    {"FailDiskCount", "the number of disks"},
     {"FailDisk", "disk or policy"},
-    {"FailCPU", "virtual CPUs"},
+    {"FailCPU", "vCPUs"},
     {"FailN1", "nodes that could no longer be evacuated"},
     {"FailTags", "exclusion tags"},
     {"FailMig", "migration tags"},
     {"FailSpindles", "spindles"},
     {"FailInternal", "an internal error"},
     {"No valid allocation solutions, failure reasons: ", "no node fits; rejected because of "},
-    {"refused for unknown reasons", "none was tried"},
+    {"it was rejected for unknown reasons", "no node was tried"},
     {"Group ", "group "},
 }};
 
@@ -47,12 +47,13 @@ std::string in_words(std::string text) {
 
 /// What was refused before any node was tried: by the choice of a group, or as a whole.
 std::string refused_text(const std::string& text) {
-  if (text.starts_with("no groups for evacuation")) return "no group is left that it may go to";
+  if (text.starts_with("no groups for evacuation"))
+    return "there is no other group that it may move to";
   if (text == "Can't relocate non-mirrored instances") return std::string(kNoCopy);
   if (text.starts_with("Unsupported request: excluded nodes"))
     return "the request names a node that the instance cannot leave";
   if (text.find("No valid allocation solutions") != std::string::npos)
-    return "no allowed group has a place for it: " + in_words(text);
+    return "no allowed group can take it: " + in_words(text);
   return in_words(text);
 }
 
@@ -65,7 +66,7 @@ std::string_view no_candidates_text(const InstanceExplanation& one) {
     case Mirroring::None:
       return kNoCopy;
     case Mirroring::External:
-      return "no other node is left for it, or it has no secondary to move";
+      return "no other node is available, or it has no secondary to move";
     case Mirroring::Internal:
       break;
   }

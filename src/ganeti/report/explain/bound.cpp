@@ -22,7 +22,7 @@ std::string words_of(BoundPart part, const Bound& bound) {
   using enum BoundPart;
   switch (part) {
     case OnOfflineNodes:
-      return fmt::format("{}: {} cannot leave them", title_of(MetricId::OfflineAll),
+      return fmt::format("{} ({} cannot leave them)", title_of(MetricId::OfflineAll),
                          bound.attached_offline);
     case Memory:
       return title_of(MetricId::FreeMem);
@@ -31,16 +31,17 @@ std::string words_of(BoundPart part, const Bound& bound) {
     case Cpus:
       return title_of(MetricId::CpuRatio);
     case Primaries:
-      return "evenness of the number of primaries (the load metrics)";
+      return "spread of primaries (the load metrics)";
     case Attached:
-      return "evenness of the number of primaries and secondaries (the load of disks)";
+      return "spread of primaries and secondaries (the disk load metric)";
     case ReserveSpread:
       return title_of(MetricId::ReservedMem);
     case Reserve:
       break;
   }
-  return fmt::format("{}: others must cover each node, and the largest secondary needs {} MiB",
-                     title_of(MetricId::ReservedTotal), bound.largest_need_mib);
+  return fmt::format(
+      "{}: each node must be covered by others, and the largest secondary needs {} MiB",
+      title_of(MetricId::ReservedTotal), bound.largest_need_mib);
 }
 
 std::string_view noun_of(BoundPart part) {
@@ -66,7 +67,7 @@ std::vector<std::string> bound_text(const Cluster& cluster, const Bound& bound) 
   std::vector<std::string> lines;
   for (const auto& [score, part] : parts) {
     if (score > kWorthALine * bound.score)
-      lines.push_back(fmt::format("about {} for {}", fixed(score, 4), words_of(part, bound)));
+      lines.push_back(fmt::format("about {} from {}", fixed(score, 4), words_of(part, bound)));
   }
   if (bound.immovable > 0)
     lines.push_back(

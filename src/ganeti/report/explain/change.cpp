@@ -43,14 +43,14 @@ Setting spindle_setting(const Cluster& cluster, const Refusal& refusal) {
   const double ratio = std::ceil(
       refusal.wanted / static_cast<double>(std::max<std::int64_t>(1, node.total_spindles)));
   const GroupId group = node.group;
-  return {
-      fmt::format("spindle ratio {} in the policy of group {}", shown(ratio), cluster[group].name),
-      [group, ratio](Snapshot& snapshot) {
-        for (Node& each : snapshot.cluster.nodes) {
-          if (each.group == group)
-            each.high_spindles = ratio * static_cast<double>(each.total_spindles);
-        }
-      }};
+  return {fmt::format("set the spindle ratio to {} in the policy of group {}", shown(ratio),
+                      cluster[group].name),
+          [group, ratio](Snapshot& snapshot) {
+            for (Node& each : snapshot.cluster.nodes) {
+              if (each.group == group)
+                each.high_spindles = ratio * static_cast<double>(each.total_spindles);
+            }
+          }};
 }
 
 /// The node's, or the unit's, total that --min-disk is a share of.
@@ -124,8 +124,8 @@ void add_migration_settings(const Cluster& cluster, const Refusal& refusal,
         });
     const auto& received = target.receivable_tags;
     if (!is_migration || std::binary_search(received.begin(), received.end(), tag)) continue;
-    settings.push_back({fmt::format("cluster tag htools:allowmigration:{}::{}", cluster.symbols[i],
-                                    cluster.symbols[receiver.index()]),
+    settings.push_back({fmt::format("add the cluster tag htools:allowmigration:{}::{}",
+                                    cluster.symbols[i], cluster.symbols[receiver.index()]),
                         [tag, receiver](Snapshot& snapshot) {
                           for (Node& node : snapshot.cluster.nodes) {
                             const auto& tags = node.migration_tags;

@@ -12,6 +12,7 @@
 #include "ballast/core/listed.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/ganeti/report/explain/headline.hpp"
 #include "ballast/ganeti/words/names.hpp"
 
 namespace ballast::ganeti {
@@ -72,9 +73,13 @@ std::string blocker_lines(const std::string& heading, const Blockers& blockers) 
   return text;
 }
 
+std::string explanation_headline(const Cluster& cluster, const Explanation& explanation) {
+  return cluster[explanation.instance].name + " " + answer_sentence(explanation);
+}
+
 std::string conclusion_text(const Cluster& cluster, const Explanation& explanation) {
   const Instance& instance = cluster[explanation.instance];
-  std::string text = fmt::format("{} {}\n", instance.name, answer_sentence(explanation));
+  std::string text = explanation_headline(cluster, explanation) + "\n";
   for (const std::string& obstacle : explanation.obstacles) text += "  - " + obstacle + "\n";
   text += fmt::format("It is on {} with disk template {}. The score is {} now.\n",
                       place_aliases(cluster, explanation.placement),

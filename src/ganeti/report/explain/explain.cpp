@@ -26,15 +26,15 @@ void add_standing_obstacles(const Cluster& cluster, const Placement& placement,
     list.push_back(
         is_on_one_node
             ? fmt::format(
-                  "disk template {}: its disks are on one node only, balancing cannot move it",
+                  "its disks are on one node only (disk template {}), so balancing cannot move it",
                   disk_template)
-            : fmt::format("disk template {} is not moved", disk_template));
+            : fmt::format("instances with disk template {} are not moved", disk_template));
   } else if (is_split) {
     list.push_back("its nodes belong to different groups");
   } else if (!instance.is_movable) {
     list.push_back("it is excluded, or not among the selected instances");
   }
-  if (!instance.auto_balance) list.push_back("its auto-balance flag is off");
+  if (!instance.auto_balance) list.push_back("auto_balance is off for it");
 }
 
 Obstacles obstacles_of(const Cluster& cluster, const State& state, const BalanceOptions& options,
@@ -45,14 +45,16 @@ Obstacles obstacles_of(const Cluster& cluster, const State& state, const Balance
   add_standing_obstacles(cluster, placement, instance, list);
   const bool is_mirrored = has_secondary(instance.disk_template);
   if (options.evacuation && list.empty() && !is_considered(cluster, state, options, id)) {
-    list.push_back("--evac-mode: none of its nodes is offline");
+    list.push_back("none of its nodes is offline (--evac-mode)");
   }
-  if (is_mirrored && !options.disk_moves) list.push_back("--no-disk-moves: only failover is tried");
-  if (!options.instance_moves) list.push_back("--no-instance-moves: its primary stays");
+  if (is_mirrored && !options.disk_moves)
+    list.push_back("only failovers and migrations are tried (--no-disk-moves)");
+  if (!options.instance_moves)
+    list.push_back("its primary node cannot change (--no-instance-moves)");
   if (is_mirrored && options.restricted_migration)
-    list.push_back("--restricted-migration: fewer kinds of moves are tried");
+    list.push_back("fewer kinds of moves are tried (--restricted-migration)");
   if (is_mirrored && (placement.secondary.is_none() || cluster[placement.secondary].is_offline)) {
-    list.push_back("its secondary is offline or missing: no failover to it");
+    list.push_back("it cannot fail over, because its secondary is offline or missing");
   }
   return list;
 }

@@ -134,7 +134,7 @@ bool lift_instance_rule(const Refusal& refusal, Cluster& cluster, NodeState& sta
 
 /// "40960 MiB more memory"
 std::string more_of(const Refusal& refusal, std::string_view what, std::string_view where) {
-  return fmt::format("{} MiB more {} on {}", missing_of(refusal) + 1, what, where);
+  return fmt::format("free {} MiB more {} on {}", missing_of(refusal) + 1, what, where);
 }
 
 }  // namespace
@@ -196,10 +196,10 @@ std::string change_for(const Cluster& cluster, const NodeState& state, const Ins
       return more_of(refusal, "disk", where);
     case Rule::UnitFull:
     case Rule::ForthcomingUnitFull:
-      return fmt::format("{} MiB more in {} on {}", missing_of(refusal),
+      return fmt::format("free {} MiB more in {} on {}", missing_of(refusal),
                          to_string(cluster[refusal.unit]), where);
     case Rule::UnitMissing:
-      return fmt::format("a storage unit {} on {}", to_string(cluster[refusal.unit]), where);
+      return fmt::format("add a storage unit {} to {}", to_string(cluster[refusal.unit]), where);
     case Rule::NodeReserve:
       return "--reserve=" + left;
     case Rule::UnitReserve:
@@ -216,16 +216,16 @@ std::string change_for(const Cluster& cluster, const NodeState& state, const Ins
     case Rule::Pinned:
     case Rule::KeptApart:
     case Rule::KeptTogether:
-      return fmt::format("without {} for {}", cluster.rules[refusal.placement_rule].name,
+      return fmt::format("exempt {1} from {0}", cluster.rules[refusal.placement_rule].name,
                          instance.alias);
     case Rule::NodeExcluded:
       return fmt::format("remove {}, which excludes {}", name_of_spec(cluster, refusal.rule_spec),
                          where);
     case Rule::InstanceKept:
-      return fmt::format("remove {}, which keeps {} where it is",
+      return fmt::format("remove {}, which forbids moving {}",
                          name_of_spec(cluster, refusal.rule_spec), instance.alias);
     case Rule::UnitForbidden:
-      return fmt::format("remove {}, which keeps {} on {} unused",
+      return fmt::format("remove {}, which forbids using {} on {}",
                          name_of_spec(cluster, refusal.rule_spec), to_string(cluster[refusal.unit]),
                          where);
     default:

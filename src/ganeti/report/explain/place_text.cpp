@@ -24,8 +24,8 @@ std::string rules_lines(const ExplainedMove& move) {
   for (const std::string& why : move.blockers.texts) text += fmt::format("    - {}\n", why);
   if (!move.blockers.is_all)
     return text + "    - further rules may apply; they could not be checked\n";
-  return text + fmt::format("    needed{}: {}\n",
-                            move.blockers.changes.size() > 1 ? ", all of these" : "",
+  return text + fmt::format("    To allow it{}: {}\n",
+                            move.blockers.changes.size() > 1 ? ", make all of these changes" : "",
                             join(move.blockers.changes, "; "));
 }
 
@@ -47,7 +47,7 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
                     state[one.instance].primary == node ? "primary" : "secondary",
                     place_aliases(cluster, state[one.instance]));
     if (can_go(one)) {
-      leaving += head + "can leave by " + move_text(cluster, *one.allowed) + "\n";
+      leaving += head + "can leave with the move " + move_text(cluster, *one.allowed) + "\n";
       continue;
     }
     if (one.forbidden) {
@@ -66,7 +66,7 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
 std::string group_explanation_text(const Cluster& cluster, const State& state, const Part& part,
                                    const std::vector<InstanceAtPlace>& all) {
   std::string text =
-      fmt::format("Group {}: {} on {}, score now {}\n", cluster[part.group].name,
+      fmt::format("Group {} has {} on {}. The score is {} now.\n", cluster[part.group].name,
                   counted(part.instances.size(), "instance"), counted(part.nodes.size(), "node"),
                   fixed(full_score(cluster, state, part.nodes), 8));
   if (all.empty())

@@ -23,9 +23,9 @@ std::string score_text(const std::optional<double>& score) {
 
 std::string verdict(const Explanation& explanation, std::size_t index) {
   const ExplainedMove& move = explanation.moves[index];
-  if (move.refusal) return "no: " + move.why;
-  if (!(*move.score < explanation.score)) return "allowed, but no gain";
-  return index == explanation.best_legal ? "allowed, the best" : "allowed";
+  if (move.refusal) return "forbidden: " + move.why;
+  if (!(*move.score < explanation.score)) return "allowed, no gain";
+  return index == explanation.best_legal ? "allowed, best" : "allowed";
 }
 
 /// Of the other forbidden moves against which several rules stand.

@@ -75,16 +75,17 @@ class Teller {
     const Instance& instance = cluster_[id];
     if (mirroring_of(instance.disk_template) == Mirroring::None) {
       set_without_copy(blocked, instance.disk_template);
-      blocked.text += fmt::format("{}: its disks are on that node only, balancing cannot move it",
-                                  text_of(instance.disk_template));
+      blocked.text += fmt::format(
+          "its disks are only on that node (disk template {}), so balancing cannot move it",
+          text_of(instance.disk_template));
     } else if (has_secondary(instance.disk_template) && state_[id].secondary.is_none()) {
       blocked.gate = "no_secondary";
       blocked.text += "it has no secondary node";
     } else if (!is_considered(cluster_, state_, options_, id)) {
       blocked.gate = "not_movable";
-      blocked.text += instance.auto_balance ? "it is excluded, not among the selected ones, or its "
-                                              "nodes are in different groups"
-                                            : "its auto-balance flag is off";
+      blocked.text += instance.auto_balance
+                          ? "it is excluded or not selected, or its nodes are in different groups"
+                          : "auto_balance is off for it";
     } else {
       add_refusal(id, blocked);
     }
@@ -96,7 +97,7 @@ class Teller {
     if (choice.allowed != nullptr) {
       blocked.gate = "plan_length";
       blocked.text +=
-          fmt::format("the plan ends before this instance moves; {} is allowed",
+          fmt::format("the plan ends before this instance moves, although the move {} is allowed",
                       moves_text(cluster_, choice.allowed->move, choice.allowed->after));
     } else if (choice.nearest != nullptr) {
       set_rule(blocked, cluster_, *choice.nearest->refusal);
@@ -106,7 +107,7 @@ class Teller {
         blocked.text += fmt::format("; the other {} moves are also forbidden", choice.refused - 1);
     } else {
       blocked.gate = "no_target";
-      blocked.text += "there is no other node that it could go to with these options";
+      blocked.text += "there is no other node that it can move to with these options";
     }
   }
 
@@ -143,7 +144,7 @@ std::string staying_headline(const Cluster& cluster, const State& before, const 
   }
   if (left == 0) return "";
   const std::vector<std::string> names(nodes.begin(), nodes.end());
-  return fmt::format("{} {} not empty afterwards: {} of {} instances {}", listed(names),
+  return fmt::format("{} {} not fully evacuated: {} of {} instances {}", listed(names),
                      of_count(names.size(), "is", "are"), left, at_first,
                      of_count(left, "stays", "stay"));
 }

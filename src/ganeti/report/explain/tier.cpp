@@ -195,6 +195,8 @@ std::string headline_of(const plan::Plan& plan, const std::string& tier, std::si
   }
   const std::size_t goes = plan.steps.size();
   std::string text = fmt::format("Move {} to {}", counted(goes, "instance"), tier);
+  if (goes == 0)
+    return fmt::format("{} cannot move to {}.", counted(plan.blocked.size(), "instance"), tier);
   if (!plan.blocked.empty()) text += fmt::format("; {} cannot move", plan.blocked.size());
   if (stopped > 0) text += fmt::format(". {} is copied during downtime", size_text(stopped));
   return text + ".";
@@ -228,7 +230,7 @@ Result<TierWish> read_tier_wish(const Cluster& cluster, std::string_view text) {
       return is_named(wish.names, one.name, one.tags);
     });
     if (!is_known) {
-      return fail(fmt::format("{}: no instance is {}{}", quoted(text), quoted(wish.names),
+      return fail(fmt::format("{}: no instance matches {}{}", quoted(text), quoted(wish.names),
                               near_name(wish.names, cluster.instances)));
     }
     return wish;

@@ -43,7 +43,8 @@ std::string short_failure(std::string text, bool is_mirrored) {
   constexpr std::string_view kOpening = "Can't find any good node: ";
   if (!text.starts_with(kOpening)) return text;
   text.erase(0, kOpening.size());
-  if (is_mirrored) return text.empty() ? "no node is left for its mirror" : "its mirror:" + text;
+  if (is_mirrored)
+    return text.empty() ? "no node is available for its secondary" : "its secondary:" + text;
   const std::size_t code = text.rfind("failed: ");
   return code == std::string::npos ? text : text.substr(code + 8, text.size() - code - 9);
 }
@@ -86,9 +87,10 @@ Outcome<Evacuator::Moved> Evacuator::move_to(const Record& record, Plan plan) {
   const NodeId primary = plan.primary;
   if (goes_to_mirror(record, plan)) {
     if (record.placement.secondary == primary) return move(record, plan);
-    return tl::unexpected(Text("its mirror is on another node"));
+    return tl::unexpected(Text("its secondary is on another node"));
   }
-  if (!contains(plan.targets, primary)) return tl::unexpected(Text("it may not go there"));
+  if (!contains(plan.targets, primary))
+    return tl::unexpected(Text("it is not allowed on that node"));
   if (!is_mirrored(record)) {
     plan.targets = {primary};
     return move(record, plan);
@@ -174,12 +176,13 @@ void Evacuator::refuse_together(const std::vector<Leaving>& set) {
       break;
     }
   }
+  if (failures.ends_with(';')) failures.pop_back();
   std::string names;
   for (const Leaving& one : set) names += (names.empty() ? "" : ", ") + cluster[one.instance].name;
   const RuleId rule = rule_of(cluster, set);
   const std::string text = fmt::format(
-      "{}: {} move together or not at all, and no node takes all of them:{}",
-      cluster.rules[rule].name, names, failures.empty() ? " no nodes available" : failures);
+      "{}: {} must move together, and no node can take all of them:{}", cluster.rules[rule].name,
+      names, failures.empty() ? " no nodes available" : failures);
   Refusal why{FailReason::Tags, Rule::KeptTogether, first.placement.primary, -1, {}, 0, 0};
   why.wanted = static_cast<double>(set.size() - 1);
   why.placement_rule = rule;

@@ -126,15 +126,16 @@ std::string_view SourceReader::irregularity(InstanceId id) const {
   if (std::ranges::any_of(kMoveKinds, [&](const MoveKindRow& row) {
         return row.mirroring == mirroring && index_of(row.kind) >= kKinds;
       }))
-    return "a kind of move that has no bound";
+    return "one of its kinds of move has no lower bound";
   if (layout_.counts_spindles() && !instance.disk_spindles())
-    return "an unknown number of spindles on exclusive storage";
+    return "its number of spindles on exclusive storage is unknown";
   if (!cluster_.has_storage) return {};
-  if (takes_unknown_path(id)) return "a disk on a storage unit that no online node can take";
+  if (takes_unknown_path(id))
+    return "one of its disks is on a storage unit that no online node can take";
   if (!has_secondary(instance.disk_template)) return {};
   const Amounts& amounts = layout_.classes[static_cast<std::size_t>(layout_.class_of[id.index()])];
   if (overflows(amounts, state_[id].primary) || overflows(amounts, state_[id].secondary))
-    return "more disk space in use than the storage unit reports";
+    return "more disk space is in use than the storage unit reports";
   return {};
 }
 

@@ -85,7 +85,7 @@ std::optional<std::string> first_unsupported(const Cluster& cluster, const State
   }
   for (const PlacementRule& rule : cluster.rules.list) {
     if (rule.price && !is_within(*rule.price, 0, kLargestInteger))
-      return fmt::format("{} has a negative or huge price", rule.name);
+      return fmt::format("{} has a negative or huge penalty", rule.name);
   }
   return std::nullopt;
 }

@@ -57,7 +57,7 @@ class LeftFinder {
       if (state_[id].primary == node || state_[id].secondary == node) here.push_back(id);
     }
     if (here.empty()) {
-      left_.push_back({node, {}, what + ": no instance of this group is there", {}});
+      left_.push_back({node, {}, what + ": no instance of this group is on the node", {}});
       return;
     }
     if (cluster_[node].is_offline) {  // each of them is to leave it
@@ -100,9 +100,9 @@ class LeftFinder {
   [[nodiscard]] Why why(InstanceId id) const {
     if (!is_considered(cluster_, state_, options_, id)) {
       const bool has_copies = mirroring_of(cluster_[id].disk_template) != Mirroring::None;
-      return {has_copies ? "is not to be moved" : "has no copy elsewhere and cannot be moved", {}};
+      return {has_copies ? "is excluded from moves" : "is not mirrored and cannot be moved", {}};
     }
-    if (is_cut_off(id)) return {"could move, but the limits of the plan are reached", {}};
+    if (is_cut_off(id)) return {"could move, but the plan has reached its limits", {}};
     std::map<Rule, int> counts;
     std::map<Rule, Refusal> first;
     bool is_possible = false;
@@ -117,12 +117,12 @@ class LeftFinder {
     };
     for_each_move(move_kinds(cluster_, state_, options_, id), state_[id], targets_, look_at);
     if (counts.empty())
-      return {is_possible ? "could move, but that makes no less of it" : "has nowhere to go", {}};
+      return {is_possible ? "could move, but that would not help" : "has no node to move to", {}};
     const auto most =
         std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
     const Refusal& refusal = first.at(most->first);
-    return {"stays: " + refusal_text(cluster_, state_, cluster_[id], refusal) +
-                (is_possible ? "; where it may go, it makes no less of it" : ""),
+    return {"cannot move: " + refusal_text(cluster_, state_, cluster_[id], refusal) +
+                (is_possible ? "; the allowed moves would not help" : ""),
             refusal};
   }
 

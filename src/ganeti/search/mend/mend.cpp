@@ -13,13 +13,12 @@ constexpr double kRounding = 1e-9;
 
 /// Of a step that lowers no deficit itself.
 std::string side_purpose(const Cluster& cluster, const BalanceStep& step) {
-  if (step.move.joined == 0) return "makes way for a later step";
+  if (step.move.joined == 0) return "frees capacity for a later step";
   for (const RuleId rule : cluster[step.instance].rules) {
     const PlacementRule& one = cluster.rules[rule];
-    if (one.is_bond())
-      return fmt::format("goes along with what {} keeps together with it", one.name);
+    if (one.is_bond()) return fmt::format("moves with the other instances of {}", one.name);
   }
-  return "goes along with a set that is kept together";
+  return "moves with the instances that it must stay with";
 }
 
 void add_purposes(const MendTask& task, State state, std::vector<BalanceStep>& steps) {

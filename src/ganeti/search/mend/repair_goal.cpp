@@ -90,14 +90,14 @@ class RepairGoal final : public Goal {
         return fmt::format("leaves {}, which is offline", cluster_[node].alias);
     }
     if (cluster_[now.primary].is_offline && !cluster_[after.primary].is_offline)
-      return fmt::format("runs no longer on {}, which is offline", cluster_[now.primary].alias);
+      return fmt::format("moves its primary off {}, which is offline", cluster_[now.primary].alias);
     if (std::string tag = parted_tag(id, before, after); !tag.empty()) return tag;
     for (const RuleId rule : cluster_[id].rules) {
       const PlacementRule& one = cluster_.rules[rule];
       const bool is_mended =
           broken_pairs_of(id, rule, before, after) < broken_pairs_of(id, rule, before, now) ||
           wrong_nodes(one, after) < wrong_nodes(one, now);
-      if (is_mended) return "mends " + one.name;
+      if (is_mended) return "fixes " + one.name;
     }
     if (std::string unit = left_unit(id, now, after); !unit.empty()) return unit;
     return node_purpose(before, now);
@@ -110,8 +110,8 @@ class RepairGoal final : public Goal {
       if (!counts(rule)) continue;
       if (wrong_nodes(one, now) > 0) return one.name + ": pinned to other nodes";
       if (broken_pairs_of(id, rule, state, now) == 0) continue;
-      return one.name + (one.kind == RuleKind::Apart ? ": to be kept apart from others there"
-                                                     : ": to be kept together with others");
+      return one.name + (one.kind == RuleKind::Apart ? ": must run apart from other instances there"
+                                                     : ": must run together with other instances");
     }
     for (const NodeId node : {now.primary, now.secondary}) {
       if (const StorageUnit* unit = forbidden_unit(id, node)) return unit_text(*unit, node);
@@ -123,23 +123,24 @@ class RepairGoal final : public Goal {
     const Node& node = cluster_[id];
     const std::int64_t free = unallocated_mem(node, state);
     if (!node.is_offline && node.memory_reserve > 0 && free < node.memory_reserve)
-      return fmt::format("memory reserve on {}: {} MiB unallocated, {} MiB must be", node.alias,
-                         free, node.memory_reserve);
+      return fmt::format("the memory reserve of {}: {} MiB is unallocated, but {} MiB is required",
+                         node.alias, free, node.memory_reserve);
     if (scope_ == RepairScope::RulesOnly) return "";
     if (node.is_offline && state.primaries.size() + state.secondaries.size() > 0)
-      return fmt::format("{} is offline and has {} primaries and {} secondaries", node.alias,
+      return fmt::format("{} is offline but has instances (primary: {}, secondary: {})", node.alias,
                          state.primaries.size(), state.secondaries.size());
     if (conflicting_primaries(state) > 0)
-      return fmt::format("exclusion tags on {}: {} too many with the same tag", node.alias,
+      return fmt::format("the exclusion tags on {} (conflicting instances: {})", node.alias,
                          conflicting_primaries(state));
     if (!node.is_offline && state.fails_n1)
-      return fmt::format("N+1 on {}: {} MiB unallocated, more than {} MiB must be", node.alias,
-                         free, state.reserved_mem);
+      return fmt::format(
+          "N+1 on {}: {} MiB of memory is unallocated, but more than {} MiB is required",
+          node.alias, free, state.reserved_mem);
     if (state.cpu_ratio > node.vcpu_ratio)
-      return fmt::format("policy on {}: vcpu ratio {}, at most {}", node.alias,
+      return fmt::format("the policy on {}: the vCPU ratio is {}, but the limit is {}", node.alias,
                          fixed(state.cpu_ratio, 2), fixed(node.vcpu_ratio, 2));
     if (state.inst_spindles > node.high_spindles)
-      return fmt::format("policy on {}: spindle load {}, at most {}", node.alias,
+      return fmt::format("the policy on {}: the spindle use is {}, but the limit is {}", node.alias,
                          fixed(state.inst_spindles, 0), fixed(node.high_spindles, 0));
     return "";
   }
@@ -153,7 +154,7 @@ class RepairGoal final : public Goal {
   [[nodiscard]] std::string node_purpose(const State& before, const Placement& now) const {
     for (const NodeId id : {now.primary, now.secondary}) {
       if (id.is_none() || cluster_[id].is_offline) continue;
-      if (const std::string text = describe(id, before[id]); !text.empty()) return "mends " + text;
+      if (const std::string text = describe(id, before[id]); !text.empty()) return "fixes " + text;
     }
     return "";
   }
@@ -168,7 +169,7 @@ class RepairGoal final : public Goal {
       for (const InstanceId other : before[node].forth_primaries) {
         const auto& tags = cluster_[other].exclusion_tags;
         if (other == id || !contains(tags, tag)) continue;
-        return fmt::format("parts it from {} on {} (exclusion tag {})", cluster_[other].alias,
+        return fmt::format("separates it from {} on {} (exclusion tag {})", cluster_[other].alias,
                            cluster_[node].alias, cluster_.symbols[tag.index()]);
       }
     }
@@ -191,7 +192,7 @@ class RepairGoal final : public Goal {
   }
 
   [[nodiscard]] std::string unit_text(const StorageUnit& unit, NodeId node) const {
-    return fmt::format("{}: {} on {} is to be unused",
+    return fmt::format("{}: {} on {} must not be used",
                        cluster_.rules.specs[static_cast<std::size_t>(unit.forbidden_by)].name,
                        to_string(cluster_[unit.key]), cluster_[node].alias);
   }
@@ -201,7 +202,7 @@ class RepairGoal final : public Goal {
     for (const NodeId node : {now.primary, now.secondary}) {
       const StorageUnit* unit = forbidden_unit(id, node);
       if (unit != nullptr && node != after.primary && node != after.secondary)
-        return fmt::format("mends {}", unit_text(*unit, node));
+        return fmt::format("fixes {}", unit_text(*unit, node));
     }
     return "";
   }

@@ -37,7 +37,8 @@ class ThresholdGoal final : public Goal {
                                     const Placement& /*after*/) const override {
     for (const NodeId node : {before[id].primary, before[id].secondary}) {
       if (node.is_none() || of_node(node, before[node]).count == 0) continue;
-      return fmt::format("relieves {}: {}", cluster_[node].alias, above_text(node, before[node]));
+      return fmt::format("lowers the use of {}: {}", cluster_[node].alias,
+                         above_text(node, before[node]));
     }
     return "";
   }

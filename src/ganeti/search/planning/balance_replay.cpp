@@ -30,16 +30,16 @@ Status StepReplay::broken(std::string_view what) const {
 
 Status StepReplay::check_score(double score) const {
   if (std::bit_cast<std::uint64_t>(score) == std::bit_cast<std::uint64_t>(last_.score)) return {};
-  return broken(fmt::format("gives the score {} in place of {}", score, last_.score));
+  return broken(fmt::format("results in the score {} instead of {}", score, last_.score));
 }
 
 Status StepReplay::make(const BalanceStep& step) {
   ++made_;
   last_ = step;
-  if (state_[step.instance] != step.before) return broken("starts from another placement");
+  if (state_[step.instance] != step.before) return broken("starts from a different placement");
   auto effect = evaluate(cluster_, state_, step.instance, step.move, ignore_soft_errors_);
-  if (!effect) return broken(fmt::format("is refused: {}", text_of(effect.error().reason)));
-  if (effect->placement != step.after) return broken("leads to another placement");
+  if (!effect) return broken(fmt::format("is rejected: {}", text_of(effect.error().reason)));
+  if (effect->placement != step.after) return broken("leads to a different placement");
   joined_.before(cluster_, state_, step.instance, step.move.joined);
   apply(state_, step.instance, std::move(*effect));
   if (const auto parted = joined_.after(cluster_, state_))

@@ -46,7 +46,7 @@ void set_rule(plan::Blocked& blocked, const Cluster& cluster, const Refusal& ref
     for (std::size_t n = 0; n < rule.allowed.size(); ++n) {
       if (rule.allowed[n]) allowed.push_back(cluster.nodes[n].name);
     }
-    blocked.required = allowed.empty() ? "no node at all" : some_of(allowed);
+    blocked.required = allowed.empty() ? "no node" : some_of(allowed);
     blocked.observed = cluster[refusal.node].name;
     return;
   }

@@ -33,7 +33,7 @@ plan::Step step_of(const Scene& scene, std::size_t index, NodeUse& use) {
   plan::Step out = move_step(cluster, n, step.instance, step.move, step.before, step.after);
   out.phase = scene.set_of[index];
   out.reason.code = "BALANCE";
-  out.reason.text = fmt::format("lowers the score by {}, most of it {}", fixed(reason.gain, 8),
+  out.reason.text = fmt::format("lowers the score by {}, mostly through {}", fixed(reason.gain, 8),
                                 reason_text(cluster, reason));
   if (!step.purpose.empty()) {
     out.reason.code = "REPAIR";

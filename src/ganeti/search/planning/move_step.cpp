@@ -4,6 +4,7 @@
 #include "ballast/ganeti/moves/kinds.hpp"
 
 #include "ballast/core/shell.hpp"
+#include "ballast/plan/exposure.hpp"
 #include "gnt_commands.hpp"
 
 #include <fmt/format.h>
@@ -57,8 +58,8 @@ std::string is_past(const Cluster& cluster, InstanceId id, Move move, const Plac
 
 /// None: nothing has less than it had.
 std::string loss_of(const Instance& instance, MoveKind kind) {
-  if (is_copied_whole(instance, kind)) return "service (stopped while its disks are copied)";
-  return row_of(kind).has(Leg::Replace) ? "mirror of the disks" : "";
+  if (is_copied_whole(instance, kind)) return plan::exposure::kStoppedForMove;
+  return row_of(kind).has(Leg::Replace) ? plan::exposure::kSecondary : "";
 }
 
 bool is_action_of_kind(std::string_view action, MoveKind kind, const Instance& instance) {
@@ -125,7 +126,7 @@ std::vector<plan::Wait> NodeUse::touch(int n, const std::vector<NodeId>& nodes,
   for (const NodeId node : nodes) {
     int& last = last_step_[node.index()];
     if (last != 0 && last != n)
-      reasons.try_emplace(last, fmt::format("uses node {}, too", cluster_[node].name));
+      reasons.try_emplace(last, fmt::format("it also uses node {}", cluster_[node].name));
     last = n;
   }
   if (!instance.is_none()) {
@@ -134,7 +135,7 @@ std::vector<plan::Wait> NodeUse::touch(int n, const std::vector<NodeId>& nodes,
       if (one.kind == RuleKind::Pin || one.price) continue;
       int& last = last_of_rule_[static_cast<std::size_t>(rule)];
       if (last != 0 && last != n)
-        reasons.try_emplace(last, fmt::format("is under {}, too", one.name));
+        reasons.try_emplace(last, fmt::format("it is also subject to {}", one.name));
       last = n;
     }
   }

@@ -4,6 +4,7 @@
 #include "ballast/core/shell.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
+#include "ballast/plan/exposure.hpp"
 #include "gnt_commands.hpp"
 
 #include <fmt/format.h>
@@ -104,7 +105,7 @@ plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId
   plan::Step step = step_on("node", name, n, kReboot);
   step.commands = {
       holds_check(name, now.primaries.size(), now.secondaries.size()),
-      gnt::wait_until({name + " answers over SSH", gnt::on_node(name, "true")}),
+      gnt::wait_until({name + " responds over SSH", gnt::on_node(name, "true")}),
       gnt::run(
           gnt::on_node(name, fmt::format("'touch {} && shutdown -r +1 && touch {}'", kRebootPending,
                                          kRebootRequested)),
@@ -113,7 +114,7 @@ plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId
   for (const auto* held : {&now.primaries, &now.secondaries}) {
     for (const InstanceId i : *held) {
       if (has_secondary(cluster[i].disk_template))
-        step.unprotected.push_back({"mirror of the disks", cluster[i].name, n});
+        step.unprotected.push_back({plan::exposure::kSecondary, cluster[i].name, n});
     }
   }
   return step;
@@ -147,7 +148,7 @@ void count_reboots(plan::Plan& plan) {
 
 plan::Gate node_is_up(const Cluster& cluster, NodeId node) {
   const std::string& name = cluster[node].name;
-  return {name + " has rebooted and its node daemon answers",
+  return {name + " has rebooted and its node daemon responds",
           gnt::on_node(name, fmt::format("'test ! -e {}'", kRebootPending)) + " && " +
               daemon_answers(name)};
 }

@@ -10,7 +10,7 @@
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
 #include "ballast/ganeti/words/names.hpp"
-#include "ballast/ganeti/words/rule_text.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
 
 #include <fmt/format.h>
 
@@ -26,16 +26,9 @@ tl::unexpected<Problem> problem(ProblemKind kind, std::string text) {
   return tl::unexpected<Problem>({kind, std::move(text)});
 }
 
-Problem refused(const Cluster& cluster, const Refusal& refusal) {
-  if (is_administrators_rule(refusal.rule))
-    return {ProblemKind::BrokenRule, "is refused: " + rule_text(cluster, refusal)};
-  std::string text = fmt::format("is refused: {}", text_of(refusal.reason));
-  if (!refusal.node.is_none()) text += " on " + cluster[refusal.node].name;
-  const bool has_amounts = refusal.reason != FailReason::Tags && refusal.reason != FailReason::Mig;
-  if (has_amounts && (refusal.wanted != 0 || refusal.available != 0)) {
-    text += fmt::format(" (wants {}, there is {})", refusal.wanted, refusal.available);
-  }
-  return {ProblemKind::BrokenRule, std::move(text)};
+Problem refused(const Cluster& cluster, const State& state, InstanceId id, const Refusal& refusal) {
+  return {ProblemKind::BrokenRule,
+          "is rejected: " + refusal_text(cluster, state, cluster[id], refusal)};
 }
 
 void keep_least(std::optional<plan::Margin>& least, plan::Margin margin) {
@@ -166,10 +159,10 @@ std::optional<Problem> PlanState::apply(const plan::Step& step) {
   std::vector<NodeId> nodes = touched_nodes(*resolved);
   if (!resolved->stays.is_none()) nodes.push_back(state_[resolved->stays].primary);
   if (const auto clash = same_phase_.find_clash(step, nodes)) {
-    return Problem{ProblemKind::BrokenRule,
-                   fmt::format("may run at the same time as step {}, on the same node: it has to "
-                               "wait for it",
-                               *clash)};
+    return Problem{
+        ProblemKind::BrokenRule,
+        fmt::format("could run at the same time as step {} on the same node, but must wait for it",
+                    *clash)};
   }
   if (!resolved->node.is_none()) return apply_to_node(step, resolved->node);
   if (resolved->instance.is_none()) return stop_or_start(step, resolved->stays);
@@ -221,7 +214,7 @@ std::optional<Problem> PlanState::stop_or_start(const plan::Step& step, Instance
                    fmt::format("{} is not a valid action without a move", quoted(step.action))};
   } else if (!is_on_[node.index()]) {
     return Problem{ProblemKind::BrokenRule,
-                   fmt::format("is refused: {} is offline", cluster_[node].name)};
+                   fmt::format("is rejected: {} is offline", cluster_[node].name)};
   } else {
     stopped_.erase(instance);
   }
@@ -232,35 +225,36 @@ std::optional<Problem> PlanState::apply_move(const std::string& name, const Reso
   const Placement& now = state_[step.instance];
   if (!is_same_place(now, step.from)) {
     return Problem{ProblemKind::OtherState,
-                   fmt::format("{} is on {}, expected on {}", name, place_names(cluster_, now),
-                               place_names(cluster_, step.from))};
+                   fmt::format("{} is on {}, but the plan expects it on {}", name,
+                               place_names(cluster_, now), place_names(cluster_, step.from))};
   }
   if (step.tier) return apply_tier_change(step);
   const NodeId new_primary = step.to.primary == now.primary ? NodeId() : step.to.primary;
   for (const NodeId target : {new_primary, step.move.target}) {
     if (target.is_none() || !cluster_[target].is_offline) continue;
     return Problem{ProblemKind::BrokenRule,
-                   fmt::format("is refused: {} is offline", cluster_[target].name)};
+                   fmt::format("is rejected: {} is offline", cluster_[target].name)};
   }
   auto effect = evaluate(cluster_, state_, step.instance, step.move, force_);
-  if (!effect) return refused(cluster_, effect.error());
+  if (!effect) return refused(cluster_, state_, step.instance, effect.error());
   joined_.before(cluster_, state_, step.instance, step.move.joined);
   ganeti::apply(state_, step.instance, std::move(*effect));
-  if (const auto parted = joined_.after(cluster_, state_)) return refused(cluster_, *parted);
+  if (const auto parted = joined_.after(cluster_, state_))
+    return refused(cluster_, state_, step.instance, *parted);
   return std::nullopt;
 }
 
 std::optional<Problem> PlanState::apply_tier_change(const ResolvedStep& step) {
   const Instance& instance = cluster_[step.instance];
   if (is_on_tier(instance, *step.tier))
-    return Problem{ProblemKind::OtherState, instance.name + " is on that storage already"};
+    return Problem{ProblemKind::OtherState, instance.name + " is already on that storage"};
   if (const std::string why = tier_hindrance(instance, *step.tier); !why.empty())
-    return Problem{ProblemKind::BrokenRule, "is refused: " + why};
+    return Problem{ProblemKind::BrokenRule, "is rejected: " + why};
   if (has_secondary(step.tier->disk_template) == step.to.secondary.is_none())
     return Problem{ProblemKind::NotAStep,
                    "has a secondary node that does not match the disk template"};
   if (const auto no = check_tier(cluster_, state_, step.instance, *step.tier, step.to.secondary))
-    return refused(cluster_, *no);
+    return refused(cluster_, state_, step.instance, *no);
   apply_tier(cluster_, state_, step.instance, *step.tier, step.to.secondary);
   return std::nullopt;
 }
@@ -277,11 +271,11 @@ std::optional<Problem> PlanState::switch_power(NodeId node, bool on) {
   const std::string& name = cluster_[node].name;
   if (is_on_[node.index()] == on) {
     return Problem{ProblemKind::OtherState,
-                   fmt::format("{} is {} already", name, on ? "online" : "offline")};
+                   fmt::format("{} is already {}", name, on ? "online" : "offline")};
   }
   if (!on && cluster_[node].is_master) {
     return Problem{ProblemKind::BrokenRule,
-                   fmt::format("would switch off {}, which is the master", name)};
+                   fmt::format("would power off {}, which is the master", name)};
   }
   is_on_[node.index()] = on;
   cluster_.nodes[node.index()].is_offline = !on;

@@ -7,6 +7,7 @@
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
+#include "ballast/plan/exposure.hpp"
 
 #include <fmt/format.h>
 
@@ -72,7 +73,7 @@ class WatchedState final : public plan::ReplayState {
     const Instance& instance = cluster[resolved.instance];
     return plan::Warning{"AGAINST_POLICY",
                          plan::Severity::Warning,
-                         fmt::format("{} goes against a soft rule: {}", instance.name,
+                         fmt::format("moving {} exceeds a soft limit: {}", instance.name,
                                      refusal_text(cluster, state_.state(), instance, *no)),
                          {step.n},
                          {"instance", instance.name, ""}};
@@ -88,7 +89,8 @@ class WatchedState final : public plan::ReplayState {
       const auto open = open_.find(id);
       if (fails && open == open_.end() && !failing_at_start_.contains(id)) {
         open_.emplace(id, gaps_.size());
-        gaps_.push_back({step, {"N+1 memory", state_.cluster()[id].name, std::nullopt}});
+        gaps_.push_back(
+            {step, {plan::exposure::kNPlusOne, state_.cluster()[id].name, std::nullopt}});
       } else if (!fails) {
         failing_at_start_.erase(id);
         if (open == open_.end()) continue;

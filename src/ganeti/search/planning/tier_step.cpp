@@ -9,6 +9,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/moves/tier_route.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
+#include "ballast/plan/exposure.hpp"
 #include "tier_script.hpp"
 
 namespace ballast::ganeti {
@@ -63,11 +64,10 @@ void add_dangers(const Instance& instance, const TierCost& cost, plan::Step& ste
   const bool has_mirror = cost.mirror_mib > 0;
   if (instance.is_running()) {
     step.unprotected.push_back(
-        {has_mirror ? "service (stopped while its disks change), then mirror of the disks"
-                    : "service (stopped while its disks change)",
+        {has_mirror ? plan::exposure::kStoppedThenSecondary : plan::exposure::kStoppedForTier,
          instance.name, step.n});
   } else if (has_mirror) {
-    step.unprotected.push_back({"mirror of the disks", instance.name, step.n});
+    step.unprotected.push_back({plan::exposure::kSecondary, instance.name, step.n});
   }
   if (instance.disk_template == DiskTemplate::Ext) {
     step.risks.push_back(

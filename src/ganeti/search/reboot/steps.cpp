@@ -15,6 +15,7 @@
 #include "ballast/ganeti/search/planning/round_trips.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
+#include "ballast/plan/exposure.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "ballast/plan/select.hpp"
 
@@ -198,7 +199,7 @@ class RebootWriter {
   /// What stood against the first place that was tried for a set.
   void note_refusal(const std::vector<InstanceId>& set, const NotMoved& not_moved) {
     const std::string text = fmt::format(
-        "all of the set together: {}: {}", cluster_[not_moved.instance].alias,
+        "the instances must move together: {}: {}", cluster_[not_moved.instance].alias,
         refusal_text(cluster_, trips_.state(), cluster_[not_moved.instance], not_moved.refusal));
     for (const InstanceId one : set) set_refusals_.try_emplace(one, text);
   }
@@ -265,7 +266,7 @@ class RebootWriter {
   }
 
   void tell_mirror_stays(InstanceId i, NodeId node, plan::Blocked why) {
-    tell_stays(i, node, std::move(why), "MIRROR_STAYS", "has no mirror");
+    tell_stays(i, node, std::move(why), "MIRROR_STAYS", "is not mirrored");
   }
 
   /// What that means goes to the warnings, what stands in the way to what could not be reached.
@@ -323,7 +324,7 @@ class RebootWriter {
           wait_for(order_.step_of(node), cluster_[node].name + " is up again"));
       add(std::move(step), "START", "was stopped for the reboot");
       steps_[static_cast<std::size_t>(stopped_at) - 1].unprotected.push_back(
-          {"service (stopped)", cluster_[i].name, n});
+          {plan::exposure::kStopped, cluster_[i].name, n});
     }
     const auto returned = trips_.return_all();
     if (!returned) return returned.error();

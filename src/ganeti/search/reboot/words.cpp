@@ -65,7 +65,7 @@ std::string left_out_reason(const Cluster& cluster, const State& state, NodeId i
   };
   if (options.node_tags && std::ranges::none_of(node.tags, is_wanted))
     return "has none of the tags of --node-tags";
-  if (first_only) return "is in a later group or left out (--one-step-only)";
+  if (first_only) return "is not in the first group (--one-step-only)";
   if (holds_shared_only(cluster, state[id]))
     return "has an instance on shared storage, which --skip-non-redundant treats as not "
            "redundant (use --shared-movable)";

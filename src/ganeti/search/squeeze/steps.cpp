@@ -146,8 +146,13 @@ std::string headline_of(const SqueezePlan& found, const plan::Plan& plan) {
   const std::string moves = counted(found.balance.steps.size(), "move");
   if (found.action == SqueezeAction::Nothing) return "No node needs to be powered on or off.";
   if (found.action == SqueezeAction::Squeeze)
-    return fmt::format("Power off {} after {}.", nodes, moves);
-  std::string text = fmt::format("Power on {}, then make {}.", nodes, moves);
+    return found.balance.steps.empty() ? fmt::format("Power off {}.", nodes)
+                                       : fmt::format("Power off {} after {}.", nodes, moves);
+  std::string text =
+      found.nodes.empty() ? "No standby node is available to power on" : "Power on " + nodes;
+  if (!found.balance.steps.empty())
+    text += (found.nodes.empty() ? "; make " : ", then make ") + moves;
+  text += ".";
   if (!plan.blocked.empty()) text += " The free capacity is still too low afterwards.";
   return text;
 }

@@ -142,7 +142,7 @@ TEST_CASE("a wrong unit of a specification is named") {
   CHECK(problem("-1,file,k") == "storage unit \"-1,file,k\": the size is negative");
   CHECK(problem("1,,k") == "storage unit \"1,,k\": the type is empty");
   CHECK(problem("1,file,k;2,file,k") ==
-        "storage unit \"2,file,k\": there is a unit file/k already");
+        "storage unit \"2,file,k\": the unit file/k is already defined");
 }
 
 TEST_CASE("a daemon's answer counts only if its data have the right form") {

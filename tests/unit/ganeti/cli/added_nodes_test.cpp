@@ -70,7 +70,7 @@ TEST_CASE("storage units: said, or the only local one of the group") {
   REQUIRE(copied.cluster.nodes[1].units.size() == 2);
   CHECK(copied.cluster.nodes[1].units[0].free_mib == 100 * 1024);
   CHECK(refusal(node_line("a", "500,1000,lvm-vg,x;500,1000,lvm-vg,y"), "g,1,100g,16g,8")
-            .find("say those of the new node") != std::string::npos);
+            .find("specify those of the new node") != std::string::npos);
 }
 
 TEST_CASE("every part that cannot be is refused, and nothing is added") {

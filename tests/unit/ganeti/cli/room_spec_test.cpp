@@ -37,14 +37,14 @@ TEST_CASE("the part that cannot be read is named") {
                                        "vcpus=2.5", "template=floppy", "", "disk=5x"}) {
     const auto room = parse_room("memory=1g," + std::string(wrong));
     REQUIRE_FALSE(room);
-    CHECK(room.error().message == "cannot read '" + std::string(wrong) +
+    CHECK(room.error().message == "cannot parse '" + std::string(wrong) +
                                       "': expected memory=SIZE, disk=SIZE, vcpus=N or "
                                       "template=NAME");
   }
   CHECK(parse_room("disk=5g").error().message ==
-        "'disk=5g' asks for no memory: expected memory=SIZE");
+        "'disk=5g' does not specify the memory: expected memory=SIZE");
   CHECK(parse_room("memory=0").error().message ==
-        "'memory=0' asks for no memory: expected memory=SIZE");
+        "'memory=0' does not specify the memory: expected memory=SIZE");
 }
 
 TEST_CASE("a mirrored disk takes its metadata, a diskless instance takes none") {

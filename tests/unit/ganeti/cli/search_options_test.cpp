@@ -57,13 +57,14 @@ TEST_CASE("times with and without a unit") {
 
 TEST_CASE("amounts below nothing, shares above all and units without a key are refused") {
   SearchWish wish;
-  CHECK(apply(wish, "move-price", "-0.1") == "\"-0.1\" is not 0 or more");
-  CHECK(apply(wish, "search-steps", "-1") == "\"-1\" is not 0 or more");
-  CHECK(apply(wish, "max-per-node", "-1") == "\"-1\" is not 0 or more");
-  CHECK(apply(wish, "stop-at", "101") == "\"101\" is more than 100");
+  CHECK(apply(wish, "move-price", "-0.1") == "\"-0.1\": expected a number of at least 0");
+  CHECK(apply(wish, "search-steps", "-1") == "\"-1\": expected a number of at least 0");
+  CHECK(apply(wish, "max-per-node", "-1") == "\"-1\": expected a number of at least 0");
+  CHECK(apply(wish, "stop-at", "101") == "\"101\": expected a percentage of at most 100");
   CHECK(apply(wish, "stop-at", "100") == "");
+  CHECK(apply(wish, "stop-at", "80%") == "");
   for (const std::string_view wrong : {"", "drbd8", "/fast", "drbd8/"})
-    CHECK(apply(wish, "only-storage", wrong).find("is not TYPE/KEY") != std::string::npos);
+    CHECK(apply(wish, "only-storage", wrong).find("expected TYPE/KEY") != std::string::npos);
   CHECK(apply(wish, "only-storage", "drbd/a/b") == "");
   CHECK(*wish.only_storage == StorageKey{"drbd8", "a/b"});
 }

@@ -176,7 +176,8 @@ TEST_CASE("drbd8 and lvm-vg on one volume group share their space, the smaller f
   CHECK(capacity(snapshot, after, "a", "drbd8/x").free_mib == 500);
   REQUIRE(!snapshot.warnings.empty());
   CHECK(snapshot.warnings.front() ==
-        "drbd8 and lvm-vg tell different figures for one volume group, the smaller count: x on a");
+        "drbd8 and lvm-vg report different sizes for these volume groups, so the smaller is used: "
+        "x on a");
 }
 
 TEST_CASE("DRBD metadata counts, from a volume group of its own where there is one") {
@@ -214,7 +215,8 @@ TEST_CASE("instances whose unit is unknown stay put, with one warning") {
   CHECK(effect.error().disk == 0);
   REQUIRE(snapshot.warnings.size() == 1);
   CHECK(snapshot.warnings[0] ==
-        "storage unit unknown, so not moved (--default-storage TYPE=KEY tells it): db, web");
+        "these instances are not moved, because their storage unit is unknown (use "
+        "--default-storage TYPE=KEY): db, web");
   PipelineOptions options;
   options.default_storage = {{"drbd", "y"}};
   const Snapshot told = test::load(text, options);
@@ -248,7 +250,7 @@ TEST_CASE("a requested disk without unit is an error that lists the candidates")
   REQUIRE_FALSE(failed);
   CHECK(failed.error().message ==
         "disk 0 of instance new: several lvm-vg storage units are possible: x, y; "
-        "--default-storage lvm-vg=KEY tells which to use");
+        "select one with --default-storage lvm-vg=KEY");
   wish.disk_template = DiskTemplate::Ext;
   REQUIRE(resolver.resolve_request(wish, GroupId(std::size_t{0})));
   CHECK(to_string(snapshot.cluster[wish.disks[1].unit]) == "ext/e");
@@ -335,7 +337,8 @@ TEST_CASE("space that comes back never lifts a unit above its total, and the way
   text.instances = instance_line("db", "500", "a|b", "drbd");
   const Snapshot snapshot = test::load(text);
   CHECK(snapshot.warnings.front() ==
-        "free space and disks are more than the storage unit's total: drbd8/x on a by 400 MiB, "
+        "free space plus disks exceed the total size of these storage units: drbd8/x on a by 400 "
+        "MiB, "
         "drbd8/x on b by 500 MiB");
   State state = snapshot.state;
   auto effect = try_move(snapshot, "db", MoveKind::ReplaceSecondary, "c");
@@ -368,10 +371,12 @@ TEST_CASE("oddities are told once each") {
   const Snapshot snapshot = test::load(text);
   CHECK(snapshot.warnings ==
         std::vector<std::string>{
-            R"(storage type "tape" is not known; it is kept as it is)",
-            "nodes without storage units, where no disk fits: c",
-            "storage units with different parameters on different nodes: drbd8/x",
-            "the node's exclusive storage flag counts, not the different one of its unit: drbd8/x "
+            R"(storage type "tape" is unknown and is left unchanged)",
+            "no disk is placed on these nodes, because they have no storage units: c",
+            "these storage units have different parameters on different nodes: drbd8/x",
+            "the exclusive storage flag of these units differs from their node's, which is used: "
+            "drbd8/x "
             "on a",
-            "disks do not add up to the instance's disk: db (8 instead of 7)"});
+            "the disks of these instances do not add up to their total disk size: db (8 MiB "
+            "instead of 7 MiB)"});
 }

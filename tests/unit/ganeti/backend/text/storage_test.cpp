@@ -81,7 +81,7 @@ TEST_CASE("a backslash makes the next character literal, a bare bar ends the col
 
 TEST_CASE("bad storage entries are refused with file, line and column") {
   CHECK(storage_error(with_storage("1,2,file")) ==
-        place(0) + R"(storage entry "1,2,file": 3 fields instead of 4 or more)");
+        place(0) + R"(storage entry "1,2,file": it has 3 fields, but needs at least 4)");
   CHECK(storage_error(with_storage("x,4000,drbd8,vg")) ==
         place(0) + R"(storage entry "x,4000,drbd8,vg": free is not a number)");
   CHECK(storage_error(with_storage("1,,drbd8,vg")) ==
@@ -91,21 +91,21 @@ TEST_CASE("bad storage entries are refused with file, line and column") {
   CHECK(storage_error(with_storage("-1,2,drbd8,vg")) ==
         place(0) + R"(storage entry "-1,2,drbd8,vg": free is negative)");
   CHECK(storage_error(with_storage("3,2,drbd8,vg")) ==
-        place(0) + R"(storage entry "3,2,drbd8,vg": free 3 is above total 2)");
+        place(0) + R"(storage entry "3,2,drbd8,vg": free space (3 MiB) exceeds the total (2 MiB))");
   CHECK(storage_error(with_storage("1,2,a,b;1,2,a,b")) ==
-        place(8) + R"(storage entry "1,2,a,b": the node has a unit a/b already)");
+        place(8) + R"(storage entry "1,2,a,b": the node already has a storage unit a/b)");
   CHECK(storage_error(with_storage("1,2,drbd,b;1,2,drbd8,b")) ==
-        place(11) + R"(storage entry "1,2,drbd8,b": the node has a unit drbd8/b already)");
+        place(11) + R"(storage entry "1,2,drbd8,b": the node already has a storage unit drbd8/b)");
   CHECK(storage_error(with_storage("1,2,,b")) ==
         place(4) + R"(storage entry "1,2,,b": type is empty)");
   CHECK(storage_error(with_storage("1,2,a,b;")) ==
-        place(8) + R"(storage entry "": 1 field instead of 4 or more)");
+        place(8) + R"(storage entry "": it has 1 field, but needs at least 4)");
   CHECK(storage_error(with_storage("1,2,a,b\\")) ==
-        place(7) + R"(storage entry "1,2,a,b\\": a backslash with nothing after it)");
+        place(7) + R"(storage entry "1,2,a,b\\": the entry ends with a backslash)");
   CHECK(storage_error(with_storage("1,2,a,b\rc")) ==
-        place(7) + R"(storage entry "1,2,a,b\x0dc": a control character)");
+        place(7) + R"(storage entry "1,2,a,b\x0dc": the entry contains a control character)");
   CHECK(storage_error(with_storage("1,99999999999999999999,a,b")) ==
-        place(2) + R"(storage entry "1,99999999999999999999,a,b": total is too large a number)");
+        place(2) + R"(storage entry "1,99999999999999999999,a,b": total is too large)");
 }
 
 TEST_CASE("disks tell size, type, key and parameters") {
@@ -121,7 +121,7 @@ TEST_CASE("disks tell size, type, key and parameters") {
 
 TEST_CASE("bad disk entries are refused with file, line and column") {
   CHECK(storage_error(with_disks("1,lvm-vg")) ==
-        disk_place(0) + R"(disks entry "1,lvm-vg": 2 fields instead of 3 or more)");
+        disk_place(0) + R"(disks entry "1,lvm-vg": it has 2 fields, but needs at least 3)");
   CHECK(storage_error(with_disks("1,lvm-vg,x;y,lvm-vg,x")) ==
         disk_place(11) + R"(disks entry "y,lvm-vg,x": size is not a number)");
 }

@@ -126,14 +126,14 @@ TEST_CASE("exclusion: both instances by name, and the way out") {
   text.tags = "htools:iextags:s\n";
   const auto conflicts = with_code(text, "exclusion-conflict");
   REQUIRE(conflicts.size() == 1);
-  CHECK(conflicts[0].text.find("p, q (s:x)") != std::string::npos);
+  CHECK(conflicts[0].text.find("p, q share the exclusion tag s:x") != std::string::npos);
   CHECK(conflicts[0].action.find("gnt-instance ") == 0);
 
   text.nodes = "a|10000|0|9000|10000|9000|8|N|uuid-g|1\nb|10000|0|90|10000|9000|8|N|uuid-g|1\n";
   const std::string tight = with_code(text, "exclusion-conflict").at(0).action;
   CHECK(tight ==
-        "p cannot go to b, the best node without that tag: memory: needs 100 MiB, 90 MiB "
-        "unallocated on b");
+        "p cannot move to b, the best node without that tag: it needs 100 MiB of memory, but only "
+        "90 MiB is unallocated on b");
 }
 
 TEST_CASE("exclusion: each command counts on those before it") {
@@ -169,8 +169,9 @@ TEST_CASE("exclusion: another instance makes way first") {
   text.tags = "htools:iextags:s\n";
   CHECK(with_code(text, "exclusion-conflict").at(0).action ==
         "gnt-instance migrate -f big, gnt-instance replace-disks -n b big, gnt-instance migrate -f "
-        "big, gnt-instance replace-disks -n c p, gnt-instance migrate -f p (p can go to c when big "
-        "has left: memory: needs 4096 MiB, 3192 MiB unallocated on c)");
+        "big, gnt-instance replace-disks -n c p, gnt-instance migrate -f p (p can move to c after "
+        "big has left; until then, it needs 4096 MiB of memory, but only 3192 MiB is unallocated "
+        "on c)");
 }
 
 TEST_CASE("exclusion: who would have to leave") {
@@ -178,7 +179,7 @@ TEST_CASE("exclusion: who would have to leave") {
                                  "big|9900|100|1|running|Y|b|a|drbd||1\n");
   text.nodes = "a|10000|0|9800|10000|9700|8|N|uuid-g|1\nb|10000|0|100|10000|9700|8|N|uuid-g|1\n";
   text.tags = "htools:iextags:s\n";
-  CHECK(with_code(text, "exclusion-conflict").at(0).action.find("it could if big left") !=
+  CHECK(with_code(text, "exclusion-conflict").at(0).action.find("it could if big moved away") !=
         std::string::npos);
 }
 

@@ -130,10 +130,11 @@ TEST_CASE("a group that takes nothing is told in words") {
   text.instances = line("large", "n1|", "ext", 8000);
   const EvacuationScene scene(text);
   CHECK(blocked_of(scene.plan(ChangeGroupRequest{{scene.id("large")}, {}}), "large") ==
-        "NO_PLACE: no allowed group has a place for it: group h (preferred): no node fits; "
+        "NO_PLACE: no allowed group can take it: group h (preferred): no node fits; "
         "rejected because of memory: 1");
   const ChangeGroupRequest home{{scene.id("large")}, {GroupId(0)}};
-  CHECK(blocked_of(scene.plan(home), "large") == "NO_PLACE: no group is left that it may go to");
+  CHECK(blocked_of(scene.plan(home), "large") ==
+        "NO_PLACE: there is no other group that it may move to");
 }
 
 TEST_CASE("relocation: one step, or why not") {

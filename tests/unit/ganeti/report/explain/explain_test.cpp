@@ -76,7 +76,8 @@ TEST_CASE("N+1 is named with its figures and the instance because of which") {
   const ExplainedMove& swap = scene.find(explanation, "f");
   REQUIRE(swap.refusal);
   CHECK(swap.why ==
-        "N+1: 53248 MiB would be unallocated on b, but more than 55000 MiB is needed, because hog "
+        "N+1: only 53248 MiB of memory would be unallocated on b, but more than 55000 MiB is "
+        "needed, because hog "
         "(55000 MiB) would start there if c failed");
 }
 
@@ -95,7 +96,7 @@ TEST_CASE(
   const Explanation explanation = scene.of("db");
   const ExplainedMove& move = scene.find(explanation, "r:c");
   REQUIRE(move.refusal);
-  CHECK(move.why == "disk 0 needs 8000 MiB of drbd8/x, 5000 MiB free on c");
+  CHECK(move.why == "disk 0 needs 8000 MiB of drbd8/x, but only 5000 MiB is free on c");
   REQUIRE(move.score);
   REQUIRE(explanation.best_forbidden);
   if (explanation.moves[*explanation.best_forbidden].move.target ==
@@ -120,9 +121,9 @@ TEST_CASE("where the unit is nowhere else, a unit there would help") {
   const Scene scene(text, options);
   const Explanation explanation = scene.of("db");
   CHECK(scene.find(explanation, "r:c").why ==
-        "disk 0 needs 8000 MiB of drbd8/x, no such unit on c");
+        "disk 0 needs 8000 MiB of drbd8/x, but there is no such storage unit on c");
   CHECK(explanation_text(scene.snapshot.cluster, explanation)
-            .find("Smallest change that allows it: a storage unit drbd8/x on c") !=
+            .find("Smallest change that allows it: add a storage unit drbd8/x to c") !=
         std::string::npos);
 }
 
@@ -132,7 +133,7 @@ TEST_CASE("the CPU ratio can be raised") {
   const Scene scene(text);
   const Explanation explanation = scene.of("db");
   CHECK(scene.find(explanation, "f").why ==
-        "vcpu ratio would be 4.06 on b, at most 4.00 by policy of group g");
+        "the vCPU ratio would be 4.06 on b, but the policy of group g allows at most 4.00");
   CHECK(explanation.change->text == "--max-cpu=4.07");
   CHECK(explanation.change->settings == 1);
 }
@@ -144,7 +145,7 @@ TEST_CASE("an exclusion tag can be taken off") {
   text.tags = "htools:iextags:x\n";
   const Scene scene(text);
   const Explanation explanation = scene.of("db");
-  CHECK(scene.find(explanation, "f").why == "exclusion tag x:1: other with the same tag is on b");
+  CHECK(scene.find(explanation, "f").why == "other has the same exclusion tag (x:1) and runs on b");
   CHECK(explanation.change->text == "remove the tag x:1 from db");
 }
 
@@ -156,7 +157,7 @@ TEST_CASE("migration can be allowed between tags") {
   const Scene scene(text);
   const Explanation explanation = scene.of("db");
   CHECK(scene.find(explanation, "f").why == "migration: b cannot receive v:1");
-  CHECK(explanation.change->text == "cluster tag htools:allowmigration:v:1::v:2");
+  CHECK(explanation.change->text == "add the cluster tag htools:allowmigration:v:1::v:2");
 }
 
 TEST_CASE("a reserve or a low-water mark can be lowered") {
@@ -164,14 +165,14 @@ TEST_CASE("a reserve or a low-water mark can be lowered") {
   REQUIRE(set_reserves(reserved.snapshot, {{std::nullopt, 45000}}));
   const Explanation by_reserve = reserved.of("db");
   CHECK(reserved.find(by_reserve, "r:c").why ==
-        "reserve: 40000 MiB of disk would be left on c, 45000 MiB must stay free");
+        "reserve: only 40000 MiB of disk would be left on c, but 45000 MiB must stay free");
   REQUIRE(by_reserve.change);
   CHECK(by_reserve.change->text == "--reserve=40000");
   Scene low(nodes_abc());
   set_min_disk(low.snapshot, 0.45);
   const Explanation by_mark = low.of("db");
   CHECK(low.find(by_mark, "r:c").why ==
-        "--min-disk: 40000 MiB of disk would be left on c, 45000 MiB must stay free");
+        "--min-disk: only 40000 MiB of disk would be left on c, but 45000 MiB must stay free");
   REQUIRE(by_mark.change);
   CHECK(by_mark.change->text == "--min-disk=0.4");
 }
@@ -182,8 +183,8 @@ TEST_CASE("obstacles say why the balancer does not look at an instance") {
   CHECK(explanation.moves.empty());
   CHECK(explanation.obstacles ==
         std::vector<std::string>{
-            "disk template plain: its disks are on one node only, balancing cannot move it",
-            "its auto-balance flag is off"});
+            "its disks are on one node only (disk template plain), so balancing cannot move it",
+            "auto_balance is off for it"});
   CHECK(explanation_text(scene.snapshot.cluster, explanation).find("There is no move to try.") !=
         std::string::npos);
 }
