@@ -118,7 +118,7 @@ Error duplicate_key(const Source& source, std::string_view key, Position second,
 
 bool is_duplicate_key(const Error& error) {
   return error.message.starts_with("key ") &&
-         error.message.find(" is given twice") != std::string::npos;
+         error.message.find(" appears twice") != std::string::npos;
 }
 
 Error too_deep(Place place) {

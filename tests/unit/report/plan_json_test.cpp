@@ -130,8 +130,8 @@ TEST_CASE("invalid UTF-8 becomes valid JSON") {
 }
 
 TEST_CASE("what is no plan is named") {
-  CHECK(error_of("") == "p.json:1:1: empty: expected a plan in JSON");
-  CHECK(error_of(" \n") == "p.json:1:1: empty: expected a plan in JSON");
+  CHECK(error_of("") == "p.json:1:1: the file is empty: expected a plan in JSON");
+  CHECK(error_of(" \n") == "p.json:1:1: the file is empty: expected a plan in JSON");
   CHECK(error_of("[1]") == "p.json:1:1: a list: expected a JSON object with a plan");
   CHECK(error_of("{}") == "p.json:1:1: not a plan: key \"kind\" is missing");
   CHECK(error_of("{\"kind\":\n \"error\"}") == "p.json:2:2: kind: \"error\": expected \"plan\"");

@@ -66,7 +66,7 @@ TEST_CASE("an instance that is shut down makes a Ganeti plan cautious") {
   plan::Plan plan = test::ganeti_plan();
   CHECK(verdict_of(plan).safety == Safety::Safe);
   plan.steps.front().action = "stop";
-  CHECK(verdict_of(plan).assessment.starts_with("Caution: 1 instance is shut down"));
+  CHECK(verdict_of(plan).assessment.starts_with("Caution: 1 instance is temporarily shut down"));
 }
 
 TEST_CASE("the outline folds similar steps, counts bookkeeping and keeps unknown actions") {
@@ -140,7 +140,7 @@ TEST_CASE("an edited plan is not called safe") {
 TEST_CASE("the verdict depends on fields, not on wording") {
   plan::Plan plan;
   append_step(plan, "migrate", "web", "");
-  plan.steps[0].cost.bytes = 1 << 30;
+  plan.totals.bytes = plan.steps[0].cost.bytes = 1 << 30;
   plan.steps[0].unprotected = {{"a service that is never stopped", "web", 1}};
   plan.assumptions = {{"LINK", "the link carries 100 MiB/s"}};
   CHECK(verdict_of(plan).safety == Safety::Safe);
