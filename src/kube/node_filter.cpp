@@ -37,6 +37,11 @@ NodeFilter::NodeFilter(const SchedulingState& state, const std::vector<NodeLoad>
 /// Whether `term`, which belongs to `owner`, selects `other`.
 bool NodeFilter::term_matches(const PodTerm& term, const PodRules& owner,
                               const PodRules& other) const {
+  // The namespace is tested first, because it rules out most pods of a large cluster cheaply.
+  const bool is_listed = term.namespaces.empty() && !term.namespace_selector
+                             ? owner.name_space == other.name_space
+                             : contains(term.namespaces, other.name_space);
+  if (!is_listed && !term.namespace_selector) return false;
   if (!term.selector || !selects(*term.selector, other.labels)) return false;
   const auto agrees = [&](const std::string& key, bool wants_equal) {
     const std::string* own = label_value(owner.labels, key);
@@ -49,9 +54,7 @@ bool NodeFilter::term_matches(const PodTerm& term, const PodRules& owner,
   for (const std::string& key : term.mismatch_label_keys) {
     if (!agrees(key, false)) return false;
   }
-  if (contains(term.namespaces, other.name_space)) return true;
-  if (!term.namespace_selector)
-    return term.namespaces.empty() && owner.name_space == other.name_space;
+  if (is_listed || !term.namespace_selector) return is_listed;
   const auto known = state_.namespaces.find(other.name_space);
   return selects(*term.namespace_selector,
                  known != state_.namespaces.end()
