@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Both screens take exactly the steps of an exhaustive search. The clusters are large enough for
-// the gain cache, and they have loads, exclusive storage, forthcoming instances, twins and rules.
-// MoveBounds is never above an exact score on them.
+// the gain cache, and they have loads, exclusive storage, forthcoming instances, twins, ties and
+// rules. MoveBounds is never above an exact score on them.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -58,7 +58,33 @@ class ExhaustiveFinder final : public StepFinder {
   const BalanceOptions& options_;
 };
 
+/// Equal nodes and disks of one spindle each, so that many new secondaries score alike.
+test::RandomCluster tied_cluster(Random& rnd) {
+  const std::int64_t nodes = rnd.between(30, 40);
+  const bool has_racks = rnd.chance(30);
+  std::vector<std::int64_t> memory(static_cast<std::size_t>(nodes));
+  std::vector<std::int64_t> disks(memory.size());
+  test::RandomCluster cluster;
+  for (std::int64_t i = rnd.between(3 * nodes, 4 * nodes); i-- > 0;) {
+    const std::int64_t primary = i % nodes;
+    const std::int64_t secondary = (primary + 1 + rnd.between(0, nodes - 2)) % nodes;
+    const std::int64_t mib = i < nodes ? 4096 : 512;
+    memory[static_cast<std::size_t>(primary)] += mib;
+    for (const std::int64_t node : {primary, secondary}) ++disks[static_cast<std::size_t>(node)];
+    cluster.instances.push_back(
+        fmt::format("i{}|{}|1024|1|running|Y|n{}|n{}|drbd||1|1|N", i, mib, primary, secondary));
+  }
+  for (std::size_t n = 0; n < memory.size(); ++n) {
+    cluster.nodes.push_back(fmt::format("n{}|32768|0|{}|99000|{}|8|N|uuid-g|23|l:{}|Y|{}|1|1.0", n,
+                                        32768 - memory[n], 99000 - 1024 * disks[n], n % 3,
+                                        23 - disks[n]));
+  }
+  if (has_racks) cluster.tags.emplace_back("htools:nlocation:l");
+  return cluster;
+}
+
 test::RandomCluster random_cluster(std::uint64_t seed, Random& rnd) {
+  if (seed % 20 == 0) return tied_cluster(rnd);
   test::ClusterGenerator generator(seed);
   if (rnd.chance(25)) generator.use_exclusive_storage();
   test::RandomCluster cluster = generator.make(rnd.between(15, 22));

@@ -2,6 +2,8 @@
 #include "ballast/ganeti/score/tied_totals.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <limits>
 
 namespace ballast::ganeti {
 
@@ -14,6 +16,36 @@ double masked_square(double value, double mean, double mask) {
   return distance * distance;
 }
 
+struct ValueChange {
+  double before;
+  double after;
+};
+
+/// The lowest sum of `term_of`, from left to right, if each change is made at one position that has
+/// its old value. Rounded addition is monotonic, so only the lowest partial sum matters for each
+/// subset of the changes.
+template <class TermOf>
+double least_sum(std::span<const double> values, std::span<const double> mask,
+                 std::span<const ValueChange> changes, TermOf term_of) {
+  std::vector<double> sums(std::size_t{1} << changes.size(),
+                           std::numeric_limits<double>::infinity());
+  sums.front() = 0;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (mask[i] == 0) continue;
+    const double term = term_of(values[i]);
+    for (std::size_t subset = sums.size(); subset-- > 0;) {
+      double sum = sums[subset] + term;
+      for (std::size_t j = 0; j < changes.size(); ++j) {
+        const std::size_t bit = std::size_t{1} << j;
+        if ((subset & bit) != 0 && values[i] == changes[j].before)
+          sum = std::min(sum, sums[subset ^ bit] + term_of(changes[j].after));
+      }
+      sums[subset] = sum;
+    }
+  }
+  return sums.back();
+}
+
 }  // namespace
 
 TiedTotals::TiedTotals(const ScoreSheet& sheet) : sheet_(sheet) {
@@ -23,6 +55,43 @@ TiedTotals::TiedTotals(const ScoreSheet& sheet) : sheet_(sheet) {
 double TiedTotals::total_with(std::span<const MoveEffect::Changed> changed) {
   const ScoreSheet::Variant variant = sheet_.variant_of(changed);
   return sheet_.total_of(variant, [&](std::size_t panel) { return sums_of(panel, variant.rows); });
+}
+
+double TiedTotals::least_total_like(std::span<const MoveEffect::Changed> changed) {
+  const ScoreSheet::Variant variant = sheet_.variant_of(changed);
+  return sheet_.total_of(variant,
+                         [&](std::size_t panel) { return least_sums_of(panel, variant.rows); });
+}
+
+// The score never falls when a sum or a variance rises.
+ScoreSheet::PanelSums TiedTotals::least_sums_of(std::size_t panel, Rows rows) {
+  constexpr std::size_t kWidth = ScoreSheet::kPanel;
+  constexpr int kMostSums = 32;
+  ScoreSheet::PanelSums of = panels_[panel].unchanged;
+  for (std::size_t at = 0; at < kWidth; ++at) {
+    std::vector<ValueChange> changes;
+    for (const auto& row : rows) {
+      const ValueChange change{sheet_.panel_values(panel)[row.position * kWidth + at],
+                               row.values[panel * kWidth + at]};
+      if (change.before != change.after) changes.push_back(change);
+    }
+    if (changes.empty()) continue;
+    const Column& column = column_at(panel, at);
+    const auto least = [&](auto term_of) {
+      return least_sum(column.values, column.mask, changes, term_of);
+    };
+    double sum = of.sums[at] = least([](double value) { return value; });
+    const double highest = -least([](double value) { return -value; });
+    double squares = std::numeric_limits<double>::infinity();
+    for (int i = 0; i < kMostSums && sum <= highest; ++i) {
+      const double mean = sum / of.counts[at];
+      squares =
+          std::min(squares, least([&](double value) { return masked_square(value, mean, 1); }));
+      sum = std::nextafter(sum, std::numeric_limits<double>::infinity());
+    }
+    of.variances[at] = sum > highest && std::isfinite(squares) ? squares / of.counts[at] : 0;
+  }
+  return of;
 }
 
 ScoreSheet::PanelSums TiedTotals::sums_of(std::size_t panel, Rows rows) {

@@ -17,6 +17,10 @@ class TiedTotals {
   /// What ScoreSheet::total_with says, to the last bit, of any change. The first calls take as long
   /// as some dozens of that.
   [[nodiscard]] double total_with(std::span<const MoveEffect::Changed> changed);
+  /// A lower bound of total_with for every change that turns the same values into the same values
+  /// in each column, on any nodes, and has the same effect on the counts. It allows for no rounding
+  /// beyond what the order of the nodes can cause, so it is usually the score of one such change.
+  [[nodiscard]] double least_total_like(std::span<const MoveEffect::Changed> changed);
 
  private:
   using Rows = std::span<const ScoreSheet::Row>;
@@ -34,6 +38,7 @@ class TiedTotals {
   };
 
   ScoreSheet::PanelSums sums_of(std::size_t panel, Rows rows);
+  ScoreSheet::PanelSums least_sums_of(std::size_t panel, Rows rows);
   Column& column_at(std::size_t panel, std::size_t at);
   /// Null: there are too many different means.
   static const PrefixSums* squares_about(Column& column, double mean);

@@ -29,6 +29,8 @@ constexpr std::size_t kMostInBlock = 32;
 // From both of these on, TiedTotals saves more than it costs.
 constexpr std::size_t kManyEquals = 24;
 constexpr std::size_t kManyTargets = 500;
+/// Scoring this many moves costs about as much as learning a tie.
+constexpr std::size_t kEqualsPerTie = 48;
 
 /// Instances: below, a thread costs more than it saves.
 constexpr std::size_t kLeastInstancesPerThread = 1500;
@@ -221,7 +223,33 @@ void FastFinder::lower_limit(double score) {
   }
 }
 
+void FastFinder::learn_tie(std::size_t index, std::size_t position, const MoveEffect& effect,
+                           Scratch& scratch) {
+  if (++scratch.equal_secondaries % kEqualsPerTie != 0) return;
+  if (!scratch.ties) {
+    scratch.ties.emplace(SecondaryTies::Inputs{cluster_, state_, layout_, builder_.arrays(),
+                                               reader_, sheet_, movable_, places_});
+  }
+  scratch.ties->learn(index, position, effect);
+}
+
+SecondaryTies::Set FastFinder::lost_ties(std::size_t index, std::size_t position,
+                                         Scratch& scratch) const {
+  if (!scratch.ties) return 0;
+  const Best& best = scratch.best;
+  const bool wins_draw = best.choice.kind == StepChoice::Kind::Found &&
+                         std::pair(movable_[index].id, order_of(ReplaceSecondary, position)) <
+                             std::pair(best.choice.instance, best.order);
+  return scratch.ties->lost(index, best.score, wins_draw);
+}
+
 bool FastFinder::confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch) {
+  const auto index = static_cast<std::size_t>(movable_of_[instance.index()]);
+  const bool can_tie = candidate.kind == ReplaceSecondary;
+  if (can_tie && scratch.ties &&
+      scratch.ties->contains(lost_ties(index, candidate.position, scratch), index,
+                             candidate.position))
+    return true;
   const Move move{candidate.kind, candidate.target};
   const auto effect = evaluate(cluster_, state_, instance, move, options_.ignore_soft_errors);
   if (!effect) {
@@ -236,9 +264,11 @@ bool FastFinder::confirm(InstanceId instance, const Candidate& candidate, Scratc
         cluster_, {instance, &cluster_[instance], state_[instance], effect->placement, false},
         view_of(state_));
   }
-  if (value >= limit_.load(std::memory_order_relaxed) && ++scratch.equals == kManyEquals &&
-      layout_.targets.size() >= kManyTargets)
-    scratch.tied.emplace(sheet_);
+  if (value >= limit_.load(std::memory_order_relaxed)) {
+    if (++scratch.equals == kManyEquals && layout_.targets.size() >= kManyTargets)
+      scratch.tied.emplace(sheet_);
+    if (can_tie) learn_tie(index, candidate.position, *effect, scratch);
+  }
   if (!(value < current_)) return true;
   const Best next{{StepChoice::Kind::Found, instance, move, score, value - score},
                   order_of(candidate.kind, candidate.position),
@@ -323,8 +353,9 @@ StepChoice FastFinder::best(double current) {
   Best best{{}, 0, current};
   for (Scratch& scratch : scratch_) {
     scratch.best = best;
-    scratch.work = scratch.rejected = scratch.equals = 0;
+    scratch.work = scratch.rejected = scratch.equals = scratch.equal_secondaries = 0;
     scratch.tied.reset();
+    scratch.ties.reset();
   }
   const bool uses_cache = screen_.uses_cache() && GainCache::supports(builder_.arrays());
   const double cost = uses_cache ? search_by_cache() : search_by_chords();

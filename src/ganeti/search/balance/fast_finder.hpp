@@ -9,6 +9,7 @@
 #include "ballast/ganeti/score/root_bounds.hpp"
 #include "ballast/ganeti/score/tied_totals.hpp"
 #include "fast_bounds.hpp"
+#include "fast_ties.hpp"
 #include "gain_cache.hpp"
 #include "plain.hpp"
 #include "screen_choice.hpp"
@@ -68,7 +69,9 @@ class FastFinder final : public StepFinder {
     std::vector<Candidate> candidates;
     std::size_t equals =
         0;  ///< candidates of this step that have proved no better than what there was
-    std::optional<TiedTotals> tied;  ///< once they are many
+    std::optional<TiedTotals> tied;     ///< once they are many
+    std::size_t equal_secondaries = 0;  ///< of the equals, those that only replace a secondary
+    std::optional<SecondaryTies> ties;  ///< once these are many
     std::vector<double> source;
     std::vector<double> source_delta;
   };
@@ -110,8 +113,13 @@ class FastFinder final : public StepFinder {
   [[nodiscard]] double reserved_part(std::size_t index, MoveKind kind, std::size_t position,
                                      Peers peers, double& failing) const;
   [[nodiscard]] bool has_room(const Movable& movable, MoveKind kind, std::size_t position) const;
-  /// Scores the move exactly; false if the model rejects it.
+  /// Scores the move exactly unless it loses a tie; false only if the model rejects it.
   bool confirm(InstanceId instance, const Candidate& candidate, Scratch& scratch);
+  void learn_tie(std::size_t index, std::size_t position, const MoveEffect& effect,
+                 Scratch& scratch);
+  /// The ties in which the instance cannot beat the best move with a target from `position` on.
+  [[nodiscard]] SecondaryTies::Set lost_ties(std::size_t index, std::size_t position,
+                                             Scratch& scratch) const;
   void search_irregular(double current, Best& best) const;
   void search_excess_targets(Scratch& scratch);
   [[nodiscard]] static std::size_t order_of(MoveKind kind, std::size_t position);

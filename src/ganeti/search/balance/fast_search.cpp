@@ -145,6 +145,7 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
       bounds_.row(blocks_[block_of_[index]].box, kind, movable.source.relaxed[index_of(kind)]);
   const double base = bounds_.base(index, kind);
   const AboveChords above(bounds_.loosest(kind), builder_.arrays(), job);
+  const SecondaryTies::Set lost = kind == ReplaceSecondary ? lost_ties(index, 0, scratch) : 0;
   const std::size_t count = layout_.targets.size();
   for (std::size_t t0 = 0; t0 < count; t0 += kTargetBlock) {
     const double most =
@@ -157,6 +158,7 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
       if (static_cast<std::int32_t>(t) == place.primary ||
           static_cast<std::int32_t>(t) == place.secondary)
         continue;
+      if (lost != 0 && scratch.ties->contains(lost, index, t)) continue;
       scratch.work += kWorkOfRoots;
       if (row.entries[t] + above.at(t) - tolerance_ > most) continue;
       add(t);

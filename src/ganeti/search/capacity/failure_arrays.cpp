@@ -197,7 +197,7 @@ double FailureArrays::count_change(const Footprint& footprint, NodeId node) cons
   return weight_of(MetricId::FailingN1) * (spare > 0 ? residents_[node.index()] + 1 : 1);
 }
 
-// docs/internals/screens.md, section 9, derives the error.
+// docs/internals/screens.md, section 10, derives the error.
 double FailureArrays::estimate(const Footprint& footprint, GroupId group,
                                std::span<const NodeId> targets, std::vector<double>& costs) {
   constexpr double kEpsilon = std::numeric_limits<double>::epsilon();

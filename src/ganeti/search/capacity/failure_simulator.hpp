@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Decides on arrays whether the instances of a failed node find new nodes. An answer other than
-// Unknown is the one that EvacuationCheck gives. docs/internals/screens.md, section 9, explains it.
+// Unknown is the one that EvacuationCheck gives. docs/internals/screens.md, section 10, explains
+// it.
 #pragma once
 
 #include <optional>
