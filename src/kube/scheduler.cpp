@@ -172,8 +172,8 @@ void Scheduler::delete_claim(const std::string& claim) {
   remember_start();
   if (now_.volumes.release(name_space_, claim)) {
     assume({"A-VOLUME-REUSE",
-            "local volumes with the reclaim policy Delete become available again after their "
-            "claims are deleted"});
+            "local volumes with the reclaim policy Delete become available again after their PVCs "
+            "are deleted"});
   }
   changes_.push_back(std::make_shared<const Change>(Change{{}, {}, "", claim}));
 }

@@ -88,7 +88,7 @@ class ResourceReader {
     const auto keep_related = [&](const doc::Tree& object) {
       if (is_related(object)) kube_.add(object);
     };
-    get({"persistentvolumeclaims"}, "A-NO-CLAIMS", "the volume claims match the spec",
+    get({"persistentvolumeclaims"}, "A-NO-CLAIMS", "the PVCs match the spec",
         [&](const doc::Tree& claim) { kube_.add(claim); });
     if (capture_.kind->owner == Operator::Fdb)
       get({"services"}, "A-NO-SERVICES", "the services match the spec", keep_related);

@@ -75,7 +75,9 @@ void add_operator_options(std::vector<cli::Option>& options, std::vector<std::st
       if (known == options.end()) {
         add_collecting(options, std::move(option), tool, words);
       } else {
-        known->help += fmt::format("; {}: {}", tool, option.help);
+        known->help = known->help.ends_with(": " + option.help)
+                          ? option.help
+                          : fmt::format("{}; {}: {}", known->help, tool, option.help);
         if (known->value_name != option.value_name) known->value_name = "WORD";
         if (known->completion != option.completion) known->completion = "none";
       }

@@ -242,7 +242,7 @@ class Model:
 
     def is_free(self, told, name):
         """Without a store, or let go by the StatefulSet already."""
-        return "frees it already" in told or bool(self.states) and name not in self.states
+        return "partition already includes it" in told or bool(self.states) and name not in self.states
 
     def codes(self):
         return {warning["code"] for warning in self.plan["warnings"]}

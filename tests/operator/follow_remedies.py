@@ -13,7 +13,7 @@ import subprocess
 import sys
 
 GOLDEN = pathlib.Path(__file__).resolve().parents[1] / "golden"
-STUCK = ("gets stuck", "gets further")
+STUCK = ("(still blocked by", "(then blocked by", "gets further")
 # Where processes must be labelled anew besides.
 BY_HAND = ("locality_data_hall",)
 OTHER_FORMS = {"--json", "--verbose", "-v", "--detailed-exit-code"}

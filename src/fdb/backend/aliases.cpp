@@ -61,7 +61,8 @@ class Resolver {
     if (at->find(last) != nullptr) {
       if (context_.notes != nullptr) {
         context_.notes->push_back(
-            {"alias-conflict", fmt::format("spec.{} is ignored, {} is there too", from, text)});
+            {"alias-conflict",
+             fmt::format("spec.{} is ignored, because {} is also set", from, text)});
       }
       return;
     }

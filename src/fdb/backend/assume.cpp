@@ -177,8 +177,9 @@ void note_counts(Cluster& cluster) {
     const int noted = (*cluster.status.counts)[i];
     if (noted == groups[i]) continue;
     cluster.disagreements.push_back(
-        {"status-disagrees", fmt::format("status.processCounts has {} of class {}, {} are known",
-                                         noted, name(class_at(i)), groups[i])});
+        {"status-disagrees",
+         fmt::format("status.processCounts has {} of class {}, but {} were found", noted,
+                     name(class_at(i)), groups[i])});
   }
 }
 
@@ -190,7 +191,7 @@ void note_disagreements(Cluster& cluster) {
     if (cluster.given.pods && !group.pod && !group.is_leaving()) note(group.id + " has no pod");
     if (cluster.given.volumes && is_stateful(group.process_class) && !group.volume &&
         !group.is_leaving()) {
-      note(group.id + " has no volume claim");
+      note(group.id + " has no PVC");
     }
     if (knows_processes(cluster) && group.processes.empty() && !group.is_leaving())
       note(group.id + " does not report to the database");
@@ -198,7 +199,7 @@ void note_disagreements(Cluster& cluster) {
   for (const CoordinatorState& coordinator : cluster.database.coordinators) {
     if (!is_known(cluster, coordinator.address) && !cluster.groups.empty() &&
         cluster.database.lists_processes)
-      note("coordinator " + to_string(coordinator.address) + " is no process of the database");
+      note("coordinator " + to_string(coordinator.address) + " is not a process of the database");
   }
 }
 
@@ -220,7 +221,7 @@ void note_foreign(Cluster& cluster, const std::set<std::string>& of_peers) {
       continue;
     }
     const std::string address =
-        process.addresses.empty() ? "without address" : to_string(process.addresses.front());
+        process.addresses.empty() ? "no address" : to_string(process.addresses.front());
     if (process.process_class == ProcessClass::Test &&
         cluster.database.messages.contains("unreachable_processes") && other.group.empty()) {
       if (!release_of(cluster.status.running_version).forgets_dead_testers) {
@@ -244,14 +245,15 @@ void note_foreign(Cluster& cluster, const std::set<std::string>& of_peers) {
         parts += fmt::format("{}{} in {}", parts.empty() ? "" : ", ", count, place);
     }
     cluster.notes.push_back(
-        {"foreign-processes", fmt::format("{} processes of the database belong to other objects{}",
-                                          sum, parts.empty() ? "" : ": " + parts)});
+        {"foreign-processes",
+         fmt::format("{} processes of the database belong to other FoundationDBClusters{}", sum,
+                     parts.empty() ? "" : ": " + parts)});
   }
   if (strangers.empty()) return;
   constexpr std::size_t kTold = 3;
   const std::size_t told = std::min(kTold, strangers.size());
   std::string text = fmt::format(
-      "{} process{} no instance_id that is known: {}", strangers.size(),
+      "{} process{} no known instance_id: {}", strangers.size(),
       strangers.size() == 1 ? " has" : "es have",
       fmt::join(strangers.begin(), strangers.begin() + static_cast<std::ptrdiff_t>(told), ", "));
   if (strangers.size() > told) text += fmt::format(" and {} more", strangers.size() - told);

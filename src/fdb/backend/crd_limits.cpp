@@ -155,17 +155,17 @@ void visit_fields(const Tree& node, std::string_view pattern, const std::string&
 void check_limit(const FieldLimit& limit, const Tree& value, const std::string& path,
                  operators::Diagnostics& errors) {
   if (limit.most_items > 0 && value.items().size() > limit.most_items) {
-    errors.add(
-        "F013", path,
-        fmt::format("{} items: the CRD allows at most {}", value.items().size(), limit.most_items),
-        value.place());
+    errors.add("F013", path,
+               fmt::format("the list has {} items, but the CRD allows at most {}",
+                           value.items().size(), limit.most_items),
+               value.place());
   }
   for (const Tree& item : value.items()) check_limit(limit, item, path, errors);
   if (!value.is_scalar()) return;
   if (limit.most_length > 0 && value.text().size() > limit.most_length) {
     errors.add("F013", path,
-               fmt::format("{} characters: the CRD allows at most {}", value.text().size(),
-                           limit.most_length),
+               fmt::format("the value has {} characters, but the CRD allows at most {}",
+                           value.text().size(), limit.most_length),
                value.place());
   } else if (const std::string expected = limit.expect != nullptr ? limit.expect(value.text()) : "";
              !expected.empty()) {

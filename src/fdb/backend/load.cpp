@@ -193,8 +193,7 @@ class Loader {
                                               const std::vector<Tree*>& named) const {
     const auto name_of = [](const Tree* object) { return text_at(*object, {"metadata", "name"}); };
     if (named.size() > 1) {
-      return fmt::format("{} FoundationDBClusters: expected one, or {} that selects it",
-                         named.size(),
+      return fmt::format("found {} FoundationDBClusters; select one with {}", named.size(),
                          name_of(named[0]) == name_of(named[1]) ? "--namespace" : "--name");
     }
     const std::string found =
@@ -206,8 +205,7 @@ class Loader {
     if (request_.name.empty() || name_of(clusters.front()) == request_.name)
       return fmt::format("no FoundationDBCluster in namespace {}: found {}",
                          quoted(request_.name_space), found);
-    return "no FoundationDBCluster of that name: expected one, or --name that selects it" +
-           name_hint(clusters);
+    return "no FoundationDBCluster has that name; select one with --name" + name_hint(clusters);
   }
 
   std::optional<Tree> read_current() {
@@ -240,7 +238,7 @@ class Loader {
                     quoted(text_at(objects.front(), {"kind"})) + ": expected FoundationDBCluster",
                     objects.front().find("kind")->place());
       } else {
-        errors_.add("F002", "", "no FoundationDBCluster: expected one", place);
+        errors_.add("F002", "", "the file has no FoundationDBCluster", place);
       }
       return std::nullopt;
     }
@@ -481,7 +479,7 @@ class Loader {
     if (assignment == nullptr) return;
     errors_.add(
         "F018", "",
-        fmt::format("--set {}: path cannot exist{}", quoted(*assignment),
+        fmt::format("--set {}: the path cannot exist{}", quoted(*assignment),
                     key.nearest.empty() ? "" : "; the nearest key is " + quoted(key.nearest)));
   }
 

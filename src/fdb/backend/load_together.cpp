@@ -19,19 +19,19 @@ void refuse_clashes(const std::vector<Loaded>& objects, Diagnostics& errors) {
     const Cluster& cluster = object.snapshot;
     const std::string name = cluster.name_space + "/" + cluster.name;
     if (!names.insert(name).second) {
-      errors.add("F012", "metadata.name",
-                 fmt::format("{}: expected each object once", quoted(name)),
+      errors.add("F012", "metadata.name", fmt::format("{} is given more than once", quoted(name)),
                  object.current_spec.place());
       continue;
     }
     for (const ProcessGroup& group : cluster.groups) {
       const auto [owner, is_new] = owners.emplace(group.id, name);
       if (is_new) continue;
-      errors.add("F012", "status.processGroups",
-                 fmt::format("{} is a process group of {} too: expected IDs that tell the objects "
-                             "apart (processGroupIDPrefix)",
-                             quoted(group.id), owner->second),
-                 object.current_spec.place());
+      errors.add(
+          "F012", "status.processGroups",
+          fmt::format(
+              "{} is also a process group of {}; give each cluster its own processGroupIDPrefix",
+              quoted(group.id), owner->second),
+          object.current_spec.place());
       break;
     }
   }

@@ -63,7 +63,7 @@ void read_taint_limit(MapReader& reader, Replacements& rules) {
   const auto value = whole_number(text);
   if (!value || *value < 0 || *value > 1'000'000) {
     reader.complain("F015", *node, kKey,
-                    quoted(node->text()) + ": expected a number of fault domains, or percent");
+                    quoted(node->text()) + ": expected a number of fault domains or a percentage");
     return;
   }
   rules.max_tainted_domains = static_cast<int>(*value);

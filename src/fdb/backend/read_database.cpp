@@ -333,10 +333,10 @@ void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Ti
   const auto own = parse_connection_string(cluster.status.connection_string);
   const auto theirs = parse_connection_string(db.connection_string);
   if (own && theirs && own->name != theirs->name) {
-    context.errors->add(
-        "F016", "cluster.connection_string",
-        fmt::format("status of {}: expected that of {}", quoted(theirs->name), quoted(own->name)),
-        document.place());
+    context.errors->add("F016", "cluster.connection_string",
+                        fmt::format("this is the status of {}: expected that of {}",
+                                    quoted(theirs->name), quoted(own->name)),
+                        document.place());
     return;
   }
   read_processes_of(document, cluster, at, context);

@@ -34,7 +34,7 @@ class ObjectReader {
     } else if (foreign_place_ && own_ == 0 && !cluster_.groups.empty()) {
       context_.errors->add(
           "F016", "",
-          fmt::format("pods, claims or services of another cluster: expected those of {}",
+          fmt::format("the pods, PVCs or services belong to another cluster: expected those of {}",
                       cluster_.name),
           *foreign_place_);
     }
@@ -136,7 +136,7 @@ class ObjectReader {
     if (is_new && cluster_.given.status) {
       cluster_.disagreements.push_back(
           {"status-disagrees",
-           id + " is not in the status, but " + metadata.kind + " " + metadata.name + " is there"});
+           id + " is not in the status, but " + metadata.kind + " " + metadata.name + " exists"});
     }
     if (!is_new && group.process_class != *c) {
       context_.errors->add("F016", metadata.kind + "/" + metadata.name,
@@ -168,15 +168,14 @@ class ObjectReader {
   void read_pod(const Tree& object, const ObjectMeta& metadata, ProcessGroup& group) {
     Pod pod = pod_of(object, metadata, group.process_class, context_);
     if (pod.name != pod_name(cluster_.name, group.process_class, group.number)) {
-      cluster_.disagreements.push_back(
-          {"status-disagrees",
-           "pod " + pod.name + " bears the label of " + group.id + ", which its name contradicts"});
+      cluster_.disagreements.push_back({"status-disagrees", "pod " + pod.name +
+                                                                " has the label of " + group.id +
+                                                                ", which does not match its name"});
     }
     if (group.pod) {
-      context_.errors->add(
-          "F016", "Pod/" + metadata.name,
-          fmt::format("a second pod of process group {}: expected one", quoted(group.id)),
-          object.place());
+      context_.errors->add("F016", "Pod/" + metadata.name,
+                           fmt::format("process group {} has more than one pod", quoted(group.id)),
+                           object.place());
     }
     group.pod = std::move(pod);
   }

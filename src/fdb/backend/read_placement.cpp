@@ -45,15 +45,16 @@ void read_fault_domain(MapReader reader, ClusterSpec& spec) {
   if (domain.distribution.domains < std::max(1, redundancy.minimum_domains)) {
     packing.complain(
         "F014", place, "desiredFaultDomains",
-        fmt::format("\"{}\": expected at least {}, the zones that redundancy mode {} needs",
-                    domain.distribution.domains, std::max(1, redundancy.minimum_domains),
-                    spec.database.redundancy_mode));
+        fmt::format(
+            "\"{}\": expected at least {}, the number of zones that redundancy mode {} needs",
+            domain.distribution.domains, std::max(1, redundancy.minimum_domains),
+            spec.database.redundancy_mode));
   }
   if (domain.key == "foundationdb.org/none" ||
       domain.key == "foundationdb.org/kubernetes-cluster") {
     packing.complain(
         "F014", place, "",
-        quoted(domain.key) + ": expected another fault domain key, this one sets the zones itself");
+        quoted(domain.key) + ": this fault domain key defines the zones itself; use another key");
   }
 }
 

@@ -204,11 +204,12 @@ void check_parameters(const Tree* node, const std::vector<std::string>& paramete
     const bool is_twice = contains(names, parameter);
     const bool is_reserved = parameter == "datadir" || is_monitor_option(parameter);
     if (is_twice)
-      context.errors->add("F010", path, quoted(parameters[i]) + ": expected each parameter once",
-                          place);
-    if (is_reserved)
       context.errors->add("F010", path,
-                          quoted(parameters[i]) + ": expected a parameter that may be set", place);
+                          quoted(parameters[i]) + ": the parameter is set more than once", place);
+    if (is_reserved)
+      context.errors->add(
+          "F010", path,
+          quoted(parameters[i]) + ": this parameter cannot be set in customParameters", place);
     names.push_back(parameter);
   }
 }

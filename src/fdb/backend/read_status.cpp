@@ -107,7 +107,8 @@ void add_group(const Tree& node, const std::string& id, const Place& place, cons
     return;
   }
   if (!seen.insert(id).second) {
-    context.errors->add("F012", path, quoted(id) + ": expected each process group once", place);
+    context.errors->add("F012", path, quoted(id) + ": the process group is listed more than once",
+                        place);
     return;
   }
   MapReader reader(&node, path, context);
@@ -226,7 +227,7 @@ void read_old_conditions(MapReader& reader, Cluster& cluster) {
   const auto listed = [&](std::string_view field, Condition condition) {
     const Tree* node = reader.raw(field);
     if (node == nullptr || !node->is_list()) return;
-    note_old(reader.context(), field, std::string(name(condition)) + ", since unknown");
+    note_old(reader.context(), field, std::string(name(condition)) + " with an unknown start time");
     for (const Tree& item : node->items()) {
       if (ProcessGroup* group = old_group(cluster, item.text()))
         group->conditions.set(condition, cluster.now);
@@ -258,7 +259,7 @@ void read_densities(MapReader& reader, std::string_view key, std::vector<int>& l
   list.assign(values.begin(), values.end());
   if (list.size() > 5)
     reader.complain("F013", *node, key,
-                    fmt::format("{} densities: expected at most 5", list.size()));
+                    fmt::format("the list has {} values: expected at most 5", list.size()));
 }
 
 /// Each entry holds the generation in which its state was last seen; later than the last success
@@ -277,7 +278,7 @@ void read_generations(MapReader& reader, Cluster& cluster) {
 void read_old_counts(MapReader& reader, ClusterStatus& status) {
   const Tree* node = reader.raw("processCounts");
   if (node == nullptr || !node->is_map()) return;
-  note_old(reader.context(), "processCounts", "a check of the groups");
+  note_old(reader.context(), "processCounts", "a consistency check of the process groups");
   PerClass<int> counts{};
   for (const auto& [key, value] : node->entries()) {
     const auto c = parse_process_class(key);
@@ -351,8 +352,8 @@ void read_status(const doc::Tree* node, Cluster& cluster, const ReadContext& con
                         (reader.has("pendingRemovals") || reader.has("pendingRemovalsByPod"));
   if (has_both && context.notes != nullptr) {
     context.notes->push_back({"alias-conflict",
-                              "status.pendingRemovals and status.processGroups are both there: "
-                              "what either marks is marked"});
+                              "both status.pendingRemovals and status.processGroups are set; a "
+                              "process group that either one marks is treated as marked"});
   }
   read_pending_removals(reader, cluster);
   read_old_conditions(reader, cluster);

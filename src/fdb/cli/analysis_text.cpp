@@ -33,8 +33,8 @@ std::string exclusion_text(const RunningExclusion& exclusion) {
   if (exclusion.is_complete) {
     text += "complete";
   } else {
-    text +=
-        exclusion.bytes_left ? size_text(*exclusion.bytes_left) + " left" : "bytes left unknown";
+    text += exclusion.bytes_left ? size_text(*exclusion.bytes_left) + " left"
+                                 : "an unknown amount of data left";
   }
   return exclusion.is_marked ? text : text + ", not marked for removal";
 }
@@ -64,7 +64,7 @@ std::string reconciled_text(const Analysis& analysis) {
 }
 
 std::string database_lines(const Analysis& analysis) {
-  if (!analysis.is_known) return line("database", "not known: no --status was given");
+  if (!analysis.is_known) return line("database", "unknown (no --status was given)");
   std::string available = analysis.is_available ? "yes" : "NO";
   if (!analysis.primary.empty()) available += ", primary data center " + analysis.primary;
   std::string text = line("available", available);

@@ -43,8 +43,8 @@ std::string drain_to_text(const Drain& drain) {
 std::vector<plan::CodedText> drain_notes(const Drain& drain) {
   if (drain.weak_moments.empty()) {
     return {{"fault-tolerance",
-             fmt::format("the fault tolerance of {} holds at every moment: data leaves each group "
-                         "before its pod does",
+             fmt::format("the fault tolerance of {} is kept throughout, because data moves off "
+                         "each process group before its pod is deleted",
                          drain.fault_tolerance)}};
   }
   std::vector<plan::CodedText> notes;
@@ -53,11 +53,11 @@ std::vector<plan::CodedText> drain_notes(const Drain& drain) {
         moment.step == 0 ? "before the first step" : fmt::format("after step {}", moment.step);
     notes.push_back(
         {"weak-moment",
-         fmt::format("{}: {} down with data, {} zone{}: {}", when, fmt::join(moment.groups, ", "),
-                     moment.zones, moment.zones == 1 ? "" : "s",
+         fmt::format("{}: {} down while still holding data ({} zone{}); {}", when,
+                     fmt::join(moment.groups, ", "), moment.zones, moment.zones == 1 ? "" : "s",
                      moment.more_may_fail < 0
                          ? std::string("the fault tolerance is exceeded")
-                         : fmt::format("{} more may fail", moment.more_may_fail))});
+                         : fmt::format("further zones that may fail: {}", moment.more_may_fail))});
   }
   return notes;
 }

@@ -10,19 +10,24 @@ namespace {
 constexpr std::size_t kCommandsTold = 4;  ///< commands of a step; the form shell has all
 
 std::string coordinator_text(const FixedCoordinator& row) {
-  if (row.group.empty()) return row.before + " is of no group of this object and stays as it is";
-  if (row.before == row.after) return fmt::format("{} is {} still", row.before, row.group);
-  return fmt::format("{} was {}, which is now {}", row.before, row.group, row.after);
+  if (row.group.empty())
+    return row.before + " does not belong to this cluster and is left unchanged";
+  if (row.before == row.after)
+    return fmt::format("{} is still the address of {}", row.before, row.group);
+  return fmt::format("{} belonged to {}, whose address is now {}", row.before, row.group,
+                     row.after);
 }
 
 }  // namespace
 
 std::string fixed_addresses_to_text(const FixedAddresses& fixed) {
-  std::string text = fmt::format("now  {}\n", fixed.before);
+  std::string text = fmt::format("current  {}\n", fixed.before);
   if (!fixed.changes()) {
-    text += "every coordinator is where the connection string says: there is nothing to set\n";
+    text +=
+        "The connection string already has the address of every coordinator. Nothing needs to "
+        "change.\n";
   } else {
-    text += fmt::format("set  {}\n", fixed.after);
+    text += fmt::format("new      {}\n", fixed.after);
   }
   text += "\ncoordinators\n";
   for (const FixedCoordinator& row : fixed.coordinators)
@@ -33,7 +38,7 @@ std::string fixed_addresses_to_text(const FixedAddresses& fixed) {
     for (std::size_t i = 0; i < step.commands.size() && i < kCommandsTold; ++i)
       text += "   " + step.commands[i] + "\n";
     if (step.commands.size() > kCommandsTold) {
-      text += fmt::format("   and {} more pods in the same way (--format shell has all)\n",
+      text += fmt::format("   and the same for {} more pods (--format shell prints all commands)\n",
                           step.commands.size() - kCommandsTold);
     }
   }

@@ -84,7 +84,7 @@ std::string groups_to_text(const GroupTable& table, const Cluster& cluster) {
   text += table.rows.empty() ? "no process groups\n" : table_text(table);
   if (!table.disagreements.empty()) text += "\nstatus-disagrees\n";
   for (const Remark& remark : table.disagreements) text += "  " + remark.text + "\n";
-  if (!table.not_recoverable.empty()) text += "\ncannot be recovered\n";
+  if (!table.not_recoverable.empty()) text += "\nInformation that cannot be recovered:\n";
   for (const std::string& line : table.not_recoverable) text += "  " + line + "\n";
   return text;
 }

@@ -42,9 +42,8 @@ plan::Plan nothing_to_take_back(plan::Plan plan) {
 
 tl::expected<plan::Plan, Lines> plan_of_several(const Settings& settings, bool is_way_back) {
   if (is_way_back)
-    return tl::unexpected(
-        Lines{"the way back of several objects is not planned together: ask for "
-              "each of them alone, without --peer"});
+    return tl::unexpected(Lines{
+        "undo cannot plan several clusters together; run it for each cluster, without --peer"});
   const auto objects = load_together(requests_of(settings));
   if (!objects) return tl::unexpected(operators::lines_of(objects.error()));
   auto joint = checked_plan(*objects, settings.plan);
@@ -58,7 +57,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   settle(settings);
   if (settings.load.current.empty())
     return tl::unexpected(
-        Lines{"--current: missing: expected the file with the FoundationDBCluster"});
+        Lines{"--current is required: give the file with the FoundationDBCluster"});
   if (!settings.peers.empty()) return plan_of_several(settings, is_rollback);
   const auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
@@ -80,12 +79,13 @@ std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
   std::vector<plan::CodedText> texts;
   if (has("mark-for-removal")) {
     texts.push_back({"MARKS_STAY",
-                     "process groups that are marked for removal stay marked: others with new IDs "
-                     "take their place"});
+                     "process groups that are marked for removal stay marked, and new ones with "
+                     "different IDs replace them"});
   }
   if (has("delete-process-group-resources")) {
-    texts.push_back({"VOLUMES_GONE",
-                     "volumes of removed process groups are deleted: their data is copied again"});
+    texts.push_back(
+        {"VOLUMES_GONE",
+         "the volumes of removed process groups are deleted, so their data is copied again"});
   }
   return texts;
 }

@@ -25,7 +25,9 @@ tl::unexpected<std::vector<Diagnostic>> refuse(std::string code, std::string pat
   return operators::refusal({std::move(code), std::move(path), std::move(message)});
 }
 
-constexpr std::string_view kNoGroups = "no process groups: expected a status, or pods with --kube";
+constexpr std::string_view kNoGroups =
+    "no process groups were found; give a FoundationDBCluster with a status, or its pods with "
+    "--kube";
 
 constexpr std::string_view kSpreadProposal =
     "Proposal: operator 2.33 has no logical fault domains, and no field of its CRD assigns a "
@@ -144,10 +146,9 @@ std::vector<std::string> drain_commands(const Cluster& snapshot,
 
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
                                                     const Cluster& snapshot) {
-  const std::string kind =
-      part.option == "--node-label" ? "label of a node" : part.option.substr(2);
+  const std::string kind = part.option == "--node-label" ? "node label" : part.option.substr(2);
   return refuse("F017", part.option,
-                fmt::format("{}: expected a {} that holds a process group{}", quoted(part.value),
+                fmt::format("{}: expected a {} that has a process group{}", quoted(part.value),
                             kind, did_you_mean(part.value, names_like(part, snapshot))));
 }
 
@@ -158,10 +159,10 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   const DrainSelection& wanted = settings.drain;
   const Given& given = loaded.snapshot.given;
   if ((!wanted.nodes.empty() || !wanted.node_labels.empty()) && !given.pods)
-    return refuse("F017", "--node", "the nodes of the pods are not known: expected --kube");
+    return refuse("F017", "--node", "the nodes of the pods are unknown; give the pods with --kube");
   if (!wanted.node_labels.empty() && !given.nodes)
     return refuse("F017", "--node-label",
-                  "the labels of the nodes are not known: expected --nodes");
+                  "the labels of the nodes are unknown; give the nodes with --nodes");
   const std::vector<DrainPart> parts = select_groups(loaded.snapshot, wanted, settings.plan);
   std::string what;
   for (const DrainPart& part : parts) {
@@ -199,10 +200,10 @@ Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Str
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                                cli::Streams& streams) {
   if (!loaded.snapshot.given.pods)
-    return refuse("F017", "--kube", "missing: expected the pods, which tell their addresses");
+    return refuse("F017", "--kube", "missing: expected the pods, for their current addresses");
   if (!parse_connection_string(loaded.snapshot.status.connection_string)) {
     return refuse("F017", "status.connectionString",
-                  "missing: expected the connection string that the operator knows");
+                  "missing: expected the connection string in the cluster's status");
   }
   const FixedAddresses fixed = fix_addresses(loaded.snapshot);
   streams.out(settings.format == Format::Shell

@@ -58,7 +58,8 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
         {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
   if (!settings.peers.empty() && !settings.write_state.empty())
     return operators::wrong_usage(
-        {"F018", "--write-state", "expected one object, without --peer: a state is of one"});
+        {"F018", "--write-state",
+         "cannot be used with --peer, because a state describes one cluster"});
   if (!settings.peers.empty()) return plan_objects(settings, streams);
   const auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(loaded.error());

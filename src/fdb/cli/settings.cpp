@@ -17,10 +17,10 @@ constexpr std::int64_t kMany = 1'000'000;
 
 std::vector<Option> input_table(Settings& s) {
   std::vector<Option> table;
-  cli::append(table, operators::input_options(
-                         s, {"the FoundationDBCluster as it is, with status",
-                             "the FoundationDBCluster as wished, a spec, or a patch of it",
-                             "pods,pvc,svc"}));
+  cli::append(table,
+              operators::input_options(
+                  s, {"the current FoundationDBCluster, with its status",
+                      "the desired FoundationDBCluster, its spec, or a patch", "pods,pvc,svc"}));
   table.push_back(cli::optional_text_option("status", "FILE", "file",
                                             "output of status json in fdbcli", s.load.status));
   table.push_back(cli::only_for(
@@ -30,8 +30,9 @@ std::vector<Option> input_table(Settings& s) {
           "another FoundationDBCluster of the same database, planned together; repeatable",
           s.peers)));
   table.push_back(cli::only_for(
-      {"plan"}, cli::list_option("peer-set", "PATH=VALUE", "none",
-                                 "change the wished spec of every peer; repeatable", s.peer_sets)));
+      {"plan"},
+      cli::list_option("peer-set", "PATH=VALUE", "none",
+                       "change the desired spec of every peer; repeatable", s.peer_sets)));
   cli::append(table, operators::selection_options(s));
   return table;
 }
@@ -72,13 +73,13 @@ Status set_operator_flag(OperatorFlags& flags, std::string_view assignment) {
   }
   if (name == "high-run-loop-busy-threshold") {
     const auto parsed = cli::parse_positive(value);
-    if (!parsed) return fail(fmt::format("{}: expected a number above 0", quoted(assignment)));
+    if (!parsed)
+      return fail(fmt::format("{}: expected a number greater than 0", quoted(assignment)));
     flags.high_run_loop_busy = *parsed;
     return {};
   }
-  return fail(
-      fmt::format("{}: expected NAME=VALUE of a flag of the operator that the plan depends on",
-                  quoted(assignment)));
+  return fail(fmt::format("{}: expected NAME=VALUE with an operator flag that affects the plan",
+                          quoted(assignment)));
 }
 
 std::vector<Option> rule_table(Settings& s) {
@@ -94,24 +95,24 @@ std::vector<Option> rule_table(Settings& s) {
   cli::append(table, operators::time_options(s));
   table.push_back(cli::choice_option(
       "ids", {"lowest", "random-note"},
-      "new IDs: lowest free ones, or with what is drawn from (default lowest)",
+      "show the lowest free IDs, or also the range that the operator picks from (default lowest)",
       [&s](std::size_t i) { s.plan.ids = i == 1 ? NewIds::RandomNote : NewIds::Lowest; }));
   table.push_back(cli::value_option("operator-flag", "NAME=VALUE", "none",
-                                    "a flag of the operator's process; repeatable",
+                                    "a command-line flag of the operator; repeatable",
                                     [&s](std::string_view given) {
                                       s.operator_flags.emplace_back(given);
                                       return set_operator_flag(s.plan.flags, given);
                                     }));
+  table.push_back(cli::choice_option(
+      "new-pod-zones", {"own", "existing"},
+      "assume that each new pod gets its own zone, or the emptiest one (default own)",
+      [&s](std::size_t i) { s.plan.existing_zones = i == 1; }));
+  table.push_back(cli::choice_option(
+      "distribution-scope", {"cluster", "class"},
+      "which pods the anti-affinity between fault domains applies to (default cluster)",
+      [&s](std::size_t i) { s.by_class = i == 1; }));
   table.push_back(
-      cli::choice_option("new-pod-zones", {"own", "existing"},
-                         "zones of new pods: one of their own, or the emptiest (default own)",
-                         [&s](std::size_t i) { s.plan.existing_zones = i == 1; }));
-  table.push_back(
-      cli::choice_option("distribution-scope", {"cluster", "class"},
-                         "pods that the anti-affinity of domains looks at (default cluster)",
-                         [&s](std::size_t i) { s.by_class = i == 1; }));
-  table.push_back(
-      cli::integer_option("max-passes", "N", "passes after which the plan gives up", 1, kMany,
+      cli::integer_option("max-passes", "N", "stop planning after this many reconciles", 1, kMany,
                           [&s](std::int64_t n) { s.plan.max_passes = static_cast<int>(n); }));
   return table;
 }
@@ -119,59 +120,62 @@ std::vector<Option> rule_table(Settings& s) {
 std::vector<Option> subcommand_table(Settings& s) {
   std::vector<Option> table;
   table.push_back(cli::only_for(
-      {"spread"}, cli::integer_option("domains", "N", "how many fault domains", 0, kMany,
+      {"spread"}, cli::integer_option("domains", "N", "the number of fault domains", 0, kMany,
                                       [&s](std::int64_t n) { s.domains = n; })));
   table.push_back(cli::only_for(
-      {"groups"}, cli::text_option("write-status", "FILE", "file",
-                                   "write the cluster with the status that tracking would write",
-                                   s.write_status)));
+      {"groups"}, cli::text_option(
+                      "write-status", "FILE", "file",
+                      "write the FoundationDBCluster with a status that lists these process groups",
+                      s.write_status)));
   table.push_back(cli::only_for(
       {"plan"},
       cli::text_option("write-state", "DIR", "file",
-                       "write cluster.yaml, kube.json and status.json as the plan leaves them",
+                       "write cluster.yaml, kube.json and status.json as they are after the plan",
                        s.write_state)));
   table.push_back(cli::only_for(
       {"plan"},
       cli::needing("write-state",
                    cli::integer_option(
-                       "stop-after", "N", "with --write-state, the state after step N", 1, kMany,
-                       [&s](std::int64_t n) { s.stop_after = static_cast<int>(n); }))));
-  table.push_back(cli::only_for(
-      {"drain"}, cli::list_option("node", "NAME", "none", "a node that is emptied; repeatable",
-                                  s.drain.nodes)));
-  table.push_back(cli::only_for(
-      {"drain"}, cli::list_option("zone", "NAME", "none",
-                                  "a fault domain that is emptied; repeatable", s.drain.zones)));
+                       "stop-after", "N", "with --write-state: write the state after step N", 1,
+                       kMany, [&s](std::int64_t n) { s.stop_after = static_cast<int>(n); }))));
   table.push_back(cli::only_for(
       {"drain"},
-      cli::value_option("class", "CLASS", "none", "all groups of a process class; repeatable",
-                        [&s](std::string_view given) -> Status {
-                          const auto c = parse_process_class(given);
-                          if (!c) return fail(quoted(given) + ": expected a process class");
-                          s.drain.classes.push_back(*c);
-                          return {};
-                        })));
+      cli::list_option("node", "NAME", "none", "drain this node; repeatable", s.drain.nodes)));
   table.push_back(cli::only_for(
-      {"drain"}, cli::value_option(
-                     "condition", "NAME", "none", "all groups with a condition; repeatable",
-                     [&s](std::string_view given) -> Status {
-                       const auto condition = parse_condition(given);
-                       if (!condition)
-                         return fail(quoted(given) + ": expected a condition of a process group");
-                       s.drain.conditions.push_back(*condition);
-                       return {};
-                     })));
+      {"drain"}, cli::list_option("zone", "NAME", "none", "drain this fault domain; repeatable",
+                                  s.drain.zones)));
   table.push_back(cli::only_for(
-      {"drain"},
-      cli::value_option("node-label", "KEY=VALUE", "none", "all nodes with a label; repeatable",
-                        [&s](std::string_view given) -> Status {
-                          const auto equals = given.find('=');
-                          if (equals == 0 || equals == std::string_view::npos)
-                            return fail(quoted(given) + ": expected KEY=VALUE");
-                          s.drain.node_labels.emplace_back(given.substr(0, equals),
-                                                           given.substr(equals + 1));
-                          return {};
-                        })));
+      {"drain"}, cli::value_option("class", "CLASS", "none",
+                                   "replace all process groups of this class; repeatable",
+                                   [&s](std::string_view given) -> Status {
+                                     const auto c = parse_process_class(given);
+                                     if (!c)
+                                       return fail(quoted(given) + ": expected a process class");
+                                     s.drain.classes.push_back(*c);
+                                     return {};
+                                   })));
+  table.push_back(cli::only_for(
+      {"drain"}, cli::value_option("condition", "NAME", "none",
+                                   "replace all process groups with this condition; repeatable",
+                                   [&s](std::string_view given) -> Status {
+                                     const auto condition = parse_condition(given);
+                                     if (!condition)
+                                       return fail(quoted(given) +
+                                                   ": expected a condition of a process group");
+                                     s.drain.conditions.push_back(*condition);
+                                     return {};
+                                   })));
+  table.push_back(cli::only_for(
+      {"drain"}, cli::value_option("node-label", "KEY=VALUE", "none",
+                                   "drain all nodes with this label; repeatable",
+                                   [&s](std::string_view given) -> Status {
+                                     const auto equals = given.find('=');
+                                     if (equals == 0 || equals == std::string_view::npos)
+                                       return fail(quoted(given) + ": expected KEY=VALUE");
+                                     s.drain.node_labels.emplace_back(given.substr(0, equals),
+                                                                      given.substr(equals + 1));
+                                     return {};
+                                   })));
   return table;
 }
 
@@ -201,26 +205,28 @@ cli::Usage usage() {
   return {
       "hfdb",
       "hfdb plan|groups|analyze|spread|drain|fix-addresses --current FILE [OPTION...]",
-      "Plans what the FoundationDB operator for Kubernetes does. Reads files, changes nothing.",
+      "Predicts what the FoundationDB Kubernetes operator does. It only reads files.",
       {std::string(operators::kExitStatuses), "", "Examples:", "  # Plan an upgrade.",
        "  hfdb plan --current cluster.yaml --status status.json --set version=7.4.1",
        "  # Plan the change to an edited manifest, and print every step.",
        "  hfdb plan --current cluster.yaml --desired new.yaml -v",
        "  # Plan the drain of a Kubernetes node.",
        "  hfdb drain --current cluster.yaml --kube pods.json --status status.json --node node-2"},
-      {{"plan", "every step, with its reason and what it waits for"},
-       {"groups", "the process groups, their pods and conditions"},
-       {"analyze", "the state of the cluster on one screen"},
-       {"spread", "how the process groups spread over fault domains"},
-       {"drain", "the steps after which nodes, zones or classes are empty"},
-       {"fix-addresses", "the connection string once all addresses have changed"}}};
+      {{"plan", "predict the operator's steps, with their reasons and waits"},
+       {"groups", "list the process groups, their pods and their conditions"},
+       {"analyze", "summarize the health of the cluster"},
+       {"spread", "show how the process groups would spread over logical fault domains"},
+       {"drain", "plan moving the processes off nodes or zones"},
+       {"fix-addresses",
+        "print the commands that repair the connection string after the pods' addresses have "
+        "changed"}}};
 }
 
 std::vector<Option> option_table(Settings& settings) {
   return cli::option_groups(
       {{"Current and desired state", input_table(settings)},
        {"Rules", rule_table(settings)},
-       {"Of one subcommand", subcommand_table(settings)},
+       {"Options of single subcommands", subcommand_table(settings)},
        {"Output", operators::output_options(settings, {"plan", "spread", "drain"})}});
 }
 

@@ -39,14 +39,15 @@ class ClassBlock {
     for (std::size_t i = 0; i < row_.victims.size();) i = add_victims(i);
     for (const SpreadNewcomer& newcomer : row_.newcomers) {
       if (row_.victims.empty())
-        out_ += fmt::format("  add {} to {}: the count is short of {}\n", newcomer.id, newcomer.to,
-                            row_.wanted);
+        out_ += fmt::format("  add {} to {}: there are fewer than {} groups\n", newcomer.id,
+                            newcomer.to, row_.wanted);
     }
     if (row_.shrink > 0)
-      out_ += fmt::format("  shrink by {}: the count is above {}; a fullest domain gives\n",
+      out_ += fmt::format("  remove {} from the fullest domains: there are more than {} groups\n",
                           row_.shrink, row_.wanted);
     if (!row_.marked.empty())
-      out_ += fmt::format("  leaves anyway, not counted: {}\n", fmt::join(row_.marked, ", "));
+      out_ += fmt::format("  already marked for removal and not counted: {}\n",
+                          fmt::join(row_.marked, ", "));
     add_rounds();
     return std::move(out_);
   }
@@ -59,7 +60,7 @@ class ClassBlock {
   void add_head() {
     const int present = row_.present();
     const std::string wanted =
-        present == row_.wanted ? "" : fmt::format(", {} wanted,", row_.wanted);
+        present == row_.wanted ? "" : fmt::format(" ({} desired)", row_.wanted);
     out_ +=
         fmt::format("{}: {} group{}{} over {} domain{}, min {}, max {}, {}\n",
                     name(row_.process_class), present, present == 1 ? "" : "s", wanted,
@@ -72,7 +73,7 @@ class ClassBlock {
     std::vector<std::string> parts;
     for (const std::string& id : groups) {
       const bool leaves = contains(row_.victims, id, &SpreadVictim::id);
-      parts.push_back(leaves ? id + " (leaves)" : id);
+      parts.push_back(leaves ? id + " (removed)" : id);
     }
     for (const SpreadNewcomer& newcomer : row_.newcomers) {
       if (newcomer.to == key) parts.push_back(newcomer.id + " (new)");
@@ -157,14 +158,15 @@ class ClassBlock {
   [[nodiscard]] std::string because(const SpreadVictim& victim) const {
     switch (victim.reason) {
       case PackingReason::Dropped:
-        return fmt::format("only {} domains are wanted", spread_.options.domains);
+        return fmt::format("only {} domains are desired", spread_.options.domains);
       case PackingReason::Unbound:
-        return "bound to no logical domain, and a group never changes its domain";
+        return "it has no logical domain, and a group cannot change its domain";
       case PackingReason::OverMaximum:
-        return fmt::format("the domain holds more than the maximum of {}", row_.maximum);
+        return fmt::format("the domain has more than the maximum of {}", row_.maximum);
       case PackingReason::Rebalance:
         return fmt::format(
-            "another domain would stay below the minimum of {}; a fullest domain gives",
+            "another domain would stay below the minimum of {}, so the fullest domain gives up a "
+            "group",
             row_.minimum);
     }
     return {};
@@ -186,7 +188,7 @@ class ClassBlock {
       case Mode::All:
         return "all at once: 1";
       case Mode::None:
-        return "mode None: it never ends";
+        return "mode None: it never finishes";
     }
     return {};
   }
@@ -220,7 +222,8 @@ std::string header(const Spread& spread, const Cluster& cluster) {
                     ", the fewest possible";
   const auto bytes = spread.bytes();
   if (replacements > 0)
-    text += bytes ? fmt::format(", {} to move", size_text(*bytes)) : ", bytes to move not known";
+    text += bytes ? fmt::format(", {} to move", size_text(*bytes))
+                  : ", an unknown amount of data to move";
   return text + "\n";
 }
 
@@ -239,7 +242,7 @@ std::string waits(const Spread& spread) {
     parts.push_back(std::move(part));
   }
   if (parts.empty()) return {};
-  return fmt::format("\nwaits of {} s between rounds of removal add up to at least: {}\n",
+  return fmt::format("\nThe waits of {} s between removal rounds add up to at least: {}\n",
                      spread.wait_between_removals_seconds, fmt::join(parts, "; "));
 }
 
@@ -259,9 +262,9 @@ std::string labels(const Spread& spread, const Cluster& cluster) {
   const ProcessClass c = spread.classes.front().process_class;
   const std::string key = domain_key(c, 0);
   return fmt::format(
-      "\neach pod gets, with KEY its domain\n  label foundationdb.org/distribution-key: KEY\n  "
-      "environment FDB_ZONE_ID=KEY\n"
-      "  affinity, here of {}\n{}",
+      "\nEach pod gets these settings, where KEY is its domain:\n  label "
+      "foundationdb.org/distribution-key: KEY\n  environment FDB_ZONE_ID=KEY\n  affinity (shown "
+      "for {})\n{}",
       key, indented(doc::emit_yaml(spread_affinity(spread, cluster, c, key)), "    "));
 }
 
@@ -279,7 +282,9 @@ std::string spread_to_text(const Spread& spread, const Cluster& cluster) {
   }
   if (std::ranges::any_of(spread.classes,
                           [](const SpreadClass& row) { return !row.newcomers.empty(); })) {
-    text += "\nthe operator picks random numbers; the IDs of new groups are placeholders\n";
+    text +=
+        "\nThe IDs of new process groups are placeholders, because the operator picks random "
+        "numbers.\n";
   }
   return text;
 }

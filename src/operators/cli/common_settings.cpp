@@ -35,8 +35,8 @@ std::vector<Option> input_options(CommonSettings& s, const InputHelp& help) {
   return {
       files_option("current", help.current, s.current),
       files_option("desired", help.desired, s.desired),
-      cli::list_option("set", "PATH=VALUE", "none", "change the wished specification; repeatable",
-                       s.sets),
+      cli::list_option("set", "PATH=VALUE", "none",
+                       "change a field of the desired spec; repeatable", s.sets),
       files_option("kube", fmt::format("output of kubectl get {} -o json; repeatable", help.kube),
                    s.kube),
       files_option("nodes", "output of kubectl get nodes -o json" + help.nodes, s.nodes),
@@ -50,22 +50,22 @@ std::vector<Option> selection_options(CommonSettings& s) {
   return {
       cli::text_option("name", "NAME", "none", "the cluster, if the files have several", s.name),
       std::move(name_space),
-      cli::value_option("now", "TIME", "none", "the present time, RFC 3339 or Unix seconds",
+      cli::value_option("now", "TIME", "none", "the current time, as RFC 3339 or Unix seconds",
                         [&s](std::string_view given) { return read_time(given, s.now); })};
 }
 
 std::vector<Option> rule_options(CommonSettings& s) {
-  return {cli::flag_option("assume-healthy", "blocks that may pass by themselves become waits",
+  return {cli::flag_option("assume-healthy", "treat blocks that may clear by themselves as waits",
                            [&s] { s.assume_healthy = true; }),
-          cli::flag_option("allow-unsafe", "refusals of the planner alone become warnings",
+          cli::flag_option("allow-unsafe", "turn the planner's own safety checks into warnings",
                            [&s] { s.allow_unsafe = true; })};
 }
 
 std::vector<Option> time_options(CommonSettings& s) {
-  return {cli::positive_option("rate", "MIB", "MiB/s of one transfer, for estimates of time",
-                               s.rate_mib),
-          cli::integer_option("parallel", "N", "how many transfers run at once (default 1)", 1,
-                              kMost, [&s](std::int64_t n) { s.parallel = n; })};
+  return {cli::positive_option("rate", "MIB",
+                               "estimate times, assuming MIB MiB/s for each transfer", s.rate_mib),
+          cli::integer_option("parallel", "N", "with --rate: N transfers run at a time (default 1)",
+                              1, kMost, [&s](std::int64_t n) { s.parallel = n; })};
 }
 
 std::vector<Option> output_options(CommonSettings& s, const std::vector<std::string>& planning,
@@ -73,18 +73,18 @@ std::vector<Option> output_options(CommonSettings& s, const std::vector<std::str
   std::vector<Option> options = cli::format_options(s.format);
   options.push_back(cli::only_for(planning, cli::summary_option(s.summary)));
   options.push_back(cli::text_option("output", "FILE", "file",
-                                     "write to FILE in place of standard output", s.output));
+                                     "write to FILE instead of standard output", s.output));
   options.push_back(cli::only_for(
       planning,
       cli::text_option("report", "FILE.html", "file", "also write an HTML report", s.report)));
   cli::append(options, cli::plan_file_options(s.files));
   options.push_back(cli::choice_option(
-      "color", {"auto", "always", "never"}, "colour of the text form (default auto)",
+      "color", {"auto", "always", "never"}, "when to colour the text output (default auto)",
       [&s](std::size_t i) { s.colour = i == 0 ? std::nullopt : std::optional(i == 1); }));
   options.push_back(cli::flag_option("verbose", std::move(verbose_help), [&s] { ++s.verbosity; }));
   options.back().letter = 'v';
   options.push_back(cli::flag_option("detailed-exit-code",
-                                     "exit 2 when there are steps and none is blocked",
+                                     "exit with 2 if there are steps and the plan is not blocked",
                                      [&s] { s.detailed_exit_code = true; }));
   return options;
 }

@@ -100,7 +100,8 @@ class Run {
                            first.code)};
     }
     for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", tool, line));
-    if (first.fault == Fault::Usage) streams_.err(fmt::format("Try '{} --help'.\n", tool));
+    if (first.fault == Fault::Usage)
+      streams_.err(fmt::format("Run '{} --help' for the options and examples.\n", tool));
     if (!settings_.is_json()) return status;
     std::vector<report::ListedError> errors;
     errors.reserve(diagnostics.size());

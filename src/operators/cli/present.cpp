@@ -92,7 +92,7 @@ Answer replay_and_present(const Program& program, const CommonSettings& settings
 
 std::vector<std::string> broken_lines(std::vector<std::string> problems) {
   for (std::string& problem : problems)
-    problem = "internal error: the plan breaks a rule, please report: " + problem;
+    problem = "internal error: the plan breaks a rule; please report this: " + problem;
   return problems;
 }
 

@@ -90,8 +90,7 @@ class Loader {
     if (objects.size() == 1) return std::move(objects.front());
     complain(codes_.object, "-",
              objects.empty() ? fmt::format("no such {}: expected one{}", kind_, hint)
-                             : fmt::format("{} objects of kind {}: expected one, or --name that "
-                                           "selects it",
+                             : fmt::format("found {} objects of kind {}; select one with --name",
                                            objects.size(), kind_),
              objects.empty() ? Place{file, 1, 1} : objects[1].place());
     return {};

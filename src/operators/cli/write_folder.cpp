@@ -55,7 +55,7 @@ Status commit_files(const fs::path& folder, const fs::path& staging, const Files
 Status write_folder(const std::string& folder, const Files& files) {
   std::error_code error;
   const bool is_new = fs::create_directory(folder, error);
-  if (error) return fail("cannot be made a directory: " + error.message(), {folder, 0, 0});
+  if (error) return fail("cannot create the directory: " + error.message(), {folder, 0, 0});
   std::string staging = (fs::path(folder) / ".staging-XXXXXX").string();
   if (::mkdtemp(staging.data()) == nullptr) return fail(std::strerror(errno), {folder, 0, 0});
   Status result = stage_files(folder, staging, files);

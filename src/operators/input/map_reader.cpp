@@ -111,7 +111,7 @@ void MapReader::text(std::string_view key, std::string& out) {
   if (const auto value = node->as_string()) {
     out = *value;
   } else {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected text");
+    complain(context_.codes.kind, *node, key, shown(*node) + ": expected a string");
   }
 }
 
@@ -121,7 +121,7 @@ void MapReader::any_text(std::string_view key, std::string& out) {
   if (node->is_scalar()) {
     out = node->text();
   } else {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected text or a number");
+    complain(context_.codes.kind, *node, key, shown(*node) + ": expected a string or a number");
   }
 }
 
@@ -137,7 +137,7 @@ void MapReader::texts(std::string_view key, std::vector<std::string>& out) {
     if (const auto value = item.as_string()) {
       out.push_back(*value);
     } else {
-      complain(context_.codes.kind, item, key, shown(item) + ": expected text");
+      complain(context_.codes.kind, item, key, shown(item) + ": expected a string");
     }
   }
 }
@@ -168,7 +168,7 @@ void MapReader::pairs(std::string_view key, Pairs& out) {
   out.clear();
   for (const auto& [name, value] : node->entries()) {
     if (!value.is_scalar()) {
-      complain(context_.codes.kind, value, key, shown(value) + ": expected text");
+      complain(context_.codes.kind, value, key, shown(value) + ": expected a string");
       continue;
     }
     out.emplace_back(name, value.text());
@@ -186,7 +186,7 @@ void MapReader::finish() {
     if (context_.notes != nullptr) {
       const std::string hint = near.empty() ? "" : "; the nearest key is " + quoted(near);
       context_.notes->push_back(
-          {"unknown-field", path + " is not known and has no effect on the plan" + hint});
+          {"unknown-field", path + " is unknown and has no effect on the plan" + hint});
     }
   }
 }

@@ -16,7 +16,7 @@ std::string KubeGates::get(std::string_view kind, std::string_view name) const {
 }
 
 plan::Gate KubeGates::exists(std::string_view kind, std::string_view name) const {
-  return plan::json_gate(fmt::format("{} {} is there", kind, name), get(kind, name),
+  return plan::json_gate(fmt::format("{} {} exists", kind, name), get(kind, name),
                          ".metadata.name != null");
 }
 

@@ -13,7 +13,7 @@ std::optional<plan::Problem> PodState::apply(const plan::Step& step) {
   if (!is_new && !is_gone && !is_again) return std::nullopt;
   const std::string& name = step.subject.name;
   if (is_new && is_ready_.contains(name))
-    return plan::Problem{plan::ProblemKind::OtherState, "pod " + name + " is there already"};
+    return plan::Problem{plan::ProblemKind::OtherState, "pod " + name + " already exists"};
   if (!is_new && !is_ready_.contains(name))
     return plan::Problem{plan::ProblemKind::UnknownName, "there is no pod " + name};
   if (is_gone) {

@@ -8,7 +8,7 @@ namespace ballast::operators {
 plan::Remedy worded(const Remedy& remedy) {
   std::string text = remedy.text;
   if (!remedy.stuck_at.empty())
-    text += fmt::format(" (tried: gets further, then stops at {})", remedy.stuck_at);
+    text += fmt::format(" (tried: the plan gets further, then is blocked by {})", remedy.stuck_at);
   if (!remedy.cost.empty()) text += "; cost: " + remedy.cost;
   return {std::move(text), remedy.set, remedy.commands};
 }

@@ -48,11 +48,11 @@ class Reader {
   explicit Reader(Diagnostics& errors) : errors_(errors) {}
 
   void read(const SourceText& source) {
-    constexpr std::string_view kExpected = "a TidbCluster, groups or a values file was expected";
+    constexpr std::string_view kExpected = "expected a TidbCluster, groups or a values file";
     auto documents = parse_source(source, kExpected, errors_);
     if (!documents) return;
     const std::vector<Tree> flat = kube::flatten_lists(std::move(*documents));
-    if (flat.empty()) unknown(Tree(), source.file, fmt::format("an empty list: {}", kExpected));
+    if (flat.empty()) unknown(Tree(), source.file, fmt::format("the list is empty: {}", kExpected));
     for (const Tree& document : flat) add(document, source.file);
   }
 
@@ -70,7 +70,7 @@ class Reader {
   void add(const Tree& document, const std::string& file) {
     if (result_.file.empty()) result_.file = file;
     if (!document.is_map()) {
-      unknown(document, file, "a mapping was expected");
+      unknown(document, file, "expected a mapping");
       return;
     }
     const std::string kind = kind_of(document);
@@ -111,12 +111,12 @@ class Reader {
       return operators::add_missing(errors_, {"E015", "-", std::string(kSaid), ""}, document, key);
     }
     unknown(document, file,
-            fmt::format("{}: neither TidbCluster, group, `spec` nor pd, tikv, tidb", kSaid));
+            fmt::format("{}: found no TidbCluster, group, `spec`, pd, tikv or tidb", kSaid));
   }
 
   void add_object(const Tree& document, const std::string& file, Documents::Kind kind) {
     if (result_.kind != Documents::Kind::None && result_.kind != kind) {
-      unknown(document, file, "another kind of file than those before it");
+      unknown(document, file, "this file has a different format than the earlier ones");
       return;
     }
     check_version(document, kind);
@@ -141,7 +141,7 @@ class Reader {
         kind == Documents::Kind::Cluster ? "pingcap.com/v1alpha1" : "core.pingcap.com/v1alpha1";
     if (version == nullptr || version->text() == expected) return;
     errors_.add("E015", "apiVersion",
-                fmt::format("{} is not known for a {}: expected {}", quoted(version->text()),
+                fmt::format("{} is not a known version of {}: expected {}", quoted(version->text()),
                             kind_of(document), expected),
                 version->place());
   }
@@ -156,7 +156,7 @@ class Reader {
 
   void add_values(const Tree& document, const std::string& file) {
     if (result_.kind != Documents::Kind::None && result_.kind != Documents::Kind::Values) {
-      unknown(document, file, "another kind of file than those before it");
+      unknown(document, file, "this file has a different format than the earlier ones");
       return;
     }
     result_.values =

@@ -83,19 +83,20 @@ class GroupsReader {
     if (names.size() == 1) {
       spec_.name = *names.begin();
     } else if (names.empty() && options_.object_name.empty()) {
-      operators::add_missing_at(
-          errors_,
-          {"E010", "-", "cluster name is not known", ": no Cluster and no spec.cluster.name"},
-          side_.objects.front(), {"spec", "cluster", "name"});
+      operators::add_missing_at(errors_,
+                                {"E010", "-", "the cluster name is unknown",
+                                 ": there is no Cluster and no spec.cluster.name"},
+                                side_.objects.front(), {"spec", "cluster", "name"});
     } else {
-      errors_.add("E010", "-",
-                  !names.empty()
-                      ? "several objects and no --name"
-                      : fmt::format("no Cluster is called {}, and no group belongs to such a one{}",
-                                    quoted(options_.object_name),
-                                    did_you_mean(options_.object_name,
-                                                 std::vector(others.begin(), others.end()))),
-                  side_.objects.front().place());
+      errors_.add(
+          "E010", "-",
+          !names.empty()
+              ? "there are several clusters; select one with --name"
+              : fmt::format(
+                    "no Cluster is named {}, and no group belongs to a cluster of that name{}",
+                    quoted(options_.object_name),
+                    did_you_mean(options_.object_name, std::vector(others.begin(), others.end()))),
+          side_.objects.front().place());
     }
   }
 
@@ -180,7 +181,7 @@ class GroupsReader {
       set.version = text_of(old);
       spec_.remarks.push_back(
           {"W-UNKNOWN-KEY", set.path + ".spec.version",
-           "version stands in spec.template.spec today; read from its old place"});
+           "version belongs in spec.template.spec; it was read from its old location"});
     }
     if (set.version.empty()) {
       operators::add_missing_at(

@@ -24,7 +24,7 @@ class InfraReader {
 
   void nodes(const SourceText& source) {
     constexpr std::string_view kExpected =
-        "nodes (kubectl get nodes, or the short form) were expected";
+        "expected nodes (the output of kubectl get nodes, or the short form)";
     for (const Tree& document : parse(source, kExpected)) {
       if (const Tree* list = document.find("nodes"); list != nullptr && list->is_list()) {
         data_.has_nodes = true;
@@ -45,7 +45,7 @@ class InfraReader {
   }
 
   void volumes(const SourceText& source) {
-    constexpr std::string_view kExpected = "PersistentVolumes were expected";
+    constexpr std::string_view kExpected = "expected PersistentVolumes";
     for (const Tree& document : parse(source, kExpected)) {
       const std::string kind = text_of(document.find("kind"));
       data_.scheduling.add(document);
@@ -83,7 +83,7 @@ class InfraReader {
           known, [&key = key](std::string_view one) { return operators::is_slip_for(key, one); });
       errors_.add("E015", fmt::format("{}.{}", path, key),
                   near == known.end()
-                      ? fmt::format("unknown key {}: one of {} was expected", quoted(key),
+                      ? fmt::format("unknown key {}: expected one of {}", quoted(key),
                                     fmt::join(known, ", "))
                       : fmt::format("unknown key {}, did you mean {}?", quoted(key), quoted(*near)),
                   value.place());
@@ -104,7 +104,7 @@ class InfraReader {
     Machine node;
     node.name = text_of(item.find("name"));
     if (node.name.empty()) {
-      operators::add_missing(errors_, {"E015", "nodes", "a node without a name", ""}, item, "name");
+      operators::add_missing(errors_, {"E015", "nodes", "a node has no name", ""}, item, "name");
       return;
     }
     node.labels = kube::read_texts(item.find("labels"));

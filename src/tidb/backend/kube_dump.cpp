@@ -26,8 +26,7 @@ class KubeReader {
   explicit KubeReader(Diagnostics& errors) : errors_(errors) {}
 
   void read(const SourceText& source) {
-    constexpr std::string_view kExpected =
-        "StatefulSets, Pods or PersistentVolumeClaims were expected";
+    constexpr std::string_view kExpected = "expected StatefulSets, Pods or PersistentVolumeClaims";
     auto documents = parse_source(source, kExpected, errors_);
     if (!documents) return;
     bool known = false;

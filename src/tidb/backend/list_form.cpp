@@ -64,14 +64,14 @@ Tree cluster_level(const RawCluster& raw, bool values) {
 
 Tree list_form(const Documents& side, const SpecOptions& options, Diagnostics& errors) {
   if (side.kind == Documents::Kind::Groups) {
-    errors.add("E020", "-", "contradicting options: groups have no list form");
+    errors.add("E020", "-", "groups cannot be converted to the list format");
     return {};
   }
   std::vector<Remark> remarks;
   const RawCluster raw = resolve_sets(side, options, errors, remarks);
   if (raw.root == nullptr || !errors.empty()) return {};
   if (raw.form == Form::Hetero) {
-    errors.add("E020", "-", "contradicting options: several TidbClusters cannot become one list");
+    errors.add("E020", "-", "several TidbClusters cannot be converted to one list");
     return {};
   }
   const bool values = side.kind == Documents::Kind::Values;

@@ -50,7 +50,7 @@ class Loader {
  private:
   void turn_round(LiveSources& sources) {
     if (!result_.current) {
-      errors_.add("E020", "-", "the way back needs --current: where it leads to");
+      errors_.add("E020", "-", "undo needs --current, the state to return to");
       return;
     }
     std::swap(*result_.current, result_.desired);
@@ -120,9 +120,9 @@ class Loader {
       return !a.empty() && !b.empty() && a != b;
     };
     if (differ(current.name, desired.name)) {
-      errors_.add(
-          "E014", "-",
-          fmt::format("current is cluster {}, desired is cluster {}", current.name, desired.name));
+      errors_.add("E014", "-",
+                  fmt::format("the current cluster is {}, but the desired cluster is {}",
+                              current.name, desired.name));
     } else if (differ(current.ns, desired.ns)) {
       errors_.add("E014", "-",
                   fmt::format("the current {} is in namespace {}, but the desired one is in "
@@ -184,7 +184,7 @@ class Loader {
     if (pods <= kMostPods) return;
     errors_.add(
         "E007", "-",
-        fmt::format("{}: {} pods in all (at most {} can be planned)", side, pods, kMostPods));
+        fmt::format("{}: {} pods in total, but at most {} can be planned", side, pods, kMostPods));
   }
 
   /// What --set does wrong is told of the --set, not of the file around it.
@@ -233,7 +233,7 @@ class Loader {
                            const std::string& said) {
       if (asked.empty() || said.empty() || asked == said) return;
       errors_.add("E020", "-",
-                  fmt::format("{} {}: the files say {}", option, quoted(asked), quoted(said)));
+                  fmt::format("{} {}: the files have {}", option, quoted(asked), quoted(said)));
     };
     check("--name", request_.object_name, spec.name);
     check("--cluster", request_.cluster, spec.name);
@@ -243,11 +243,9 @@ class Loader {
   void profile(bool groups) {
     result_.profile = groups && !request_.profile_given ? Profile::V2 : request_.profile;
     if (groups != (result_.profile == Profile::V2)) {
-      errors_.add(
-          "E020", "-",
-          groups ? fmt::format("contradicting options: groups are read with --profile v2, not {}",
-                               name_of(result_.profile))
-                 : "contradicting options: --profile v2 reads Cluster and groups");
+      errors_.add("E020", "-",
+                  groups ? fmt::format("groups need --profile v2, not {}", name_of(result_.profile))
+                         : "--profile v2 needs a Cluster and groups");
     }
   }
 
@@ -265,7 +263,7 @@ class Loader {
       const std::string name = text.substr(0, equals);
       if (equals == std::string::npos || equals + 1 == text.size()) {
         errors_.add("E017", "-",
-                    fmt::format("--order {}: COMPONENT=SET,SET was expected", quoted(text)));
+                    fmt::format("--order {}: expected COMPONENT=SET,SET", quoted(text)));
         continue;
       }
       auto component = component_named(name);
@@ -282,7 +280,9 @@ class Loader {
       if (result_.profile == Profile::V2) {
         errors_.add(
             "E020", "-",
-            fmt::format("--order {}: groups of one component move at the same time", quoted(text)));
+            fmt::format(
+                "--order {}: the operator changes all groups of a component at the same time",
+                quoted(text)));
         continue;
       }
       auto& order = result_.order[index_of(*component)];

@@ -129,7 +129,7 @@ class PdReader {
     const Tree* inner = item.find("store");
     const auto id = id_of(inner == nullptr ? nullptr : inner->find("id"));
     if (inner == nullptr || !id) {
-      errors_.add("E015", "stores", "a store without an id", item.place());
+      errors_.add("E015", "stores", "a store has no id", item.place());
       return;
     }
     Store store;
@@ -203,7 +203,7 @@ class PdReader {
   /// PD lists a member from the moment it is added, and names it once it has started.
   void nameless(const Tree& item, std::optional<std::uint64_t> id) {
     if (!id) {
-      errors_.add("E015", "members", "a member with neither name nor id", item.place());
+      errors_.add("E015", "members", "a member has neither a name nor an id", item.place());
       return;
     }
     const std::string subject = fmt::format("member {}", *id);
@@ -216,11 +216,10 @@ class PdReader {
     }
     data_.remarks.push_back(
         {"W-MEMBER-NAMELESS", subject,
-         fmt::format(
-             "PD lists it without a name{}: it was added and has not started. It is left out "
-             "here, as the operator leaves it out, but PD counts it for its majority. If it "
-             "does not start soon: pd-ctl member delete id {}",
-             host.empty() ? "" : fmt::format(", at {}", host), *id)});
+         fmt::format("PD lists it without a name{}, so it was added but has not started. The plan "
+                     "ignores it, as the operator does, but PD counts it toward its quorum. If it "
+                     "does not start soon, run: pd-ctl member delete id {}",
+                     host.empty() ? "" : fmt::format(", at {}", host), *id)});
   }
 
   Diagnostics& errors_;

@@ -37,7 +37,7 @@ class Resolver {
       result_.ns = options_.ns;
       if (result_.name.empty()) {
         operators::add_missing(errors_,
-                               {"E010", "-", "cluster name is not known", ", give --cluster"},
+                               {"E010", "-", "the cluster name is unknown", "; give --cluster"},
                                side_.values, "clusterName");
       }
       for (const Component c : kComponents) component(c, "");
@@ -69,8 +69,8 @@ class Resolver {
     if (result_.ns.empty()) result_.ns = options_.ns;
     if (result_.name.empty()) {
       operators::add_missing_at(
-          errors_, {"E010", "-", "cluster name is not known", ", metadata.name is missing"}, *main,
-          {"metadata", "name"});
+          errors_, {"E010", "-", "the cluster name is unknown", ", metadata.name is missing"},
+          *main, {"metadata", "name"});
     }
     for (const Component c : kComponents) component(c, "spec.");
     optional_components(*result_.root, "");
@@ -98,7 +98,7 @@ class Resolver {
                 mains.empty() ? nothing_asked_for()
                 : metadata(*mains[0], "name") == metadata(*mains[1], "name")
                     ? "several TidbClusters have this name; select one with --namespace"
-                    : "several objects and no --name",
+                    : "there are several clusters; select one with --name",
                 mains.empty() ? side_.objects.front().place() : mains[1]->place());
     return nullptr;
   }
@@ -125,8 +125,8 @@ class Resolver {
     if (part == side_.objects.end()) return text + name_hint(name);
     const std::string whole = text_of(part->at({"spec", "cluster", "name"}));
     return whole.empty() ? text
-                         : fmt::format("{} is a part of the cluster {}: give that name",
-                                       quoted(name), quoted(whole));
+                         : fmt::format("{} is part of the cluster {}; give that name", quoted(name),
+                                       quoted(whole));
   }
 
   void component(Component c, const std::string& prefix) {
@@ -244,7 +244,7 @@ class Resolver {
       const auto name = checked_name(item, where, true);
       if (!name) continue;
       if (const Tree* extra = item.find("extra")) {
-        errors_.add("E013", where, "`extra` in a list element", extra->place());
+        errors_.add("E013", where, "`extra` is not allowed in a list element", extra->place());
         continue;
       }
       has_default = has_default || *name == kDefaultSet;
@@ -261,7 +261,9 @@ class Resolver {
 
   void merged_form(Component c, const Tree& more, const std::string& path, const Tree* single) {
     if (single != nullptr && single->is_map() && single->find("extra") != nullptr) {
-      errors_.add("E013", path, fmt::format("both `extra` and `{}s`", name_of(c)), more.place());
+      errors_.add("E013", path,
+                  fmt::format("`extra` and `{}s` cannot be used together", name_of(c)),
+                  more.place());
       return;
     }
     if (!more.is_list()) {
@@ -310,7 +312,7 @@ class Resolver {
     }
     const std::string name = text_of(node);
     if (name == kDefaultSet && !may_be_default) {
-      errors_.add("E003", path, "the name \"default\" is reserved for the upper-level set",
+      errors_.add("E003", path, "the name \"default\" is reserved for the component's main set",
                   node->place());
       return std::nullopt;
     }

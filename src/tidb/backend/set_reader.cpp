@@ -77,7 +77,7 @@ class SetReader {
     if (!context_.cluster.empty() && set_.statefulset.size() > kLongestStatefulSet) {
       errors_.add(
           "E005", set_.path,
-          fmt::format("StatefulSet name {} would have {} characters, at most {} are possible",
+          fmt::format("the StatefulSet name {} would have {} characters, but the limit is {}",
                       set_.statefulset, set_.statefulset.size(), kLongestStatefulSet),
           name_place());
     }
@@ -199,9 +199,10 @@ class SetReader {
     const auto near = nearest_component_key(key, context_.values, set_.component);
     remarks_.push_back(
         {"W-UNKNOWN-KEY", path(key),
-         fmt::format("{}: unknown key {}{}; a change of it counts as a change of the pods",
-                     to_string(value.place()), quoted(key),
-                     near ? fmt::format(", did you mean \"{}\"?", *near) : "")});
+         fmt::format(
+             "{}: unknown key {}{}; the plan treats a change to it as a change of the pod template",
+             to_string(value.place()), quoted(key),
+             near ? fmt::format(", did you mean \"{}\"?", *near) : "")});
   }
 
   void service(const Tree& value) {
@@ -295,8 +296,9 @@ class SetReader {
     whole(find("maxFailoverCount"), "maxFailoverCount", set_.max_failover, 0);
     if (context_.values && set_.component == Component::Tidb && set_.max_failover == 0) {
       set_.max_failover = 3;
-      remarks_.push_back({"W-MAXFAILOVER-ZERO", path("maxFailoverCount"),
-                          "the chart takes 0 as \"not set\": failover stays on with a limit of 3"});
+      remarks_.push_back(
+          {"W-MAXFAILOVER-ZERO", path("maxFailoverCount"),
+           "the chart treats 0 as \"not set\", so failover stays enabled with a limit of 3"});
     }
     if (context_.values) return;
     seconds("evictLeaderTimeout", set_.evict_leader_s);

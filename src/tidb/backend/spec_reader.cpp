@@ -187,8 +187,8 @@ class SpecReader {
     const auto [other, is_new] = taken.emplace(name, set.path);
     if (!is_new) {
       errors_.add("E016", set.path,
-                  fmt::format("two objects would be called {} ({} of this and of {})", name, kind,
-                              other->second));
+                  fmt::format("two objects would be named {} (the {} of this set and that of {})",
+                              name, kind, other->second));
     }
   }
 

@@ -48,13 +48,13 @@ class Finder {
       const LiveSet* live = input_.live.find(c, set.name);
       if (live == nullptr) {
         if (input_.live.exists)
-          say("set-not-running", "{}/{}: StatefulSet {} does not run", name_of(c), set.name,
+          say("set-not-running", "{}/{}: StatefulSet {} does not exist", name_of(c), set.name,
               set.statefulset);
         continue;
       }
       const std::int64_t target = set.replicas + static_cast<std::int64_t>(live->failures.size());
       if (live->replicas != set.replicas && live->replicas != target) {
-        say("replicas-differ", "{}/{}: {} replicas are specified, the StatefulSet has {}",
+        say("replicas-differ", "{}/{}: the spec has {} replicas, but the StatefulSet has {}",
             name_of(c), set.name, set.replicas, live->replicas);
       }
       if (const auto fields = restart_fields(live->spec, set); !fields.empty()) {
@@ -67,7 +67,7 @@ class Finder {
     }
     for (const LiveSet& live : input_.live.of(c)) {
       if (spec.find(c, live.name) == nullptr)
-        say("set-not-specified", "{}: StatefulSet {} runs and is not specified", name_of(c),
+        say("set-not-specified", "{}: StatefulSet {} exists but is not in the spec", name_of(c),
             live.statefulset);
     }
   }
@@ -116,7 +116,7 @@ class Finder {
     for (const Claim& claim : input_.live.claims) {
       const bool ours = claim.name.find("-" + input_.desired.name + "-") != std::string::npos;
       if (ours && !used.contains(claim.name))
-        say("claim-left-over", "claim {} is left over, {}", claim.name,
+        say("claim-left-over", "PVC {} is left over, {}", claim.name,
             claim.deferred ? "marked for deletion" : "not marked for deletion");
     }
   }

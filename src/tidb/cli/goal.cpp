@@ -58,7 +58,7 @@ std::vector<std::string> size_changes(const Outcome& outcome, bool is_new) {
     if (set.now == set.wished) continue;
     parts.push_back(is_new
                         ? fmt::format("{} {}", set.wished, summary_label(set))
-                        : fmt::format("{} {} -> {} pods", summary_label(set), set.now, set.wished));
+                        : fmt::format("{} pods {} -> {}", summary_label(set), set.now, set.wished));
   }
   return parts;
 }

@@ -82,7 +82,7 @@ class GateWriter {
   /// Its real name may end in a digest of its content.
   [[nodiscard]] plan::Gate config_map(const std::string& name) const {
     return plan::json_gate(
-        fmt::format("configmap {} is there", name), kube_.kubectl() + "get configmap -o json",
+        fmt::format("ConfigMap {} exists", name), kube_.kubectl() + "get configmap -o json",
         fmt::format("any(.items[].metadata.name; startswith({}))", plan::jq_text(name)));
   }
   /// A Service has no generation, but the API server records the time of each write.
@@ -132,7 +132,7 @@ class GateWriter {
     const std::string name =
         step.phase > 0 ? fmt::format("{}-{}", step.set, name_of(*step.component)) : step.object;
     return {plan::json_gate(
-        fmt::format("configmap {} has the new content", name),
+        fmt::format("ConfigMap {} has the new content", name),
         kube_.kubectl() + "get configmap -o json",
         fmt::format("any(.items[] | select(.metadata.name | startswith({})) | .data; {})",
                     plan::jq_text(name), fmt::join(tests, " and ")))};
@@ -299,7 +299,7 @@ class GateWriter {
     const auto* wished =
         step.changes.empty() ? nullptr : step.changes.front().to.get<std::string>();
     if (wished == nullptr || has_drawn_name(step.object)) return {};
-    return {plan::json_gate(fmt::format("claim {} has {}", step.object, *wished),
+    return {plan::json_gate(fmt::format("PVC {} has {}", step.object, *wished),
                             kube_.get("pvc", step.object),
                             fmt::format("{}(.status.capacity.storage | amount) >= ({} | amount)",
                                         kJqQuantity, plan::jq_text(*wished)))};

@@ -22,16 +22,16 @@ std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
   std::vector<plan::CodedText> texts;
   if (std::ranges::any_of(plan.steps, is_store_removal)) {
     texts.push_back({"TOMBSTONES",
-                     "stores of TiKV pods that were scaled in are tombstones: pods that come back "
-                     "get new, empty stores, and their data is copied again"});
+                     "the stores of removed TiKV pods are Tombstone, so pods that are added again "
+                     "get empty stores, and their data is copied again"});
   }
   const auto is_deletion = [](const plan::Step& step) {
     return step.action == "delete-statefulset" && step.reason.code != "SUSPENDED";
   };
   if (std::ranges::any_of(plan.steps, is_deletion)) {
     texts.push_back({"SETS_DELETED",
-                     "deleted sets come back as new ones; volumes that were kept are used again "
-                     "only if their claims have the same names"});
+                     "deleted sets are created again; their old volumes are reused only if the "
+                     "PVCs have the same names"});
   }
   return texts;
 }

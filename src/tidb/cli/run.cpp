@@ -55,7 +55,8 @@ operators::OwnForms own_forms(const plan::Plan& plan, const Outcome& outcome, bo
   own.brief = [&outcome] { return brief(outcome); };
   own.below_headline = text_head(outcome.summary, plan);
   own.is_blocked = !never_reached(outcome).empty();
-  if (!outcome.snippet.empty()) own.ending += "\nThe workaround, as values:\n" + outcome.snippet;
+  if (!outcome.snippet.empty())
+    own.ending += "\nThe workaround as Helm values:\n" + outcome.snippet;
   if (is_verbose && !outcome.leftovers.empty()) {
     own.ending += "\nFree capacity of the nodes at the end:\n";
     for (const std::string& line : outcome.leftovers) own.ending += "  " + line + "\n";
@@ -99,7 +100,7 @@ OrLines<Planned> checked_plan(const Settings& settings, const Loaded& loaded, Va
 
 OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   if (settings.current.empty() && settings.desired.empty())
-    return tl::unexpected(std::vector<std::string>{"--current or --desired is needed"});
+    return tl::unexpected(std::vector<std::string>{"--current or --desired is required"});
   if (const auto error = read_files(settings))
     return tl::unexpected(std::vector{to_string(*error)});
   const auto loaded = is_rollback ? load_way_back(settings.load) : load(settings.load);
@@ -125,7 +126,7 @@ Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams&
 
 Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
   if (settings.current.empty() && settings.desired.empty())
-    return wrong_usage("--current or --desired is needed");
+    return wrong_usage("--current or --desired is required");
   const bool is_document = settings.format == cli::PlanFormat::Text || settings.is_json();
   if (command == "show" && settings.format == cli::PlanFormat::Shell)
     return operators::no_shell_form(kProgram, command);

@@ -42,8 +42,8 @@ Status add_features(std::string_view list, std::set<std::string>& features) {
     const std::string_view state =
         equals == std::string_view::npos ? "true" : feature.substr(equals + 1);
     if (!contains(kKnown, name)) {
-      return fail(fmt::format("{}: expected features that a plan depends on, of {}",
-                              quoted(feature), fmt::join(kKnown, ", ")));
+      return fail(fmt::format("{}: expected features that affect a plan: {}", quoted(feature),
+                              fmt::join(kKnown, ", ")));
     }
     if (state != "true" && state != "false")
       return fail(fmt::format("{}: expected {}=true or =false", quoted(feature), name));
@@ -83,16 +83,19 @@ std::vector<Option> rule_table(Settings& s) {
         s.load.profile_given = true;
       }));
   cli::append(table, operators::rule_options(s));
-  table.push_back(cli::list_option("order", "COMPONENT=A,B", "none", "order of sets; repeatable",
+  table.push_back(cli::list_option("order", "COMPONENT=A,B", "none",
+                                   "the order in which the sets of a component change; repeatable",
                                    s.load.orders));
-  table.push_back(cli::choice_option("scale-order", {"out-first", "set-order"},
-                                     "scale out before in, or set by set",
-                                     [&s](std::size_t i) { s.plan.set_order = i == 1; }));
-  table.push_back(cli::choice_option("create-mode", {"full", "ramp"},
-                                     "new sets with all pods, or pod by pod",
-                                     [&s](std::size_t i) { s.plan.ramp = i == 1; }));
+  table.push_back(
+      cli::choice_option("scale-order", {"out-first", "set-order"},
+                         "scale all sets out before any scales in, or finish one set at a time",
+                         [&s](std::size_t i) { s.plan.set_order = i == 1; }));
+  table.push_back(
+      cli::choice_option("create-mode", {"full", "ramp"},
+                         "create a new set with all its pods, or add them one at a time",
+                         [&s](std::size_t i) { s.plan.ramp = i == 1; }));
   table.push_back(cli::choice_option("auto-failover", {"true", "false"},
-                                     "whether the operator replaces failed peers",
+                                     "whether the operator replaces failed members",
                                      [&s](std::size_t i) { s.plan.auto_failover = i == 0; }));
   table.push_back(duration("pd-failover-period",
                            "how long a PD member must be unhealthy (default 5m)",
@@ -108,19 +111,19 @@ std::vector<Option> rule_table(Settings& s) {
                                       "replicas of each Region (default: from PD's configuration)",
                                       1, kMany, [&s](std::int64_t n) { s.load.max_replicas = n; }));
   table.push_back(cli::value_option(
-      "features", "LIST", "none", "features of the operator, e.g. AdvancedStatefulSet",
+      "features", "LIST", "none", "the operator's feature gates, such as AdvancedStatefulSet",
       [&s](std::string_view given) -> Status {
         if (Status added = add_features(given, s.plan.features); !added) return added;
         s.load.advanced_statefulset = s.plan.advanced_statefulset();
         return {};
       }));
   table.push_back(cli::choice_option("default-name-style", {"plain", "suffixed"},
-                                     "name of the default StatefulSet", [&s](std::size_t i) {
+                                     "how the default StatefulSet is named", [&s](std::size_t i) {
                                        s.load.default_name =
                                            i == 0 ? DefaultName::Plain : DefaultName::Suffixed;
                                      }));
   table.push_back(cli::choice_option(
-      "configmap-style", {"statefulset", "short"}, "names of ConfigMaps", [&s](std::size_t i) {
+      "configmap-style", {"statefulset", "short"}, "how ConfigMaps are named", [&s](std::size_t i) {
         s.load.config_map = i == 0 ? ConfigMapName::StatefulSet : ConfigMapName::Short;
       }));
   table.push_back(cli::value_option(

@@ -54,8 +54,11 @@ TEST_CASE(
   CHECK(drain_to_text(drain) ==
         "  group     class   zone   data excluded removed\n"
         "  storage-1 storage zone-1    ? never    step 3\n"
-        "  after step 1: storage-3 down with data, 1 zone: 0 more may fail\n"
-        "  after step 3: storage-1 down with data, 1 zone: 0 more may fail\n"
-        "  after step 4: storage-1, storage-3 down with data, 2 zones: the fault tolerance is "
+        "  after step 1: storage-3 down while still holding data (1 zone); further zones that may "
+        "fail: 0\n"
+        "  after step 3: storage-1 down while still holding data (1 zone); further zones that may "
+        "fail: 0\n"
+        "  after step 4: storage-1, storage-3 down while still holding data (2 zones); the fault "
+        "tolerance is "
         "exceeded\n");
 }

@@ -63,7 +63,7 @@ TEST_CASE("remedies of a lag, an unavailable database and many generations: wait
   for (const char* gate : {"lag", "unavailable", "generations"}) {
     const auto edits = scene.edits(gate);
     REQUIRE(edits.size() == 1);
-    CHECK(edits[0].text == "why: wait, then plan again");
+    CHECK(edits[0].text == "why; wait, then plan again");
     CHECK_FALSE(edits[0].apply);
   }
 }

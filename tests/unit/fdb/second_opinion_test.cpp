@@ -90,7 +90,7 @@ TEST_CASE("a group that was excluded before it is marked is in no budget of repl
   };
   scene.steps = {mark("storage-1"), mark("storage-2")};
   CHECK(scene.found_by(check_budgets) ==
-        std::vector<std::string>{"step 2: 2 groups are replaced at once, 1 may be"});
+        std::vector<std::string>{"step 2: 2 groups are replaced at once, but the limit is 1"});
   scene.group(1).processes.front().is_excluded = true;
   CHECK(scene.found_by(check_budgets).empty());
   // Of two servers one still serves.
@@ -104,7 +104,7 @@ TEST_CASE("a pod that hangs while it terminates counts for the budget of exclusi
   scene.steps = {step_of(Reconciler::ExcludeProcesses, Action::Exclude, {"storage-1"})};
   scene.group(2).processes.clear();
   const std::vector<std::string> too_few = {
-      "step 1: 1 groups of class storage are left, 3 are wanted"};
+      "step 1: 1 groups of class storage are left, but 3 are desired"};
   CHECK(scene.found_by(check_budgets) == too_few);
   scene.group(2).pod->terminating_since = 0;
   CHECK(scene.found_by(check_budgets).empty());
@@ -123,7 +123,7 @@ TEST_CASE(
   scene.steps = {choice, taken("storage-1"), step(Action::CreatePod, {"storage-1"}),
                  taken("storage-2")};
   CHECK(scene.found_by(check_quorum) ==
-        std::vector<std::string>{"step 4: 1 of 3 coordinators are left, 2 are needed"});
+        std::vector<std::string>{"step 4: 1 of 3 coordinators are left, but 2 are needed"});
   scene.group(1).pod->public_ip_source = IpSource::Service;
   CHECK(scene.found_by(check_quorum).empty());
   scene.group(1).pod->public_ip_source = IpSource::Pod;
@@ -135,7 +135,7 @@ TEST_CASE("servers of other objects in the same data centre take copies") {
   Scene scene(2);
   scene.wish.data_center = "here";
   scene.steps = {step_of(Reconciler::ExcludeProcesses, Action::Exclude, {"storage-1"})};
-  const std::vector<std::string> short_of_zones = {"step 1: 1 zones are left for 2 copies"};
+  const std::vector<std::string> short_of_zones = {"step 1: 1 zones are left for 2 replicas"};
   CHECK(scene.found_by(check_copies) == short_of_zones);
   ForeignProcess other;
   other.group = "peer-storage-1";

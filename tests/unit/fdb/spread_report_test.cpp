@@ -59,8 +59,8 @@ TEST_CASE("spread text: domains on several hosts, a shared host and the rounds")
                   "  rounds to remove or recreate every pod of the class, one zone at a time: 4 by "
                   "host, 3 by domain\n") != std::string::npos);
   CHECK(text.find("storage 120 s instead of 180 s\n") != std::string::npos);
-  CHECK(text.find("warning domain-shares-host: node-3 holds pods of storage-1 and storage-2: its "
-                  "loss takes pods of two zones at "
+  CHECK(text.find("warning domain-shares-host: node-3 runs pods of storage-1 and storage-2, so its "
+                  "failure affects two zones at "
                   "once; move storage-3\n") != std::string::npos);
 }
 
@@ -71,14 +71,14 @@ TEST_CASE("spread text: who leaves, who comes, and why") {
   for (ProcessGroup& group : scene.cluster.groups) group.pod->is_assumed = true;
   const std::string text = scene.text({4, false, false});
   CHECK(text.find("storage: 6 groups over 4 domains, min 1, max 2, 1 replacement\n"
-                  "  domain     before  after  groups                         hosts\n"
-                  "  storage-0       2      2  storage-1, storage-4           unknown\n") !=
+                  "  domain     before  after  groups                          hosts\n"
+                  "  storage-0       2      2  storage-1, storage-4            unknown\n") !=
         std::string::npos);
-  CHECK(text.find("  storage-2       2      1  storage-3, storage-6 (leaves)  unknown\n"
-                  "  storage-3       0      1  storage-7 (new)                unknown\n"
+  CHECK(text.find("  storage-2       2      1  storage-3, storage-6 (removed)  unknown\n"
+                  "  storage-3       0      1  storage-7 (new)                 unknown\n"
                   "  replace storage-6 of storage-2: fault-domain-rebalance: another domain would "
-                  "stay below the minimum of 1; a "
-                  "fullest domain gives\n") != std::string::npos);
+                  "stay below the minimum of 1, so the fullest domain gives up a group\n") !=
+        std::string::npos);
 }
 
 TEST_CASE("spread affinity: a required term is bare, and pods without a key repel nobody") {

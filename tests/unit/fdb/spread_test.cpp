@@ -214,5 +214,6 @@ TEST_CASE("spread: too few domains are warned of") {
   const Spread spread = six_over_three().spread(2);
   REQUIRE(spread.warnings.size() >= 1);
   CHECK(spread.warnings[0].code == "zone-shortage");
-  CHECK(spread.warnings[0].text.starts_with("2 domains are less than minimum 2 + F 1"));
+  CHECK(
+      spread.warnings[0].text.starts_with("2 fault domains are fewer than the minimum of 2 plus"));
 }

@@ -56,10 +56,12 @@ TEST_CASE("weak moments: the worst of several is told, beyond the tolerance befo
       step(Action::DeletePod, {"storage-1"})};
   auto moments = weakest(three_zones(), steps);
   REQUIRE(moments.size() == 3);
-  CHECK(
-      moments[2] ==
-      Weakest{1, "availability", "servers of 3 groups restart at once", "a pause of seconds", {}});
-  CHECK(worst_moment_text(moments) == "servers of 3 groups restart at once (step 1)");
+  CHECK(moments[2] == Weakest{1,
+                              "availability",
+                              "the processes of 3 groups restart at once",
+                              "a pause of a few seconds",
+                              {}});
+  CHECK(worst_moment_text(moments) == "the processes of 3 groups restart at once (step 1)");
   steps.push_back(step(Action::DeletePod, {"storage-2"}));
   moments = weakest(three_zones(), steps);
   CHECK(moments[0] == Weakest{3, "redundancy", "storage-1, storage-2", -1, 0});

@@ -66,7 +66,7 @@ TEST_CASE("of the ways out those that get through are told, the least harmful fi
   CHECK(both[1].text == "two");
   const auto further = tried_out(0, {"FIRST", ""}, ways(), stuck_below(3));
   REQUIRE(further.size() == 2);
-  CHECK(worded(further[0]).text == "one (tried: gets further, then stops at SECOND)");
+  CHECK(worded(further[0]).text == "one (tried: the plan gets further, then is blocked by SECOND)");
 }
 
 TEST_CASE("replay of pods refuses what is not there and sees the pod that restarts") {
@@ -79,7 +79,7 @@ TEST_CASE("replay of pods refuses what is not there and sees the pod that restar
   const plan::ReplayReport report = plan::replay(plan, state);
   REQUIRE(report.problems.size() == 2);
   CHECK(report.problems[0].problem.text == "there is no pod a-7");
-  CHECK(report.problems[1].problem.text == "pod a-0 is there already");
+  CHECK(report.problems[1].problem.text == "pod a-0 already exists");
   REQUIRE(report.weakest.size() == 1);
   CHECK(report.weakest.front().step == 1);
   CHECK(report.weakest.front().left == Value(1));

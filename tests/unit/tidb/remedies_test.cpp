@@ -41,7 +41,7 @@ std::string groups(const char* pd, const char* tikv) {
 TEST_CASE("too few stores: one more set, or slots that name what is down") {
   const Outcome all_up = plan_cluster(scaled(3, 2));
   CHECK(way_out(all_up) ==
-        "B-TIKV-MAXREPLICAS: add stores first: a set tikv-2 with 1 replica beside it; stay at 3 "
+        "B-TIKV-MAXREPLICAS: add stores first, in a new set tikv-2 with 1 replica; stay at 3 "
         "replicas; lower max-replicas to 2");
   CHECK(all_up.remedies.back().cost == "with 2 replicas, a Region tolerates no store failure");
   CHECK(all_up.remedies.front().set ==
@@ -69,7 +69,8 @@ TEST_CASE("PD without a majority: bring the members back, or the right template"
   for (Member& member : input.live.members) member.healthy = member.name == "demo-pd-0";
   const Outcome outcome = plan_cluster(input);
   CHECK(way_out(outcome) ==
-        "B-PD-NO-QUORUM: no edit helps: bring back demo-pd-1, demo-pd-2; if their data is lost, "
+        "B-PD-NO-QUORUM: no edit can fix this; bring back demo-pd-1, demo-pd-2; if their data is "
+        "lost, "
         "rebuild PD with pd-recover");
   Input changed = input_from(request_for(values(3), values(3, "", "v2.2.0")));
   changed.live.members_known = true;
@@ -185,7 +186,7 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
   request.nodes = {{"nodes.yaml", "nodes: [{name: a, allocatable: {cpu: 4, memory: 8Gi}}]\n"}};
   const Outcome fewer = plan_cluster(input_from(request));
   CHECK(way_out(fewer) ==
-        "U-CAPACITY: 1 more node with 2 cpu, 2Gi memory; 2 replicas of default fit");
+        "U-CAPACITY: add 1 node with 2 cpu, 2Gi memory; use 2 replicas of default, which fit");
   CHECK(fewer.remedies.back().set == std::vector<std::string>{"tikv.replicas=2"});
 
   request = request_for(values(1), values(1, "  resources: {requests: {cpu: 6, memory: 2Gi}}\n"));
@@ -196,7 +197,7 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
                    "[{type: Ready, status: \"True\"}]}\n"}};
   const Outcome bigger = plan_cluster(input_from(request));
   CHECK(way_out(bigger) ==
-        "U-CAPACITY: 1 more node with 6 cpu, 2Gi memory; lower the requests to fit the smallest "
+        "U-CAPACITY: add 1 node with 6 cpu, 2Gi memory; lower the requests to fit the smallest "
         "node, a");
   CHECK(bigger.remedies.back().set.front() == "tikv.resources.requests.cpu=4");
 }

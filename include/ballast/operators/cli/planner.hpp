@@ -33,8 +33,8 @@ inline tl::unexpected<std::vector<Diagnostic>> wrong_usage(Diagnostic diagnostic
 
 /// The last line of --help.
 inline constexpr std::string_view kExitStatuses =
-    "Exit status: 0 done, 1 bad input, 2 with --detailed-exit-code: there are steps, 3 something "
-    "is blocked.";
+    "Exit status: 0 on success, 1 for bad input, 2 for wrong usage, 3 if the plan is blocked. With "
+    "--detailed-exit-code, 2 means that there are steps, and wrong usage gives 1.";
 
 /// The name of a program and its codes of what is wrong on the outside.
 struct Program {

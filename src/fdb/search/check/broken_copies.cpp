@@ -197,7 +197,7 @@ class Copies final : public Rule {
     quorum_.apply(step);
     const bool removes = step.action == Action::DeleteResources;
     if (is_guarded(evidence_) && (lack_.text() || quorum_.lasts()) && (takes_pods(step) || removes))
-      complain("takes pods although " + lack_.text().value_or("the database is down"));
+      complain("deletes pods although " + lack_.text().value_or("the database is down"));
     const int before = data_.count();
     for (const std::string& id : step.targets) follow(step, id);
     const bool by_zone = evidence_.desired.automation.deletion_mode != Mode::All;
@@ -209,7 +209,7 @@ class Copies final : public Rule {
     if (step.action == Action::Exclude && step.reconciler == Reconciler::ExcludeProcesses &&
         is_guarded(evidence_) && !evidence_.options.allow_unsafe && left < minimum &&
         left < before && wanted_pods(evidence_.desired)[index(ProcessClass::Storage)] > 0) {
-      complain(fmt::format("{} zones are left for {} copies", left, minimum));
+      complain(fmt::format("{} zones are left for {} replicas", left, minimum));
     }
   }
 

@@ -24,7 +24,7 @@ void check_quorum(const Evidence& evidence, std::vector<std::string>& problems) 
     // The only coordinator of a database without redundancy goes with its pod in any order.
     if (moment.all == 1) continue;
     if (moment.reachable < majority && moment.reachable < moment.before) {
-      problems.push_back(fmt::format("step {}: {} of {} coordinators are left, {} are needed",
+      problems.push_back(fmt::format("step {}: {} of {} coordinators are left, but {} are needed",
                                      moment.step, moment.reachable, moment.all, majority));
     }
   }
@@ -125,7 +125,7 @@ class Budgets final : public Rule {
       for (std::size_t c = 0; c < kClassCount; ++c) {
         const int left = counted_.alive(class_at(c));
         if (left == before[c] || left >= wanted_[c] - tolerance) continue;
-        complain(fmt::format("{} groups of class {} are left, {} are wanted", left,
+        complain(fmt::format("{} groups of class {} are left, but {} are desired", left,
                              name(class_at(c)), wanted_[c]));
       }
     }
@@ -133,8 +133,8 @@ class Budgets final : public Rule {
                           step.reconciler == Reconciler::ReplaceMisconfiguredProcessGroups;
     const auto& limit = evidence_.desired.automation.max_concurrent_replacements;
     if (replaces && limit && counted_.in_flight(step.at) > *limit) {
-      complain(fmt::format("{} groups are replaced at once, {} may be", counted_.in_flight(step.at),
-                           *limit));
+      complain(fmt::format("{} groups are replaced at once, but the limit is {}",
+                           counted_.in_flight(step.at), *limit));
     }
   }
 
@@ -189,8 +189,8 @@ class Recoveries final : public Rule {
     if (later_ && step.pass > later_pass_) recovered_ = std::exchange(later_, std::nullopt);
     const std::int64_t age = needed_age(evidence_, step);
     if (age > 0 && recovered_ && step.at < *recovered_ + age) {
-      complain(
-          fmt::format("{} s after a recovery, {} s are asked for", step.at - *recovered_, age));
+      complain(fmt::format("runs {} s after a recovery, but {} s are required",
+                           step.at - *recovered_, age));
     }
     if (causes_recovery(step)) {
       // What the removal excludes shows in the status that the next pass reads.

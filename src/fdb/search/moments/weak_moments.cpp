@@ -119,8 +119,8 @@ std::optional<plan::Weakest> pause(const std::vector<TraceStep>& steps) {
   return plan::Weakest{
       static_cast<int>(kill - steps.begin()) + 1,
       "availability",
-      fmt::format("servers of {} restart at once", counted(kill->targets.size(), "group")),
-      "a pause of seconds",
+      fmt::format("the processes of {} restart at once", counted(kill->targets.size(), "group")),
+      "a pause of a few seconds",
       {}};
 }
 

@@ -102,7 +102,7 @@ bool all_staged(World& world, const std::vector<std::string>& ids) {
     return true;
   }
   const std::string observed =
-      fmt::format("{} process groups of other objects are not ready for version {}", late.size(),
+      fmt::format("{} process groups of other clusters are not ready for version {}", late.size(),
                   to_string(world.spec.version));
   world.wait(Reconciler::BounceProcesses, "other-objects", 1, ids, std::nullopt, observed);
   if (world.has_peers) return false;
@@ -130,16 +130,17 @@ bool are_all_ready(World& world, const Readiness& readiness, const std::vector<M
   for (const Member* group : matches) ready += static_cast<int>(group->processes.size());
   if (ready >= expected) return true;
   if (readiness.missing.empty()) {
-    world.block(Reconciler::BounceProcesses, "all-processes-ready", ids_of(matches),
-                fmt::format("{} servers run, and {} are wanted: the pods have another number of "
-                            "servers than the spec, and are not replaced while the version changes",
-                            ready, expected));
+    world.block(
+        Reconciler::BounceProcesses, "all-processes-ready", ids_of(matches),
+        fmt::format("{} processes run, but {} are desired. The pods have a different number of "
+                    "processes than the spec, and they are not replaced during a version change",
+                    ready, expected));
     world.delay_pass(5);
     return false;
   }
   world.wait(Reconciler::BounceProcesses, "all-processes-ready", expected, readiness.missing,
-             readiness.ignored_from, fmt::format("{} of {} servers are ready", ready, expected), {},
-             true);
+             readiness.ignored_from, fmt::format("{} of {} processes are ready", ready, expected),
+             {}, true);
   world.delay_pass(5);
   return false;
 }

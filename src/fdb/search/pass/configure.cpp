@@ -24,15 +24,18 @@ bool has_lag(World& world) {
   if (db.messages.contains("unreadable_configuration"))
     problem = "the configuration cannot be read";
   if (db.data_lag_seconds.value_or(0) > 60)
-    problem = fmt::format("data lag {:.0f} s, at most 60 s", *db.data_lag_seconds);
+    problem = fmt::format("the data lag is {:.0f} s, but the limit is 60 s", *db.data_lag_seconds);
   if (db.durability_lag_seconds.value_or(0) > 60) {
-    problem = fmt::format("durability lag {:.0f} s, at most 60 s", *db.durability_lag_seconds);
+    problem = fmt::format("the durability lag is {:.0f} s, but the limit is 60 s",
+                          *db.durability_lag_seconds);
   }
   constexpr std::int64_t kQueue = 250LL << 20;
   if (db.log_queue_bytes.value_or(0) > kQueue)
-    problem = fmt::format("log queue {} bytes, at most {}", *db.log_queue_bytes, kQueue);
+    problem = fmt::format("the log queue has {} bytes, but the limit is {} bytes",
+                          *db.log_queue_bytes, kQueue);
   if (db.storage_queue_bytes.value_or(0) > kQueue) {
-    problem = fmt::format("storage queue {} bytes, at most {}", *db.storage_queue_bytes, kQueue);
+    problem = fmt::format("the storage queue has {} bytes, but the limit is {} bytes",
+                          *db.storage_queue_bytes, kQueue);
   }
   if (problem.empty() || world.options.assume_healthy) return false;
   world.block(Reconciler::UpdateDatabaseConfiguration, "lag", {}, problem);

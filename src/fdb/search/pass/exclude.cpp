@@ -126,7 +126,7 @@ bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, 
     }
     // What is short already gets no shorter by moves within it.
     if (static_cast<int>(zones.size()) < minimum && zones.size() < before.size()) {
-      text = fmt::format("{} of class {} would be left, {} replicas need {}",
+      text = fmt::format("only {} of class {} would be left, but {} replicas need {} zones",
                          counted(zones.size(), "zone"), name(c), minimum, minimum);
       return true;
     }
@@ -352,7 +352,7 @@ void hold(World& world, const PerClass<ClassWork>& work, const Admission& admiss
 void tell_exclusion(World& world, const std::vector<const Member*>& moving) {
   const Reconciler self = Reconciler::RemoveProcessGroups;
   world.wait(self, "exclusion-complete", 1, ids_of(moving), std::nullopt,
-             "excluded already; data and roles still move away");
+             "they are already excluded, and their data and roles are still moving");
   world.pass.waits.pop_back();
   TraceStep& step = world.steps.back();
   add_bytes(world, step, moving);

@@ -79,8 +79,9 @@ class Patience {
   /// The first of them, as a wait.
   void tell(World& world) const {
     if (!until_) return;
-    world.wait(Reconciler::ReplaceFailedProcessGroups, "failure-detection", seconds_, groups_,
-               until_, fmt::format("{}: replaced unless that ends", fmt::join(names_, ", ")));
+    world.wait(
+        Reconciler::ReplaceFailedProcessGroups, "failure-detection", seconds_, groups_, until_,
+        fmt::format("{}: the operator replaces them unless they recover", fmt::join(names_, ", ")));
   }
 
  private:

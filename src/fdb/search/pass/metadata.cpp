@@ -55,13 +55,14 @@ void update_metadata(World& world) {
   if (!pods.empty()) {
     TraceStep& step =
         world.emit(Reconciler::UpdateMetadata, Action::UpdatePodMetadata, std::move(pods));
-    step.because = "labels or annotations differ; patched in place, nothing restarts";
+    step.because =
+        "their labels or annotations differ; they are patched in place, and nothing restarts";
     step.changes = metadata_changes(world, step.targets, false);
   }
   if (!volumes.empty()) {
     TraceStep& step =
         world.emit(Reconciler::UpdateMetadata, Action::UpdatePvcMetadata, std::move(volumes));
-    step.because = "labels or annotations of the claims differ; patched in place";
+    step.because = "the labels or annotations of their PVCs differ; they are patched in place";
     step.changes = metadata_changes(world, step.targets, true);
   }
 }

@@ -111,13 +111,12 @@ class Marks {
       return "the pod spec differs, and the update strategy replaces pods of this class";
     }
     if (reason == "fault-domain-rebalance") {
-      return "another domain would stay below its minimum of floor(groups / domains)";
+      return "another fault domain would have fewer than its share of process groups";
     }
     if (reason == "fault-domain-over-max")
-      return "the domain holds more than ceil(groups / domains)";
-    if (reason == "fault-domain-dropped")
-      return "the domain's index is not below the wanted number of domains";
-    if (reason == "fault-domain-unbound") return "the group is bound to no logical domain";
+      return "the fault domain has more than its share of process groups";
+    if (reason == "fault-domain-dropped") return "the fault domain is no longer needed";
+    if (reason == "fault-domain-unbound") return "the process group has no logical fault domain";
     return "the pod cannot be changed in place: " + reason;
   }
 

@@ -136,7 +136,7 @@ void tell_work_under_way(World& world) {
   if (vanishing.empty()) return;
   const auto count = static_cast<std::int64_t>(vanishing.size());
   world.wait(Reconciler::RemoveProcessGroups, "terminating", count, std::move(vanishing),
-             std::nullopt, "their pods or claims are being deleted already");
+             std::nullopt, "their pods or PVCs are already being deleted");
   world.release(Reconciler::RemoveProcessGroups, "terminating", count);
   world.pass.waits.pop_back();
 }
@@ -202,9 +202,9 @@ bool stops_for_want_of_service(World& world) {
       ids.push_back(group.id);
   }
   if (ids.empty()) return false;
-  world.block(
-      Reconciler::AddPods, "no-service", std::move(ids),
-      "has neither pod nor service: each pass fails at the pod, before it would make the service");
+  world.block(Reconciler::AddPods, "no-service", std::move(ids),
+              "it has neither a pod nor a Service. Every reconcile fails at the pod, before it "
+              "would create the Service");
   world.end_pass(10);
   return true;
 }

@@ -37,7 +37,7 @@ void hold_back(World& world, std::vector<Member*>& ready) {
   std::copy_if(ready.begin(), ready.end(), std::back_inserter(kept),
                [&](const Member* group) { return contains(names, group->id); });
   if (kept.empty()) return;
-  world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval names it");
+  world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval lists it");
   std::erase_if(ready, [&](const Member* group) { return contains(names, group->id); });
 }
 
@@ -105,7 +105,8 @@ void delete_resources(World& world, const std::vector<Member*>& chosen, const st
     }
   }
   if (!isolated.empty())
-    world.block(kRemover, "isolated", isolated, "annotation isolate-process-group keeps the pods");
+    world.block(kRemover, "isolated", isolated,
+                "the annotation isolate-process-group prevents the deletion of the pods");
   if (deletable.empty()) return;
   world.release(kRemover, "between-removals", world.spec.automation.wait_between_removals_seconds);
   world.release(kRemover, "recovery-age", world.options.flags.recovery_for_exclusion);
@@ -185,14 +186,15 @@ void include(World& world, const std::vector<Member*>& terminating) {
       }
     }
     TraceStep& step = world.emit(kRemover, Action::Include, ids_of(listed_groups));
-    step.because = "all their resources are gone; addresses and localities may be used again";
+    step.because =
+        "all their resources are deleted, so their addresses and localities can be reused";
     step.commands = {command};
     step.needs_lock = world.spec.uses_locks;
     for (const std::string& target : all_targets) world.db.exclusions.erase(target);
     world.recovered();
   }
   world.emit(kRemover, Action::DropProcessGroup, ids_of(gone)).because =
-      "all their resources are gone";
+      "all their resources are deleted";
   world.drop_groups(world.steps.back().targets);
 }
 
@@ -262,7 +264,7 @@ void remove_services(World& world) {
   if (world.spec.routing.headless_service || !world.has_headless_service) return;
   world.has_headless_service = false;
   world.emit(Reconciler::RemoveServices, Action::DeleteService, {world.snapshot->name}).because =
-      "the headless service is no longer wanted";
+      "the headless Service is no longer needed";
 }
 
 }  // namespace ballast::fdb

@@ -52,8 +52,7 @@ void choose_removals(World& world) {
       world.emit(Reconciler::ChooseRemovals, Action::MarkForRemoval, std::move(leaving), "shrink");
   step.reason = "shrink";
   step.because =
-      "the spec needs fewer process groups; the operator keeps those that report, spread over "
-      "zones";
+      "the spec needs fewer process groups; the operator keeps running ones, spread over the zones";
 }
 
 }  // namespace ballast::fdb

@@ -70,8 +70,8 @@ bool apply_zone_limit(World& world, std::vector<Member*>& list) {
   if (zones.size() <= allowed && !list.empty()) return true;
   if (!all.empty()) {
     world.block(kUpdater, "unavailable-zones", all,
-                fmt::format("{} zones with unavailable pods, at most {} are accepted", zones.size(),
-                            *limit));
+                fmt::format("{} zones have unavailable pods, and maxZonesWithUnavailablePods is {}",
+                            zones.size(), *limit));
   }
   return false;
 }
@@ -291,7 +291,7 @@ void delete_buggified_pods(World& world) {
   }
   if (changed.empty()) return;
   world.emit(Reconciler::DeletePodsForBuggification, Action::DeletePod, std::move(changed))
-      .because = "buggify settings of the pods change";
+      .because = "the buggify settings of the pods have changed";
   world.end_pass(0);
 }
 

@@ -289,7 +289,7 @@ void set_field(World& world, std::string_view field, T ClusterStatus::*member, T
   if (!world.is_seed()) {
     TraceStep& step = world.emit(Reconciler::UpdateStatus, Action::SetStatus, {},
                                  fmt::format("{} {}->{}", field, text(value), text(wanted)));
-    step.because = "the status follows what the pods and the spec show";
+    step.because = "the operator updates the status to match the pods and the spec";
     add_change(step.changes, fmt::format("status.{}", field), text(value), text(wanted));
   }
   world.set_status(member, std::move(wanted));

@@ -107,7 +107,7 @@ void check_client_compatibility(World& world) {
   const Version& running = world.status.running_version;
   if (world.spec.version < running) {
     world.block(self, "downgrade", {},
-                fmt::format("servers run {}, the spec wants {}", to_string(running),
+                fmt::format("the processes run {}, but the spec has {}", to_string(running),
                             to_string(world.spec.version)));
     world.end_pass(60);
     return;
@@ -159,7 +159,7 @@ void remove_incompatible_processes(World& world) {
   }
   if (wrong.empty()) return;
   world.emit(Reconciler::RemoveIncompatibleProcesses, Action::DeletePod, std::move(wrong)).because =
-      "their servers speak another protocol than the database";
+      "their processes use a different protocol version than the database";
 }
 
 void generate_cluster_file(World& world) {
@@ -169,7 +169,7 @@ void generate_cluster_file(World& world) {
   if (!world.spec.seed_connection_string.empty()) {
     world.set_status(&ClusterStatus::connection_string, world.spec.seed_connection_string);
     world.emit(self, Action::SetStatus, {}, "connectionString ->" + world.status.connection_string)
-        .because = "the spec brings a connection string";
+        .because = "the spec sets a connection string";
     return;
   }
   // Servers do not run yet: pods stand for them.

@@ -38,7 +38,7 @@ bool holds_up_as_coordinator(World& world, const Member& group) {
   // Before its exclusion nobody asks it to hand that over: what holds the exclusion up is told.
   if (!group.is_excluded() && !is_excluded_by(world, group)) return true;
   world.block(kRemover, "coordinators", {group.id},
-              "is still a coordinator and is never removed as one");
+              "it is still a coordinator, and the operator never removes a coordinator");
   return true;
 }
 
@@ -53,18 +53,18 @@ bool is_done(World& world, Member& group) {
       group.exclusion_skipped = true;
       return true;
     }
-    std::string text = "never had an address, cannot be excluded by address";
+    std::string text = "it has never had an address, so it cannot be excluded by address";
     if (is_pending)
-      text += "; the operator would remove it without exclusion from " +
-              kube::format_time(since + kPendingForgiven) + " on";
+      text += "; the operator would remove it without exclusion after " +
+              kube::format_time(since + kPendingForgiven);
     world.block(kRemover, "no-address", {group.id}, text);
     return false;
   }
   if (escapes_exclusion(world, group)) {
-    world.block(
-        kRemover, "wrong-address", {group.id},
-        "the operator knows the group by another address than the database does: it would exclude "
-        "nobody, take that for done, and delete servers that still hold their data");
+    world.block(kRemover, "wrong-address", {group.id},
+                "the operator and the database know the process group by different addresses. The "
+                "operator would exclude nothing, treat the exclusion as complete, and delete "
+                "processes that still hold data");
     return false;
   }
   if (holds_up_as_coordinator(world, group)) return false;
@@ -101,10 +101,10 @@ void exclude_unseen(World& world, const std::vector<Member*>& groups, bool whole
   if (unseen.empty()) return;
   TraceStep& step = world.emit(kRemover, Action::Exclude, std::move(unseen), "bytes 0");
   step.reason = whole_groups ? "already-marked" : "former-address";
-  step.because =
-      whole_groups
-          ? "no server of theirs reports; the exclude only returns once nothing is left there"
-          : "no server reports from these addresses of theirs; the running ones stay at work";
+  step.because = whole_groups ? "none of their processes report to the database; the exclusion "
+                                "finishes only when no data is left there"
+                              : "no process reports from these former addresses; the running "
+                                "processes are not affected";
   step.commands = {command};
   world.recovery_pending = true;
 }
@@ -113,8 +113,9 @@ void exclude_unseen(World& world, const std::vector<Member*>& groups, bool whole
 std::optional<std::string> hides_roles(const World& world) {
   if (world.options.assume_healthy || world.is_seed()) return std::nullopt;
   if (world.db.active_generations.value_or(1) > 1) {
-    return fmt::format("{} active generations, exclusions are confirmed at 1",
-                       *world.db.active_generations);
+    return fmt::format(
+        "there are {} active generations, and exclusions are confirmed only when there is 1",
+        *world.db.active_generations);
   }
   for (const char* message : {"unreadable_configuration", "full_replication_timeout",
                               "storage_servers_error", "log_servers_error"}) {

@@ -47,7 +47,7 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
       list.push_back({one.code, one.text});
   }
   if (adds && !options.existing_zones && !scheduling.decides_zones())
-    list.push_back({"new-zones", "each new pod lands in a zone of its own"});
+    list.push_back({"new-zones", "each new pod is scheduled in its own zone"});
   return list;
 }
 

@@ -70,8 +70,8 @@ class GateWriter {
       case Action::CreatePvc:
         return free_of({"MissingPVC"}, "has its PVC");
       case Action::CreatePod:
-        return both(new_pods_run(),
-                    free_of({"MissingPod", "PodPending", "MissingProcesses"}, "runs and reports"));
+        return both(new_pods_run(), free_of({"MissingPod", "PodPending", "MissingProcesses"},
+                                            "runs and reports to the database"));
       case Action::DeletePod:
         return old_pods_are_gone();
       case Action::SyncPodConfig:
@@ -201,7 +201,7 @@ class GateWriter {
     }
     if (hashes.empty() || !has_new_files_) return {};
     return {plan::json_gate(
-        "the pods of " + names() + " have new files", list_of("pod"),
+        "the pods of " + names() + " have the new files", list_of("pod"),
         fmt::format(
             R"({} | all(.metadata.annotations["foundationdb.org/last-applied-config-map"] as $h | {} | index($h) | not))",
             own_items(), plan::jq_list({hashes.begin(), hashes.end()})))};
@@ -234,10 +234,11 @@ class GateWriter {
   [[nodiscard]] std::vector<plan::Gate> services(const TraceStep& step) const {
     if (step.classes != 0) return free_of({"MissingService"}, "has its service");
     const bool exists = step.action == Action::CreateService;
-    return {plan::json_gate(fmt::format("the headless service {}", exists ? "exists" : "is gone"),
-                            list_of("service"),
-                            fmt::format("any(.items[]; .metadata.name == {}){}",
-                                        plan::jq_text(snapshot_.name), exists ? "" : " | not"))};
+    return {
+        plan::json_gate(fmt::format("the headless service {}", exists ? "exists" : "is deleted"),
+                        list_of("service"),
+                        fmt::format("any(.items[]; .metadata.name == {}){}",
+                                    plan::jq_text(snapshot_.name), exists ? "" : " | not"))};
   }
 
   /// Some values last only while the operation runs, so its end counts, too.
@@ -374,7 +375,7 @@ class GateWriter {
   std::vector<plan::Gate> forgotten() const {
     if (targets_.ids.empty()) return {};
     return {plan::json_gate(
-        "the operator has forgotten " + names(), object_,
+        "the status no longer lists " + names(), object_,
         fmt::format("[.status.processGroups[].processGroupID | select(. as $i | {} | index($i))] | "
                     "length == 0",
                     plan::jq_list(targets_.ids)))};

@@ -128,6 +128,10 @@ std::string cause_text(const std::string& cluster, const Simulation& simulation)
     return fmt::format("Replace {} in {}: {}.", listed(step.targets, 3), cluster, step.because);
   }
   for (const TraceStep& step : simulation.steps) {
+    if (step.action != Action::Exclude && step.action != Action::DeleteResources) continue;
+    return fmt::format("Finish the removal of {} from {}.", listed(step.targets, 3), cluster);
+  }
+  for (const TraceStep& step : simulation.steps) {
     const bool is_minor = step.action == Action::Wait || step.action == Action::Blocked ||
                           step.action == Action::SetStatus ||
                           step.action == Action::UpdateConfigMap;

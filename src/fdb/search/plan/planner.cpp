@@ -34,8 +34,8 @@ class WaitNames {
       return;
     }
     out.targets.clear();
-    out.detail += fmt::format("{}{} more of those of step {}", out.detail.empty() ? "" : "; ",
-                              step.targets.size() - 1, named.step);
+    out.detail += fmt::format("{}and {} more of the process groups of step {}",
+                              out.detail.empty() ? "" : "; ", step.targets.size() - 1, named.step);
   }
 
  private:
@@ -87,11 +87,11 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   if (desired.automation.is_global && !plan.steps.empty()) {
     plan.notes.push_back(
         {"two-phase",
-         "synchronizationMode global is not simulated: exclude, include and restart wait until "
-         "every operator's pending groups are ready and nothing has changed for 30 s (exclusions "
-         "of the ready ones alone may begin after 5 min), and no coordinator is chosen among "
-         "groups that another operator removes. The plan shows this operator's part, as if nobody "
-         "else had to be waited for"});
+         "synchronizationMode global is not simulated. In that mode, exclusions, inclusions and "
+         "restarts wait until the pending process groups of every operator are ready and nothing "
+         "has changed for 30 s; after 5 min, the ready ones may be excluded alone. No coordinator "
+         "is chosen among process groups that another operator removes. The plan shows this "
+         "operator's steps without those waits"});
   }
   for (const Remark& note : snapshot.notes) plan.notes.push_back({note.code, note.text});
   plan.warnings = find_warnings(snapshot, desired, options, simulation);

@@ -141,12 +141,11 @@ void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
   plan.notes.push_back(
       {"bytes-beside-steps",
        total == moved + rebalanced
-           ? fmt::format("of the total of {}, {} is moved onto the added groups by rebalancing, in "
-                         "no step of its own",
+           ? fmt::format("of the total of {}, rebalancing moves {} to the new process groups "
+                         "outside of any step",
                          size_text(total), size_text(rebalanced))
-           : fmt::format("the steps move {}, what then lies on the groups that they exclude; the "
-                         "total of {} is what lies there now, and the difference of {} leaves "
-                         "before, by rebalancing onto groups that are new in between",
+           : fmt::format("the exclusions move {}. These process groups hold {} now, and "
+                         "rebalancing moves the other {} to new process groups earlier",
                          size_text(moved), size_text(total), size_text(total - moved))});
 }
 
@@ -182,12 +181,12 @@ void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::
   if (!replacements.waiting.empty()) {
     plan.notes.push_back(
         {"replacement-queue",
-         fmt::format("{}: waiting, need replacement, {} of {} replacements in flight",
+         fmt::format("waiting for replacement: {} ({} of at most {} replacements are in progress)",
                      fmt::join(replacements.waiting, ", "), replacements.running,
                      replacements.limit.value_or(replacements.running))});
     plan.notes.push_back({"bytes-lower-bound",
-                          "data moves at least once: what an earlier wave drains may land on a "
-                          "group that is replaced later and move again"});
+                          "the amount of data is a lower bound: data may move to a process group "
+                          "that a later wave replaces, and then move again"});
   }
   if (first_mark != 0 || replacements.limit) plan.queues.push_back(std::move(replacements));
   if (has_deleted) plan.queues.push_back(std::move(deletions));

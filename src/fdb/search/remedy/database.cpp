@@ -29,8 +29,8 @@ std::vector<RemedyEdit> migrations(const RemedyContext& context) {
   const std::string data =
       total ? size_text(*total * context.desired.redundancy().replicas) : std::string("all data");
   RemedyEdit gradual =
-      edit_of("rewrite the storage servers one after the other by the perpetual wiggle",
-              Loss::Effort, fmt::format("{} to move, slowly, with little load", data),
+      edit_of("convert the storage servers one at a time with the perpetual storage wiggle",
+              Loss::Effort, fmt::format("{} to move, slowly and with little load", data),
               {"databaseConfiguration.storage_migration_type=gradual",
                "databaseConfiguration.perpetual_storage_wiggle=1"},
               [](ClusterSpec& spec) {
@@ -38,8 +38,8 @@ std::vector<RemedyEdit> migrations(const RemedyContext& context) {
                 spec.database.knobs["perpetual_storage_wiggle"] = "1";
               });
   RemedyEdit aggressive = edit_of(
-      "rewrite all storage servers at once", Loss::Service,
-      fmt::format("{} to move as fast as the disks allow, which clients feel", data),
+      "convert all storage servers at once", Loss::Service,
+      fmt::format("{} to move as fast as the disks allow, which slows down clients", data),
       {"databaseConfiguration.storage_migration_type=aggressive"},
       [](ClusterSpec& spec) { spec.database.knobs["storage_migration_type"] = "aggressive"; });
   aggressive.is_alternative = true;
@@ -48,8 +48,8 @@ std::vector<RemedyEdit> migrations(const RemedyContext& context) {
 
 RemedyEdit unlock(const RemedyContext& context) {
   return edit_of(
-      "take the ID of this object from the deny list, once it is clear why it is there", Loss::Wish,
-      "this operator acts on the database again, beside the others that share it",
+      "find out why this cluster's ID is on the lock deny list, then remove it", Loss::Wish,
+      "this operator acts on the database again, together with the other operators",
       {fmt::format("lockOptions.denyList[id={}].allow=true", context.desired.group_prefix)},
       [](ClusterSpec& spec) { std::erase(spec.lock_deny_list, spec.group_prefix); });
 }
@@ -65,8 +65,8 @@ std::vector<RemedyEdit> by_locality(const RemedyContext& context) {
 std::vector<RemedyEdit> right_addresses(const RemedyContext& context) {
   std::vector<RemedyEdit> edits = by_locality(context);
   edits.push_back(
-      edit_of("replace all groups at once, while their addresses are known", Loss::Effort,
-              "old and new pods of all groups side by side",
+      edit_of("replace all process groups at once, while their addresses are known", Loss::Effort,
+              "the old and new pods of all process groups run at the same time",
               {"automationOptions.maxConcurrentReplacements=null"},
               [](ClusterSpec& spec) { spec.automation.max_concurrent_replacements.reset(); }));
   return edits;
@@ -74,12 +74,13 @@ std::vector<RemedyEdit> right_addresses(const RemedyContext& context) {
 
 RemedyEdit pods_before_services(const RemedyContext& context) {
   if (context.snapshot.spec.routing.public_ip_source == IpSource::Pod) {
-    return edit_of("let the pods come back first, and change the source of addresses then",
-                   Loss::Wish, "a second edit", {"routing.publicIPSource=pod"},
+    return edit_of("wait until the pods are back, and only then change publicIPSource", Loss::Wish,
+                   "a second edit", {"routing.publicIPSource=pod"},
                    [](ClusterSpec& spec) { spec.routing.public_ip_source = IpSource::Pod; });
   }
   RemedyEdit edit;
-  edit.text = "make the services by hand, each under the name of its pod and like those of others";
+  edit.text =
+      "create the Services manually, each with the name of its pod, modelled on the existing ones";
   return edit;
 }
 
@@ -89,11 +90,11 @@ std::vector<RemedyEdit> tls_before_names(const RemedyContext& context) {
   if (!context.simulation.world.is_tls_conversion() ||
       !context.desired.routing.dns_in_cluster_file || context.snapshot.spec.routing.dns_localities)
     return {};
-  RemedyEdit edit =
-      edit_of("switch TLS first and to DNS names afterwards: each waits for the other", Loss::Wish,
-              "a second edit", {"routing.useDNSInClusterFile=false"}, [](ClusterSpec& spec) {
-                spec.routing.dns_in_cluster_file = spec.routing.dns_localities = false;
-              });
+  RemedyEdit edit = edit_of(
+      "switch TLS first and DNS names afterwards, because in one edit each waits for the other",
+      Loss::Wish, "a second edit", {"routing.useDNSInClusterFile=false"}, [](ClusterSpec& spec) {
+        spec.routing.dns_in_cluster_file = spec.routing.dns_localities = false;
+      });
   edit.is_alternative = true;
   return {std::move(edit)};
 }
@@ -123,7 +124,9 @@ RemedyEdit restore_quorum() {
 RemedyEdit configure_by_hand(const RemedyContext& context) {
   const std::string& mode = context.desired.database.redundancy_mode;
   RemedyEdit edit;
-  edit.text = "configure a mode of the operator by hand, once what it needs is running";
+  edit.text =
+      "manually configure a redundancy mode that the operator supports, once enough processes run "
+      "for it";
   edit.commands = {"fdbcli --exec 'configure " + (mode.empty() ? "double" : mode) + "'"};
   return edit;
 }

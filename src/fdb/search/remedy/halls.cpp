@@ -32,8 +32,8 @@ std::set<std::string> stateful_hosts(const Cluster& snapshot) {
 RemedyEdit data_halls() {
   RemedyEdit edit;
   edit.text =
-      "three data halls: the zones of now as halls (locality_data_hall), hosts as fault "
-      "domain";
+      "use three data halls, with the current zones as halls (locality_data_hall) and hosts as "
+      "fault domains";
   edit.set = {"databaseConfiguration.redundancy_mode=three_data_hall",
               "faultDomain.key=kubernetes.io/hostname"};
   edit.apply = [](Trial& trial, int) {
@@ -48,7 +48,7 @@ RemedyEdit data_halls() {
       if (!group.processes.empty()) group.fault_domain = group.processes.front().zone;
     }
   };
-  edit.cost = "every pod is replaced, and all data are copied";
+  edit.cost = "every pod is replaced, and all data is copied";
   edit.is_alternative = true;
   return edit;
 }

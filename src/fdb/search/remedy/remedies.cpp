@@ -51,8 +51,8 @@ Tried try_out(const RemedyContext& context, const RemedyEdit& edit) {
     gate = *stuck;
   }
   const std::string note =
-      edit.counts ? fmt::format(" (gets stuck at {} for every number that was tried)", gate)
-                  : fmt::format(" (gets stuck at {})", gate);
+      edit.counts ? fmt::format(" (still blocked by {} with every number that was tried)", gate)
+                  : fmt::format(" (then blocked by {})", gate);
   // No number works: none is told.
   const auto has_number = [](const std::string& line) {
     return line.find("{}") != std::string::npos;

@@ -107,7 +107,7 @@ class Table {
   void count_class(ProcessClass c, std::string text) {
     count(fmt::format("processCounts.{}", name(c)), std::move(text),
           wanted_pods(desired_)[index(c)], [c](ClusterSpec& s, int n) { s.counts[index(c)] = n; });
-    costs(Loss::Effort, "more pods, and room for them");
+    costs(Loss::Effort, "more pods, and capacity for them");
   }
   void count_classes(const std::string& text) {
     for (std::size_t i = 0; i < kClassCount; ++i) {
@@ -118,43 +118,44 @@ class Table {
                      std::vector<std::string> ClusterSpec::*list) {
     add(std::move(text), fmt::format("{}=[{}]", field, fmt::join(ids, ",")),
         [ids, list](ClusterSpec& s) { (s.*list).insert((s.*list).end(), ids.begin(), ids.end()); });
-    costs(Loss::Effort, "what they hold is copied to others");
+    costs(Loss::Effort, "their data is copied to other processes");
   }
 
   void budget() {
     const Automation& rules = desired_.automation;
     count("automationOptions.replacements.maxConcurrentReplacements",
-          "replace more failed groups at once", rules.replacements.max_concurrent,
+          "replace more failed process groups at once", rules.replacements.max_concurrent,
           [](ClusterSpec& s, int n) { s.automation.replacements.max_concurrent = n; });
-    costs(Loss::Effort, "more data are copied at the same time");
+    costs(Loss::Effort, "more data is copied at the same time");
     if (rules.max_concurrent_replacements) {
-      count("automationOptions.maxConcurrentReplacements", "replace more groups at once",
+      count("automationOptions.maxConcurrentReplacements", "replace more process groups at once",
             *rules.max_concurrent_replacements,
             [](ClusterSpec& s, int n) { s.automation.max_concurrent_replacements = n; });
-      costs(Loss::Effort, "more data are copied at the same time");
+      costs(Loss::Effort, "more data is copied at the same time");
     }
-    count_classes("add groups of the class first");
+    count_classes("add process groups of the class first");
   }
 
   void replacement_budget() {
-    count("automationOptions.maxConcurrentReplacements", "replace groups, a few at a time",
+    count("automationOptions.maxConcurrentReplacements", "allow a few replacements at a time",
           desired_.automation.max_concurrent_replacements.value_or(0),
           [](ClusterSpec& s, int n) { s.automation.max_concurrent_replacements = n; });
-    costs(Loss::Effort, "their data are copied");
+    costs(Loss::Effort, "their data is copied");
   }
 
   void unhealthy() {
     const Replacements& rules = desired_.automation.replacements;
     if (!rules.enabled) {
-      add("let the operator replace failed groups", "automationOptions.replacements.enabled=true",
+      add("let the operator replace failed process groups",
+          "automationOptions.replacements.enabled=true",
           [](ClusterSpec& s) { s.automation.replacements.enabled = true; });
-      costs(Loss::Effort, "the data of failed groups are copied anew");
+      costs(Loss::Effort, "the data of failed process groups is re-replicated");
     } else if (rules.max_concurrent <= 0) {
       count("automationOptions.replacements.maxConcurrentReplacements",
-            "let the operator replace failed groups", rules.max_concurrent,
+            "let the operator replace failed process groups", rules.max_concurrent,
             [](ClusterSpec& s, int n) { s.automation.replacements.max_concurrent = n; });
     }
-    remove_groups("replace the groups now", "processGroupsToRemove", dead_end_.targets,
+    remove_groups("replace the process groups now", "processGroupsToRemove", dead_end_.targets,
                   &ClusterSpec::groups_to_remove);
     wait();
   }
@@ -166,9 +167,9 @@ class Table {
       if (is_meant && !group.is_marked() && group.pod && !group.pod->unschedulable.empty())
         pending.push_back(group.id);
     }
-    advise("make room for the pods: " + dead_end_.observed);
+    advise("free capacity for the pods: " + dead_end_.observed);
     if (!pending.empty()) {
-      remove_groups("take the pending groups back; others come in their place",
+      remove_groups("remove the pending process groups, so that the operator creates new ones",
                     "processGroupsToRemove", pending, &ClusterSpec::groups_to_remove);
     }
   }
@@ -177,13 +178,15 @@ class Table {
     const auto& is_full = snapshot_.database.full_replication;
     if (!is_full.value_or(true) || lacks_fault_tolerance(world_)) return;
     const int tolerance = desired_.redundancy().fault_tolerance;
-    remove_groups(is_full ? fmt::format("remove without exclusion, safe here: replication is full, "
-                                        "the fault tolerance is {}",
-                                        tolerance)
-                          : "remove without exclusion, only where replication is known to be full",
-                  "processGroupsToRemoveWithoutExclusion", dead_end_.targets,
-                  &ClusterSpec::groups_to_remove_without_exclusion);
-    costs(Loss::Redundancy, "the data of the groups have one copy less until they are copied anew");
+    remove_groups(
+        is_full
+            ? fmt::format("remove without exclusion, which is safe here, because the data is fully "
+                          "replicated and the fault tolerance is {}",
+                          tolerance)
+            : "remove without exclusion, but only if you know that the data is fully replicated",
+        "processGroupsToRemoveWithoutExclusion", dead_end_.targets,
+        &ClusterSpec::groups_to_remove_without_exclusion);
+    costs(Loss::Redundancy, "their data has one replica fewer until it is re-replicated");
     edits_.back().is_alternative = true;
   }
 
@@ -201,36 +204,38 @@ class Table {
     const bool own_zones = !options_.existing_zones &&
                            (key == "kubernetes.io/hostname" || key == "foundationdb.org/none");
     if (own_zones) {
-      count_class(ProcessClass::Log, "more log pods, each in a zone of its own");
-      count_class(ProcessClass::Storage, "more storage pods, each in a zone of its own");
+      count_class(ProcessClass::Log, "add log pods, each in its own zone");
+      count_class(ProcessClass::Storage, "add storage pods, each in its own zone");
     }
     if (!desired_.coordinator_selection.empty()) {
-      add("let every class with a volume hold coordinators", "coordinatorSelection=null",
+      add("allow coordinators in every class that has a volume", "coordinatorSelection=null",
           [](ClusterSpec& s) { s.coordinator_selection.clear(); });
-      costs(Loss::Wish, "the selection is given up");
+      costs(Loss::Wish, "coordinatorSelection no longer applies");
     }
     if (desired_.database.redundancy_mode != "triple") return;
     const int available = static_cast<int>(stateful_hosts(snapshot_).size());
-    add(fmt::format("double redundancy needs 3 coordinators in 3 zones; three_data_hall with host "
-                    "names as fault domain needs {} hosts: {} available, {} to spare",
+    add(fmt::format("use double redundancy, which needs 3 coordinators in 3 zones (three_data_hall "
+                    "with hosts as fault domains needs {} hosts: {} available, {} spare)",
                     kHallHosts, available, std::max(0, available - kHallHosts)),
         "databaseConfiguration.redundancy_mode=double",
         [](ClusterSpec& s) { s.database.redundancy_mode = "double"; });
-    costs(Loss::Redundancy, "2 copies instead of 3: the loss of 1 zone is survived, not of 2");
+    costs(Loss::Redundancy,
+          "2 replicas instead of 3, so the database survives the loss of 1 zone instead of 2");
     edits_.back().is_alternative = true;
     if (available >= kHallHosts && zone_names().size() >= kHalls) edits_.push_back(data_halls());
   }
 
   void space() {
-    count_class(ProcessClass::Storage, "more storage pods to hold the data");
+    count_class(ProcessClass::Storage, "add storage pods to hold the data");
     larger_volumes();
     int groups = 0;
     for (const ProcessGroup& group : snapshot_.groups)
       groups += group.process_class == ProcessClass::Storage ? 1 : 0;
     if (wanted_pods(desired_)[index(ProcessClass::Storage)] < groups) {
-      add("keep the old number of storage pods", fmt::format("processCounts.storage={}", groups),
+      add("keep the current number of storage pods",
+          fmt::format("processCounts.storage={}", groups),
           [groups](ClusterSpec& s) { s.counts[index(ProcessClass::Storage)] = groups; });
-      costs(Loss::Wish, "no pod is saved");
+      costs(Loss::Wish, "the number of pods does not fall");
     }
   }
 
@@ -240,7 +245,7 @@ class Table {
     const std::string scope = now.volume_is_general ? "general" : "storage";
     for (int i = 1; i <= kDoublings; ++i) {
       const std::int64_t bytes = now.volume.bytes << i;
-      add("larger volumes, for which the pods are replaced",
+      add("use larger volumes, which replaces the pods",
           fmt::format("processes.{}.volumeClaimTemplate.spec.resources.requests.storage={}", scope,
                       kube::format_bytes(bytes)),
           [bytes, is_general = now.volume_is_general](ClusterSpec& s) {
@@ -252,40 +257,41 @@ class Table {
               s.processes[c].volume.hash += " larger";
             }
           });
-      costs(Loss::Effort, "all data of these pods are copied");
+      costs(Loss::Effort, "all data of these pods is copied");
     }
   }
 
   void zones() {
     if (desired_.uses_distribution()) {
-      count("faultDomain.distribution.desiredFaultDomains", "more fault domains",
+      count("faultDomain.distribution.desiredFaultDomains", "use more fault domains",
             desired_.fault_domain.distribution.domains,
             [](ClusterSpec& s, int n) { s.fault_domain.distribution.domains = n; });
-      costs(Loss::Effort, "pods are placed anew, and their data copied");
+      costs(Loss::Effort, "pods are replaced, and their data is copied");
     }
-    count_classes("more groups of the class");
+    count_classes("add process groups of the class");
   }
 
   void modes() {
-    add("remove zone by zone", "automationOptions.removalMode=Zone",
+    add("remove one zone at a time", "automationOptions.removalMode=Zone",
         [](ClusterSpec& s) { s.automation.removal_mode = Mode::Zone; });
-    add("recreate zone by zone", "automationOptions.deletionMode=Zone",
+    add("recreate one zone at a time", "automationOptions.deletionMode=Zone",
         [](ClusterSpec& s) { s.automation.deletion_mode = Mode::Zone; });
   }
 
   void disabled() {
     add("let the operator configure the database", "automationOptions.configureDatabase=true",
         [](ClusterSpec& s) { s.automation.configure_database = true; });
-    add("let the operator restart servers", "automationOptions.killProcesses=true",
+    add("let the operator restart processes", "automationOptions.killProcesses=true",
         [](ClusterSpec& s) { s.automation.kill_processes = true; });
-    costs(Loss::Service, "clients see a recovery when the servers restart");
+    costs(Loss::Service, "clients see a recovery when the processes restart");
   }
 
   void unavailable_zones() {
     count("maxZonesWithUnavailablePods", "accept more zones with unavailable pods",
           desired_.max_unavailable_zones.value_or(0),
           [](ClusterSpec& s, int n) { s.max_unavailable_zones = n; });
-    costs(Loss::Redundancy, "work goes on while more zones are away, and one more may fail");
+    costs(Loss::Redundancy,
+          "the operator continues while more zones are down, and another one could fail");
   }
 
   /// A command for each pod of the dead end, and what it makes of the pod.
@@ -311,24 +317,23 @@ class Table {
   }
 
   void isolated() {
-    change_pods("take the annotation off",
+    change_pods("remove the annotation",
                 "kubectl -n {} annotate pod {} foundationdb.org/isolate-process-group-",
-                "what isolated the pods is no longer held back",
+                "the pods are no longer kept for debugging",
                 [](Pod& pod) { pod.is_isolated = false; });
   }
 
   void held_pods() {
     change_pods(
-        "take the finalizers off, once what they wait for is done",
+        "remove the finalizers, once their cleanup is done",
         R"(kubectl -n {} patch pod {} --type=merge -p '{{"metadata":{{"finalizers":null}}}}')",
-        "what the finalizers wait for is no longer waited for",
-        [](Pod& pod) { pod.is_held = false; });
+        "any unfinished cleanup is skipped", [](Pod& pod) { pod.is_held = false; });
   }
 
   void block_removal() {
-    add("let the groups be removed", "buggify.blockRemoval=null",
+    add("allow the removal of the process groups", "buggify.blockRemoval=null",
         [](ClusterSpec& s) { s.buggify.block_removal.clear(); });
-    costs(Loss::Wish, "the groups go, which the field kept");
+    costs(Loss::Wish, "the process groups that buggify.blockRemoval protected are removed");
   }
 
   void maintenance() {
@@ -342,8 +347,7 @@ class Table {
                                 desired_.automation.ignored_log_groups.end());
     for (const auto& client : unsupported_clients(world_)) names.insert(client.second);
     const std::vector<std::string> list(names.begin(), names.end());
-    add("leave these clients behind, only if they are known to be harmless; else upgrade them "
-        "first",
+    add("upgrade these clients first, or ignore them if you know that they are not needed",
         fmt::format("automationOptions.ignoreLogGroupsForUpgrade=[{}]", fmt::join(list, ",")),
         [list](ClusterSpec& s) { s.automation.ignored_log_groups = list; });
     costs(Loss::Service, "these clients cannot reach the database after the upgrade");
@@ -353,13 +357,13 @@ class Table {
     const Version running = snapshot_.status.running_version;
     add("stay on the running version", "version=" + to_string(running),
         [running](ClusterSpec& s) { s.version = running; });
-    costs(Loss::Wish, "no other version");
+    costs(Loss::Wish, "the version does not change");
   }
 
   void passes() {
     RemedyEdit edit;
     edit.loss = Loss::None;
-    edit.text = "allow more passes";
+    edit.text = "allow more reconciles";
     edit.commands = {"hfdb plan --max-passes {}"};
     const int done = std::max(1, world_.passes);
     edit.apply = [](Trial& trial, int n) { trial.options.max_passes = n; };
@@ -377,13 +381,13 @@ class Table {
         dead.push_back(group.id);
     }
     if (!dead.empty()) {
-      remove_groups("remove the groups that do not report", "processGroupsToRemove", dead,
-                    &ClusterSpec::groups_to_remove);
+      remove_groups("remove the process groups that do not report to the database",
+                    "processGroupsToRemove", dead, &ClusterSpec::groups_to_remove);
     }
     wait();
   }
 
-  void wait() { advise(dead_end_.observed + ": wait, then plan again"); }
+  void wait() { advise(dead_end_.observed + "; wait, then plan again"); }
 
   const Cluster& snapshot_;
   const ClusterSpec& desired_;

@@ -107,7 +107,7 @@ void give_up(World& world, int cap) {
   world.pass.blocks.clear();
   world.pass.waits.clear();
   world.block(Reconciler::UpdateStatus, "no-convergence", {},
-              fmt::format("not finished after {} passes", cap));
+              fmt::format("the operator has not finished after {} reconciles", cap));
 }
 
 Cluster end_of(const Cluster& snapshot, const World& world) {
@@ -129,23 +129,23 @@ std::vector<std::string> remaining_differences(const World& world) {
     unmarked[index(group.process_class)] += group.is_marked() ? 0 : 1;
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (unmarked[i] == world.wanted[i]) continue;
-    differences.push_back(fmt::format("{} of {} groups of class {}", unmarked[i], world.wanted[i],
-                                      name(class_at(i))));
+    differences.push_back(fmt::format("only {} of {} process groups of class {} exist", unmarked[i],
+                                      world.wanted[i], name(class_at(i))));
   }
   if (!world.status.is_configured) differences.emplace_back("the database is not configured");
   if (world.db.configuration &&
       !(comparable_configuration(*world.db.configuration, world.wanted_configuration) ==
         world.wanted_configuration)) {
-    differences.emplace_back("the database configuration differs");
+    differences.emplace_back("the database configuration differs from the spec");
   }
   if (world.status.is_configured && world.db.coordinators_given &&
       !world.status.connection_string.empty()) {
     const CoordinatorCheck check = check_coordinators(world);
     if (!check.are_valid) differences.push_back(check.problem);
   }
-  if (world.is_upgrading) differences.emplace_back("servers run another version");
+  if (world.is_upgrading) differences.emplace_back("the processes run a different version");
   if (!world.spec.uses_locks && !world.spec.lock_deny_list.empty())
-    differences.emplace_back("the deny list of locks is not written while locks are off");
+    differences.emplace_back("the lock deny list is not written while locks are disabled");
   return differences;
 }
 
@@ -163,11 +163,11 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
   const auto& live = world.db.configuration;
   const bool is_foreign_mode = live && !is_known_redundancy_mode(live->redundancy_mode);
   if (is_foreign_mode) {
-    world.block(Reconciler::UpdateStatus, "redundancy-mode", {},
-                fmt::format("the database runs in redundancy mode {}, which the operator cannot "
-                            "write into its status: it reconciles nothing until somebody "
-                            "configures another mode",
-                            live->redundancy_mode));
+    world.block(
+        Reconciler::UpdateStatus, "redundancy-mode", {},
+        fmt::format("the database runs in redundancy mode {}, which the operator cannot record in "
+                    "its status. It reconciles nothing until you configure another mode",
+                    live->redundancy_mode));
   }
   while (!is_foreign_mode) {
     if (world.passes >= cap) {

@@ -41,7 +41,7 @@ std::string replacement_obstacle(const World& world, const Member& group) {
   if (rules.max_concurrent <= 0) return "replacements.maxConcurrentReplacements is 0";
   if (world.spec.buggify.empty_monitor_conf || contains(world.spec.buggify.crash_loop, "*") ||
       contains(world.spec.buggify.crash_loop, group.id))
-    return "buggify keeps it from being replaced";
+    return "buggify prevents its replacement";
   if (!world.db.is_available) return "the database is not available";
   if (is_frozen(world, group)) return "its zone is under maintenance";
   const auto lack = lacks_fault_tolerance(world);
@@ -62,11 +62,11 @@ Verdict judge(const World& world, const Member& group, Condition c) {
     if (!verdict.obstacle.empty()) return verdict;
     const Time from = group.conditions.since(c) + failure_seconds(world, c);
     if (from >= world.now) {
-      verdict.obstacle = "automatic replacement would act from " + kube::format_time(from) + " on";
+      verdict.obstacle = "automatic replacement would start at " + kube::format_time(from);
       verdict.from = from;
       return verdict;
     }
-    verdict.obstacle = "automatic replacement does not act on it";
+    verdict.obstacle = "automatic replacement does not apply to it";
     return verdict;
   }
   if (c == Condition::NodeTaintDetected) return {"its node is tainted", std::nullopt};
@@ -77,12 +77,12 @@ Verdict judge(const World& world, const Member& group, Condition c) {
   }
   if (c == Condition::IncorrectCommandLine &&
       contains(world.spec.buggify.ignore_during_restart, group.id))
-    return {"buggify.ignoreDuringRestart names it", std::nullopt};
+    return {"buggify.ignoreDuringRestart lists it", std::nullopt};
   for (const Condition held :
        {Condition::PodPending, Condition::SidecarUnreachable, Condition::MissingPod,
         Condition::MissingProcesses, Condition::PodFailing}) {
     if (group.conditions.has(held))
-      return {fmt::format("nothing is done while it has {}", name(held)), std::nullopt};
+      return {fmt::format("the operator skips it while it has {}", name(held)), std::nullopt};
   }
   return {};
 }

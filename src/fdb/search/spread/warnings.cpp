@@ -31,10 +31,10 @@ void warn_of_tolerance(Spread& spread, const ClusterSpec& desired) {
   if (domains < comfortable) {
     spread.warnings.push_back(
         {"zone-shortage", false,
-         fmt::format("{} domains are less than minimum {} + F {}: after the loss of one domain the "
-                     "data cannot be replicated "
-                     "again",
-                     domains, redundancy.minimum_domains, redundancy.fault_tolerance)});
+         fmt::format(
+             "{} fault domains are fewer than the minimum of {} plus the fault tolerance of {}. "
+             "After the loss of one domain, the data cannot be fully replicated again",
+             domains, redundancy.minimum_domains, redundancy.fault_tolerance)});
   }
   int zones = 0;
   for (const SpreadClass& row : spread.classes) {
@@ -46,7 +46,7 @@ void warn_of_tolerance(Spread& spread, const ClusterSpec& desired) {
   if (zones < needed) {
     spread.warnings.push_back(
         {"zone-shortage", false,
-         fmt::format("coordinators need {} zones, the classes that may hold them will have {}",
+         fmt::format("the coordinators need {} zones, but the eligible classes will have only {}",
                      needed, zones)});
   }
 }
@@ -61,21 +61,20 @@ void warn_of_places(Spread& spread, const Cluster& cluster) {
   if (cluster.given.nodes && nodes > 0 && nodes < needed && spread.topology_key == kHostname) {
     spread.warnings.push_back(
         {"zone-shortage", spread.options.is_required,
-         fmt::format("the anti-affinity asks for {} hosts ({}), there are {} nodes", needed,
-                     spread.options.by_class ? "the most of a class" : "the sum over the classes",
+         fmt::format("the anti-affinity needs {} hosts ({}), but there are only {} nodes", needed,
+                     spread.options.by_class ? "for the largest class" : "for all classes together",
                      nodes)});
   }
   if (spread.options.by_class && spread.classes.size() > 1) {
-    spread.warnings.push_back(
-        {"domain-shares-host", false,
-         "scope class: domains of different classes may share a host, and coordinators in "
-         "different zones may too"});
+    spread.warnings.push_back({"domain-shares-host", false,
+                               "with scope class, domains of different classes may share a host, "
+                               "and so may coordinators in different zones"});
   }
   if (spread.options.is_required && spread.topology_key != kHostname) {
     spread.warnings.push_back(
         {"required-anti-affinity", false,
-         fmt::format("required anti-affinity on {} is refused where the admission plugin "
-                     "LimitPodHardAntiAffinityTopology is on",
+         fmt::format("required anti-affinity on {} is rejected if the admission plugin "
+                     "LimitPodHardAntiAffinityTopology is enabled",
                      spread.topology_key)});
   }
 }
@@ -87,7 +86,7 @@ void warn_of_shared_hosts(Spread& spread) {
         spread.warnings.push_back(
             {"domain-shares-host", spread.options.is_required,
              fmt::format(
-                 "{} holds pods of {} and {}: its loss takes pods of two zones at once; move {}",
+                 "{} runs pods of {} and {}, so its failure affects two zones at once; move {}",
                  share.host, share.with, domain.key, fmt::join(share.groups, ", "))});
       }
     }

@@ -29,12 +29,12 @@ void tell_buggified(WarningList& list) {
     });
     if (steps.empty()) return;
     list.add("buggify", plan::Severity::Note,
-             fmt::format("buggify.{} names {}: {}, though the plan takes the pods as running",
-                         field, fmt::join(names, ", "), what),
+             fmt::format("buggify.{} lists {}, so {}. The plan treats the pods as running", field,
+                         fmt::join(names, ", "), what),
              steps);
   };
-  tell(list.desired.buggify.no_schedule, "noSchedule", "they stay pending");
-  tell(list.desired.buggify.crash_loop, "crashLoop", "they crash again and again");
+  tell(list.desired.buggify.no_schedule, "noSchedule", "the pods stay Pending");
+  tell(list.desired.buggify.crash_loop, "crashLoop", "the pods crash repeatedly");
 }
 
 }  // namespace
@@ -54,9 +54,9 @@ void warn_of_configuration(WarningList& list) {
     const std::string type = migration_type(*live, wanted);
     list.add("engine-change", plan::Severity::Warning,
              type == "gradual"
-                 ? "the storage engine changes: the perpetual wiggle rewrites the data server by "
-                   "server, long after the plan has ended"
-                 : "the storage engine changes: the whole data set is rewritten");
+                 ? "The storage engine changes. The perpetual storage wiggle converts the servers "
+                   "one at a time, long after the plan has ended."
+                 : "The storage engine changes, so all data is rewritten.");
     const auto wiggle = wanted.knobs.find("perpetual_storage_wiggle");
     const auto live_wiggle = live->knobs.find("perpetual_storage_wiggle");
     const bool wiggles = wiggle != wanted.knobs.end()
@@ -64,7 +64,7 @@ void warn_of_configuration(WarningList& list) {
                              : live_wiggle != live->knobs.end() && live_wiggle->second != "0";
     if (type == "gradual" && !wiggles) {
       list.add("engine-stays", plan::Severity::Warning,
-               "nothing moves to the new storage engine until perpetual_storage_wiggle is 1");
+               "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
     }
   }
   for (const TraceStep& step : list.simulation.steps) {
@@ -78,7 +78,7 @@ void warn_of_configuration(WarningList& list) {
   }
   if (!list.desired.automation.configure_database || !list.desired.automation.kill_processes) {
     list.add("config-disabled", plan::Severity::Warning,
-             "configureDatabase or killProcesses is false: those steps are left out");
+             "configureDatabase or killProcesses is false, so the operator skips those steps.");
   }
   if (list.desired.automation.replacements.is_default) {
     list.add("auto-replace-default", plan::Severity::Note,
@@ -87,21 +87,22 @@ void warn_of_configuration(WarningList& list) {
   }
   if (!list.desired.buggify.block_removal.empty())
     list.add("block-removal", plan::Severity::Warning,
-             fmt::format("buggify.blockRemoval keeps {}",
+             fmt::format("buggify.blockRemoval prevents the removal of {}",
                          fmt::join(list.desired.buggify.block_removal, ", ")));
   if (!list.desired.buggify.ignore_during_restart.empty() &&
       !list.steps_of(Action::KillProcesses).empty()) {
-    list.add("buggify", plan::Severity::Warning,
-             fmt::format("buggify.ignoreDuringRestart leaves out {}: they keep their old command",
-                         fmt::join(list.desired.buggify.ignore_during_restart, ", ")),
-             list.steps_of(Action::KillProcesses));
+    list.add(
+        "buggify", plan::Severity::Warning,
+        fmt::format("buggify.ignoreDuringRestart skips {}, so the old command line stays in use",
+                    fmt::join(list.desired.buggify.ignore_during_restart, ", ")),
+        list.steps_of(Action::KillProcesses));
   }
   if (list.desired.ignore_upgradability && list.snapshot.status.running_version.is_known() &&
       list.desired.version < list.snapshot.status.running_version &&
       !is_protocol_compatible(list.desired.version, list.snapshot.status.running_version)) {
     list.add("downgrade", plan::Severity::Danger,
-             fmt::format("ignoreUpgradabilityChecks lets the operator go back from {} to {}: older "
-                         "servers may be unable to read the files of newer ones",
+             fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
+                         "version may be unable to read the files of the newer one.",
                          to_string(list.snapshot.status.running_version),
                          to_string(list.desired.version)));
   }

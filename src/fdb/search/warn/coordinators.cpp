@@ -102,8 +102,8 @@ void warn_of_churn(WarningList& list, const std::vector<int>& changes) {
                        "replaced or recreated later. To avoid that, prefer a class that is not "
                        "being replaced until the change is done: {}",
                        changes.size(), fmt::join(churned, ", "),
-                       better.value_or("coordinatorSelection (no selection of the present "
-                                       "classes saves a change)")),
+                       better.value_or(
+                           "coordinatorSelection (but none of the existing classes would help)")),
            changes);
 }
 
@@ -126,12 +126,13 @@ void warn_of_spare(WarningList& list, const std::vector<int>& changes) {
   const std::size_t zones = stateful_zones(list).size();
   const std::size_t coordinators = list.simulation.world.db.coordinators.size();
   if (zones > coordinators) return;
-  list.add("zone-shortage", plan::Severity::Warning,
-           fmt::format("no spare zone for coordinators: {} zones for {} coordinators; the loss of "
-                       "any one leaves no valid replacement, so a replacement of any stateful pod "
-                       "needs another zone first",
-                       zones, coordinators),
-           changes);
+  list.add(
+      "zone-shortage", plan::Severity::Warning,
+      fmt::format(
+          "There is no spare zone for coordinators: {} zones hold {} coordinators. If one zone "
+          "fails, no valid replacement exists. Add a zone before you replace a stateful pod.",
+          zones, coordinators),
+      changes);
 }
 
 /// Pods that go take their addresses with them. Without a majority of its coordinators a database
@@ -146,10 +147,9 @@ void warn_of_quorum(WarningList& list) {
   const int step = list.numbers()[static_cast<std::size_t>(lost->step - 1)];
   list.add(
       "coordinators-lost", plan::Severity::Danger,
-      fmt::format("{} of {} coordinators are reachable afterwards, and never again under these "
-                  "addresses: the database is down until somebody writes a new connection "
-                  "string (hfdb fix-addresses); names in the cluster file "
-                  "(routing.useDNSInClusterFile), set beforehand, avoid that",
+      fmt::format("Only {} of {} coordinators are reachable afterwards, and the old addresses "
+                  "never return. The database is down until you set a new connection string (see "
+                  "hfdb fix-addresses). To avoid this, set routing.useDNSInClusterFile first.",
                   lost->reachable, lost->all),
       {step});
 }

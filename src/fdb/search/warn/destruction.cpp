@@ -35,13 +35,13 @@ std::string consequence(ProcessClass c, std::int64_t stored_bytes) {
   if (c == ProcessClass::Storage) {
     return stored_bytes > 0
                ? fmt::format(
-                     "they hold the whole data set ({} with all copies), and none is left "
-                     "to take it",
+                     "they hold all the data ({} with all replicas), and no process is left to "
+                     "take it",
                      size_text(stored_bytes))
-               : std::string("they hold the whole data set, and none is left to take it");
+               : std::string("they hold all the data, and no process is left to take it");
   }
-  if (is_log_class(c)) return "what is not yet in storage lies on them";
-  return "their roles move to servers of other classes, if any may take them";
+  if (is_log_class(c)) return "they hold the writes that have not reached the storage servers yet";
+  return "their roles move to processes of other classes, if any are eligible";
 }
 
 void warn_of_lost_classes(WarningList& list) {
@@ -51,8 +51,8 @@ void warn_of_lost_classes(WarningList& list) {
     const Present now = present(list, c);
     if (now.groups == 0 || wanted[i] != 0) continue;
     list.add("class-removed", is_stateful(c) ? plan::Severity::Danger : plan::Severity::Warning,
-             fmt::format("no group of class {} is wanted: {} would go; {}", name(c),
-                         counted(now.groups, "group"), consequence(c, now.stored_bytes)),
+             fmt::format("The spec has no process group of class {}, so {} would be removed; {}",
+                         name(c), counted(now.groups, "group"), consequence(c, now.stored_bytes)),
              list.steps_with([c](const TraceStep& step) {
                return (step.classes & class_bit(c)) != 0 &&
                       (step.action == Action::MarkForRemoval || step.action == Action::Exclude ||
@@ -86,15 +86,15 @@ void warn_of_fewer_copies(WarningList& list) {
   if (after < before) {
     const bool is_last = redundancy_of(wanted.redundancy_mode).fault_tolerance == 0;
     list.add("fewer-copies", is_last ? plan::Severity::Danger : plan::Severity::Warning,
-             fmt::format("{} copies of the data become {}: the others are dropped{}", before, after,
-                         is_last ? ", and the loss of any zone then loses data" : ""),
+             fmt::format("The number of replicas falls from {} to {}{}.", before, after,
+                         is_last ? ", so the loss of any zone loses data" : ""),
              steps);
   }
   const std::set<std::string> kept = region_ids(wanted);
   for (const std::string& id : region_ids(*live)) {
     if (kept.contains(id)) continue;
     list.add("region-dropped", plan::Severity::Danger,
-             fmt::format("region {} is dropped with all data that lies in it", id), steps);
+             fmt::format("Region {} is dropped with all its data.", id), steps);
   }
 }
 
@@ -123,8 +123,8 @@ void warn_of_stopped_servers(WarningList& list) {
   const Buggify& buggify = list.desired.buggify;
   if (buggify.empty_monitor_conf) {
     list.add("servers-stop", plan::Severity::Danger,
-             "buggify.emptyMonitorConf: no pod starts a server, so the database stops; the plan "
-             "takes them as running");
+             "With buggify.emptyMonitorConf, no pod starts a process, so the database stops. The "
+             "plan treats the processes as running.");
   }
   if (contains(buggify.crash_loop, "*")) {
     list.add("servers-stop", plan::Severity::Danger,

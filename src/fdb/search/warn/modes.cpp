@@ -23,14 +23,14 @@ void warn_of_modes(WarningList& list) {
       [](const TraceStep& s) { return s.action == Action::Blocked && s.gate == "mode-none"; });
   if (blocked_mode)
     list.add("mode-none", plan::Severity::Warning,
-             "removalMode or deletionMode is None: the change never finishes");
+             "removalMode or deletionMode is None, so the change never finishes.");
   if (list.desired.redundancy().fault_tolerance == 0 && !(removes.empty() && recreates.empty())) {
     list.add("low-tolerance", plan::Severity::Danger,
              "Redundancy mode single keeps only one replica of the data.");
   }
   for (const TraceStep& step : list.simulation.steps) {
     if (step.action == Action::Blocked && step.gate == "fault-tolerance") {
-      list.add("low-tolerance", plan::Severity::Warning, step.observed + ": removals wait");
+      list.add("low-tolerance", plan::Severity::Warning, step.observed + ", so removals wait");
     }
     if (step.action == Action::Blocked && step.gate == "no-address") {
       list.add("no-address", plan::Severity::Danger,

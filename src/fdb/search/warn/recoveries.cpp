@@ -27,9 +27,9 @@ void warn_of_pauses(WarningList& list) {
   const auto recoveries = list.steps_with(causes_recovery);
   if (!recoveries.empty()) {
     list.add("recovery", plan::Severity::Note,
-             fmt::format("{} step{} a recovery, a write pause of seconds{}", recoveries.size(),
-                         recoveries.size() == 1 ? " causes" : "s cause",
-                         recoveries.size() == 1 ? "" : " each"),
+             fmt::format("{} step{} a recovery, which pauses writes for a few seconds{}",
+                         recoveries.size(), recoveries.size() == 1 ? " causes" : "s cause",
+                         recoveries.size() == 1 ? "" : " each time"),
              recoveries);
   }
   const std::int64_t total = list.simulation.world.now - list.snapshot.now;
@@ -47,16 +47,16 @@ void warn_of_exclusions(WarningList& list) {
   });
   if (!stopped.empty()) {
     list.add("transaction-class-blocks", plan::Severity::Note,
-             fmt::format("while class {} has no budget, nothing at all is excluded, storage "
-                         "included",
+             fmt::format("While class {} has too few healthy processes, the operator excludes "
+                         "nothing, not even storage processes.",
                          fmt::join(stops, ", ")),
              stopped);
   }
   const auto early = list.steps_with([](const TraceStep& step) { return step.uses_slack; });
   if (!early.empty()) {
     list.add("early-exclusion", plan::Severity::Note,
-             fmt::format("the budget has a slack of {} (the fault tolerance): exclusion starts "
-                         "before as many groups report as are wanted",
+             fmt::format("Exclusions can start while up to {} of the desired process groups (the "
+                         "fault tolerance) do not report yet.",
                          list.desired.redundancy().fault_tolerance),
              early);
   }
@@ -73,12 +73,12 @@ void warn_of_tls(WarningList& list) {
   }
   if (shapes_differ) {
     list.add("tls-and-pods", plan::Severity::Danger,
-             "TLS and pod templates change in one edit: the pods wait until the conversion is "
-             "over, but the servers need the certificates before; roll the certificates out "
-             "first");
+             "TLS and the pod templates change in one edit. The pods are updated only after the "
+             "TLS conversion, but the processes need the certificates before it. Roll out the "
+             "certificates first.");
   } else if (wished) {
     list.add("tls-and-pods", plan::Severity::Warning,
-             "the servers find certificates only if the pod template mounts them already");
+             "The processes find their certificates only if the pod template already mounts them.");
   }
 }
 

@@ -21,14 +21,16 @@ std::string age(std::int64_t seconds) {
 
 void warn_without_exclusion(WarningList& list, const std::string& id, int step) {
   const ProcessGroup* group = list.snapshot.find(id);
-  std::string text = id + " is removed without ever being excluded";
+  std::string text = id + " is removed without being excluded";
   if (group != nullptr && group->addresses.empty())
-    text += ": it has never had an address, cannot be excluded by address";
+    text += ", because it has never had an address and cannot be excluded by address";
   if (group != nullptr && has_unchecked_exclusion(list.snapshot.database, *group))
-    text += ": the status notes an exclusion that the database does not have; exclude it by hand";
+    text +=
+        ", because the status records an exclusion that the database does not have. Exclude it "
+        "manually";
   if (group != nullptr && group->addresses.empty() &&
       group->conditions.has(Condition::PodPending)) {
-    text += fmt::format("; pending for {} s, the operator removes it after 3600 s",
+    text += fmt::format(". It has been Pending for {} s, and the operator removes it after 3600 s",
                         list.snapshot.now - group->conditions.since(Condition::PodPending));
   }
   if (group != nullptr) {
@@ -39,15 +41,13 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
                       !contains(without, other.id)
                   ? 1
                   : 0;
-    text += fmt::format("; left without it: {} {} groups, fault tolerance {}", left,
+    text += fmt::format(". Remaining {1} process groups: {0}; the fault tolerance is {2}", left,
                         name(group->process_class), list.desired.redundancy().fault_tolerance);
   }
   if (group != nullptr && group->addresses.empty() &&
       supports_locality_exclusion(list.snapshot.status.running_version) &&
       !list.desired.automation.use_localities) {
-    text +=
-        "; exclusion by locality (automationOptions.useLocalitiesForExclusion=true) would "
-        "exclude it first";
+    text += ". With automationOptions.useLocalitiesForExclusion=true, it would be excluded first";
   }
   list.add("removal-without-exclusion", plan::Severity::Danger, text, {step}, id);
 }
@@ -83,8 +83,8 @@ void unseen_exclusions(WarningList& list) {
       const ProcessGroup* group = list.snapshot.find(id);
       if (group == nullptr || !group->processes.empty()) continue;
       list.add("exclusion-unverified", plan::Severity::Note,
-               id + " does not report: that its exclusion is complete cannot be seen, and the "
-                    "operator asks for it again before the removal",
+               id + " does not report to the database, so the operator cannot see that its "
+                    "exclusion is complete and repeats it before the removal",
                {list.numbers()[i]}, id);
     }
   }
@@ -100,25 +100,25 @@ int unmarked_groups(const WarningList& list, ProcessClass c) {
 void shrink_victim(WarningList& list, const std::string& id, int step) {
   const ProcessGroup* group = list.snapshot.find(id);
   if (group == nullptr) {
-    list.add(
-        "shrink-marks-silent", plan::Severity::Danger,
-        id + " is new and does not report yet, so the shrink of another class marks it; make the "
-             "two changes one after the other",
-        {step}, id);
+    list.add("shrink-marks-silent", plan::Severity::Danger,
+             id + " is new and does not report yet, so shrinking another class marks it for "
+                  "removal. Make the two changes one after the other",
+             {step}, id);
     return;
   }
   const bool shrinks = wanted_pods(list.desired)[index(group->process_class)] <
                        unmarked_groups(list, group->process_class);
   if (!shrinks) {
-    std::string text =
-        fmt::format("{} is marked although class {} does not shrink: it has not reported", id,
-                    name(group->process_class));
+    std::string text = fmt::format(
+        "{} is marked for removal although class {} does not shrink, because it has not reported "
+        "to the database",
+        id, name(group->process_class));
     if (group->conditions.has(Condition::MissingProcesses)) {
       text += fmt::format(
           " for {}", age(list.snapshot.now - group->conditions.since(Condition::MissingProcesses)));
     }
     list.add("shrink-marks-silent", plan::Severity::Danger,
-             text + "; wait until it reports before the shrink", {step}, id);
+             text + ". Wait until it reports before you shrink the cluster", {step}, id);
     return;
   }
   for (const ProcessGroup& sick : list.snapshot.groups) {
@@ -132,12 +132,10 @@ void shrink_victim(WarningList& list, const std::string& id, int step) {
       const auto bytes = group->stored_bytes();
       list.add(
           "shrink-marks-silent", plan::Severity::Danger,
-          fmt::format(
-              "{} (healthy, {} to move) leaves, {} ({} for {}) stays; better: name the sick one "
-              "in the same edit, "
-              "processGroupsToRemove: [{}], which uses up the excess, so nothing else is marked",
-              id, bytes ? size_text(*bytes) : "unknown bytes", sick.id, name(c),
-              age(list.snapshot.now - sick.conditions.since(c)), sick.id),
+          fmt::format("{} (healthy, {} to move) is removed, while {} ({} for {}) stays. To remove "
+                      "the unhealthy one instead, add processGroupsToRemove: [{}] to the same edit",
+                      id, bytes ? size_text(*bytes) : "an unknown amount of data", sick.id, name(c),
+                      age(list.snapshot.now - sick.conditions.since(c)), sick.id),
           {step}, id);
       return;
     }

@@ -53,8 +53,8 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
   more.volume_bytes = most.volume_bytes - now.volume_bytes;
   if (more.pods <= 0) return;
   list.add("unbounded-replacement", plan::Severity::Warning,
-           fmt::format("maxConcurrentReplacements is not set: old and new pods coexist, {} more "
-                       "pods than now, with {}",
+           fmt::format("maxConcurrentReplacements is not set, so old and new pods run at the same "
+                       "time. This needs up to {} more pods, with {}",
                        more.pods, room_text(more)),
            misfits.steps);
 }
@@ -90,7 +90,9 @@ void warn_of_named(WarningList& list) {
     if (group != nullptr && group->pod &&
         group->pod->servers != list.desired.density(group->process_class)) {
       list.add("data-loss-density", plan::Severity::Danger,
-               id + " has another density and is named for removal without exclusion", {}, id);
+               id + " has a different number of servers per pod and is listed for removal without "
+                    "exclusion",
+               {}, id);
     }
   }
   for (const auto* named :
@@ -98,7 +100,7 @@ void warn_of_named(WarningList& list) {
     for (const std::string& id : *named) {
       if (list.snapshot.find(id) == nullptr)
         list.add("unknown-group", plan::Severity::Warning,
-                 id + " is named for removal but does not exist", {}, id);
+                 id + " is listed for removal but does not exist", {}, id);
     }
   }
 }
@@ -114,10 +116,12 @@ void warn_of_claims(WarningList& list) {
       odd.push_back(group.id);
   }
   if (odd.empty()) return;
-  list.add("pvc-hash", plan::Severity::Warning,
-           fmt::format("{}: the claim's annotation foundationdb.org/last-applied-spec is missing "
-                       "or fits no given spec: counts as MissingPVC, and the groups are replaced",
-                       fmt::join(odd, ", ")));
+  list.add(
+      "pvc-hash", plan::Severity::Warning,
+      fmt::format(
+          "{}: the PVC's annotation foundationdb.org/last-applied-spec is missing or matches no "
+          "given spec. The operator treats this as MissingPVC and replaces the process groups",
+          fmt::join(odd, ", ")));
 }
 
 /// Start command and pods change in one edit.
@@ -133,8 +137,8 @@ void warn_of_pod_and_knob(WarningList& list) {
   }
   if (both.empty()) return;
   list.add("pod-and-knob", plan::Severity::Note,
-           fmt::format("customParameters and pod template of {} change together: the restart "
-                       "waits for the pods, and the pods wait for the fault tolerance",
+           fmt::format("customParameters and the pod template of {} change together. The restart "
+                       "waits for the pods, and the pods wait for full fault tolerance.",
                        fmt::join(both, ", ")));
 }
 
@@ -154,7 +158,7 @@ void warn_of_lacking_nodes(WarningList& list) {
   }
   if (steps.empty()) return;
   list.add("replacement-unschedulable", plan::Severity::Warning,
-           "pods find no node, and nothing shows that their replacements will: " + text,
+           "these pods cannot be scheduled, and their replacements may not be either: " + text,
            std::move(steps));
 }
 

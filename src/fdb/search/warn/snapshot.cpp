@@ -21,7 +21,7 @@ void tell_leftovers(WarningList& list) {
            .empty();
   if (is_blocked) return;  // the dead ends tell them all
   for (const LeftUnhealthy& left : list.simulation.left) {
-    std::string text = fmt::format("{} keeps {} since {}", left.group, left.condition,
+    std::string text = fmt::format("{} still has {} (since {})", left.group, left.condition,
                                    kube::format_time(left.since));
     if (!left.obstacle.empty()) text += "; " + left.obstacle;
     list.add("left-unhealthy", plan::Severity::Note, text, {}, left.group);
@@ -31,8 +31,8 @@ void tell_leftovers(WarningList& list) {
 void tell_frozen_and_tainted(WarningList& list) {
   if (!list.snapshot.database.maintenance_zone.empty()) {
     list.add("maintenance-zone", plan::Severity::Note,
-             "groups in zone " + list.snapshot.database.maintenance_zone +
-                 " are frozen while it is under maintenance");
+             "the process groups in zone " + list.snapshot.database.maintenance_zone +
+                 " are not changed while it is under maintenance");
   }
   std::vector<std::string> tainted;
   for (const ProcessGroup& group : list.snapshot.groups) {
@@ -40,8 +40,9 @@ void tell_frozen_and_tainted(WarningList& list) {
       tainted.push_back(group.id);
   }
   if (!tainted.empty() && !list.desired.automation.replacements.taints.empty()) {
-    list.add("taint", plan::Severity::Note,
-             fmt::format("on tainted nodes: {}", fmt::join(tainted, ", ")));
+    list.add(
+        "taint", plan::Severity::Note,
+        fmt::format("these process groups run on tainted nodes: {}", fmt::join(tainted, ", ")));
   }
 }
 
@@ -53,8 +54,9 @@ void warn_of_age(WarningList& list) {
   }
   const auto& work = list.snapshot.status.work_under_way;
   if (!work.empty()) {
-    list.add("stale-snapshot", plan::Severity::Warning,
-             fmt::format("status.generations shows work under way: {}", fmt::join(work, ", ")));
+    list.add(
+        "stale-snapshot", plan::Severity::Warning,
+        fmt::format("status.generations shows a change in progress: {}", fmt::join(work, ", ")));
   }
 }
 

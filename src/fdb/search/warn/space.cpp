@@ -25,7 +25,7 @@ void warn_of_moves(WarningList& list) {
     if (list.numbers()[i] == 0 || !step.free_share || *step.free_share >= kComfort) continue;
     list.add("tight-space",
              *step.free_share < kDanger ? plan::Severity::Danger : plan::Severity::Warning,
-             fmt::format("{:.0f} % of the disks of the remaining storage servers will be in use",
+             fmt::format("The disks of the remaining storage servers will be {:.0f} % full.",
                          (1 - *step.free_share) * 100),
              {list.numbers()[i]});
   }
@@ -43,14 +43,14 @@ void warn_of_scarcity(WarningList& list) {
     if (share < kScarce) scarce.push_back(group.id);
   }
   if (!scarce.empty()) {
-    list.add(
-        "tight-space", plan::Severity::Warning,
-        fmt::format("less than 10 % of the disk is free already: {}", fmt::join(scarce, ", ")));
+    list.add("tight-space", plan::Severity::Warning,
+             fmt::format("these processes already have less than 10 % of free disk space: {}",
+                         fmt::join(scarce, ", ")));
   }
   const std::string& limit = list.snapshot.database.limited_by;
   if (limit.find("min_free_space") != std::string::npos) {
     list.add("tight-space", plan::Severity::Danger,
-             "the database throttles for lack of space: " + limit);
+             "the database is throttled because it is low on space: " + limit);
   }
 }
 
@@ -73,11 +73,12 @@ void warn_of_uneven_zones(WarningList& list) {
   for (const auto& [zone, free] : room) {
     const double share = free / std::max(total, 1.0);
     if (share <= 1.0 / zones_needed + 1e-9) continue;
-    list.add("tight-space", plan::Severity::Warning,
-             fmt::format("zone {} has {:.0f} % of all free space, more than one of {} replicas can "
-                         "use: the data may not fit although the sum does",
-                         zone, share * 100, zones_needed),
-             excludes);
+    list.add(
+        "tight-space", plan::Severity::Warning,
+        fmt::format("Zone {} has {:.0f} % of all free space, which is more than one of {} replicas "
+                    "can use. The data may not fit, although the total free space is enough.",
+                    zone, share * 100, zones_needed),
+        excludes);
   }
 }
 

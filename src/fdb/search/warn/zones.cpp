@@ -15,7 +15,7 @@ void warn_of_unsafe_exclusions(WarningList& list) {
     const TraceStep& step = list.simulation.steps[i];
     if (step.action != Action::Exclude || step.unserved.empty()) continue;
     list.add("zone-shortage", plan::Severity::Danger,
-             step.unserved + ": the data cannot be replicated as the redundancy mode asks",
+             step.unserved + ", so the data cannot be replicated as the redundancy mode requires",
              {list.numbers()[i]});
   }
 }
@@ -30,8 +30,8 @@ void warn_of_zones(WarningList& list) {
           redundancy.minimum_domains + redundancy.fault_tolerance) {
     list.add(
         "zone-shortage", plan::Severity::Warning,
-        fmt::format("{} fault domains, fewer than {} + {}: after the loss of one the data cannot "
-                    "be replicated again",
+        fmt::format("{} fault domains are fewer than the minimum of {} plus the fault tolerance of "
+                    "{}. After the loss of one domain, the data cannot be fully replicated again",
                     list.desired.fault_domain.distribution.domains, redundancy.minimum_domains,
                     redundancy.fault_tolerance));
   }
@@ -48,11 +48,10 @@ void warn_of_zones(WarningList& list) {
   }
   const int wanted = coordinator_count(redundancy, list.desired.database.usable_regions);
   if (static_cast<int>(reporting.size()) < wanted) {
-    list.add(
-        "zone-shortage", plan::Severity::Warning,
-        fmt::format(
-            "{} coordinators need {} zones, {} report now; new pods must land in further zones",
-            wanted, wanted, reporting.size()));
+    list.add("zone-shortage", plan::Severity::Warning,
+             fmt::format("{} coordinators need {} zones, but only {} zones report now. New pods "
+                         "must be scheduled in additional zones.",
+                         wanted, wanted, reporting.size()));
   }
 }
 

@@ -62,8 +62,8 @@ std::string shortage_text(const World& world, const std::string& message, int co
                           std::size_t candidates, const std::set<std::string>& zones) {
   const std::string& mode = world.spec.database.redundancy_mode;
   return fmt::format(
-      "{}: {} coordinators needed ({}), each in its own zoneid; eligible processes: {}, "
-      "distinct zoneids: {} ({}). Missing: {} fault domains",
+      "{}. The operator needs {} coordinators ({} redundancy), each in its own zone. Eligible "
+      "processes: {}; zones: {} ({}); missing zones: {}",
       message, count, mode.empty() ? "double" : mode, candidates, zones.size(),
       fmt::join(zones, ", "), std::max(0, count - static_cast<int>(zones.size())));
 }
@@ -73,8 +73,8 @@ std::string shortage_text(const World& world, const std::string& message, int co
 Result<CoordinatorChoice> choose_coordinators(const World& world) {
   if (!all_listen_as_wanted(world)) {
     return fail(
-        fmt::format("some servers have no address {} TLS yet: until they are restarted, "
-                    "no new coordinators are accepted",
+        fmt::format("some processes have no address {} TLS yet, so no new coordinators are "
+                    "accepted until they restart",
                     world.spec.enable_tls ? "with" : "without"));
   }
   std::vector<Candidate> candidates;

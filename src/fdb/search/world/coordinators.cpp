@@ -53,12 +53,12 @@ std::string problem_of(const World& world, const Address& address, const Server&
   const std::string name = server.id->empty() ? to_string(address) : *server.id;
   if (process.is_excluded) return "coordinator " + name + " is excluded";
   if (!world.spec.is_eligible_coordinator(server.process_class))
-    return "class of coordinator " + name + " is not eligible";
+    return "the class of coordinator " + name + " is not eligible";
   const bool by_ip = is_ip(written_host(world, address, server));
   if (uses_names(world) && !process.dns_name.empty() && by_ip)
-    return "coordinator " + name + " is known by its IP, a DNS name is wanted";
+    return "coordinator " + name + " uses an IP address, but the spec requires a DNS name";
   if (!uses_names(world) && !by_ip)
-    return "coordinator " + name + " is known by a name, its IP is wanted";
+    return "coordinator " + name + " uses a DNS name, but the spec requires an IP address";
   return "";
 }
 
@@ -147,8 +147,8 @@ CoordinatorCheck check_coordinators(const World& world) {
       const bool has_other = known.any[i].process != nullptr;
       check.all_present = check.all_present && has_other;
       complain("coordinator " + to_string(address) +
-               (has_other ? " listens with the other kind of address"
-                          : " is no address of a reporting process"));
+               (has_other ? " has a TLS setting that differs from the spec"
+                          : " is not the address of a running process"));
       continue;
     }
     if (std::string problem = problem_of(world, address, server); !problem.empty())
@@ -162,9 +162,11 @@ CoordinatorCheck check_coordinators(const World& world) {
   if (halls.exceeds_limit()) complain("too many coordinators in one data hall");
   const int wanted = wanted_coordinators(world);
   if (static_cast<int>(zones.size()) != wanted) {
-    complain(fmt::format("coordinators are in {} zones, {} are wanted", zones.size(), wanted));
+    complain(
+        fmt::format("the coordinators are in {} zones, but {} are required", zones.size(), wanted));
   } else if (static_cast<int>(world.db.coordinators.size()) != wanted) {
-    complain(fmt::format("{} coordinators, {} are wanted", world.db.coordinators.size(), wanted));
+    complain(fmt::format("there are {} coordinators, but {} are required",
+                         world.db.coordinators.size(), wanted));
   }
   check.addresses_ready = check.are_valid || all_listen_as_wanted(world);
   return check;

@@ -131,7 +131,7 @@ bool passes(World& world, const DatabaseGate& gate) {
     }
     if (world.db.active_generations.value_or(1) > 10) {
       world.block(gate.reconciler, "generations", gate.targets,
-                  fmt::format("{} active generations, at most 10 are accepted",
+                  fmt::format("there are {} active generations, but the limit is 10",
                               *world.db.active_generations));
       return false;
     }
@@ -167,7 +167,7 @@ bool takes_lock(World& world, Reconciler reconciler, const std::vector<std::stri
   const auto& denied = world.spec.lock_deny_list;
   if (contains(denied, own) || world.db.lock_denied.contains(own)) {
     world.block(reconciler, "lock", targets,
-                fmt::format("\"{}\", the ID of this object, is on the deny list of locks", own));
+                fmt::format("this cluster's ID \"{}\" is on the lock deny list", own));
     return false;
   }
   Database& db = world.db;
@@ -175,7 +175,7 @@ bool takes_lock(World& world, Reconciler reconciler, const std::vector<std::stri
                        db.lock_denied.contains(db.lock_owner);
   if (!is_free) {
     world.wait(reconciler, "lock", 1, targets, db.lock_until + 1,
-               fmt::format("\"{}\" holds it", db.lock_owner));
+               fmt::format("\"{}\" holds the lock", db.lock_owner));
     return false;
   }
   constexpr std::int64_t kMinute = 60;
@@ -192,20 +192,20 @@ std::optional<std::string> lacks_fault_tolerance(const World& world) {
                                                      : world.spec.database.redundancy_mode)
                           .minimum_domains;
   if (db.replicas_remaining) {
-    if (db.replicas_remaining->empty()) return "no team of storage servers is reported";
+    if (db.replicas_remaining->empty()) return "the status reports no storage team";
     const int least =
         *std::min_element(db.replicas_remaining->begin(), db.replicas_remaining->end());
-    if (least < minimum) return fmt::format("{} of {} replicas remain", least, minimum);
+    if (least < minimum) return fmt::format("only {} of {} replicas remain", least, minimum);
   }
   if (db.logs) {
-    if (db.logs->empty()) return "no set of logs is reported";
+    if (db.logs->empty()) return "the status reports no log set";
     for (const LogSet& set : *db.logs) {
       const auto lacks = [](int factor, int tolerance) {
         return factor != 0 && tolerance + 1 != factor;
       };
       if (lacks(set.factor, set.tolerance) || lacks(set.remote_factor, set.remote_tolerance) ||
           lacks(set.satellite_factor, set.satellite_tolerance)) {
-        return "the logs do not have their full replication";
+        return "the logs are not fully replicated";
       }
     }
   }

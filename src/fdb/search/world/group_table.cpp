@@ -50,10 +50,11 @@ GroupTable group_table(const World& world) {
   table.is_rebuilt = !world.snapshot->given.status;
   table.disagreements = world.snapshot->disagreements;
   if (table.is_rebuilt && !table.rows.empty()) {
-    table.not_recoverable = {"times of marks and exclusions", "skipped exclusions",
-                             "addresses that a pod had before",
-                             "times of conditions: they start at the time of this table",
-                             "groups that have no pod, volume, service or process any more"};
+    table.not_recoverable = {
+        "the times of removal marks and exclusions", "skipped exclusions",
+        "earlier addresses of pods",
+        "the start times of conditions; the time of this table is used instead",
+        "process groups that no longer have a pod, volume, service or process"};
   }
   return table;
 }

@@ -114,7 +114,7 @@ bool ComponentRules::require_synced(const std::string& set, const std::string& p
 
 std::string ComponentRules::release_pod(const LiveSet& live, std::int64_t ordinal) const {
   if (is_v16() && live.partition && *live.partition <= ordinal)
-    return "the StatefulSet restarts it, for the partition frees it already";
+    return "the StatefulSet restarts it, because the partition already includes it";
   return fmt::format("set partition of {} to {}", live.statefulset, ordinal);
 }
 

@@ -90,10 +90,10 @@ void TikvRules::drain(const Store& store, const LivePod& pod, Line& step) {
       is_v16() && store.state != StoreState::Offline && store.leaders.value_or(1) > 0;
   if (evicts) {
     step.evicts = true;
-    const std::string leaders =
-        store.leaders
-            ? fmt::format(" ({} now{})", *store.leaders, pod.scale_in_time ? ", begun already" : "")
-            : "";
+    const std::string leaders = store.leaders
+                                    ? fmt::format(" ({} now{})", *store.leaders,
+                                                  pod.scale_in_time ? ", already started" : "")
+                                    : "";
     step.substeps.push_back(
         fmt::format("evict leaders of {}{}, at most 5m", describe(store), leaders));
     step.commands.push_back(

@@ -200,11 +200,11 @@ bool TikvRules::await_leaders(const SetSpec& spec, const LivePod& pod) {
                     "the leaders must return to the restarted store before the next pod restarts",
                     fmt::format("leaders {}/{}", observed, required));
   const std::string condition =
-      is_unknown
-          ? fmt::format(
-                "two thirds of the leaders of store {} are back (how many it had is not known)",
-                store->id)
-          : fmt::format("store {} leads {} regions again", store->id, needed);
+      is_unknown ? fmt::format(
+                       "two thirds of the leaders have returned to store {} (the earlier count is "
+                       "unknown)",
+                       store->id)
+                 : fmt::format("store {} leads {} regions again", store->id, needed);
   step.waits = {wait_for(fmt::format("{}, or {} s have passed", condition, spec.transfer_back_s),
                          required, observed)};
   if (is_evicting(pod)) step.substeps = {"remove the eviction scheduler"};

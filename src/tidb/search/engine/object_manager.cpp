@@ -96,7 +96,7 @@ void ObjectManager::create_for_set(const SetSpec& spec) {
   Line& step = emit(Action::CreateConfigMap, at(spec.name, spec.config_map),
                     live_.exists ? "NEW_SET" : "NEW_CLUSTER",
                     spec.config_rollout
-                        ? "each set has a ConfigMap; its name ends in a digest of the content"
+                        ? "each set has a ConfigMap, whose name ends in a hash of the content"
                         : "each set has a ConfigMap");
   step.commands = {kubectl(CommandUse::Watch, "get configmap {}", spec.config_map)};
 }

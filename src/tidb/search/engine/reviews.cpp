@@ -11,14 +11,14 @@ namespace ballast::tidb {
 namespace {
 
 constexpr std::string_view kListFormWarning =
-    "spec.pd, tikv, tidb become lists under the same API version: (1) operators and clients that "
-    "know only the object cannot decode it, and no roll-back to them is possible; (2) "
-    "status.<c>.statefulSet becomes a list without names; (3) columns and scripts with paths such "
-    "as .spec.tikv.replicas show nothing; (4) v1 operators recognise stores and members by "
-    "address, pods of extra sets would count as foreign; (5) tidb-scheduler finds the cluster by "
-    "cutting the pod's generate name; (6) discovery counts the replicas of one PD spec; (7) "
-    "charts, digests and backups address one StatefulSet per component; (8) selectors of the "
-    "default set match the pods of all sets";
+    "spec.pd, spec.tikv and spec.tidb become lists under the same API version. Consequences: (1) "
+    "existing operators and clients cannot decode the object, so you cannot roll back to them; (2) "
+    "status.<component>.statefulSet becomes a list without names; (3) columns and scripts that use "
+    "paths such as .spec.tikv.replicas show nothing; (4) v1 operators identify stores and members "
+    "by address, and would treat pods of extra sets as foreign; (5) tidb-scheduler derives the "
+    "cluster name from the pod's generateName; (6) discovery counts the replicas of only one PD "
+    "spec; (7) charts, hashes and backups assume one StatefulSet per component; (8) the selectors "
+    "of the default set match the pods of all sets";
 
 class ComponentReview : public ComponentView {
  public:

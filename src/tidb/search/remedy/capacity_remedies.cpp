@@ -49,7 +49,8 @@ void fewer_pods(Candidates& into, const Input& input, const SetSpec& spec) {
   const auto n = fitting_replicas(input, spec);
   if (!n) return;
   into.add(
-      fmt::format("{} of {} {}", counted(*n, "replica"), spec.name, of_count(*n, "fits", "fit")),
+      fmt::format("use {} of {}, which {}", counted(*n, "replica"), spec.name,
+                  of_count(*n, "fits", "fit")),
       price_of_fewer(input, spec, *n),
       {fmt::format("{}={}", set_key(input.desired, spec.component, spec.name, "replicas"), *n)}, {},
       [c = spec.component, set = spec.name, n = *n](Input& tried) {
@@ -96,7 +97,7 @@ void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
   if (!set.empty())
     set.push_back(set_key(input.desired, spec.component, spec.name, "replicas") + "=0");
   Remedy& remedy = into.add(
-      fmt::format("a new set {} with the desired resources and {}, {} at 0", beside.name,
+      fmt::format("add a set {} with the desired resources and {}, and scale {} to 0", beside.name,
                   counted(beside.replicas, "replica"), spec.name),
       {Loss::Effort, row_of(spec.component).holds_regions() ? "all data of the set is copied"
                                                             : "every pod of the set is replaced"},
@@ -179,10 +180,10 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
       spec.storage_bytes && input.live.volumes_known
           ? fmt::format(" and a {} of {}", asks_for, kube::format_bytes(*spec.storage_bytes))
           : "";
-  into.add(fmt::format("{} with {}{}{}", counted(missing, "more node"),
-                       asked.empty() ? "room for the pod" : join(asked, ", "), volume,
+  into.add(fmt::format("add {} with {}{}{}", counted(missing, "node"),
+                       asked.empty() ? "capacity for the pod" : join(asked, ", "), volume,
                        of_count(missing, "", " each")),
-           {Loss::Effort, missing == 1 ? "a machine" : counted(missing, "machine")}, {}, {},
+           {Loss::Effort, missing == 1 ? "more hardware" : counted(missing, "machine")}, {}, {},
            [spec, missing](Input& tried) { add_nodes(tried, spec, missing); });
 }
 

@@ -50,8 +50,8 @@ void no_quorum(Candidates& into, const Input& input, const Line& block) {
   const bool template_helps =
       template_is_the_cause(input, component_of(block)) && !input.desired.force_upgrade;
   const auto bring_back = [&] {
-    into.add(fmt::format("{}bring back {}",
-                         template_helps ? "" : "no edit helps: ", join(sick_members(input), ", ")),
+    into.add(fmt::format("{}bring back {}", template_helps ? "" : "no edit can fix this; ",
+                         join(sick_members(input), ", ")),
              {Loss::None, ""}, {}, {}, heal_members);
   };
   const auto force = [&] {

@@ -73,7 +73,7 @@ void without_node(Candidates& into, const Input& input, const Line& block) {
   into.add(fmt::format("add a node that fits {} ({} cpu, {} memory)", block.object,
                        kube::format_cpu(spec->placement.cpu_milli),
                        kube::format_bytes(spec->placement.memory_bytes)),
-           {Loss::Effort, "a machine"}, {}, {},
+           {Loss::Effort, "more hardware"}, {}, {},
            [c, set = block.set, name = block.object](Input& changed) {
              make_well(changed, c, set, name);
            });
@@ -113,7 +113,7 @@ void not_well(Candidates& into, const Input& input, const Line& block) {
   // Any other template makes the stuck pod an outdated one, which is restarted in its turn.
   if (pod->scheduled) {
     into.add("correct the template, so that the operator restarts the pod again",
-             {Loss::Effort, "the cause must be found"}, {}, {},
+             {Loss::Effort, "you must find the cause first"}, {}, {},
              [c, set = block.set](Input& changed) {
                if (SetSpec* wished = wished_set(changed, c, set))
                  wished->pod_template["image"] = "corrected";

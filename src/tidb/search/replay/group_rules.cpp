@@ -101,8 +101,8 @@ class GroupRules final : public Rules {
 
   void out(const Key& key, Tally& group, const Line& step) {
     const SetSpec* spec = input_.desired.find(key.first, key.second);
-    if (spec == nullptr) return breaks("a group that is not wished grows");
-    if (step.replicas_before != existing(group)) return breaks("replicas do not fit");
+    if (spec == nullptr) return breaks("a group that is not desired grows");
+    if (step.replicas_before != existing(group)) return breaks("the replica counts do not match");
     ++group.away;
     if (group.offline > 0) {
       --group.offline;
@@ -114,7 +114,7 @@ class GroupRules final : public Rules {
     const std::int64_t surge =
         row_of(key.first).surges ? std::max<std::int64_t>(1, spec->max_surge) : 0;
     if (total + 1 > spec->replicas + std::min(surge, group.outdated))
-      return breaks("more instances than wished and surge");
+      return breaks("there are more instances than desired plus the surge");
     if (group.changes && !group.told) return breaks("the new template is not written yet");
     ++group.updated;
     join(key, step.object);
@@ -164,14 +164,15 @@ class GroupRules final : public Rules {
   void in(const Key& key, Tally& group, const Line& step) {
     const SetSpec* spec = input_.desired.find(key.first, key.second);
     const std::int64_t wished = spec == nullptr ? 0 : spec->replicas;
-    if (step.replicas_before != existing(group)) return breaks("replicas do not fit");
+    if (step.replicas_before != existing(group)) return breaks("the replica counts do not match");
     const bool known = !step.object.ends_with('?');
     if (known && group.known.erase(step.object) == 0) return breaks("the instance does not exist");
     if (group.leaving.contains(step.object) && group.marked + group.offline > 0) {
-      if (group.outdated > 0) return breaks("a marked instance leaves before the roll-out is done");
+      if (group.outdated > 0)
+        return breaks("a marked instance is removed before the rollout has finished");
       --(group.marked > 0 ? group.marked : group.offline);
     } else {
-      if (group.updated <= wished) return breaks("a wished instance leaves");
+      if (group.updated <= wished) return breaks("a desired instance is removed");
       --group.updated;
     }
     if (is_member(key.first)) {
@@ -184,7 +185,7 @@ class GroupRules final : public Rules {
       const std::int64_t up = well(stores_);
       const bool was_up = leave(stores_, key, step.object);
       if (safe() && (up < input_.max_replicas || (up == input_.max_replicas && was_up)))
-        breaks("TiKV falls below its copies");
+        breaks("TiKV has fewer stores than replicas per Region");
     }
   }
 
@@ -223,11 +224,11 @@ class GroupRules final : public Rules {
         const auto found = groups_.find({c, spec.name});
         if (found == groups_.end()) return fmt::format("{} is missing", spec.name);
         if (found->second.updated != spec.replicas || existing(found->second) != spec.replicas)
-          return fmt::format("{} is not as wished", spec.name);
+          return fmt::format("{} differs from the desired state", spec.name);
       }
       for (const auto& [key, group] : groups_) {
         if (key.first == c && input_.desired.find(c, key.second) == nullptr)
-          return fmt::format("{} is still there", key.second);
+          return fmt::format("{} still exists", key.second);
       }
     }
     return {};

@@ -110,9 +110,9 @@ class SetRules final : public Rules {
   }
 
   void create(const Key& key, const Line& step) {
-    if (sets_.contains(key)) return breaks("the set exists already");
+    if (sets_.contains(key)) return breaks("the set already exists");
     const SetSpec* spec = input_.desired.find(key.first, key.second);
-    if (spec == nullptr) return breaks("the set is not wished");
+    if (spec == nullptr) return breaks("the set is not desired");
     SetState& state = sets_[key];
     state.statefulset = spec->statefulset;
     const bool resumed = input_.live.suspended_of(key.first);
@@ -139,11 +139,11 @@ class SetRules final : public Rules {
     if (set == nullptr) return;
     SetState& state = *set;
     const SetSpec* spec = input_.desired.find(key.first, key.second);
-    if (spec == nullptr) return breaks("a set that is not wished grows");
+    if (spec == nullptr) return breaks("a set that is not desired grows");
     if (step.replicas_before != static_cast<std::int64_t>(state.pods.size()))
-      return breaks("replicas do not fit");
+      return breaks("the replica counts do not match");
     const bool rolls = v16() && state.updated != state.pods;
-    if (!state.pods.insert(step.ordinal).second) return breaks("the pod exists already");
+    if (!state.pods.insert(step.ordinal).second) return breaks("the pod already exists");
     for (const std::int64_t o : ordinals(spec->replicas + state.records, spec->slots)) {
       if (o < step.ordinal && !state.pods.contains(o))
         return breaks("a lower ordinal is still missing");
@@ -160,7 +160,7 @@ class SetRules final : public Rules {
     if (set == nullptr) return;
     SetState& state = *set;
     if (step.replicas_before != static_cast<std::int64_t>(state.pods.size()))
-      return breaks("replicas do not fit");
+      return breaks("the replica counts do not match");
     if (!state.pods.contains(step.ordinal)) return breaks("the pod does not exist");
     if (is_member(key.first) && !step.forced) leave_pd(step.object);
     if (holds_regions(key.first)) leave_tikv(step.object);
@@ -169,7 +169,7 @@ class SetRules final : public Rules {
     const SetSpec* spec = input_.desired.find(key.first, key.second);
     if (spec == nullptr) return;
     const auto stay = ordinals(spec->replicas + state.records, spec->slots);
-    if (std::ranges::binary_search(stay, step.ordinal)) return breaks("a wished pod is removed");
+    if (std::ranges::binary_search(stay, step.ordinal)) return breaks("a desired pod is removed");
   }
 
   std::int64_t healthy() const {
@@ -188,7 +188,7 @@ class SetRules final : public Rules {
     const auto up = std::ranges::count_if(up_, [](const auto& one) { return one.second; });
     const bool guarded = safe() && (!v16() || input_.live.bootstrapped);
     if (guarded && (up < input_.max_replicas || (up == input_.max_replicas && is_up))) {
-      breaks("TiKV falls below its copies");
+      breaks("TiKV has fewer stores than replicas per Region");
     }
     if (store != up_.end()) up_.erase(store);
   }
@@ -247,7 +247,7 @@ class SetRules final : public Rules {
       if (std::ranges::any_of(input_.desired.of(c), &SetSpec::suspended)) {
         const bool left =
             std::ranges::any_of(sets_, [&](const auto& set) { return set.first.first == c; });
-        if (left) return fmt::format("{} is to be suspended, and still runs", name_of(c));
+        if (left) return fmt::format("{} should be suspended but still runs", name_of(c));
         continue;
       }
       for (const SetSpec& spec : input_.desired.of(c)) {
@@ -256,7 +256,7 @@ class SetRules final : public Rules {
         const SetState& state = found->second;
         const auto wanted = ordinals(spec.replicas + state.records, spec.slots);
         if (!std::ranges::equal(wanted, state.pods))
-          return fmt::format("{} has other pods than wished", spec.statefulset);
+          return fmt::format("the pods of {} differ from the desired ones", spec.statefulset);
         if ((spec.replicas > 0 || row_of(c).upgrades_when_empty) && state.updated != state.pods) {
           const LiveSet* live = input_.live.find(c, spec.name);
           const bool wanted_update =
@@ -267,7 +267,7 @@ class SetRules final : public Rules {
       }
       for (const auto& [key, state] : sets_) {
         if (key.first == c && input_.desired.find(c, key.second) == nullptr) {
-          return fmt::format("{} is still there", state.statefulset);
+          return fmt::format("{} still exists", state.statefulset);
         }
       }
     }
