@@ -10,6 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/utf8.hpp"
+
 namespace ballast {
 namespace {
 
@@ -67,15 +69,6 @@ Decoded gunzip(std::string bytes, std::size_t max_bytes) {
     if (offset == bytes.size()) return text;
     inflateReset(&stream);
   }
-}
-
-void append_utf8(std::string& text, char32_t code) {
-  constexpr std::array<char32_t, 4> kLeadBits = {0x00, 0xC0, 0xE0, 0xF0};
-  unsigned continuations = 0;
-  for (const char32_t limit : {0x80U, 0x800U, 0x10000U}) continuations += code >= limit ? 1 : 0;
-  text += static_cast<char>(kLeadBits[continuations] | (code >> (6 * continuations)));
-  while (continuations-- > 0)
-    text += static_cast<char>(0x80U | ((code >> (6 * continuations)) & 0x3FU));
 }
 
 Decoded utf16_to_utf8(std::string_view bytes, bool is_big_endian) {

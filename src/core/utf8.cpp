@@ -53,6 +53,15 @@ char32_t utf8_decode(std::string_view text) {
   return value;
 }
 
+void append_utf8(std::string& text, char32_t code) {
+  constexpr std::array<char32_t, 4> kLeadBits = {0x00, 0xC0, 0xE0, 0xF0};
+  unsigned continuations = 0;
+  for (const char32_t limit : {0x80U, 0x800U, 0x10000U}) continuations += code >= limit ? 1 : 0;
+  text += static_cast<char>(kLeadBits[continuations] | (code >> (6 * continuations)));
+  while (continuations-- > 0)
+    text += static_cast<char>(0x80U | ((code >> (6 * continuations)) & 0x3FU));
+}
+
 std::size_t first_invalid_utf8(std::string_view text) {
   std::size_t offset = 0;
   for (std::uint64_t word = 0; text.size() - offset >= sizeof word; offset += sizeof word) {

@@ -7,6 +7,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/json_string.hpp"
+#include "ballast/core/json_writer.hpp"
 #include "ballast/core/visible.hpp"
 #include "reader.hpp"
 
@@ -165,44 +166,23 @@ std::string json_number(const Tree& node) {
   return value && std::isfinite(*value) ? plain(*value) : in_quotes(node.text());
 }
 
-void append_json(std::string& out, const Tree& node) {
-  const auto separate = [&out](bool& first) {
-    if (!first) out += ',';
-    first = false;
-  };
-  bool first = true;
+void write_json(JsonWriter& json, const Tree& node) {
   switch (node.kind()) {
     case Tree::Kind::Null:
-      out += "null";
-      return;
     case Tree::Kind::Bool:
-      out += node.text();
-      return;
+      return json.literal(scalar_text(node));
     case Tree::Kind::Integer:
     case Tree::Kind::Float:
-      out += json_number(node);
-      return;
+      return json.literal(json_number(node));
     case Tree::Kind::String:
-      out += in_quotes(node.text());
-      return;
+      return json.string(node.text());
     case Tree::Kind::List:
-      out += '[';
-      for (const Tree& item : node.items()) {
-        separate(first);
-        append_json(out, item);
-      }
-      out += ']';
-      return;
+      return json.array(node.items(), [&](const Tree& item) { write_json(json, item); });
     case Tree::Kind::Map:
-      out += '{';
-      for (const auto& [key, value] : node.entries()) {
-        separate(first);
-        out += in_quotes(key);
-        out += ':';
-        append_json(out, value);
-      }
-      out += '}';
-      return;
+      return json.object(node.entries(), [&](const Tree::Entry& entry) {
+        json.key(entry.first);
+        write_json(json, entry.second);
+      });
   }
 }
 
@@ -211,9 +191,9 @@ void append_json(std::string& out, const Tree& node) {
 std::string emit_yaml(const Tree& node) { return YamlEmitter().run(node); }
 
 std::string emit_json(const Tree& node) {
-  std::string out;
-  append_json(out, node);
-  return out;
+  JsonWriter json(JsonWriter::Layout::OneLine, in_quotes);
+  write_json(json, node);
+  return json.take();
 }
 
 }  // namespace ballast::doc

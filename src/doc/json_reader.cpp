@@ -10,28 +10,6 @@
 namespace ballast::doc {
 namespace {
 
-void append_utf8(std::string& text, std::uint32_t code) {
-  const auto put = [&](std::uint32_t byte) {
-    text += static_cast<char>(static_cast<unsigned char>(byte));
-  };
-  const auto tail = [&](unsigned shift) { put(0x80U | ((code >> shift) & 0x3FU)); };
-  if (code < 0x80) {
-    put(code);
-  } else if (code < 0x800) {
-    put(0xC0U | (code >> 6U));
-    tail(0);
-  } else if (code < 0x10000) {
-    put(0xE0U | (code >> 12U));
-    tail(6);
-    tail(0);
-  } else {
-    put(0xF0U | (code >> 18U));
-    tail(12);
-    tail(6);
-    tail(0);
-  }
-}
-
 /// Each read_ function leaves the position behind what it read; on failure it sets error_ and
 /// returns false.
 class JsonReader {

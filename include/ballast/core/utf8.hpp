@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace ballast {
@@ -14,6 +15,9 @@ std::size_t utf8_sequence_length(std::string_view text);
 /// Code point of the well-formed sequence at the start of `text`. Precondition:
 /// utf8_sequence_length(text) != 0.
 char32_t utf8_decode(std::string_view text);
+
+/// Precondition: `code` is at most U+10FFFF.
+void append_utf8(std::string& text, char32_t code);
 
 /// Offset of the first byte that is not part of a well-formed sequence; npos where all is well.
 std::size_t first_invalid_utf8(std::string_view text);

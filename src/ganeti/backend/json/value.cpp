@@ -12,20 +12,6 @@
 namespace ballast::ganeti::json {
 namespace {
 
-void append_code_point(std::string& text, unsigned code) {
-  if (code < 0x80) {
-    text += static_cast<char>(code);
-    return;
-  }
-  if (code < 0x800) {
-    text += static_cast<char>(0xC0U | (code >> 6U));
-  } else {
-    text += static_cast<char>(0xE0U | (code >> 12U));
-    text += static_cast<char>(0x80U | ((code >> 6U) & 0x3FU));
-  }
-  text += static_cast<char>(0x80U | (code & 0x3FU));
-}
-
 char escaped_character(char c) {
   switch (c) {
     case 'b':
@@ -52,7 +38,7 @@ std::string unescaped(std::string_view raw) {
     } else if (raw[++i] == 'u') {
       unsigned code = 0;
       std::from_chars(raw.data() + i + 1, raw.data() + i + 5, code, 16);
-      append_code_point(text, code);
+      append_utf8(text, code);
       i += 4;
     } else {
       text += escaped_character(raw[i]);
