@@ -4,6 +4,7 @@
 #include "ballast/core/shell.hpp"
 #include "ballast/report/render.hpp"
 
+#include "ballast/plan/unplanned.hpp"
 #include "ballast/report/facts.hpp"
 #include "ballast/report/words.hpp"
 #include "shell_head.hpp"
@@ -222,7 +223,10 @@ class ScriptPrinter {
       line(fmt::format("echo {} >&2", quoted_line("blocked: " + blocked_text(blocked))));
       for (const std::string& text : blocked_lines(blocked)) comment(text);
     }
-    if (!plan_.blocked.empty()) return line("exit 3");
+    // The script cannot see the effect of a change that the planner could not predict.
+    const std::string notice = plan::incomplete_notice(plan_);
+    if (!notice.empty()) line(fmt::format("echo {} >&2", quoted_line(notice)));
+    if (!plan_.blocked.empty() || !notice.empty()) return line("exit 3");
     line(plan_.steps.empty() ? "echo 'nothing to do'" : "echo \"all $steps steps are done\"");
   }
 
