@@ -37,7 +37,11 @@ def reconcile_fdb(server, cluster, directory):
     (directory / "new.json").write_text(json.dumps(server.get(cluster)))
     if server.plan("hfdb", "plan", "--current", directory / "new.json", "--write-state", directory / "state").get("blocked"):
         return None
-    server.patch(cluster, {"status": documents((directory / "state/cluster.yaml").read_text())[0]["status"]}, "/status")
+    created = documents((directory / "state/cluster.yaml").read_text())[0]
+    if created["spec"].get("databaseConfiguration", {}).get("usable_regions", 1) > 1:
+        # A seed lists the three coordinators of the first region. At rest, the operators have spread nine over all data centers.
+        created["status"]["connectionString"] += "".join(f",log-{i}.other-region.svc.cluster.local:4501" for i in range(6))
+    server.patch(cluster, {"status": created["status"]}, "/status")
     return json.loads((directory / "state/kube.json").read_text())["items"]
 
 

@@ -90,6 +90,7 @@ class Loader {
     settle_missing_pods(expects_pods);
     settle_missing_status(*object);
     settle_configured();
+    if (!status) use_reported_health(*object);
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
@@ -336,6 +337,25 @@ class Loader {
           {"no-pods-listed",
            "--kube lists no pods. The plan assumes that every process group has a healthy pod."});
     }
+  }
+
+  /// Without a database status, the health that the operator last saw is the best evidence. The
+  /// operator omits the values that are false.
+  void use_reported_health(const Tree& object) {
+    Cluster& cluster = result_.snapshot;
+    const Tree* health = object.at({"status", "health"});
+    if (health == nullptr || !health->is_map() || !cluster.status.is_configured) return;
+    const auto is_set = [&](std::string_view key) {
+      const Tree* value = health->find(key);
+      return value != nullptr && value->as_bool().value_or(false);
+    };
+    if (is_set("available") && is_set("fullReplication")) return;
+    cluster.database.is_available = is_set("available");
+    cluster.database.full_replication = is_set("fullReplication");
+    cluster.disagreements.push_back(
+        {"reported-unhealthy",
+         fmt::format("the operator last reported that the database is {}",
+                     is_set("available") ? "not fully replicated" : "unavailable")});
   }
 
   void settle_configured() {

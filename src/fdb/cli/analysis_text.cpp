@@ -64,7 +64,11 @@ std::string reconciled_text(const Analysis& analysis) {
 }
 
 std::string database_lines(const Analysis& analysis) {
-  if (!analysis.is_known) return line("database", "unknown (no --status was given)");
+  if (!analysis.is_known) {
+    const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
+    return line("database", problem.empty() ? "unknown (no --status was given)"
+                                            : problem + ", as the operator last reported");
+  }
   std::string available = analysis.is_available ? "yes" : "NO";
   if (!analysis.primary.empty()) available += ", primary data center " + analysis.primary;
   std::string text = line("available", available);

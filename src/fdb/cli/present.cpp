@@ -147,6 +147,12 @@ std::vector<std::string> drain_commands(const Cluster& snapshot,
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
                                                     const Cluster& snapshot) {
   const std::string kind = part.option == "--node-label" ? "node label" : part.option.substr(2);
+  // A similar name would suggest draining the wrong node.
+  if (part.option == "--node" && snapshot.node_labels.contains(part.value)) {
+    return refuse("F017", part.option,
+                  fmt::format("node {} has no pod of this cluster, so there is nothing to drain",
+                              quoted(part.value)));
+  }
   return refuse("F017", part.option,
                 fmt::format("{}: expected a {} that has a process group{}", quoted(part.value),
                             kind, did_you_mean(part.value, names_like(part, snapshot))));

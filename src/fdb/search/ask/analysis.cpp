@@ -97,7 +97,11 @@ Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   result.is_known = snapshot.database.is_given;
   result.is_available = snapshot.database.is_available;
   result.primary = snapshot.database.active_primary;
-  if (result.is_known) result.replication = lacks_fault_tolerance(world).value_or("");
+  if (result.is_known) {
+    result.replication = lacks_fault_tolerance(world).value_or("");
+  } else if (!snapshot.database.full_replication.value_or(true)) {
+    result.replication = "not fully replicated";
+  }
   result.coordinators_total = static_cast<int>(snapshot.database.coordinators.size());
   result.coordinators_reachable = static_cast<int>(
       std::ranges::count(snapshot.database.coordinators, true, &CoordinatorState::is_reachable));

@@ -38,6 +38,11 @@ constexpr auto kUnmodelled = std::to_array<UnmodelledField>({
      "This overrides the monitor configuration that the operator writes."},
 });
 
+bool is_within(std::string_view path, std::string_view field) {
+  return path.starts_with(field) &&
+         (path.size() == field.size() || path[field.size()] == '.' || path[field.size()] == '[');
+}
+
 /// The new binaries come from the image, so an image that stays the same cannot bring them.
 bool has_pinned_image(const ClusterSpec& before, const ClusterSpec& after) {
   const auto is_pinned = [&](const std::string& old_image, const std::string& image) {
@@ -62,6 +67,17 @@ void flag_unmodelled(const Cluster& snapshot, const ClusterSpec& desired, plan::
             return change.path.starts_with(field.path);
           }))
         flag(field.path, field.effect);
+    }
+    for (const Remark& note : snapshot.notes) {
+      if (note.code != "unknown-field") continue;
+      const std::string path = note.text.substr(0, note.text.find(' '));
+      if (std::ranges::any_of(changes, [&](const FieldChange& change) {
+            return change.after != nullptr && is_within(change.path, path);
+          })) {
+        flag(path,
+             "The CRD of operator 2.33 has no such field, so the API server rejects or drops it. "
+             "Check its spelling.");
+      }
     }
     if (has_pinned_image(snapshot.spec, desired)) {
       flag("spec.version",

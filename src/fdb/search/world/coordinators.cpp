@@ -158,7 +158,10 @@ CoordinatorCheck check_coordinators(const World& world) {
     halls.add(server.process->data_hall);
   }
   if (zones.exceeds_limit()) complain("too many coordinators in one zone");
-  if (centers.exceeds_limit()) complain("too many coordinators in one data center");
+  // Without a status, the data centers of other clusters' coordinators are only placeholders.
+  const bool knows_centers = std::ranges::none_of(world.db.foreign, &ForeignProcess::is_assumed);
+  if (knows_centers && centers.exceeds_limit())
+    complain("too many coordinators in one data center");
   if (halls.exceeds_limit()) complain("too many coordinators in one data hall");
   const int wanted = wanted_coordinators(world);
   if (static_cast<int>(zones.size()) != wanted) {
