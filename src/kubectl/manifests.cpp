@@ -77,6 +77,10 @@ Status add_files(const std::filesystem::path& path, bool is_recursive,
             ? is_recursive && !entry.is_symlink(error)
             : extension == ".yaml" || extension == ".yml" || extension == ".json";
     if (!is_wanted) continue;
+    if (entry.path().stem() == "kustomization" && !entry.is_directory(error)) {
+      return fail("this directory is a kustomization, whose patches -f would ignore; use -k",
+                  Place{path.string()});
+    }
     if (Status added = add_files(entry.path(), is_recursive, manifests); !added) return added;
   }
   return {};

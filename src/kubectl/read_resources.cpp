@@ -35,6 +35,8 @@ class ResourceReader {
 
   Status read(bool wants_nodes) {
     const bool has_pods = read_namespace();
+    if (has_pods && !has_own_pods_ && !capture_.current.empty())
+      capture_.assume("A-NO-PODS", "the cluster's pods exist, although its namespace lists none");
     if (wants_nodes) {
       read_nodes(has_pods);
     } else {
@@ -96,6 +98,7 @@ class ResourceReader {
       get({"statefulsets.apps"}, "A-NO-STATEFULSETS", "no rollout is in progress", keep_related);
     return get({"pods"}, "A-NO-PODS", "all pods are running, ready and up to date",
                [&](doc::Tree pod) {
+                 has_own_pods_ = has_own_pods_ || is_related(pod);
                  kube_.add(is_related(pod) ? pod : kube::trimmed_object(pod));
                  if (can_report_status(pod)) capture_.ready_pods.push_back(std::move(pod));
                });
@@ -142,6 +145,7 @@ class ResourceReader {
   kube::Labels match_labels_;  ///< of a FoundationDBCluster
   ListText kube_;
   std::string error_;
+  bool has_own_pods_ = false;
 };
 
 }  // namespace

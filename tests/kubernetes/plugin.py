@@ -71,8 +71,13 @@ def test_denied_reads(server, directory):
 def test_inputs(server, directory):
     """Standard input, a directory and a kustomization give the same plan; the running databases need no change."""
     (directory / "shop.yaml").write_text(SECRET + GROWN)
-    (directory / "kustomization.yaml").write_text(f"namespace: {NAMESPACE}\nresources: [shop.yaml]\n")
-    for source in (["-f", "-", "-n", NAMESPACE], ["-f", directory, f"-n={NAMESPACE}"], ["-k", directory]):
+    overlay = directory / "overlay"
+    overlay.mkdir()
+    (overlay / "shop.yaml").write_text(SECRET + GROWN)
+    (overlay / "kustomization.yaml").write_text(f"namespace: {NAMESPACE}\nresources: [shop.yaml]\n")
+    done = server.run("kubectl-ballast", "plan", "-f", overlay, "-n", NAMESPACE)
+    assert done.returncode == 1 and "use -k" in done.stderr, done.stdout + done.stderr
+    for source in (["-f", "-", "-n", NAMESPACE], ["-f", directory, f"-n={NAMESPACE}"], ["-k", overlay]):
         plan = server.plan("kubectl-ballast", "plan", "--no-exec", *source, text=SECRET + GROWN)
         assert actions(plan) == ["scale-out"] and plan["cluster"]["namespace"] == NAMESPACE, (source, actions(plan))
     for name in ("shop", "orders", "ledger"):
