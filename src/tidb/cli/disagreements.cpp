@@ -29,6 +29,7 @@ class Finder {
     stores();
     members();
     claims();
+    health();
     return std::move(findings_);
   }
 
@@ -100,6 +101,16 @@ class Finder {
         if (input_.live.member_of(pod.name) == nullptr)
           say("pod-without-member", "pod {} has no member", pod.name);
       }
+    }
+  }
+
+  void health() {
+    for (const Store& store : input_.live.stores) {
+      if (store.state == StoreState::Down || store.state == StoreState::Disconnected)
+        say("store-unhealthy", "store {} ({}) is {}", store.id, store.pod, name_of(store.state));
+    }
+    for (const Member& member : input_.live.members) {
+      if (!member.healthy) say("member-unhealthy", "PD member {} is unhealthy", member.name);
     }
   }
 

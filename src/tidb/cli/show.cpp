@@ -124,8 +124,8 @@ std::string show_text(const Input& input) {
   for (const report::DataTable& table : document.tables) {
     if (!table.rows.empty()) text += "\n" + rendered(table);
   }
-  if (document.findings.empty()) return text + "\nNo inconsistencies were found.\n";
-  text += "\nInconsistencies:\n";
+  if (document.findings.empty()) return text + "\nNo problems were found.\n";
+  text += "\nProblems:\n";
   for (const report::Finding& finding : document.findings) text += "  " + finding.text + "\n";
   return text;
 }
