@@ -61,7 +61,7 @@ def until_the_exclusion(_scenario, _plan, theirs, ours):
 
 def until_the_hour_is_over(scenario, plan, theirs, ours):
     """Both up to the time that the plan names for the removal."""
-    times = [time for block in blocks_at(plan, "no-address") for time in re.findall(r"from (\S+)Z on", block["text"])]
+    times = [time for block in blocks_at(plan, "no-address") for time in re.findall(r"without exclusion after (\S+)Z", block["text"])]
     if not times:
         return theirs, ours
     seconds = (datetime.datetime.fromisoformat(min(times)) - datetime.datetime.fromisoformat(scenario["now"].rstrip("Z"))).total_seconds()
