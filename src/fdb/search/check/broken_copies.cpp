@@ -223,7 +223,12 @@ class Copies final : public Rule {
     // elsewhere, the operator learns from the database before it takes the next.
     const bool is_held = group != nullptr && group->pod && group->pod->is_held;
     if (takes_pods(step) && c && is_stateful(*c) && !is_held)
-      down_.take(id, group == nullptr ? "<" + id + ">" : zone_of_group(*group));
+      down_.take(id, group == nullptr ? zone_of_new_pod(step, id) : zone_of_group(*group));
+  }
+
+  static std::string zone_of_new_pod(const TraceStep& step, const std::string& id) {
+    const auto found = step.pod_zones.find(id);
+    return found == step.pod_zones.end() ? "<" + id + ">" : found->second;
   }
 
   Lack lack_;

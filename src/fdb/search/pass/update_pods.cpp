@@ -204,7 +204,10 @@ void update_pods(World& world) {
   step.because = "the pod spec has changed; the pod is recreated and keeps its name and volume";
   step.needs_lock = world.spec.uses_locks && rules.deletion_mode != Mode::All;
   step.changes = pod_changes(world, step.targets);
-  for (Member* group : chosen) group->pod_deleted = true;
+  for (Member* group : chosen) {
+    group->pod_deleted = true;
+    if (!group->fault_domain.empty()) step.pod_zones[group->id] = group->fault_domain;
+  }
   world.delay_pass(2);
 }
 

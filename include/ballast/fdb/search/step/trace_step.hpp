@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -160,6 +161,8 @@ struct TraceStep {
   std::optional<Time> until;
   bool is_released = false;  ///< what was held has happened
   Footprint footprint;       ///< once the step is done
+  /// The zone of each pod that a rolling update deletes. No snapshot has it for a new pod.
+  std::map<std::string, std::string> pod_zones{};
 };
 
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.
