@@ -94,3 +94,9 @@ ballast_script_test(golden/options golden support/check_options.py --bin "${CMAK
 foreach(area ganeti fdb tidb plan operator examples docs compat)
   include("${CMAKE_CURRENT_SOURCE_DIR}/${area}.cmake" OPTIONAL)
 endforeach()
+
+# These seeds recreate a new pod together with an old one of its zone, or delete a pod before it has started.
+foreach(seed 7300146 7300224 8400159)
+  add_test(NAME property/fdb_edits-${seed} COMMAND property_fdb_edits 1 ${seed})
+  set_tests_properties(property/fdb_edits-${seed} PROPERTIES LABELS property)
+endforeach()

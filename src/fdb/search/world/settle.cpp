@@ -169,6 +169,8 @@ void settle_group(World& world, NewZones& zones, Member& group, Events& events) 
   } else if (vanish(world, group)) {
     events.happened = true;
   }
+  // A pod that is deleted before it has started never starts.
+  if (!group.pod) group.pod_created = false;
   if (group.pod_created) {
     start_pod(world, zones, group);
     events.happened = true;
