@@ -9,4 +9,5 @@ ballast_script_test(docs/install docs support/check_install.py "${CMAKE_BINARY_D
 if(TARGET htools)
   ballast_script_test(docs/embed docs scripts/embed.py "${CMAKE_BINARY_DIR}")
 endif()
+ballast_script_test(scripts/dependencies scripts scripts/dependencies.py)
 ballast_script_test(docs/fetch-content docs scripts/fetch_content.py "${CMAKE_BINARY_DIR}")

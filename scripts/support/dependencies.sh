@@ -2,10 +2,10 @@
 # What the scripts need, how each dependency is detected, and how a missing one is installed.
 
 # Each entry is DEBIAN-PACKAGE=KIND:WHAT. The probe looks for the thing itself, so any source of it will do.
-build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=command:ninja libfmt-dev=header:fmt/format.h
-  libexpected-dev=header:tl/expected.hpp librange-v3-dev=header:range/v3/version.hpp nlohmann-json3-dev=header:nlohmann/json.hpp
-  libyaml-cpp-dev=header:yaml-cpp/yaml.h libcurl4-openssl-dev=header:curl/curl.h libcli11-dev=header:CLI/CLI.hpp
-  libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
+library_packages=(libfmt-dev=header:fmt/format.h libexpected-dev=header:tl/expected.hpp librange-v3-dev=header:range/v3/version.hpp
+  nlohmann-json3-dev=header:nlohmann/json.hpp libyaml-cpp-dev=header:yaml-cpp/yaml.h libcurl4-openssl-dev=header:curl/curl.h
+  libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
+build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=command:ninja "${library_packages[@]}")
 deb_packages=(dpkg-dev=command:dpkg-shlibdeps file=command:file)
 test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git)
 # A test that needs one of these skips with the reason if it is absent.
