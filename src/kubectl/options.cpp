@@ -10,6 +10,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/report/plan_json.hpp"
+#include "help.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -73,10 +74,12 @@ void add_cluster_options(CLI::App& app, Options& options) {
 void add_output_options(CLI::App& app, Options& options, bool makes_plan) {
   std::vector<std::string>& flags = options.planner_flags;
   app.option_defaults()->group("Output");
-  pass_on(app, "-o,--output,--format", "FORMAT", "The output format (default text)", flags)
+  pass_on(app, "-o,--output,--format", "FORMAT",
+          "The output format: text (default), brief, json, shell, markdown or html", flags)
       ->check(CLI::IsMember({"text", "brief", "json", "shell", "markdown", "html"}));
   pass_on(app, "--json", "", "The same as -o json", flags);
-  pass_on(app, "--color", "WHEN", "When to color the output (default auto)", flags)
+  pass_on(app, "--color", "WHEN", "When to color the output: auto (default), always or never",
+          flags)
       ->check(CLI::IsMember({"auto", "always", "never"}));
   pass_on(app, "-v,--verbose", "", "Print every operator action", flags);
   pass_on(app, "--detailed-exit-code", "", "Exit with 2 if there are steps", flags);
@@ -124,7 +127,9 @@ void add_drain_options(CLI::App& app, Options& options) {
 
 void declare_commands(CLI::App& app, Options& options) {
   app.footer(kExamples);
-  app.set_version_flag("-V,--version", cli::version_text(kTool));
+  app.option_defaults()->group("Options");
+  app.set_help_flag("-h,--help", "Print this help");
+  app.set_version_flag("-V,--version", cli::version_text(kTool), "Print the version");
   app.require_subcommand(0, 1);
   CLI::App* plan = app.add_subcommand("plan", "Show what the operator will do for a change");
   CLI::App* analyze = app.add_subcommand("analyze", "Show the health of a cluster");
@@ -197,7 +202,7 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   try {
     app.parse(reversed);
   } catch (const CLI::CallForHelp&) {
-    streams.out(app.help());
+    streams.out(help_text(app.get_subcommands().empty() ? app : *app.get_subcommands().front()));
     return cli::kDone;
   } catch (const CLI::CallForVersion&) {
     streams.out(cli::version_text(kTool));

@@ -98,8 +98,9 @@ class ResourceReader {
       get({"statefulsets.apps"}, "A-NO-STATEFULSETS", "no rollout is in progress", keep_related);
     return get({"pods"}, "A-NO-PODS", "all pods are running, ready and up to date",
                [&](doc::Tree pod) {
-                 has_own_pods_ = has_own_pods_ || is_related(pod);
-                 kube_.add(is_related(pod) ? pod : kube::trimmed_object(pod));
+                 const bool is_own = is_related(pod);
+                 has_own_pods_ = has_own_pods_ || is_own;
+                 kube_.add(is_own ? pod : kube::trimmed_object(pod));
                  if (can_report_status(pod)) capture_.ready_pods.push_back(std::move(pod));
                });
   }

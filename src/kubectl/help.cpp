@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "help.hpp"
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "ballast/core/strings.hpp"
+#include "ballast/core/wrap.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+constexpr std::size_t kHelpColumn = 34;
+
+std::string entry(const std::string& head, const std::string& help) {
+  return join(wrapped(pad_right("  " + head + "  ", kHelpColumn), help, kHelpColumn), "\n") + "\n";
+}
+
+std::string option_entry(const CLI::Option& option) {
+  std::vector<std::string> names;
+  for (const std::string& name : option.get_snames()) names.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) names.push_back("--" + name);
+  std::string head = (option.get_snames().empty() ? "    " : "") + join(names, ", ");
+  // CLI11 appends a validator's description to the name of the value, after a colon.
+  const std::string type = option.get_type_name();
+  if (option.get_expected_max() > 0) head += "=" + type.substr(0, type.find(':'));
+  return entry(head, option.get_description());
+}
+
+}  // namespace
+
+std::string help_text(const CLI::App& app) {
+  const auto commands = app.get_subcommands([](const CLI::App*) { return true; });
+  std::string text =
+      fmt::format("Usage: kubectl ballast {} [NAME] [OPTION...]\n{}\n",
+                  commands.empty() ? app.get_name() : "SUBCOMMAND", app.get_description());
+  if (!commands.empty()) text += "\nSubcommands:\n";
+  for (const CLI::App* command : commands)
+    text += entry(command->get_name(), command->get_description());
+  for (const CLI::Option* option : app.get_options()) {
+    if (option->get_positional())
+      text += "\nArgument:\n" + entry(option->get_name(), option->get_description());
+  }
+  for (const std::string& group : app.get_groups()) {
+    text += fmt::format("\n{}:\n", group);
+    for (const CLI::Option* option : app.get_options()) {
+      if (option->nonpositional() && option->get_group() == group) text += option_entry(*option);
+    }
+  }
+  return fmt::format("{}\n{}\n", text, app.get_footer());
+}
+
+}  // namespace ballast::kubectl

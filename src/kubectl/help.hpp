@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#pragma once
+
+#include <string>
+
+namespace CLI {
+class App;
+}
+
+namespace ballast::kubectl {
+
+/// The text of --help for the plugin or one of its subcommands, laid out like that of the other
+/// tools. CLI11's own layout changes between its releases.
+std::string help_text(const CLI::App& app);
+
+}  // namespace ballast::kubectl
