@@ -13,36 +13,9 @@ A plan ends where the cluster would begin to recover from a failure that the pla
 "later", for it needs the failed one well again. Where the operator clears such a record the account ends, and the plan must have
 said so; until there the events must be equal."""
 import itertools
-import json
-import pathlib
-import subprocess
-import tempfile
 
+import effects
 import events
-
-
-def written(folder, record):
-    """The input files of a scenario; the options that name them."""
-    def put(name, value):
-        path = pathlib.Path(folder) / f"{name}.json"
-        path.write_text(json.dumps(value), encoding="utf-8")
-        return str(path)
-    words = ["--current", put("current", record["current"]), "--desired", put("desired", record["desired"]),
-             "--kube", put("kube", record["kube"])]
-    for name, value in record.get("pd", {}).items():
-        words += ["--pd", put(name, value)]
-    return words
-
-
-def plan_of(program, record):
-    """The plan as JSON; refusals of the planner alone (U-) are made warnings, for the operator knows none of them."""
-    with tempfile.TemporaryDirectory() as folder:
-        words = [str(program), "plan", "--profile", "v1.6", "--now", record["now"], "--allow-unsafe", "--stuck-after", "30s", "--json"]
-        run = subprocess.run(words + written(folder, record) + record["options"], capture_output=True, text=True, check=False)
-    if run.returncode not in (0, 3):
-        return {"error": (run.stdout + run.stderr).strip()}
-    return json.loads(run.stdout)
-
 
 # What the operator says at the end, and the blocks of a plan that say the same.
 ENDS = {
@@ -61,6 +34,7 @@ ENDS = {
     "stores-check": ("B-STORES-NOT-UP",),
     "pd-not-available": ("B-COMPONENT-DOWN", "B-PD-NO-QUORUM", "B-NOT-SYNCED"),
     "tikv-not-available": ("B-COMPONENT-DOWN",),
+    "pump-not-available": ("B-COMPONENT-DOWN",),
     "no-healthy-tidb": ("B-NO-HEALTHY-TIDB",),
 }
 
@@ -75,7 +49,8 @@ def end_difference(record, plan, blocked):
         return f"end: the operator ends with '{said}', the plan with {codes}"
     if said == "":
         return f"end: the operator ends well, the plan with {stops[0]}" if stops else None
-    held = {"pd-unreachable": events.COMPONENTS, "pd-no-quorum-or-not-synced": events.COMPONENTS, "pd-not-available": ("tikv", "tidb"), "tikv-not-available": ("tidb",)}.get(said, ())
+    held = {"pd-unreachable": events.COMPONENTS, "pd-no-quorum-or-not-synced": events.COMPONENTS, "pd-not-available": ("tikv", "tidb"),
+            "tikv-not-available": ("tidb",), "pump-not-available": ("tidb", "ticdc")}.get(said, ())
     if held and not stops and not any(step["tidb"]["component"] in held and step["action"] != "delete-statefulset" for step in plan["steps"]):
         return None  # it waits, but nothing is wished of what waits
     if not any(code in ENDS[said] for code in codes):
@@ -137,7 +112,7 @@ def component_difference(record, c, operator, plan):
 def is_same_of_each(c, left, right):
     """Whether each pod has the same events in order, and the set as well."""
     def parts(side):
-        of_set = [e for e in side if e[0] in ("template", "partition", "in", "out", "set-create", "set-delete")]
+        of_set = [e for e in side if e[0] in ("template", "restart", "in", "out", "set-create", "set-delete")]
         of_pods = {}
         for event in side:
             of_pods.setdefault(pod_of(c, event), []).append(event)
@@ -146,12 +121,14 @@ def is_same_of_each(c, left, right):
 
 
 def rollout_order(record, sequence):
-    """Components in the order of their roll-outs. TiDB that is to have no pods gets its template whenever its pods go."""
+    """Components in the order of their roll-outs. TiDB that is to have no pods gets its template whenever its pods go.
+
+    TSO, Scheduling and TiProxy wait for no component and hold none back, so they have no place in the order."""
     order = []
     for c, verb, *_ in sequence:
-        if c == "tidb" and record["desired"]["spec"]["tidb"]["replicas"] == 0:
+        if c in ("tso", "scheduling", "tiproxy") or c == "tidb" and record["desired"]["spec"]["tidb"]["replicas"] == 0:
             continue
-        if verb in ("template", "partition") and (not order or order[-1] != c):
+        if verb in ("template", "restart") and (not order or order[-1] != c):
             order.append(c)
     return order
 
@@ -160,7 +137,7 @@ def waits_for_a_failed_one(record, c):
     """Whether a pod of the component is not well at the start: the snapshot does not tell whether it will be."""
     names = {item["metadata"]["name"] for item in record["kube"]["items"] if item["kind"] == "Pod" and f"-{c}-" in item["metadata"]["name"]
              and not any(k["type"] == "Ready" and k["status"] == "True" for k in item["status"]["conditions"])}
-    status = record["current"].get("status", {}).get(c, {})
+    status = record["current"].get("status", {}).get(c, {}) if c != "pump" else {}  # The members of Pump have no health.
     return bool(names) or any(not m.get("health", True) for m in status.get("members", {}).values()) \
         or any(s.get("state") != "Up" for s in status.get("stores", {}).values())
 
@@ -200,6 +177,12 @@ def without_idle_ends(operator, plan):
     """Ending an eviction that nobody has begun does nothing, and the record shows only what something came of."""
     begun = {target for _, verb, target in plan if verb == "evict-begin"} | {e[2] for e in operator if e[1] == "evict-end"}
     return [event for event in plan if event[1] != "evict-end" or event[2] in begun]
+
+
+def without_unused_transfers(operator, plan):
+    """No input shows which microservice member is the primary, so the plan offers a transfer before each restart."""
+    seen = {(a[:3], b[:3]) for c in events.COMPONENTS for a, b in itertools.pairwise(e for e in operator if e[0] == c)}
+    return [event for event, following in zip(plan, [*plan[1:], None]) if event[1] != "primary-transfer" or (event, following) in seen]
 
 
 def circle_of_a_batch(record, plan):
@@ -244,7 +227,12 @@ class Case:
         self.record, self.plan = record, plan
         self.blocked = list(plan["blocked"])
         operator = without_marks_again(events.operator_events(record))
-        self.ours = without_idle_ends(operator, list(events.plan_events(plan)))
+        self.ours = without_idle_ends(operator, list(events.plan_events(plan, record.get("objects"))))
+        self.templates = [{e[0] for e in side if e[1] == "template"} for side in (operator, self.ours)]
+        if record.get("objects"):
+            # The operator writes new labels and annotations at once and the pod spec later. Only the restarts are ordered.
+            operator = [e for e in operator if e[1] != "template"]
+            self.ours = without_unused_transfers(operator, [e for e in self.ours if e[1] != "template"])
         self.operator, self.recovers = until_recovery(record, operator, self.ours)
 
     def difference(self):
@@ -260,14 +248,24 @@ class Case:
         difference = next((d for d in differences if d), None) or end_difference(record, self.plan, self.blocked)
         if difference is None and rollout_order(record, operator) != rollout_order(record, ours):
             return f"order: roll-outs {rollout_order(record, operator)} against {rollout_order(record, ours)}"
-        return difference
+        return difference or self.object_difference()
+
+    def object_difference(self):
+        if not self.record.get("objects"):
+            return None
+        for c in events.COMPONENTS:
+            if (c in self.templates[0]) != (c in self.templates[1]):
+                return f"{c}: only the {'operator' if c in self.templates[0] else 'plan'} changes the pod template"
+        recreated = {(c, "set-adopt") for c, effect in effects.of_plan(self.plan) if effect == "claim-resize"}
+        rewritten = {(c, "config-update") for c in self.templates[1]}
+        return effects.difference(self.record, self.plan, recreated | rewritten)
 
     def account(self):
         """Both lists side by side."""
         lines = []
         for c in events.COMPONENTS:
             left, right = ([f"{e[1]} {e[2]}" for e in side if e[0] == c] for side in (self.operator, self.ours))
-            lines.append(f"  {c}")
+            lines += [f"  {c}"] if left or right else []
             lines += [f"   {'  ' if a == b else '! '} {a:45} {b}" for a, b in itertools.zip_longest(left, right, fillvalue="-")]
         lines.append(f"  operator ends: {self.record['end']}; plan ends: {[b['code'] for b in self.blocked]}")
         return "\n".join(lines)

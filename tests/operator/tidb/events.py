@@ -5,7 +5,7 @@ An event is (component, verb, target), of the operator also the pass in which it
 (annotations, phases, a partition that is raised again once nothing is left to restart) is none."""
 import re
 
-COMPONENTS = ("pd", "tikv", "tidb")
+from recordings import COMPONENTS
 
 
 def ordinals(replicas, slots):
@@ -49,7 +49,7 @@ class SetState:
         # A partition that frees no outdated pod that stays only follows the replicas.
         frees = [n for n in action.get("frees", []) if n in after]
         if "template" not in action and self.partition < old_partition and frees:
-            yield component, "partition", self.partition
+            yield component, "restart", self.partition
 
 
 def operator_events(record):
@@ -61,11 +61,14 @@ def operator_events(record):
     for sync in record["syncs"]:
         for action in sync["actions"]:
             for event in one_event(sets, action["component"], action):
-                yield *event, sync["n"]
+                # Restarts are inferred from the partition only if the recording does not show them.
+                if not (record.get("objects") and event[1] == "restart" and action["do"] == "set-update"):
+                    yield *event, sync["n"]
 
 
 TARGET = {"pod-delete": "pod", "claim-delete": "claim", "claim-mark": "claim", "leader-transfer": "to", "member-delete": "member",
-          "store-delete": "pod", "evict-begin": "pod", "evict-end": "pod", "record-add": "pod", "record-deleted": "pod"}
+          "store-delete": "pod", "evict-begin": "pod", "evict-end": "pod", "record-add": "pod", "record-deleted": "pod",
+          "capture-drain": "pod", "node-offline": "pod", "primary-transfer": "to"}
 
 
 def one_event(sets, c, action):
@@ -77,6 +80,10 @@ def one_event(sets, c, action):
     elif verb == "set-create":
         sets[c].replicas = sets[c].partition = action["replicas"]
         yield c, verb, action["replicas"]
+    elif verb == "pod-restart":
+        yield c, "restart", int(action["pod"].rsplit("-", 1)[1])
+    elif verb == "set-adopt":
+        sets[c].partition = action["partition"]
     elif verb == "set-delete":
         sets[c].replicas = 0
         yield c, verb, ""
@@ -88,6 +95,9 @@ def one_event(sets, c, action):
 
 SUBSTEPS = (
     (re.compile(r"(?:if this member is leader: )?transfer leader to ([a-z0-9-]+)"), "leader-transfer"),
+    (re.compile(r".*transfer the primary to ([a-z0-9-]+)"), "primary-transfer"),
+    (re.compile(r"resign ownership and drain"), "capture-drain"),
+    (re.compile(r"take the Pump node offline"), "node-offline"),
     (re.compile(r"delete member ([a-z0-9-]+)"), "member-delete"),
     (re.compile(r"evict leaders of (?:store \d+ of )?(demo-tikv-\d+) already"), "evict-begin"),
     (re.compile(r"evict leaders of "), "evict-begin"),
@@ -98,7 +108,8 @@ SUBSTEPS = (
     (re.compile(r"delete pod ([a-z0-9-]+)"), "pod-delete"),
     (re.compile(r"set memberDeleted: true"), "record-deleted"),
     (re.compile(r"record the "), "record-add"),
-    (re.compile(r"set partition of [a-z0-9-]+ to ([0-9]+)"), "partition"),
+    (re.compile(r"set partition of [a-z0-9-]+ to ([0-9]+)"), "restart"),
+    (re.compile(r"the StatefulSet (?:controller )?restarts "), "unpartitioned-restart"),
     (re.compile(r"raise replicas of "), "out"),
     (re.compile(r"lower replicas of "), "in"),
 )
@@ -120,13 +131,14 @@ def substep_events(c, step):
             target = match.group(1) if match.groups() else pod
             if verb == "member-delete" and target.isdigit():
                 target = pod  # by id: the member that failed
-            if verb in ("out", "in"):
+            if verb in ("out", "in", "unpartitioned-restart"):
                 target = step["tidb"]["ordinal"]
-            yield c, verb, int(target) if verb == "partition" else target
+            yield c, verb, int(target) if verb == "restart" else target
             break
 
 
-def plan_events(plan):
+def plan_events(plan, all_restarts=False):
+    """Without `all_restarts`, only the restarts that a change of the partition causes are events."""
     for step in plan["steps"]:
         c = step["tidb"]["component"]
         action = step["action"]
@@ -139,4 +151,8 @@ def plan_events(plan):
         elif action == "failover-clear":
             yield from [(c, "record-remove", "")] * int(re.search(r"(\d+)$", step["detail"]).group(1))
         elif action in ("wait", "restart-pod", "scale-out", "scale-in", "failover-mark", "failover-replace"):
-            yield from substep_events(c, step)
+            for event in substep_events(c, step):
+                if event[1] != "unpartitioned-restart":
+                    yield event
+                elif all_restarts:
+                    yield c, "restart", event[2]

@@ -32,7 +32,7 @@ def remove_from_both(case, event):
 
 def end_plan_after(case, step, code):
     """Compares the plan as if it were blocked with `code` after the step."""
-    case.ours = compare.without_idle_ends(case.operator, list(events.plan_events({"steps": case.plan["steps"][:step["n"]]})))
+    case.ours = compare.without_idle_ends(case.operator, list(events.plan_events({"steps": case.plan["steps"][:step["n"]]}, case.record.get("objects"))))
     case.blocked.append({"code": code})
 
 
@@ -46,7 +46,7 @@ def eviction_by_annotation(case):
 def eviction_starts_early(case):
     """The operator skips a new pod that has no store yet and starts to evict the next one. When the store appears depends on timing."""
     tikv = [e[:3] for e in case.operator if e[0] == "tikv"]
-    first_restart = next((i for i, e in enumerate(tikv) if e[1] == "partition"), 0)
+    first_restart = next((i for i, e in enumerate(tikv) if e[1] == "restart"), 0)
     if added_tikv(case):
         for event in [e for e in tikv[:first_restart] if e[1] == "evict-begin" and e[2] != f"demo-tikv-{max(added_tikv(case))}"]:
             remove_from_both(case, event)
@@ -66,7 +66,7 @@ def new_pods_restart_together(case):
         for action in sync["actions"]:
             freed = set(action.get("frees", [])) if action["component"] == "tikv" else set()
             for ordinal in (freed - {min(freed, default=0)}) & added_tikv(case):
-                restart = {("tikv", "partition", ordinal)} | {("tikv", verb, f"demo-tikv-{ordinal}") for verb in ("evict-begin", "evict-end")}
+                restart = {("tikv", "restart", ordinal)} | {("tikv", verb, f"demo-tikv-{ordinal}") for verb in ("evict-begin", "evict-end")}
                 case.ours = [e for e in case.ours if e not in restart]
 
 
@@ -77,7 +77,7 @@ def offline_store_becomes_tombstone(case):
         pod = entry["store"]["address"].split(".")[0]
         if entry["store"]["state_name"] != "Offline" or ("tikv", "evict-begin", pod) in seen:
             continue
-        restart = {("tikv", "partition", int(pod.rsplit("-", 1)[1])), ("tikv", "evict-begin", pod), ("tikv", "evict-end", pod)}
+        restart = {("tikv", "restart", int(pod.rsplit("-", 1)[1])), ("tikv", "evict-begin", pod), ("tikv", "evict-end", pod)}
         case.ours = [e for e in case.ours if e not in restart - seen]
 
 
@@ -94,7 +94,7 @@ def upgrade_is_forced_after_unsafe_removal(case):
     start = next((i for i, e in enumerate(case.ours) if e[:2] == ("pd", "template")), None)
     is_forced = any(e[:3] == ("pd", "template", 0) for e in case.operator)
     if start is not None and is_forced and any(warning["code"] == "U-PD-QUORUM" for warning in case.plan["warnings"]):
-        rest = [e for e in case.ours[start + 1:] if e[:2] not in (("pd", "partition"), ("pd", "leader-transfer"))]
+        rest = [e for e in case.ours[start + 1:] if e[:2] not in (("pd", "restart"), ("pd", "leader-transfer"))]
         case.ours = case.ours[:start] + [("pd", "template", 0)] + rest
 
 

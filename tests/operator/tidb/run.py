@@ -2,40 +2,27 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Plans of htidb against what TiDB Operator was seen to do, scenario by scenario.
 
-The scenarios (recorded/*.jsonl, one a line) hold a cluster as htidb reads it, an edit, and the actions of the operator until it
-came to rest, pass by pass. How the two are compared is written in compare.py, what may differ in known.py.
+recordings.py describes the scenarios in recorded/. compare.py and effects.py compare them with the plans, and known.py lists what may differ.
 
 The comparison is tested too: each plan must fail it once the restart and scale steps of one component are removed."""
 import argparse
 import collections
-import concurrent.futures
-import json
 import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import compare  # noqa: E402
+import effects  # noqa: E402
 import events  # noqa: E402
 import known  # noqa: E402
-
-HERE = pathlib.Path(__file__).resolve().parent
-
-
-def records(paths, only):
-    for path in paths:
-        with open(path, encoding="utf-8") as lines:
-            for line in lines:
-                record = json.loads(line)
-                record["file"] = pathlib.Path(path).stem
-                if only is None or str(record["seed"]) in only:
-                    yield record
+import recordings  # noqa: E402
 
 
 def mutants(case):
     """The plan without the restart and scale steps of one component, for each component that the recording shows such steps of."""
     for c in events.COMPONENTS:
         steps = [s for s in case.plan["steps"] if s["tidb"]["component"] != c or s["action"] not in ("restart-pod", "scale-in", "scale-out")]
-        is_recorded = any(e[0] == c and e[1] in ("partition", "in", "out", "evict-begin") for e in case.operator)
+        is_recorded = any(e[0] == c and e[1] in ("restart", "in", "out", "evict-begin") for e in case.operator)
         if is_recorded and len(steps) < len(case.plan["steps"]):
             yield c, compare.Case(case.record, case.plan | {"steps": [step | {"n": n} for n, step in enumerate(steps, 1)]})
 
@@ -48,15 +35,15 @@ def main():
     parser.add_argument("--strict", action="store_true", help="excuse nothing")
     parser.add_argument("files", nargs="*")
     args = parser.parse_args()
-    files = args.files or sorted(HERE.glob("recorded/*.jsonl"))
-    program = pathlib.Path(args.bin) / "htidb"
-    with concurrent.futures.ThreadPoolExecutor(4) as pool:
-        plans = list(pool.map(lambda r: (r, compare.plan_of(program, r)), records(files, args.seed)))
+    plans = list(recordings.planned(args.bin, recordings.read(args.files or recordings.files_in("recorded"), args.seed)))
     needed, caught, problems, excused = collections.Counter(), collections.Counter(), [], 0
     for record, plan in plans:
-        where = f"{record['file']} seed {record['seed']} ({record['kind']})"
+        where = recordings.title(record)
         if "error" in plan:
             problems.append(f"{where}: rejected: {plan['error'][:200]}")
+            continue
+        if effects.says_no_changes(record, plan):
+            problems.append(f"{where}: NO CHANGES, but the operator acts: {sorted({(a['component'], a['do']) for a in recordings.actions(record)})}")
             continue
         case = compare.Case(record, plan)
         for c, mutant in mutants(case):
