@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Checks htidb against the real CRDs and the public manifests of TiDB Operator (under BALLAST_SHARED; exits 77 without them).
 
-- Every field of the CRDs has a known effect, and only the fields listed in INERT give "No changes".
+- Every field of the CRDs has a known effect, and only the fields listed in INERT and DEPENDENT give "No changes".
 - Every public manifest gives "No changes" against the object that the API server and the operator make of it.
 - What `convert` writes has no field that the CRDs lack, and every field that they require.
 - With --mutations N: N random combinations of edits give no internal error, and their written state can be read back.
@@ -31,6 +31,8 @@ INERT = {"bootstrapped", "configUpdateStrategy", "evictLeaderTimeout", "failover
          "maxFailoverCount", "minReadySeconds", "paused", "recoverFailover", "revisionHistoryLimit", "scalePolicy", "schedulePolicies",
          "spareVolReplaceReplicas", "startScriptV2FeatureFlags", "updateStrategy", "upgradePolicy",
          "waitLeaderTransferBackTimeout"}
+# These take effect only together with another field, which the test's cluster lacks.
+DEPENDENT = {"pd.initWaitTime", "pd.mode", "pdms.0.startTimeout", "services", "tiproxy.sslEnableTiDB"}
 # The schema says too little about the values of these.
 VALUES = {"config": "a = 1\n", "proxy": "a = 1\n", "proxyConfig": "a = 1\n", "version": "v8.5.2", "evictLeaderTimeout": "5m",
           "waitLeaderTransferBackTimeout": "5m", "gracefulShutdownTimeout": "5m", "separateSlowLog": False, "storageSize": "7Gi",
@@ -91,8 +93,9 @@ def field_edits(schemas):
 
 
 def is_inert(path):
-    # These components have no data volume, so their storage class applies only to storageVolumes.
-    return path[-1] in INERT or path[-1] == "storageClassName" and path[2] in ("tidb", "ticdc", "tiproxy", "pdms")
+    # These components have no data volume, so their classes apply only to storageVolumes.
+    is_unused_class = path[-1] in ("storageClassName", "volumeAttributesClassName") and path[2] in ("tidb", "ticdc", "tiproxy", "pdms")
+    return path[-1] in INERT or is_unused_class or ".".join(map(str, path[2:])) in DEPENDENT
 
 
 def check_fields(htidb, schemas):

@@ -227,7 +227,8 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
   if (Status valid = check_object_path(kind_of_object(**object), path_keys(path)); !valid)
     return valid;
   Tree& spec = *(*object)->find("spec");
-  if (side.kind == Documents::Kind::Cluster) expand_config(spec, path_keys(path));
+  if (side.kind == Documents::Kind::Cluster)
+    return set_in_spec(spec, path_keys(path), with_names(path) + value);
   return doc::set_path(spec, with_names(path) + value);
 }
 

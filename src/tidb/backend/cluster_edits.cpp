@@ -7,11 +7,11 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml/toml.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "edits.hpp"
 #include "manifests.hpp"
+#include "pod_inputs.hpp"
 
 namespace ballast::tidb {
 
@@ -19,18 +19,13 @@ namespace {
 
 using doc::Tree;
 
-std::int64_t volume_size(const Tree& owner,
-                         std::initializer_list<std::string_view> path = {"storageSize"}) {
-  const auto size = kube::parse_quantity(text_at(owner, path));
-  return size ? size->milli : 0;
-}
-
-/// storageClaims without the size of the first volume, whose expansion has steps of its own.
-std::string claims_without_data_size(Tree claims) {
-  if (!claims.is_list()) return canonical(claims);
-  if (!claims.items().empty() && claims.items().front().is_map())
-    claims.items().front().erase("resources");
-  return fmt::format("{} {}", claims.items().size(), canonical(claims));
+/// Whether the operator replaces the pod of the discovery service.
+bool is_discovery_changed(const Tree& before, const Tree& after) {
+  const auto template_of = [](const Tree& spec) {
+    return canonical(pod_inputs("discovery", value_at(spec, {"discovery"}), spec).pod_template);
+  };
+  const bool has_discovery = after.find("pd") != nullptr || is_true(after.find("acrossK8s"));
+  return has_discovery && template_of(before) != template_of(after);
 }
 
 bool is_modelled_annotation(std::string_view key) {
@@ -115,12 +110,25 @@ class ClusterEdits {
     const Tree& after = value_at(object, {"spec"});
     const std::string path = prefix_of(object) + "spec";
     edits_.compare(Scope::TidbCluster, "", before, after, path);
-    if (!changed_keys(value_at(before, {"discovery"}), value_at(after, {"discovery"})).empty()) {
-      edits_.in_place(path + ".discovery",
-                      "the discovery pod is replaced, which does not affect the database");
+    edits_.compare(Scope::Component, "discovery", value_at(before, {"discovery"}),
+                   value_at(after, {"discovery"}), path + ".discovery");
+    if (is_discovery_changed(before, after)) {
+      edits_.add(Edit::Kind::InPlace, "N-IN-PLACE", path + ".discovery",
+                 "the discovery pod is replaced, which does not affect the database");
     }
-    if (canonical(value_at(before, {"pdAddresses"})) != canonical(value_at(after, {"pdAddresses"})))
+    const auto differs = [&](std::initializer_list<std::string_view> keys) {
+      return canonical(value_at(before, keys)) != canonical(value_at(after, keys));
+    };
+    if (differs({"pdAddresses"}))
       edits_.in_place(path + ".pdAddresses", "new PD pods join the cluster at these addresses");
+    if (is_true(before.find("preferIPv6")) != is_true(after.find("preferIPv6")))
+      edits_.in_place(path + ".preferIPv6", "the operator sets the IP family of every Service");
+    if (object.at({"metadata", "annotations",
+                   "tidb.tidb.pingcap.com/skip-tls-when-connect-tidb"}) != nullptr &&
+        (differs({"tidb", "tlsClient"}) || differs({"tiproxy", "sslEnableTiDB"}))) {
+      edits_.unplanned(path + ".tidb.tlsClient",
+                       "the annotation skip-tls-when-connect-tidb changes which pods restart");
+    }
     metadata(value_at(*known, {"metadata"}), object);
   }
 
@@ -178,14 +186,22 @@ class ClusterEdits {
     const Tree& after = set.element;
     edits_.compare(Scope::Component, name, before, after, path);
     // An empty configuration differs from none, because the operator then manages no ConfigMap.
-    if (is_listed("pd tidb tikv", name) && !value_at(before, {"config"}).is_null() &&
-        value_at(after, {"config"}).is_null()) {
-      edits_.unplanned(path + ".config",
-                       "without this key the operator stops managing the ConfigMap, so pods may "
-                       "restart and fail to mount it; use config: {} instead");
+    const bool has_config = !value_at(after, {"config"}).is_null();
+    if (is_listed("pd tidb tikv", name) && has_config == value_at(before, {"config"}).is_null()) {
+      if (!has_config) {
+        edits_.unplanned(path + ".config",
+                         "without this key the operator stops managing the ConfigMap, so pods may "
+                         "restart and fail to mount it; use config: {} instead");
+      } else if (canonical(value_at(after, {"config"})).empty()) {
+        edits_.unplanned(path + ".config",
+                         "with this key the operator starts to manage the ConfigMap, so pods may "
+                         "restart");
+      }
     }
+    const Tree& old_spec = old.root == nullptr ? *before_.root : *old.root;
     const Tree& spec = set.root == nullptr ? *after_.root : *set.root;
-    const bool replaces = is_true(spec.find("enablePVCReplace"));
+    volume_edits(set.component, before, after, path, is_true(spec.find("enablePVCReplace")),
+                 edits_);
     for (const std::string& key : changed_keys(before, after)) {
       const std::string where = fmt::format("{}.{}", path, key);
       if (key == "image" && !text_of(after.find("baseImage")).empty()) {
@@ -198,55 +214,16 @@ class ClusterEdits {
                                       parsed.error().message);
         }
       }
-      const bool resizes = key == "requests" && volume_size(before, {"requests", "storage"}) !=
-                                                    volume_size(after, {"requests", "storage"});
-      if (replaces && (resizes || is_listed("storageClassName storageVolumes", key))) {
-        edits_.unplanned(where, "with enablePVCReplace, the operator replaces each pod's volumes");
-      } else if (key == "storageVolumes") {
-        volumes(value_at(before, {key}), value_at(after, {key}), where);
-      } else if (key == "storageClaims" && claims_without_data_size(value_at(before, {key})) !=
-                                               claims_without_data_size(value_at(after, {key}))) {
-        edits_.unplanned(where, "htidb does not simulate changes to these volumes");
-      }
-    }
-  }
-
-  void volumes(const Tree& before, const Tree& after, const std::string& path) {
-    for (const Tree* list : {&before, &after}) {
-      for (const Tree& item : list->items()) {
-        const std::string name = text_of(item.find("name"));
-        volume(item_named(before, name), item_named(after, name),
-               fmt::format("{}[{}]", path, name));
-      }
-    }
-  }
-
-  void volume(const Tree& before, const Tree& after, const std::string& path) {
-    if (before.is_null() || after.is_null()) {
-      edits_
-          .add(Edit::Kind::Unsafe, "U-VOLUME-LIST", path,
-               fmt::format("{} is {}, but the operator does not change the list of PVC templates "
-                           "of a StatefulSet, so {}",
-                           path, before.is_null() ? "added" : "removed",
-                           before.is_null() ? "the first pod that restarts cannot be recreated"
-                                            : "the pods restart without the data on that volume"))
-          .workaround =
-          "add a heterogeneous TidbCluster that has the new volumes, then scale this one to 0";
-      return;
-    }
-    if (volume_size(after) > volume_size(before))
-      edits_.in_place(path + ".storageSize", "the operator expands the PVCs one pod at a time");
-    if (volume_size(after) < volume_size(before))
-      edits_.ignored(path + ".storageSize", "a volume cannot shrink");
-    for (const std::string& key : changed_keys(before, after)) {
-      const std::string where = fmt::format("{}.{}", path, key);
-      if (key == "storageClassName") {
-        edits_.unplanned(where, "the result depends on the cloud provider's volume modifier");
-      } else if (key == "volumeAttributesClassName") {
-        edits_.in_place(where, find_field(Scope::Component, key)->note);
-      } else if (key != "mountPath" && key != "storageSize") {
-        edits_.unknown(where);
-      }
+      const Field* field = find_field(Scope::Component, key, name);
+      if (field != nullptr && !field->note.empty() &&
+          !is_met(field->condition, name, before, old_spec) &&
+          !is_met(field->condition, name, after, spec))
+        edits_.ignored(where, field->note);
+      if (key != "service") continue;
+      const std::string service = canonical(service_inputs(name, after, spec));
+      if ((service.empty() && name == "tidb") ||
+          service == canonical(service_inputs(name, before, old_spec)))
+        edits_.ignored(where, "the operator leaves the Service as it is");
     }
   }
 

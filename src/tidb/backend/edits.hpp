@@ -43,6 +43,9 @@ std::vector<std::string> changed_keys(const doc::Tree& before, const doc::Tree& 
 
 // Both sides must be normalized and valid.
 
+/// For the volumes of one v1 component. `replaces` is the value of enablePVCReplace.
+void volume_edits(Component component, const doc::Tree& before, const doc::Tree& after,
+                  const std::string& path, bool replaces, EditList& edits);
 /// For TidbClusters and values files.
 std::vector<Edit> cluster_edits(const Documents& current, const Documents& desired,
                                 const SpecOptions& options, const Live& live);

@@ -24,6 +24,9 @@ constexpr std::string_view kSpreadKeys =
     "matchLabels maxSkew minDomains nodeAffinityPolicy topologyKey";
 constexpr std::string_view kTolerationKeys = "effect key operator tolerationSeconds value";
 constexpr std::string_view kWithVolumes = "pd tikv tidb ticdc tiproxy pump pdms";
+constexpr std::string_view kNotUsed = "the operator does not use it for this component";
+constexpr std::string_view kNeedsTailer =
+    "it applies only if a separate log has a tailer container";
 constexpr std::string_view kStatefulSetFixed =
     "the operator only sets this when it creates the StatefulSet";
 constexpr std::string_view kUpdateStrategyNote =
@@ -31,6 +34,19 @@ constexpr std::string_view kUpdateStrategyNote =
 constexpr std::string_view kRenamesMembers =
     "the addresses of all members and stores change, but PD keeps the old ones, so restarted pods "
     "cannot rejoin the cluster";
+
+/// A field that reaches the pods only on a condition, which `note` states.
+constexpr Field conditional(Field field, Condition condition, std::string_view note = {}) {
+  field.condition = condition;
+  field.note = note;
+  return field;
+}
+
+constexpr Field derived(Field field) { return conditional(field, Condition::Derived); }
+
+constexpr Field unused(std::string_view name, std::string_view components) {
+  return {.name = name, .effect = Effect::Ignored, .components = components, .note = kNotUsed};
+}
 
 // clang-format off
 constexpr auto kTidbClusterFields = std::to_array<Field>({
@@ -47,7 +63,7 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
     {"podSecurityContext", Effect::Restart, "", kPodSecurityKeys},
     {"priorityClassName", Effect::Restart},
     {"schedulerName", Effect::Restart, "", "", "default-scheduler"},
-    {"serviceAccount", Effect::Restart},
+    {"serviceAccount", Effect::Restart, "pd pump ticdc tidb tiflash tikv tiproxy"},
     {"tolerations", Effect::Restart, "", kTolerationKeys},
     {"topologySpreadConstraints", Effect::Restart, "", kSpreadKeys},
     {"configUpdateStrategy", Effect::Modelled},
@@ -58,18 +74,21 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
     {.name = "podManagementPolicy", .effect = Effect::Ignored, .fallback = "Parallel",
      .note = kStatefulSetFixed},
     // These exist only at the cluster level.
-    {"helper", Effect::Restart, "", "image imagePullPolicy"},
-    {"timezone", Effect::Restart, "", "", "UTC"},
-    {"enableDynamicConfiguration", Effect::Config, "tikv tiflash", "", "false"},
-    {"pdAddresses", Effect::Config},
-    {"preferIPv6", Effect::Config, "tikv tiflash", "", "false"},
-    {"startScriptV2FeatureFlags", Effect::Config},
-    {"startScriptVersion", Effect::Config, "", "", "v1"},
+    derived({"helper", Effect::Restart, "", "image imagePullPolicy"}),
+    derived({"timezone", Effect::Restart, "", "", "UTC"}),
+    derived({"enableDynamicConfiguration", Effect::Config, "tikv tiflash", "", "false"}),
+    derived({"pdAddresses", Effect::Config}),
+    derived({"preferIPv6", Effect::Config, "tikv tiflash", "", "false"}),
+    derived({"startScriptV2FeatureFlags", Effect::Config}),
+    derived({"startScriptVersion", Effect::Config, "", "", "v1"}),
     {.name = "tlsCluster", .effect = Effect::Restart, .keys = "enableDiscoveryMTLS enabled",
      .hazard = "the operator cannot switch TLS on a running cluster: restarted pods cannot reach "
-               "the others, and the operator loses its connection to PD"},
-    {.name = "acrossK8s", .effect = Effect::Config, .fallback = "false", .hazard = kRenamesMembers},
-    {.name = "clusterDomain", .effect = Effect::Config, .hazard = kRenamesMembers},
+               "the others, and the operator loses its connection to PD",
+     .condition = Condition::Derived},
+    {.name = "acrossK8s", .effect = Effect::Config, .fallback = "false", .hazard = kRenamesMembers,
+     .condition = Condition::Derived},
+    {.name = "clusterDomain", .effect = Effect::Config, .hazard = kRenamesMembers,
+     .condition = Condition::Derived},
     {.name = "cluster", .effect = Effect::Unplanned, .keys = "clusterDomain name namespace",
      .note = "it changes which PD cluster the pods join",
      .hazard = "the pods would try to join another PD cluster with their existing data"},
@@ -99,6 +118,17 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
 });
 
 constexpr auto kComponentFields = std::to_array<Field>({
+    // The first row that matches counts, so the exceptions come first.
+    unused("additionalVolumeMounts", "pdms pump"),
+    unused("additionalVolumes", "pump"),
+    unused("configUpdateStrategy", "discovery"),
+    unused("image", "discovery"),
+    unused("readinessProbe", "pdms pump ticdc tiflash tiproxy"),
+    unused("startUpScriptVersion", "pdms"),
+    unused("statefulSetUpdateStrategy", "discovery"),
+    unused("suspendAction", "discovery"),
+    unused("tlsClientSecretName", "pdms"),
+    unused("version", "discovery"),
     {"additionalContainers", Effect::Restart},
     {"additionalVolumeMounts", Effect::Restart},
     {"additionalVolumes", Effect::Restart},
@@ -118,47 +148,56 @@ constexpr auto kComponentFields = std::to_array<Field>({
     {"nodeSelector", Effect::Restart},
     {"podSecurityContext", Effect::Restart, "", kPodSecurityKeys},
     {"priorityClassName", Effect::Restart},
-    {"readinessProbe", Effect::Restart, "", kProbeKeys},
+    derived({"readinessProbe", Effect::Restart, "", kProbeKeys}),
     {"schedulerName", Effect::Restart, "", "", "default-scheduler"},
     {"securityContext", Effect::Restart},
     {"serviceAccount", Effect::Restart},
-    {"terminationGracePeriodSeconds", Effect::Restart},
+    {"terminationGracePeriodSeconds", Effect::Restart, "", "", "30"},
     {"tolerations", Effect::Restart, "", kTolerationKeys},
     {"topologySpreadConstraints", Effect::Restart, "", kSpreadKeys},
     {"binlogEnabled", Effect::Restart, "tidb", "", "false"},
     {"bootstrapSQLConfigMapName", Effect::Restart, "tidb"},
-    {"certLayout", Effect::Restart, "tiproxy"},
+    {"certLayout", Effect::Config, "tiproxy"},
     {"customizedStartupProbe", Effect::Restart, "tidb"},
     {"enableNamedStatusPort", Effect::Restart, "tikv", "", "false"},
     {"initializer", Effect::Restart, "tiflash", kSidecarKeys},
     {"lifecycle", Effect::Restart, "tidb", "postStart preStop"},
     {"livenessProbe", Effect::Restart, "discovery", kProbeKeys},
-    {"logTailer", Effect::Restart, "tikv tiflash", kSidecarKeys},
-    {"mountClusterClientSecret", Effect::Restart, "pd tikv pdms", "", "false"},
-    {"privileged", Effect::Restart, "tikv tiflash", "", "false"},
-    {"raftLogVolumeName", Effect::Restart, "tikv"},
-    {"rocksDBLogVolumeName", Effect::Restart, "tikv"},
+    conditional({"logTailer", Effect::Restart, "tikv tiflash", kSidecarKeys}, Condition::Sidecar,
+                kNeedsTailer),
+    conditional({"mountClusterClientSecret", Effect::Restart, "pd tikv pdms", "", "false"},
+                Condition::ClusterTls, "it applies only with tlsCluster.enabled"),
+    conditional({"privileged", Effect::Restart, "tikv tiflash", "", "false"},
+                Condition::NoSecurityContext, "securityContext takes priority"),
+    conditional({"raftLogVolumeName", Effect::Restart, "tikv"}, Condition::RaftLog,
+                "it applies only with separateRaftLog"),
+    conditional({"rocksDBLogVolumeName", Effect::Restart, "tikv"}, Condition::RocksDbLog,
+                "it applies only with separateRocksDBLog"),
     {"separateRaftLog", Effect::Restart, "tikv", "", "false"},
     {"separateRocksDBLog", Effect::Restart, "tikv", "", "false"},
     {"separateSlowLog", Effect::Restart, "tidb", "", "true"},
     {"setTimeZone", Effect::Restart, "pump", "", "false"},
-    {"slowLogTailer", Effect::Restart, "tidb",
-     "claims image imagePullPolicy limits requests securityContext"},
-    {"slowLogVolumeName", Effect::Restart, "tidb"},
-    {"sslEnableTiDB", Effect::Restart, "tiproxy", "", "false"},
-    {"tlsClient", Effect::Restart, "tidb", "disableClientAuthn enabled skipInternalClientCA"},
-    {"tlsClientSecretName", Effect::Restart, "pd tiproxy pdms"},
+    conditional({"slowLogTailer", Effect::Restart, "tidb",
+                 "claims image imagePullPolicy limits requests securityContext"},
+                Condition::Sidecar),
+    conditional({"slowLogVolumeName", Effect::Restart, "tidb"}, Condition::Sidecar, kNeedsTailer),
+    derived({"sslEnableTiDB", Effect::Restart, "tiproxy", "", "false"}),
+    derived({"tlsClient", Effect::Restart, "tidb", "disableClientAuthn enabled skipInternalClientCA"}),
+    conditional({"tlsClientSecretName", Effect::Restart, "pd tiproxy"}, Condition::ClientTls,
+                "it applies only with tidb.tlsClient.enabled, and not with certLayout v1"),
     {"tlsClientSecretNames", Effect::Restart, "ticdc"},
     {"tokenBasedAuthEnabled", Effect::Restart, "tidb", "", "false"},
     // The start script is in the ConfigMap, next to the configuration file.
-    {"arguments", Effect::Config, "tidb"},
+    conditional({"arguments", Effect::Config, "tidb"}, Condition::ScriptV1,
+                "only start script v1 uses it"),
     {"config", Effect::Config},
     {"enableDashboardInternalProxy", Effect::Config, "pd"},
-    {"initWaitTime", Effect::Config, "pd", "", "0"},
-    {"mode", Effect::Config, "pd"},
+    derived({"initWaitTime", Effect::Config, "pd", "", "0"}),
+    derived({"mode", Effect::Config, "pd"}),
     {"plugins", Effect::Config, "tidb"},
-    {"startTimeout", Effect::Config, "pd pdms", "", "30"},
-    {"startUpScriptVersion", Effect::Config, "pd pdms"},
+    derived({"startTimeout", Effect::Config, "pd pdms", "", "30"}),
+    conditional({"startUpScriptVersion", Effect::Config, "pd"}, Condition::ScriptV1,
+                "only start script v1 uses it"),
     {"baseImage", Effect::Modelled},
     {"configUpdateStrategy", Effect::Modelled},
     {"dataSubDir", Effect::Modelled, "pd tikv"},
@@ -181,17 +220,18 @@ constexpr auto kComponentFields = std::to_array<Field>({
      "mountPath name storageClassName storageSize volumeAttributesClassName"},
     {"suspendAction", Effect::Modelled, "", "suspendStatefulSet"},
     {"version", Effect::Modelled},
+    {"volumeAttributesClassName", Effect::Modelled, kWithVolumes},
     {"evictLeaderTimeout", Effect::None, "tikv"},
     {"gracefulShutdownTimeout", Effect::None, "ticdc"},
-    {"initializer", Effect::None, "tidb", "createPassword"},
     {"maxFailoverCount", Effect::None, "pd tikv tidb tiflash pdms"},
     {"scalePolicy", Effect::None, "tikv tidb tiflash", "scaleInParallelism scaleOutParallelism"},
     {"spareVolReplaceReplicas", Effect::None, "pd tikv"},
     {"waitLeaderTransferBackTimeout", Effect::None, "tikv"},
     {.name = "storeLabels", .effect = Effect::InPlace, .components = "tikv",
      .note = "the operator copies these node labels to the stores in PD"},
-    {.name = "volumeAttributesClassName", .effect = Effect::InPlace, .components = kWithVolumes,
-     .note = "the operator sets this class on the existing PVCs"},
+    {.name = "initializer", .effect = Effect::InPlace, .components = "tidb",
+     .keys = "createPassword",
+     .note = "with createPassword, the operator gives root a random password if it has none"},
     {.name = "podManagementPolicy", .effect = Effect::Ignored, .fallback = "Parallel",
      .note = kStatefulSetFixed},
     // "name" selects a PD microservice. It also names a set in the proposed forms.
@@ -279,7 +319,8 @@ bool is_listed(std::string_view list, std::string_view word) {
 
 const Field* find_field(Scope scope, std::string_view name, std::string_view component) {
   for (const Field& field : table_of(scope)) {
-    if (field.name == name && applies_to(field, component)) return &field;
+    const bool is_exception = component.empty() && field.note == kNotUsed;
+    if (field.name == name && applies_to(field, component) && !is_exception) return &field;
   }
   return nullptr;
 }

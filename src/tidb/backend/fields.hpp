@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What TiDB Operator does when a field of its custom resources changes. The tables cover the CRDs
-// of v1.6.6 and v2.0.0; tests/tidb/crd_fields.py checks that no field is missing.
+// of v1.6.6 and v2.0.0. tests/tidb/crd_fields.py checks that no field is missing, and
+// tests/operator/tidb compares each effect with a recording of the operator.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,19 @@ enum class Effect : std::uint8_t {
   Unplanned,  ///< The operator acts, but the planner cannot predict the steps.
 };
 
+/// What a Restart or Config field needs in order to reach the pods.
+enum class Condition : std::uint8_t {
+  Always,
+  ClusterTls,
+  ClientTls,
+  Sidecar,
+  RaftLog,
+  RocksDbLog,
+  NoSecurityContext,
+  ScriptV1,
+  Derived,  ///< It depends on several fields; see pod_inputs.cpp.
+};
+
 struct Field {
   std::string_view name;
   Effect effect;
@@ -35,6 +49,7 @@ struct Field {
   std::string_view note = {};
   /// If not empty, the change breaks a running cluster for this reason.
   std::string_view hazard = {};
+  Condition condition = Condition::Always;
 };
 
 /// The mapping that a field belongs to.
@@ -65,8 +80,8 @@ struct FieldValue {
   [[nodiscard]] bool is_default() const;
 };
 
-/// The Restart and Config fields that reach the pods of one v1 component: those of its own
-/// `block`, and those that it inherits from `spec` or that depend on another component.
+/// The Restart and Config fields of one v1 component: those of its own `block`, and those that it
+/// inherits from `spec`.
 std::vector<FieldValue> pod_fields(std::string_view component, const doc::Tree& block,
                                    const doc::Tree& spec);
 

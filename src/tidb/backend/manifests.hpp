@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/result.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
 
@@ -31,8 +32,9 @@ void apply_manifests(const Documents& current, Documents& desired, Diagnostics& 
 /// copies text as it is.
 Documents normalized(const Documents& side, const Documents& other);
 
-/// If the `keys` of a path lead into a component's TOML text, replaces that text in `spec` by the
-/// equivalent mapping, so that one setting can be changed.
-void expand_config(doc::Tree& spec, const std::vector<std::string>& keys);
+/// Applies PATH=VALUE to the spec of a TidbCluster. `keys` are those of the path, which may lead
+/// into a component's TOML text.
+Status set_in_spec(doc::Tree& spec, const std::vector<std::string>& keys,
+                   const std::string& assignment);
 
 }  // namespace ballast::tidb

@@ -7,6 +7,8 @@
 #include <array>
 #include <cmath>
 
+#include "ballast/doc/access.hpp"
+#include "ballast/doc/edit.hpp"
 #include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/apply.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -110,11 +112,32 @@ void normalize_config(std::string_view component, Tree& block) {
     parse_config(config->find("proxy"));
     return;
   }
+  if (component == "ticdc" && config->is_map()) {
+    // A mapping has only these four keys, and they have other names in TOML.
+    Tree settings = Tree::map();
+    for (const auto& [key, name] : {std::pair{"gcTTL", "gc-ttl"},
+                                    {"logFile", "log-file"},
+                                    {"logLevel", "log-level"},
+                                    {"timezone", "tz"}}) {
+      if (const Tree* value = config->find(key)) settings.set(name, *value);
+    }
+    *config = std::move(settings);
+  }
   parse_config(config);
   // The operator adds this setting to every TiDB configuration.
   const Tree* backups = config->at({"log", "file", "max-backups"});
   if (component == "tidb" && backups != nullptr && backups->as_int() == 3)
     config->find("log")->find("file")->erase("max-backups");
+}
+
+void drop_zeros(Tree& table) {
+  if (!table.is_map()) return;
+  for (auto& [key, value] : table.entries()) drop_zeros(value);
+  std::erase_if(table.entries(), [](const Tree::Entry& entry) {
+    const Tree& value = entry.second;
+    return value.as_int() == 0 || value.as_string() == "" ||
+           (value.is_map() && value.entries().empty());
+  });
 }
 
 void default_base_image(std::string_view component, Tree& block) {
@@ -146,11 +169,18 @@ void normalize_tidb_cluster(Tree& object, const Tree* other, bool is_released) {
   kube::apply_defaults(object, kV1Defaults);
   const bool has_version =
       object.at({"spec", "version"}) != nullptr || is_live(&object) || is_live(other);
+  // The operator writes a TiProxy configuration that was a mapping back with every zero value.
+  const auto has_mapping = [](const Tree* one) {
+    return value_at(or_null(one), {"spec", "tiproxy", "config"}).is_map();
+  };
+  const bool has_zeros = has_mapping(&object) || has_mapping(other);
   std::string ns = text_at(object, {"metadata", "namespace"});
   if (ns.empty() && other != nullptr) ns = text_at(*other, {"metadata", "namespace"});
   for (auto& [key, value] : object.find("spec")->entries()) {
     if (is_listed("pd pdms pump ticdc tidb tiflash tikv tiproxy", key))
       normalize_block(key, value, is_released, has_version);
+    if (Tree* config = value.find("config"); config != nullptr && key == "tiproxy" && has_zeros)
+      drop_zeros(*config);
     if (is_listed("pds tidbs tikvs", key))
       normalize_block(std::string_view(key).substr(0, key.size() - 1), value, false, false);
     if (key == "cluster" && value.is_map() && text_of(value.find("namespace")) == ns)
@@ -169,13 +199,21 @@ bool is_proposal(const Documents& side) {
   });
 }
 
-void expand_config(Tree& spec, const std::vector<std::string>& keys) {
-  if (keys.size() < 3 || keys[1] != "config") return;
-  Tree* block = spec.find(keys[0]);
-  Tree* config = block == nullptr ? nullptr : block->find("config");
-  if (config != nullptr && keys[0] == "tiflash")
-    config = keys.size() > 3 ? config->find(keys[2]) : nullptr;
-  parse_config(config);
+Status set_in_spec(Tree& spec, const std::vector<std::string>& keys,
+                   const std::string& assignment) {
+  const auto config_of = [&]() -> Tree* {
+    Tree* block = keys.size() < 3 || keys[1] != "config" ? nullptr : spec.find(keys[0]);
+    Tree* config = block == nullptr ? nullptr : block->find("config");
+    if (config == nullptr || keys[0] != "tiflash") return config;
+    return keys.size() > 3 ? config->find(keys[2]) : nullptr;
+  };
+  const bool stays_mapping = keys[0] == "pump" || !entries_of(config_of()).empty();
+  parse_config(config_of());
+  if (Status done = doc::set_path(spec, assignment); !done) return done;
+  // In a mapping, the operator silently drops every key that its older Go types lack.
+  if (Tree* config = config_of(); config != nullptr && config->is_map() && !stays_mapping)
+    *config = Tree::string(doc::emit_toml(*config), config->place());
+  return {};
 }
 
 Documents normalized(const Documents& side, const Documents& other) {

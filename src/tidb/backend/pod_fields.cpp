@@ -5,7 +5,6 @@
 #include "ballast/doc/merge.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "fields.hpp"
-#include "pod_placement.hpp"
 
 namespace ballast::tidb {
 
@@ -17,30 +16,6 @@ using doc::Tree;
 bool is_set(const Tree* value) {
   if (value == nullptr || value->is_null()) return false;
   return value->is_map() || !value->items().empty() || !value->text().empty();
-}
-
-bool has_script_flag(const Tree& spec, std::string_view flag) {
-  const Tree* flags = spec.find("startScriptV2FeatureFlags");
-  return flags != nullptr && text_of(spec.find("startScriptVersion")) == "v2" &&
-         std::ranges::any_of(flags->items(), [&](const Tree& one) { return one.text() == flag; });
-}
-
-/// The helper image runs the log tailers and the sysctl init container.
-bool uses_helper(std::string_view component, const Tree& block, const Tree& spec) {
-  for (const Tree* level : {&block, &spec}) {
-    if (text_at(*level, {"annotations", "tidb.pingcap.com/sysctl-init"}) == "true") return true;
-  }
-  return std::ranges::any_of(kSidecars, [&](const Sidecar& sidecar) {
-    return name_of(sidecar.component) == component && is_enabled(sidecar, block);
-  });
-}
-
-bool reaches_pods(std::string_view name, std::string_view component, const Tree& block,
-                  const Tree& spec) {
-  if (name == "helper") return uses_helper(component, block, spec);
-  if (name == "pdAddresses") return has_script_flag(spec, "PreferPDAddressesOverDiscovery");
-  if (name == "startScriptV2FeatureFlags") return text_of(spec.find("startScriptVersion")) == "v2";
-  return true;
 }
 
 bool is_pod_field(const Field* field) {
@@ -82,8 +57,7 @@ std::vector<FieldValue> pod_fields(std::string_view component, const Tree& block
   }
   for (const auto& [key, value] : spec.entries()) {
     const Field* field = find_field(Scope::TidbCluster, key, component);
-    if (!is_pod_field(field) || !is_set(&value) || !reaches_pods(key, component, block, spec))
-      continue;
+    if (!is_pod_field(field) || !is_set(&value)) continue;
     const auto found = own(key);
     if (found == result.end()) {
       result.push_back({field, value});
@@ -93,12 +67,6 @@ std::vector<FieldValue> pod_fields(std::string_view component, const Tree& block
   }
   if (component == "tidb" && is_set(spec.find("pump")) && own("binlogEnabled") == result.end())
     result.push_back({find_field(Scope::Component, "binlogEnabled"), Tree::boolean(true)});
-  // TiDB Dashboard runs in PD, which therefore mounts the client certificate of TiDB.
-  const Tree* client = spec.at({"tidb", "tlsClient"});
-  if (component == "pd" && client != nullptr && is_true(client->find("enabled"))) {
-    result.push_back(
-        {find_field(Scope::Component, "tlsClient"), Tree::map({{"enabled", Tree::boolean(true)}})});
-  }
   return result;
 }
 

@@ -7,6 +7,7 @@
 #include "ballast/tidb/backend/keys.hpp"
 #include "field_reader.hpp"
 #include "fields.hpp"
+#include "pod_inputs.hpp"
 #include "pod_placement.hpp"
 
 #include <fmt/format.h>
@@ -159,7 +160,7 @@ class SetReader {
       show("limits", *limits);
       const auto capacity =
           quantity_units(limits->find("storage"), prefix + ".limits.storage", errors_);
-      if (capacity && row_of(set_.component).holds_regions()) {
+      if (capacity && row_of(set_.component).is_store()) {
         put("limits.storage", fmt::format("{}", *capacity));
       }
     }
@@ -178,7 +179,7 @@ class SetReader {
         unknown(key, value);
         continue;
       }
-      if (*use == KeyUse::Service) service(value);
+      if (*use == KeyUse::Service && context_.values) service(value);
       if (*use != KeyUse::Template && *use != KeyUse::Config) continue;
       const Field* field = find_field(Scope::Component, key, name_of(set_.component));
       // The fields of an object are read with their inheritance, in inherited().
@@ -223,11 +224,19 @@ class SetReader {
     const Tree& spec = context_.values || context_.root == nullptr ? chart : *context_.root;
     Tree pod = element_;
     for (const FieldValue& one : pod_fields(name_of(set_.component), element_, spec)) {
-      const std::string key(one.field->name);
-      pod_value(key, one.field->effect == Effect::Config ? KeyUse::Config : KeyUse::Template,
-                one.value, one.is_default());
-      pod.set(key, one.value);
+      show(std::string(one.field->name), one.value);
+      pod.set(one.field->name, one.value);
     }
+    const PodInputs inputs = pod_inputs(name_of(set_.component), element_, spec);
+    for (const KeyUse use : {KeyUse::Template, KeyUse::Config}) {
+      for (const auto& [key, value] :
+           (use == KeyUse::Config ? inputs.config : inputs.pod_template).entries()) {
+        if (key != "config") show(key, value);
+        if (std::string text = canonical(value); !text.empty())
+          (use == KeyUse::Config ? set_.config : set_.pod_template)[key] = std::move(text);
+      }
+    }
+    if (!context_.values) service(service_inputs(name_of(set_.component), element_, spec));
     binlog();
     set_.placement = component_placement(pod, context_);
   }
@@ -265,6 +274,9 @@ class SetReader {
                        path("storageClaims[0].resources.requests.storage"), errors_);
     for (std::size_t i = 1; i < claims->items().size(); ++i)
       set_.claim_templates.push_back(fmt::format("data{}", i));
+    if (claims->items().size() > 1)
+      set_.shown["storageClaims"] = set_.pod_template["storageClaims"] =
+          counted(claims->items().size(), "volume");
   }
 
   void whole(const Tree* node, std::string_view key, std::int64_t& into, std::int64_t least) {

@@ -64,7 +64,9 @@ std::vector<std::string> restart_fields(const SetSpec& now, const SetSpec& wishe
     for (std::string& field : differing(now.config, wished.config))
       fields.push_back(std::move(field));
   }
-  if (now.data_sub_dir != wished.data_sub_dir) fields.emplace_back("dataSubDir");
+  // The directory is in the start script, which is part of the ConfigMap.
+  if (wished.config_rollout && now.data_sub_dir != wished.data_sub_dir)
+    fields.emplace_back("dataSubDir");
   std::ranges::sort(fields);
   return fields;
 }

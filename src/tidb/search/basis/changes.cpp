@@ -154,7 +154,9 @@ std::vector<plan::Change> template_changes(const SetSpec& now, const SetSpec& wi
 }
 
 std::vector<plan::Change> config_changes(const SetSpec& now, const SetSpec& wished, Form form) {
-  return changes_of(now, wished, form, differing(now.config, wished.config));
+  std::vector<std::string> fields = differing(now.config, wished.config);
+  fields.emplace_back("dataSubDir");
+  return changes_of(now, wished, form, fields);
 }
 
 }  // namespace ballast::tidb

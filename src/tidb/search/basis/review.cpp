@@ -155,6 +155,27 @@ void check_placement_rules(const Input& input, Outcome& outcome) {
   }
 }
 
+/// PD moves Regions to new stores for as long as the balance needs it, so the amount is unknown.
+void note_rebalancing(const Input& input, Outcome& outcome) {
+  bool rebalances = false;
+  for (Line& line : outcome.steps) {
+    const bool adds_store = line.action == Action::ScaleOut
+                                ? line.replicas_after > line.replicas_before
+                                : line.action == Action::CreateStatefulSet && line.count > 0;
+    if (!adds_store || !row_of(*line.component).is_store() || line.bytes != 0 ||
+        std::ranges::all_of(input.live.of(*line.component),
+                            [](const LiveSet& set) { return set.pods.empty(); }))
+      continue;
+    line.bytes.reset();
+    rebalances = true;
+  }
+  if (rebalances) {
+    outcome.notes.push_back({"N-REBALANCE",
+                             "PD moves Regions to the new stores in the background, and the plan "
+                             "does not wait for it"});
+  }
+}
+
 plan::Warning warning_of(const Edit& edit) {
   plan::Warning warning = plan::unplanned_change(edit.code, edit.path, edit.text);
   warning.severity = edit.kind == Edit::Kind::InPlace ? Severity::Note : severity_of(edit.code);
@@ -191,6 +212,7 @@ void review(const Input& input, Outcome& outcome) {
     block_at(outcome, is_blocked ? outcome.steps.size() : 0, std::move(block), std::move(remedy));
     is_blocked = true;
   }
+  note_rebalancing(input, outcome);
 }
 
 }  // namespace ballast::tidb

@@ -51,6 +51,13 @@ void TikvRules::serve_eviction_annotation(const LiveSet& live, LivePod& pod) {
     journal_.warn("W-EVICT-LEADER", pod.name,
                   "the annotation evict-leader: none keeps all leaders off this store until you "
                   "remove it. A restart of the pod also removes it");
+    if (contains(live_.asked_evictions, pod.name)) return;
+    Line& step = emit(Action::Wait, at(live.name, pod.name), "EVICTION_ASKED",
+                      "the pod has the annotation evict-leader, so the operator starts an eviction",
+                      "eviction starts");
+    step.store = store->id;
+    step.waits = {wait_for(fmt::format("{} has an eviction scheduler", describe(*store)))};
+    step.commands = {pdctl(CommandUse::Watch, "scheduler show")};
   } else {
     Line& step = emit(Action::Wait, at(live.name, pod.name), "EVICTION_ASKED",
                       "the pod has the annotation evict-leader: delete-pod; this runs concurrently "

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The control loop of operator v1: it reconciles the components in the order of their table.
-#include "ballast/tidb/search/engine/engine.hpp"
+#include <algorithm>
+
 #include "ballast/core/words.hpp"
+#include "ballast/tidb/search/engine/engine.hpp"
 #include "reconcilers.hpp"
 #include "reviews.hpp"
 
@@ -35,6 +37,13 @@ class MemberManager : public Reconciler {
   }
 
  private:
+  /// The operator shuts the PD microservices down only if the spec has none of them.
+  [[nodiscard]] bool has_sibling() const {
+    return std::ranges::any_of(kComponentTable, [&](const ComponentRow& other) {
+      return other.list_key == row_.list_key && !input_.desired.of(other.component).empty();
+    });
+  }
+
   void leave_running() {
     if (!exists()) {
       if (!row_.is_optional)
@@ -42,7 +51,7 @@ class MemberManager : public Reconciler {
             "A-COMPONENT-NOT-GIVEN",
             fmt::format("{} is available (neither the current nor the desired spec has it)",
                         row_.name));
-    } else if (row_.drains_when_dropped) {
+    } else if (row_.drains_when_dropped && !has_sibling()) {
       Scaler scaler(simulation_, rules_);
       for (const LiveSet& set : live_.of(component_)) {
         if (!scaler.scale_in(set.name)) return;
@@ -67,8 +76,11 @@ class MemberManager : public Reconciler {
     if (!is_v16() && !upgrade()) return;
     if (!scaler.scale() || !failover.fail_over()) return;
     if (is_v16()) {
-      PvcManager(simulation_, rules_).expand();
+      // Only TiKV's upgrader modifies volumes. Those of the others wait for the end of the rollout.
+      PvcManager volumes(simulation_, rules_);
+      if (row_.holds_regions()) volumes.expand();
       if (!upgrade()) return;
+      if (!row_.holds_regions()) volumes.expand();
     }
     objects.update_services();
   }

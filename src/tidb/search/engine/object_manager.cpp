@@ -66,15 +66,26 @@ void ObjectManager::update_services() {
       row_.services == ServiceLayout::Peer)
     return;
   const ClusterSpec& current = *input_.current;
+  const bool is_optional = row_.services == ServiceLayout::PerSet;
   const auto is_changed = [&](std::string_view set) {
     const SetSpec* before = current.find(component_, set);
-    return before != nullptr && desired(set) != nullptr && before->service != desired(set)->service;
+    if (before == nullptr || desired(set) == nullptr) return false;
+    // The operator does not delete a Service that the spec no longer has.
+    return before->service != desired(set)->service &&
+           !(is_optional && desired(set)->service.empty());
   };
-  // The cluster-level field `services` configures the Service of PD.
-  if (is_changed(kDefaultSet) ||
-      (row_.is_member() && current.services != input_.desired.services)) {
-    service(Action::UpdateService, "", client_service(input_.desired.name, component_),
-            "its settings change");
+  const std::string client = client_service(input_.desired.name, component_);
+  const bool is_chart = current.form == Form::Values || input_.desired.form == Form::Values;
+  // In the chart, the cluster-level field `services` configures the Service of PD.
+  if (is_chart && row_.is_member()) {
+    if (current.services != input_.desired.services ||
+        (current.form == input_.desired.form && is_changed(kDefaultSet)))
+      service(Action::UpdateService, "", client, "its settings change");
+  } else if (is_changed(kDefaultSet)) {
+    const bool is_new =
+        is_optional && !is_chart && current.find(component_, kDefaultSet)->service.empty();
+    service(is_new ? Action::CreateService : Action::UpdateService, "", client,
+            is_new ? "the spec now has a Service" : "its settings change");
   }
   if (!has_set_services(current.of(component_).size()) || !has_set_services(sets().size())) return;
   for (const SetSpec& spec : sets()) {

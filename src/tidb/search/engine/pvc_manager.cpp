@@ -81,7 +81,7 @@ void PvcManager::expand() {
     if (is_class_changed(spec, *live) && !input_.desired.replace_volumes) {
       journal_.warn(
           "W-CLASS-IGNORED", live->statefulset,
-          fmt::format("the operator ignores the change of storageClassName from {} to {}{}",
+          fmt::format("the existing PVCs ignore the change of storageClassName from {} to {}{}",
                       shown(live->spec.storage_class), shown(spec.storage_class), kWorkaround));
     }
     const std::optional<std::int64_t> bytes = live->spec.storage_bytes;
@@ -92,9 +92,10 @@ void PvcManager::expand() {
       return volume.storage_class == spec.storage_class && !volume.node.empty();
     });
     if (spec.storage_bytes < bytes) {
-      journal_.warn("W-STORAGE-SHRINK", live->statefulset,
-                    fmt::format("volumes cannot shrink, so the operator ignores the change {}{}",
-                                change, kWorkaround));
+      journal_.warn(
+          "W-STORAGE-SHRINK", live->statefulset,
+          fmt::format("volumes cannot shrink, so the existing PVCs ignore the change {}{}", change,
+                      kWorkaround));
     } else if (is_local) {
       journal_.warn("W-STORAGE-IGNORED", live->statefulset,
                     fmt::format("local volumes cannot grow, so the change {} has no effect{}",

@@ -54,7 +54,7 @@ class Upgrader : public Reconciler {
  private:
   [[nodiscard]] std::string_view busy_predecessor() const;
   [[nodiscard]] bool is_manual(const SetSpec& spec, const LiveSet& live) const;
-  void update_config(const SetSpec& spec, LiveSet& live);
+  bool update_config(const SetSpec& spec, LiveSet& live);
   bool update_template(const SetSpec& spec, LiveSet& live);
   bool roll_out(const SetSpec& spec, LiveSet& live);
   bool restart(const SetSpec& spec, LiveSet& live, LivePod& pod);

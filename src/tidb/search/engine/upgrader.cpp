@@ -33,7 +33,8 @@ bool Upgrader::is_manual(const SetSpec& spec, const LiveSet& live) const {
 
 bool Upgrader::upgrade() {
   for (const SetSpec& spec : sets()) {
-    if (LiveSet* live = running(spec.name)) update_config(spec, *live);
+    LiveSet* live = running(spec.name);
+    if (live != nullptr && !update_config(spec, *live)) return false;
   }
   const std::string_view busy = busy_predecessor();
   for (const SetSpec& spec : sets()) {
@@ -72,9 +73,11 @@ bool Upgrader::write_templates_of_empty_sets() {
 }
 
 /// With configUpdateStrategy InPlace, the ConfigMap changes and no pod restarts.
-void Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
-  const std::vector<std::string> fields = differing(live.spec.config, spec.config);
-  if (live.spec.config_rollout || spec.config_rollout || fields.empty()) return;
+bool Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
+  std::vector<std::string> fields = differing(live.spec.config, spec.config);
+  if (live.spec.data_sub_dir != spec.data_sub_dir) fields.emplace_back("dataSubDir");
+  if (live.spec.config_rollout || spec.config_rollout || fields.empty()) return true;
+  if (!check_data_directory(spec, live)) return false;
   Line& step = emit(Action::UpdateConfigMap, at(spec.name, spec.config_map), "TEMPLATE_CHANGED",
                     fmt::format("{} changes in place", join(fields, ", ")));
   step.changes = config_changes(live.spec, spec, input_.desired.form);
@@ -85,6 +88,8 @@ void Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
                               "operator restarts none for it",
                               spec.config_map));
   live.spec.config = spec.config;
+  live.spec.data_sub_dir = spec.data_sub_dir;
+  return true;
 }
 
 bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
@@ -112,7 +117,11 @@ bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
   step.commands = {watch_set(live.statefulset)};
   step.changes = template_changes(live.spec, spec, input_.desired.form);
 
+  // The volumes change in steps of their own.
+  const auto storage = std::pair(live.spec.storage_bytes, live.spec.storage_class);
   live.spec = spec;
+  if (is_v16() && !row_.holds_regions())
+    std::tie(live.spec.storage_bytes, live.spec.storage_class) = storage;
   live.partition = partition;
   live.update_revision = fmt::format("{}-planned", live.statefulset);
   for (LivePod& pod : live.pods) {

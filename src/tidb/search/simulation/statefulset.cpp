@@ -25,13 +25,25 @@ std::optional<std::vector<Capacity::Placed>> StatefulSetControl::schedule(
   return placed;
 }
 
+bool StatefulSetControl::check_data_directory(const SetSpec& spec, const LiveSet& live) const {
+  return spec.data_sub_dir == live.spec.data_sub_dir ||
+         journal_.reject(at(spec.name, live.pods.empty() ? "-" : live.pods.back().name),
+                         {"U-DATA-SUBDIR", "dataSubDir must not change",
+                          "the pods would start on an empty directory"});
+}
+
 bool StatefulSetControl::check_template(const SetSpec& spec, const LiveSet& live) const {
+  if (!check_data_directory(spec, live)) return false;
   const std::vector<std::string> fields = changed_fields(spec.name);
-  if (contains(fields, "dataSubDir") &&
-      !journal_.reject(at(spec.name, live.pods.empty() ? "-" : live.pods.back().name),
-                       {"U-DATA-SUBDIR", "dataSubDir must not change",
-                        "the pods would start on an empty directory"})) {
-    return false;
+  const bool changes_mounts =
+      contains(fields, "storageVolumes") || contains(fields, "storageClaims");
+  for (const std::string& name : spec.claim_templates) {
+    if (!is_v16() || !changes_mounts || input_.desired.replace_volumes ||
+        contains(live.spec.claim_templates, name))
+      continue;
+    return journal_.block(at(spec.name, live.statefulset),
+                          {"B-VOLUME-MOUNT", "every mounted volume needs a PVC template",
+                           fmt::format("the StatefulSet has none for {}", name)});
   }
 
   std::vector<std::string> pods;

@@ -18,7 +18,9 @@ class StatefulSetControl : public ComponentView {
   /// the nodes are unknown.
   [[nodiscard]] std::optional<std::vector<Capacity::Placed>> schedule(
       const SetSpec& spec, const std::vector<std::int64_t>& ordinals) const;
-  /// Rejects a template whose pods would start on an empty directory or fit on no node.
+  [[nodiscard]] bool check_data_directory(const SetSpec& spec, const LiveSet& live) const;
+  /// Rejects a template whose pods would start on an empty directory, lack a volume or fit on no
+  /// node.
   [[nodiscard]] bool check_template(const SetSpec& spec, const LiveSet& live) const;
 
   /// A step that adds (`change` is 1) or removes (-1) one pod. The caller adds the reason.
