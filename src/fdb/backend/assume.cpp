@@ -8,6 +8,7 @@
 #include <set>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/host.hpp"
@@ -62,7 +63,7 @@ void assume_processes(const Cluster& cluster, ProcessGroup& group) {
     Process process;
     process.number = i;
     process.process_class = group.process_class;
-    process.zone = group.fault_domain.empty() ? "<zone of " + group.id + ">" : group.fault_domain;
+    process.zone = group.fault_domain.empty() ? own_zone(group.id) : group.fault_domain;
     process.machine = group.pod->node;
     process.data_center = cluster.spec.data_center;
     process.data_hall = cluster.spec.data_hall;
@@ -71,11 +72,7 @@ void assume_processes(const Cluster& cluster, ProcessGroup& group) {
       process.dns_name = group.pod->name + "." + cluster.name + "." + cluster.name_space + ".svc." +
                          cluster.spec.routing.dns_domain;
     }
-    if (!host.empty()) {
-      if (cluster.status.required.tls) process.addresses.push_back({host, tls_port(i), true});
-      if (cluster.status.required.non_tls)
-        process.addresses.push_back({host, plain_port(i), false});
-    }
+    if (!host.empty()) process.addresses = addresses_of(cluster.status.required, host, i);
     group.processes.push_back(std::move(process));
   }
 }
@@ -100,39 +97,25 @@ void assume_coordinators(Cluster& cluster) {
   }
 }
 
-bool answers(const Process& process, const Address& address) {
-  Address named = process.addresses.empty() ? Address{} : process.addresses.front();
-  named.host = process.dns_name;
-  return named == address || contains(process.addresses, address);
-}
-
 bool is_known(const Cluster& cluster, const Address& address) {
-  return std::ranges::any_of(cluster.groups,
-                             [&](const ProcessGroup& group) {
-                               return std::ranges::any_of(group.processes, [&](const Process& p) {
-                                 return answers(p, address);
-                               });
-                             }) ||
-         std::ranges::any_of(cluster.database.foreign, [&](const ForeignProcess& other) {
-           return answers(other.process, address);
-         });
-}
-
-/// Data centers that others hold, in the order of their names.
-std::vector<std::string> other_data_centers(const ClusterSpec& spec) {
-  std::set<std::string> ids;
-  for (const Region& region : spec.database.regions) {
-    for (const DataCenter& dc : region.data_centers) ids.insert(dc.id);
+  const auto answers = [&](const Process& process) {
+    Address named = process.addresses.empty() ? Address{} : process.addresses.front();
+    named.host = process.dns_name;
+    return named == address || contains(process.addresses, address);
+  };
+  for (const ProcessGroup& group : cluster.groups) {
+    if (std::ranges::any_of(group.processes, answers)) return true;
   }
-  ids.erase(spec.data_center);
-  return {ids.begin(), ids.end()};
+  return std::ranges::any_of(cluster.database.foreign, answers, &ForeignProcess::process);
 }
 
 /// Coordinators that the connection string names and that no own process holds stand, where no
 /// status was given, for healthy servers of the other objects, evenly over their places.
 void assume_foreign_coordinators(Cluster& cluster) {
   if (knows_processes(cluster) || !cluster.spec.shares_database()) return;
-  const std::vector<std::string> centers = other_data_centers(cluster.spec);
+  const auto centers = filtered(data_center_ids(cluster.spec.database), [&](const std::string& id) {
+    return id != cluster.spec.data_center;
+  });
   std::size_t i = 0;
   for (const CoordinatorState& coordinator : cluster.database.coordinators) {
     if (is_known(cluster, coordinator.address)) continue;
@@ -149,7 +132,7 @@ void assume_foreign_coordinators(Cluster& cluster) {
     if (cluster.spec.routing.dns_in_cluster_file && !is_ip(address.host))
       other.process.dns_name = address.host;
     other.process.is_coordinator = true;
-    other.process.zone = "<zone of " + address.host + ">";
+    other.process.zone = own_zone(address.host);
     if (!centers.empty()) other.process.data_center = centers[i % centers.size()];
     if (!cluster.spec.data_hall.empty())
       other.process.data_hall = fmt::format("<another hall {}>", i % 2 + 1);
@@ -250,14 +233,10 @@ void note_foreign(Cluster& cluster, const std::set<std::string>& of_peers) {
                      parts.empty() ? "" : ": " + parts)});
   }
   if (strangers.empty()) return;
-  constexpr std::size_t kTold = 3;
-  const std::size_t told = std::min(kTold, strangers.size());
-  std::string text = fmt::format(
-      "{} process{} no known instance_id: {}", strangers.size(),
-      strangers.size() == 1 ? " has" : "es have",
-      fmt::join(strangers.begin(), strangers.begin() + static_cast<std::ptrdiff_t>(told), ", "));
-  if (strangers.size() > told) text += fmt::format(" and {} more", strangers.size() - told);
-  cluster.disagreements.push_back({"status-disagrees", std::move(text)});
+  cluster.disagreements.push_back(
+      {"status-disagrees",
+       fmt::format("{} process{} no known instance_id: {}", strangers.size(),
+                   strangers.size() == 1 ? " has" : "es have", listed(strangers, 3))});
 }
 
 void assume_absent(Cluster& cluster) {

@@ -86,7 +86,7 @@ void assume_running(Cluster& cluster, const ClusterSpec& desired) {
     group.fault_domain =
         packing.enabled
             ? fmt::format("{}-{}", name(c), placed[index(c)]++ % std::max(1, packing.domains))
-            : "<zone of " + id + ">";
+            : own_zone(id);
   }
   cluster.status.is_configured = true;
   assume_connection_string(cluster);

@@ -9,6 +9,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/sha256.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/canonical.hpp"
 #include "ballast/kube/quantity.hpp"
 
@@ -82,11 +83,7 @@ std::map<std::string, std::string> leaves_of(const doc::Tree& node) {
 }
 
 doc::Tree without_empty_fields(const doc::Tree& node) {
-  if (node.is_list()) {
-    doc::Tree list = doc::Tree::list();
-    for (const doc::Tree& item : node.items()) list.items().push_back(without_empty_fields(item));
-    return list;
-  }
+  if (node.is_list()) return doc::to_list(node.items(), without_empty_fields);
   if (!node.is_map()) return node;
   doc::Tree map = doc::Tree::map({}, node.place());
   for (const auto& [key, value] : node.entries()) {
@@ -98,18 +95,11 @@ doc::Tree without_empty_fields(const doc::Tree& node) {
 
 std::string volume_hash(const doc::Tree* claim_spec) {
   doc::Tree spec = claim_spec != nullptr && claim_spec->is_map() ? *claim_spec : doc::Tree::map();
-  const doc::Tree* modes = spec.find("accessModes");
-  if (modes == nullptr || !modes->is_list() || modes->items().empty()) {
+  if (items_of(spec.find("accessModes")).empty())
     spec.set("accessModes", doc::Tree::list({doc::Tree::string("ReadWriteOnce")}));
-  }
-  const doc::Tree* given = spec.find("resources");
-  doc::Tree resources = given != nullptr && given->is_map() ? *given : doc::Tree::map();
-  if (is_zero_or_missing(requested(&spec))) {
-    const doc::Tree* old = resources.find("requests");
-    doc::Tree requests = old != nullptr && old->is_map() ? *old : doc::Tree::map();
-    requests.set("storage", doc::Tree::string(std::string(kDefaultSize)));
-    resources.set("requests", std::move(requests));
-  }
+  doc::Tree& resources = map_at(spec, "resources");
+  if (is_zero_or_missing(requested(&spec)))
+    map_at(resources, "requests").set("storage", doc::Tree::string(std::string(kDefaultSize)));
   doc::Tree amounts = doc::Tree::map();
   take(amounts, {"limits", "requests"}, resources);
   spec.set("resources", std::move(amounts));

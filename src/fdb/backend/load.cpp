@@ -12,17 +12,20 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/edit.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/doc/repeated_keys.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/server_config.hpp"
+#include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/kube/apply.hpp"
 #include "ballast/kube/documents.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include "crd.hpp"
+#include "spec_parts.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -44,8 +47,7 @@ LoadRequest with_saved_input(LoadRequest request, const operators::SavedInput& s
   if (!exists) request.desired.reset();
   request.pod_files = request.pod_files.value_or(request.kube.size()) + saved.kube.size();
   request.kube.insert(request.kube.begin(), saved.kube.begin(), saved.kube.end());
-  for (const auto* files : {&saved.nodes, &saved.volumes})
-    request.kube.insert(request.kube.end(), files->begin(), files->end());
+  for (const auto* files : {&saved.nodes, &saved.volumes}) append_all(request.kube, *files);
   if (!request.status && !saved.status.empty()) request.status = saved.status.back();
   if (request.name.empty()) request.name = saved.name;
   if (request.name_space.empty()) request.name_space = saved.name_space;
@@ -67,7 +69,7 @@ class Loader {
       std::vector<Tree> listed = kube_objects(documents(request_.kube[i]));
       if (i < request_.pod_files.value_or(request_.kube.size()))
         expects_pods = expects_pods || listed.empty();
-      append(objects, std::move(listed));
+      std::ranges::move(listed, std::back_inserter(objects));
     }
     std::optional<Tree> status;
     if (request_.status) {
@@ -108,10 +110,6 @@ class Loader {
         errors_.add("F003", "kind", "missing: expected a Kubernetes object", object.place());
     }
     return objects;
-  }
-
-  static void append(std::vector<Tree>& list, std::vector<Tree> more) {
-    for (Tree& node : more) list.push_back(std::move(node));
   }
 
   std::vector<Tree> documents(const std::string& file) {
@@ -206,21 +204,15 @@ class Loader {
     if (request_.name.empty() || name_of(clusters.front()) == request_.name)
       return fmt::format("no FoundationDBCluster in namespace {}: found {}",
                          quoted(request_.name_space), found);
-    return "no FoundationDBCluster has that name; select one with --name" + name_hint(clusters);
+    const auto names = mapped(clusters, name_of);
+    return "no FoundationDBCluster has that name; select one with --name" +
+           did_you_mean(request_.name, std::vector<std::string_view>(names.begin(), names.end()));
   }
 
   std::optional<Tree> read_current() {
     auto all = documents(request_.current);
     if (!errors_.empty()) return std::nullopt;
     return select(kube::flatten_lists(std::move(all)), request_.current);
-  }
-
-  /// The name that --name may have been meant to be.
-  [[nodiscard]] std::string name_hint(const std::vector<Tree*>& clusters) const {
-    std::vector<std::string> names;
-    names.reserve(clusters.size());
-    for (const Tree* cluster : clusters) names.push_back(text_at(*cluster, {"metadata", "name"}));
-    return did_you_mean(request_.name, std::vector<std::string_view>(names.begin(), names.end()));
   }
 
   std::optional<Tree> select(std::vector<Tree> objects, const std::string& file) {
@@ -277,18 +269,17 @@ class Loader {
     own_name_space_ = text_at(object, {"metadata", "namespace"});
     if (own_name_space_.empty()) own_name_space_ = request_.name_space;
     if (!own_name_space_.empty()) cluster.name_space = own_name_space_;
-    live_ = Tree::map(
-        {{"metadata", object.find("metadata") != nullptr ? *object.find("metadata") : Tree()},
-         {"spec", *object.find("spec")}});
+    live_ =
+        Tree::map({{"metadata", value_at(object, {"metadata"})}, {"spec", *object.find("spec")}});
     own_name_ = cluster.name;
     cluster.uid = text_at(object, {"metadata", "uid"});
-    if (const Tree* generation = object.at({"metadata", "generation"}))
-      cluster.generation = generation->as_int().value_or(0);
+    cluster.generation = value_at(object, {"metadata", "generation"}).as_int().value_or(0);
     resolve_aliases(object, context_);
     ReadContext context = context_;
     context.unknown_keys = &unknown_;
     cluster.spec =
         read_spec(object.find("spec"), cluster.name, cluster.is_v1beta1, request_.is_seed, context);
+    for (const UnknownKey& key : unknown_) append_once(cluster.unknown_fields, key.path);
     read_status(object.find("status"), cluster, context_);
     result_.current_spec = *object.find("spec");
     result_.desired_spec = result_.current_spec;
@@ -298,9 +289,8 @@ class Loader {
   /// Two manifests and nothing else, as in a pull request, describe a change to a running cluster.
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
     const Cluster& cluster = result_.snapshot;
-    const Tree* status = object.find("status");
-    return request_.desired && (status == nullptr || status->entries().empty()) &&
-           cluster.uid.empty() && cluster.groups.empty() && !cluster.given.database;
+    return request_.desired && entries_of(object.find("status")).empty() && cluster.uid.empty() &&
+           cluster.groups.empty() && !cluster.given.database;
   }
 
   /// A manifest from version control has no status. Its pods show that the database exists, so the
@@ -313,7 +303,7 @@ class Loader {
     cluster.status.is_configured = true;
     // A running operator knows the zones. Without them, all groups would be removed in one step.
     for (ProcessGroup& group : cluster.groups) {
-      if (group.fault_domain.empty()) group.fault_domain = "<zone of " + group.id + ">";
+      if (group.fault_domain.empty()) group.fault_domain = own_zone(group.id);
     }
     if (cluster.config_map && cluster.config_map->contains("cluster-file"))
       cluster.status.connection_string = cluster.config_map->at("cluster-file");
@@ -345,17 +335,14 @@ class Loader {
     Cluster& cluster = result_.snapshot;
     const Tree* health = object.at({"status", "health"});
     if (health == nullptr || !health->is_map() || !cluster.status.is_configured) return;
-    const auto is_set = [&](std::string_view key) {
-      const Tree* value = health->find(key);
-      return value != nullptr && value->as_bool().value_or(false);
-    };
-    if (is_set("available") && is_set("fullReplication")) return;
-    cluster.database.is_available = is_set("available");
-    cluster.database.full_replication = is_set("fullReplication");
+    const bool is_available = is_true(health->find("available"));
+    const bool is_replicated = is_true(health->find("fullReplication"));
+    if (is_available && is_replicated) return;
+    cluster.database.is_available = is_available;
+    cluster.database.full_replication = is_replicated;
     cluster.disagreements.push_back(
-        {"reported-unhealthy",
-         fmt::format("the operator last reported that the database is {}",
-                     is_set("available") ? "not fully replicated" : "unavailable")});
+        {"reported-unhealthy", fmt::format("the operator last reported that the database is {}",
+                                           is_available ? "not fully replicated" : "unavailable")});
   }
 
   void settle_configured() {
@@ -403,13 +390,10 @@ class Loader {
     Tree holder = Tree::map({{"spec", std::move(spec)}});
     for (const std::string& assignment : request_.sets) apply(holder, assignment);
     if (!errors_.empty()) return;
-    ReadContext context = context_;
     Diagnostics found;
     std::vector<Remark> notes;
     std::vector<UnknownKey> unknown;
-    context.errors = &found;
-    context.notes = &notes;
-    context.unknown_keys = &unknown;
+    const ReadContext context{&found, &notes, &unknown, kReadCodes};
     result_.desired_spec = *holder.find("spec");
     result_.desired = read_spec(&result_.desired_spec, cluster.name, cluster.is_v1beta1,
                                 request_.is_seed, context);
@@ -417,13 +401,12 @@ class Loader {
     if (found.empty()) check_id_label(found);
     for (const Diagnostic& error : found.sorted()) blame(error);
     for (const UnknownKey& key : unknown) {
-      const bool is_new = !contains(unknown_, key.path, &UnknownKey::path);
-      if (is_new) refuse_path(key);
+      if (!contains(unknown_, key.path, &UnknownKey::path)) refuse_path(key);
+      append_once(cluster.unknown_fields, key.path);
     }
     for (Remark& note : notes) {
-      const bool known = std::any_of(cluster.notes.begin(), cluster.notes.end(),
-                                     [&](const Remark& r) { return r.text == note.text; });
-      if (!known) cluster.notes.push_back(std::move(note));
+      if (!contains(cluster.notes, note.text, &Remark::text))
+        cluster.notes.push_back(std::move(note));
     }
   }
 
@@ -435,9 +418,7 @@ class Loader {
     const auto accepted = stored == nullptr ? decltype(pod_specs_without_containers(spec))()
                                             : pod_specs_without_containers(*stored);
     for (const auto& [path, place] : pod_specs_without_containers(spec)) {
-      if (std::ranges::find(accepted, path, &std::pair<std::string, Place>::first) !=
-          accepted.end())
-        continue;
+      if (contains(accepted, path, &std::pair<std::string, Place>::first)) continue;
       // --set and patches are shorthand for an edit, so they only get a reminder.
       if (stored == nullptr || (has_desired_manifest_ && set_behind(path) == nullptr)) {
         context.errors->add("F004", path + ".containers",
@@ -475,11 +456,7 @@ class Loader {
   [[nodiscard]] const std::string* set_behind(const std::string& path) const {
     for (std::size_t i = set_paths_.size(); i-- > 0;) {
       const std::string& own = set_paths_[i];
-      const bool is_below =
-          path.rfind(own, 0) == 0 &&
-          (path.size() == own.size() || path[own.size()] == '.' || path[own.size()] == '[');
-      if (is_below || own.rfind(path + ".", 0) == 0 || own.rfind(path + "[", 0) == 0)
-        return &request_.sets[i];
+      if (is_within(path, own) || is_within(own, path)) return &request_.sets[i];
     }
     return nullptr;
   }
@@ -487,8 +464,7 @@ class Loader {
   /// What a --set made wrong is told of the --set, not of the file that it changed.
   void blame(const Diagnostic& error) {
     if (const std::string* assignment = set_behind(error.path)) {
-      errors_.add(error.code, error.path,
-                  fmt::format("--set {}: {}", quoted(*assignment), error.message));
+      errors_.add(error.code, error.path, operators::blamed_on(*assignment, error.message));
     } else {
       errors_.add(error.code, error.path, error.message, error.place);
     }
@@ -507,9 +483,7 @@ class Loader {
     auto all = desired_documents(file);
     if (!errors_.empty()) return std::nullopt;
     auto objects = kube::flatten_lists(std::move(all));
-    const bool has_kind = std::any_of(objects.begin(), objects.end(),
-                                      [](const Tree& o) { return o.find("kind") != nullptr; });
-    if (has_kind) {
+    if (std::ranges::any_of(objects, [](const Tree& o) { return o.find("kind") != nullptr; })) {
       if (request_.has_peers && std::ranges::none_of(objects, [&](const Tree& o) {
             return text_at(o, {"kind"}) == "FoundationDBCluster" && is_own(o);
           }))
@@ -535,34 +509,19 @@ class Loader {
                   objects.empty() ? Place{file, 1, 1} : objects.back().place());
       return std::nullopt;
     }
-    Tree& document = objects.front();
-    if (const Tree* patch = document.find("spec")) {
-      Tree wrapped = Tree::map({{"spec", *patch}});
-      if (!patch->is_map()) {
-        errors_.add("F004", "spec", "expected a mapping", patch->place());
-        return std::nullopt;
-      }
-      resolve_aliases(wrapped, context_);
-      return doc::merged(current, *wrapped.find("spec"));
+    const Tree* patch = objects.front().find("spec");
+    if (patch != nullptr && !patch->is_map()) {
+      errors_.add("F004", "spec", "expected a mapping", patch->place());
+      return std::nullopt;
     }
-    Tree wrapped = Tree::map({{"spec", std::move(document)}});
+    Tree wrapped = Tree::map({{"spec", patch != nullptr ? *patch : objects.front()}});
     resolve_aliases(wrapped, context_);
-    return *wrapped.find("spec");
+    return patch != nullptr ? doc::merged(current, *wrapped.find("spec")) : *wrapped.find("spec");
   }
 
   void apply(Tree& holder, std::string assignment) {
-    static constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kOlder = {
-        {{"storageServersPerDisk", "storageServersPerPod"},
-         {"storageServerPerDisk", "storageServersPerPod"},
-         {"instancesToRemoveWithoutExclusion", "processGroupsToRemoveWithoutExclusion"},
-         {"instancesToRemove", "processGroupsToRemove"},
-         {"instanceIDPrefix", "processGroupIDPrefix"},
-         {"distributionConfig", "faultDomain.distribution"}}};
     const std::string given = quoted(assignment);
-    const std::string path = assignment.substr(0, assignment.find_first_of("=.["));
-    for (const auto& [older, newer] : kOlder) {
-      if (path == older) assignment = std::string(newer) + assignment.substr(older.size());
-    }
+    assignment = current_path(assignment);
     set_paths_.push_back("spec." + assignment.substr(0, assignment.find('=')));
     const Status status = doc::set_path_below(holder, {"spec"}, assignment);
     if (status) return;

@@ -16,16 +16,13 @@ constexpr std::string_view kPrefix = "foundationdb.org/";
 
 /// An annotation of the operator; empty where there is none.
 inline std::string annotation(const kube::ObjectMeta& metadata, std::string_view key) {
-  const auto found = metadata.annotations.find(std::string(kPrefix) + std::string(key));
-  return found == metadata.annotations.end() ? std::string() : found->second;
+  return lookup(metadata.annotations, std::string(kPrefix) + std::string(key));
 }
 
 /// Today's label, or the older one that stood for it.
 inline std::string label(const kube::ObjectMeta& metadata, const std::string& key,
                          const std::string& older) {
-  auto found = metadata.labels.find(key);
-  if (found == metadata.labels.end()) found = metadata.labels.find(older);
-  return found == metadata.labels.end() ? std::string() : found->second;
+  return lookup(metadata.labels, key, lookup(metadata.labels, older));
 }
 
 /// Reads the security context of a pod spec into a Pod or a PodTemplate.

@@ -35,10 +35,6 @@ bool flag_at(const Tree& node, std::initializer_list<std::string_view> path, boo
   return value_at(node, path).as_bool().value_or(fallback);
 }
 
-void add(std::optional<std::int64_t>& sum, const std::optional<std::int64_t>& value) {
-  if (value) sum = sum.value_or(0) + *value;
-}
-
 void read_roles(const Tree& node, Process& process) {
   for (const Tree& role : items_of(node.at({"roles"}))) {
     const std::string kind = text_at(role, {"role"});
@@ -50,8 +46,8 @@ void read_roles(const Tree& node, Process& process) {
     process.has_storage_role = process.has_storage_role || kind == "storage";
     process.has_log_role = process.has_log_role || kind == "log";
     if (kind != "storage") continue;
-    add(process.stored_bytes, whole_at(role, {"stored_bytes"}));
-    add(process.used_bytes, whole_at(role, {"kvstore_used_bytes"}));
+    add_known(process.stored_bytes, whole_at(role, {"stored_bytes"}));
+    add_known(process.used_bytes, whole_at(role, {"kvstore_used_bytes"}));
     process.store_free_bytes = whole_at(role, {"kvstore_free_bytes"});
     process.store_total_bytes = whole_at(role, {"kvstore_total_bytes"});
     const auto available = whole_at(role, {"kvstore_available_bytes"});
@@ -64,13 +60,9 @@ void read_roles(const Tree& node, Process& process) {
 /// Addresses of a process: the one it is known by, and what the start command adds.
 void read_addresses(const Tree& node, Process& process) {
   const auto add_address = [&](std::string_view text) {
-    const auto address = parse_address(text);
-    if (address && !contains(process.addresses, *address)) {
-      process.addresses.push_back(*address);
-    }
+    if (const auto address = parse_address(text)) append_once(process.addresses, *address);
   };
-  if (const std::string primary = text_at(node, {"address"}); !primary.empty())
-    add_address(primary);
+  add_address(text_at(node, {"address"}));
   constexpr std::string_view kOption = "--public_address=";
   const auto at = process.command_line.find(kOption);
   if (at == std::string::npos) return;
@@ -172,14 +164,9 @@ void read_processes_of(const Tree& document, Cluster& cluster, Time now,
   }
   mark_incomplete(cluster);
   for (ProcessGroup& group : cluster.groups) {
-    std::sort(group.processes.begin(), group.processes.end(),
-              [](const Process& a, const Process& b) {
-                if (a.number != b.number) return a.number < b.number;
-                const auto port = [](const Process& p) {
-                  return p.addresses.empty() ? 0 : p.addresses.front().port;
-                };
-                return port(a) < port(b);
-              });
+    std::ranges::sort(group.processes, {}, [](const Process& p) {
+      return std::pair(p.number, p.addresses.empty() ? 0 : p.addresses.front().port);
+    });
   }
 }
 
@@ -197,9 +184,7 @@ void read_coordinators(const Tree& document, Cluster& cluster) {
 
 /// Coordinators by role; by address where no role names one.
 void mark_coordinators(Cluster& cluster) {
-  const bool by_role = std::any_of(cluster.groups.begin(), cluster.groups.end(),
-                                   [](const ProcessGroup& g) { return g.is_coordinator(); });
-  if (by_role) return;
+  if (std::ranges::any_of(cluster.groups, &ProcessGroup::is_coordinator)) return;
   for (ProcessGroup& group : cluster.groups) {
     for (Process& process : group.processes) {
       for (const CoordinatorState& coordinator : cluster.database.coordinators) {

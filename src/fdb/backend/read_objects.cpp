@@ -38,10 +38,8 @@ class ObjectReader {
                       cluster_.name),
           *foreign_place_);
     }
-    for (ProcessGroup& group : cluster_.groups) {
-      const auto taints = cluster_.node_taints.find(group.pod ? group.pod->node : std::string());
-      if (taints != cluster_.node_taints.end()) group.taints = taints->second;
-    }
+    for (ProcessGroup& group : cluster_.groups)
+      group.taints = lookup(cluster_.node_taints, group.pod ? group.pod->node : "", group.taints);
     mark_missing_hashes();
     if (!cluster_.given.nodes) return;
     auto scheduling = std::make_shared<kube::SchedulingState>();
@@ -102,9 +100,12 @@ class ObjectReader {
            (cluster_.spec.filter_on_owner || std::ranges::any_of(owners->items(), is_controller));
   }
 
+  [[nodiscard]] bool is_in_namespace(const ObjectMeta& metadata) const {
+    return cluster_.name_space == (metadata.name_space.empty() ? "default" : metadata.name_space);
+  }
+
   [[nodiscard]] bool belongs(const ObjectMeta& metadata) const {
-    const std::string name_space = metadata.name_space.empty() ? "default" : metadata.name_space;
-    if (name_space != cluster_.name_space) return false;
+    if (!is_in_namespace(metadata)) return false;
     for (const auto& [key, value] : cluster_.spec.match_labels) {
       if (label(metadata, key, "fdb-cluster-name") != value) return false;
     }
@@ -157,12 +158,9 @@ class ObjectReader {
   }
 
   void read_config_map(const Tree& object, const ObjectMeta& metadata) {
-    const std::string name_space = metadata.name_space.empty() ? "default" : metadata.name_space;
     cluster_.given.config_maps = true;
-    if (metadata.name != config_map_name(cluster_.name) || name_space != cluster_.name_space)
-      return;
-    auto& data = cluster_.config_map.emplace();
-    for (const auto& [key, value] : entries_of(object.find("data"))) data[key] = value.text();
+    if (metadata.name != config_map_name(cluster_.name) || !is_in_namespace(metadata)) return;
+    cluster_.config_map = kube::read_texts(object.find("data"));
   }
 
   void read_pod(const Tree& object, const ObjectMeta& metadata, ProcessGroup& group) {

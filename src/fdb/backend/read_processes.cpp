@@ -55,25 +55,19 @@ std::int64_t quantity(const Tree* node, const std::string& path, const ReadConte
 
 void fill_resources(Tree& container, std::string_view cpu, std::string_view memory) {
   Tree& resources = map_at(container, "resources");
-  const Tree* requests = resources.find("requests");
-  // An empty mapping is kept, which is how a spec turns the defaults off.
-  if (requests == nullptr || !requests->is_map()) {
+  // An emptymapping is kept, which is how a spec turns the defaults off.
+  if (!value_at(resources, {"requests"}).is_map()) {
     resources.set("requests", Tree::map({{"cpu", Tree::string(std::string(cpu))},
                                          {"memory", Tree::string(std::string(memory))}}));
   }
-  const Tree* limits = resources.find("limits");
-  if (limits == nullptr || !limits->is_map()) {
+  if (!value_at(resources, {"limits"}).is_map())
     resources.set("limits", *resources.find("requests"));
-  }
 }
 
 void fill_container(Tree& spec, std::string_view list, std::string_view name, std::string_view cpu,
                     std::string_view memory) {
+  if (!value_at(spec, {list}).is_list()) spec.set(list, Tree::list());
   Tree* containers = spec.find(list);
-  if (containers == nullptr || !containers->is_list()) {
-    spec.set(list, Tree::list());
-    containers = spec.find(list);
-  }
   for (Tree& container : containers->items()) {
     if (text_at(container, {"name"}) == name) return fill_resources(container, cpu, memory);
   }
@@ -82,8 +76,7 @@ void fill_container(Tree& spec, std::string_view list, std::string_view name, st
   containers->items().push_back(std::move(container));
 }
 
-Tree with_defaults(const Tree* pod_spec, ImageType image) {
-  Tree spec = pod_spec != nullptr && pod_spec->is_map() ? *pod_spec : Tree::map();
+Tree with_defaults(Tree spec, ImageType image) {
   fill_container(spec, "containers", "foundationdb", "1", "8Gi");
   fill_container(spec, "containers", "foundationdb-kubernetes-sidecar", "100m", "256Mi");
   if (image == ImageType::Split) {
@@ -127,10 +120,8 @@ Tree effective_pod_spec(const Tree& written, const ClusterSpec& cluster) {
 void check_images(const Tree* pod_spec, const std::string& path, const ReadContext& context) {
   for (const std::string_view list : {"containers", "initContainers"}) {
     for (const Tree& container : items_of(or_null(pod_spec).find(list))) {
-      const Tree* name = container.find("name");
       const Tree* image = container.find("image");
-      if (image == nullptr || name == nullptr || name->text().rfind("foundationdb", 0) != 0)
-        continue;
+      if (image == nullptr || !text_at(container, {"name"}).starts_with("foundationdb")) continue;
       const std::string& text = image->text();
       const auto slash = text.rfind('/');
       if (text.find(':', slash == std::string::npos ? 0 : slash) != std::string::npos) {
@@ -141,23 +132,30 @@ void check_images(const Tree* pod_spec, const std::string& path, const ReadConte
   }
 }
 
+/// Reads the labels and annotations of a PodTemplate or a VolumeTemplate.
+template <class Template>
+MapReader read_metadata(MapReader& reader, Template& result) {
+  MapReader metadata = reader.map("metadata");
+  metadata.pairs("labels", result.labels);
+  metadata.pairs("annotations", result.annotations);
+  metadata.ignore({"name", "namespace", "creationTimestamp", "finalizers"});
+  return metadata;
+}
+
 PodTemplate read_template(const Tree* node, const std::string& path, const ClusterSpec& cluster,
                           const ReadContext& context) {
   PodTemplate result;
   MapReader reader(node, path, context);
-  MapReader metadata = reader.map("metadata");
-  metadata.pairs("labels", result.labels);
-  metadata.pairs("annotations", result.annotations);
+  MapReader metadata = read_metadata(reader, result);
   const Tree* given = reader.raw("spec");
   MapReader checked(given, path + ".spec", context);
   checked.pairs("nodeSelector", result.node_selector);
   check_images(given, path + ".spec", context);
   Tree known = Tree::map();
   if (given != nullptr && given->is_map()) known = known_pod_spec(*given, path + ".spec", context);
-  metadata.ignore({"name", "namespace", "creationTimestamp", "finalizers"});
   metadata.finish();
   reader.finish();
-  const Tree written = without_empty_fields(with_defaults(&known, cluster.image_type));
+  const Tree written = without_empty_fields(with_defaults(std::move(known), cluster.image_type));
   const Tree spec = effective_pod_spec(written, cluster);
   result.canonical = canonical_json(written);
   result.effective = canonical_json(spec);
@@ -172,15 +170,11 @@ PodTemplate read_template(const Tree* node, const std::string& path, const Clust
 VolumeTemplate read_volume(const Tree* node, const std::string& path, const ReadContext& context) {
   VolumeTemplate result;
   MapReader reader(node, path, context);
-  MapReader metadata = reader.map("metadata");
-  metadata.pairs("labels", result.labels);
-  metadata.pairs("annotations", result.annotations);
+  MapReader metadata = read_metadata(reader, result);
   const Tree* spec = reader.raw("spec");
   MapReader checked(spec, path + ".spec", context);
-  if (const Tree* size = checked.map("resources").map("requests").raw("storage")) {
-    quantity(size, path + ".spec.resources.requests.storage", context, false);
-  }
-  metadata.ignore({"name", "namespace", "creationTimestamp", "finalizers"});
+  quantity(checked.map("resources").map("requests").raw("storage"),
+           path + ".spec.resources.requests.storage", context, false);
   metadata.finish();
   reader.ignore({"apiVersion", "kind", "status"});
   reader.finish();
@@ -201,12 +195,10 @@ void check_parameters(const Tree* node, const std::vector<std::string>& paramete
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     const Place& place = i < node->items().size() ? node->items()[i].place() : node->place();
     const std::string parameter = parameter_name(parameters[i]);
-    const bool is_twice = contains(names, parameter);
-    const bool is_reserved = parameter == "datadir" || is_monitor_option(parameter);
-    if (is_twice)
+    if (contains(names, parameter))
       context.errors->add("F010", path,
                           quoted(parameters[i]) + ": the parameter is set more than once", place);
-    if (is_reserved)
+    if (parameter == "datadir" || is_monitor_option(parameter))
       context.errors->add(
           "F010", path,
           quoted(parameters[i]) + ": this parameter cannot be set in customParameters", place);
@@ -234,18 +226,12 @@ Entry read_entry(const Tree* node, const std::string& path, const ReadContext& c
   return entry;
 }
 
-std::vector<std::string> parameter_list(const Tree* node) {
-  std::vector<std::string> list;
-  for (const Tree& item : items_of(node)) {
-    // The operator trims the name and the value, and drops what follows a second equals sign.
-    const std::string& text = item.text();
-    const auto equals = text.find('=');
-    list.push_back(equals == std::string::npos
-                       ? text
-                       : parameter_name(text) + "=" +
-                             parameter_name(std::string_view(text).substr(equals + 1)));
-  }
-  return list;
+/// The operator trims the name and the value, and drops what follows a second equals sign.
+std::string trimmed_parameter(const Tree& item) {
+  const std::string& text = item.text();
+  const auto equals = text.find('=');
+  if (equals == std::string::npos) return text;
+  return parameter_name(text) + "=" + parameter_name(text.substr(equals + 1));
 }
 
 void settle_class(ProcessSettings& settings, const Entry& own, const Entry& general,
@@ -259,8 +245,8 @@ void settle_class(ProcessSettings& settings, const Entry& own, const Entry& gene
       read_template(own.pod != nullptr ? own.pod : general.pod, own.path, cluster, quiet);
   settings.volume =
       read_volume(own.volume != nullptr ? own.volume : general.volume, own.path, quiet);
-  settings.custom_parameters =
-      parameter_list(own.parameters != nullptr ? own.parameters : general.parameters);
+  settings.custom_parameters = mapped(
+      items_of(own.parameters != nullptr ? own.parameters : general.parameters), trimmed_parameter);
 }
 
 }  // namespace

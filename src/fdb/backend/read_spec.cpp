@@ -10,6 +10,7 @@
 
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/canonical.hpp"
+#include "ballast/kube/objects.hpp"
 #include "crd.hpp"
 #include "spec_parts.hpp"
 
@@ -148,8 +149,7 @@ void read_locks(MapReader reader, ClusterSpec& spec) {
 }
 
 void read_config_map(MapReader reader, ClusterSpec& spec) {
-  for (const auto& [key, value] : entries_of(reader.raw("data")))
-    spec.config_map_overlay[key] = value.text();
+  spec.config_map_overlay = kube::read_texts(reader.raw("data"));
   for (const char* kind : {"labels", "annotations"}) {
     for (const auto& [key, value] : entries_of(or_null(reader.raw("metadata")).find(kind)))
       spec.config_map_metadata[std::string(kind) + "." + key] = value.text();
@@ -187,9 +187,8 @@ void read_version(MapReader& reader, ClusterSpec& spec, bool is_lenient) {
   if (*version >= Version{7, 1, 0}) return;
   if (!is_lenient) {
     reader.complain("F006", *node, "version", quoted(node->text()) + ": expected 7.1.0 or newer");
-  } else if (reader.context().notes != nullptr) {
-    reader.context().notes->push_back(
-        {"old-version", "version " + node->text() + " is older than 7.1.0"});
+  } else {
+    reader.context().note("old-version", "version " + node->text() + " is older than 7.1.0");
   }
 }
 
@@ -254,9 +253,7 @@ DatabaseConfiguration read_configuration(const doc::Tree* node, std::string path
     reader.text("redundancy_mode", base.redundancy_mode);
   } else if (const auto i = reader.one_of("redundancy_mode",
                                           {"single", "double", "triple", "three_data_hall", ""})) {
-    static constexpr std::array<std::string_view, 5> kNames = {"single", "double", "triple",
-                                                               "three_data_hall", "double"};
-    base.redundancy_mode = kNames[*i];
+    base.redundancy_mode = *i == 4 ? "double" : reader.raw("redundancy_mode")->text();
   }
   reader.text("storage_engine", base.storage_engine);
   reader.integer("usable_regions", base.usable_regions, 0, 2);

@@ -173,14 +173,12 @@ std::string group_of_name(const Cluster& cluster, const std::string& name) {
 
 ProcessGroup* old_group(Cluster& cluster, const std::string& name) {
   const std::string id = group_of_name(cluster, name);
-  const auto parsed = parse_group_id(id);
-  const auto c = parsed ? parse_process_class(parsed->class_name) : std::nullopt;
+  const auto c = class_of_id(id);
   return c ? &group_for(cluster, id, *c) : nullptr;
 }
 
 void note_old(const ReadContext& context, std::string_view field, std::string_view into) {
-  if (context.notes != nullptr)
-    context.notes->push_back({"alias", fmt::format("status.{} is read as {}", field, into)});
+  context.note("alias", fmt::format("status.{} is read as {}", field, into));
 }
 
 void mark_old(ProcessGroup& group, const std::string& address, bool is_complete, Time now) {
@@ -189,9 +187,7 @@ void mark_old(ProcessGroup& group, const std::string& address, bool is_complete,
     group.marked_time_unknown = true;
   }
   if (is_complete && !group.excluded) group.excluded = now;
-  if (!address.empty() && !contains(group.addresses, address)) {
-    group.addresses.push_back(address);
-  }
+  if (!address.empty()) append_once(group.addresses, address);
 }
 
 void read_pending_removals(MapReader& reader, Cluster& cluster) {
@@ -337,9 +333,7 @@ void read_fields(MapReader& reader, Cluster& cluster) {
 }  // namespace
 
 ProcessGroup& group_for(Cluster& cluster, const std::string& id, ProcessClass fallback) {
-  const auto at =
-      std::lower_bound(cluster.groups.begin(), cluster.groups.end(), id,
-                       [](const ProcessGroup& g, const std::string& i) { return g.id < i; });
+  const auto at = std::ranges::lower_bound(cluster.groups, id, {}, &ProcessGroup::id);
   if (at != cluster.groups.end() && at->id == id) return *at;
   return *cluster.groups.insert(at, new_group(id, fallback));
 }
@@ -350,10 +344,10 @@ void read_status(const doc::Tree* node, Cluster& cluster, const ReadContext& con
   read_groups(reader.raw("processGroups"), cluster, context);
   const bool has_both = reader.has("processGroups") &&
                         (reader.has("pendingRemovals") || reader.has("pendingRemovalsByPod"));
-  if (has_both && context.notes != nullptr) {
-    context.notes->push_back({"alias-conflict",
-                              "both status.pendingRemovals and status.processGroups are set; a "
-                              "process group that either one marks is treated as marked"});
+  if (has_both) {
+    context.note("alias-conflict",
+                 "both status.pendingRemovals and status.processGroups are set; a "
+                 "process group that either one marks is treated as marked");
   }
   read_pending_removals(reader, cluster);
   read_old_conditions(reader, cluster);

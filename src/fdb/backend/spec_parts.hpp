@@ -9,6 +9,9 @@
 
 namespace ballast::fdb {
 
+/// A path below `spec`, or a --set assignment, with a renamed first key replaced.
+std::string current_path(const std::string& path);
+
 void read_automation(MapReader reader, Automation& options, bool is_v1beta1);
 /// Needs the redundancy mode, which the number of domains defaults to.
 void read_fault_domain(MapReader reader, ClusterSpec& spec);

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <span>
 
 #include "analysis_report.hpp"
 #include "ballast/core/table.hpp"
@@ -21,11 +22,8 @@ std::string line(std::string_view word, std::string_view text) {
 }
 
 std::string listed(const std::vector<std::string>& texts) {
-  const std::size_t told = std::min(kTold, texts.size());
-  std::string text = fmt::format(
-      "{}", fmt::join(texts.begin(), texts.begin() + static_cast<std::ptrdiff_t>(told), "; "));
-  if (texts.size() > told) text += fmt::format(" and {} more", texts.size() - told);
-  return text;
+  const std::string text = joined(std::span(texts).first(std::min(kTold, texts.size())), "; ");
+  return texts.size() > kTold ? fmt::format("{} and {} more", text, texts.size() - kTold) : text;
 }
 
 std::string exclusion_text(const RunningExclusion& exclusion) {
@@ -43,14 +41,6 @@ std::string terminating_text(const TerminatingResource& resource) {
   std::string text = resource.id + ": " + resource.what;
   if (resource.since) text += " since " + kube::format_time(*resource.since);
   return resource.is_stuck ? text + ", stuck" : text;
-}
-
-template <class T, class Text>
-std::vector<std::string> texts_of(const std::vector<T>& items, const Text& text) {
-  std::vector<std::string> texts;
-  texts.reserve(items.size());
-  for (const T& item : items) texts.push_back(text(item));
-  return texts;
 }
 
 std::string reconciled_text(const Analysis& analysis) {
@@ -99,10 +89,6 @@ std::string class_table(const Analysis& analysis) {
   return table.render(" ");
 }
 
-Value optional_bytes(const std::optional<std::int64_t>& bytes) {
-  return bytes ? Value(*bytes) : Value();
-}
-
 }  // namespace
 
 std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
@@ -114,10 +100,10 @@ std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
   text += line("unhealthy", analysis.unhealthy.empty() ? "none" : listed(analysis.unhealthy));
   text += line("terminating", analysis.terminating.empty()
                                   ? "nothing"
-                                  : listed(texts_of(analysis.terminating, &terminating_text)));
+                                  : listed(mapped(analysis.terminating, &terminating_text)));
   text += line("exclusions", analysis.exclusions.empty()
                                  ? "none"
-                                 : listed(texts_of(analysis.exclusions, &exclusion_text)));
+                                 : listed(mapped(analysis.exclusions, &exclusion_text)));
   if (!analysis.maintenance_zone.empty())
     text += line("maintenance", "zone " + analysis.maintenance_zone);
   return text + "\n" + class_table(analysis);
@@ -140,8 +126,7 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
         .set("coordinators", analysis.coordinators_total);
   }
   const auto find = [&](Severity severity, const char* code, const std::string& text) {
-    if (!text.empty())
-      document.findings.push_back({severity, code, text, Value::map(), Value::map(), ""});
+    if (!text.empty()) document.findings.push_back({severity, code, text});
   };
   if (!analysis.is_available) find(Severity::Error, "unavailable", "the database is not available");
   find(Severity::Error, "replication", analysis.replication);
@@ -158,12 +143,12 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
   for (const ClassHealth& row : analysis.classes) {
     classes.rows.push_back({std::string(name(row.process_class)), row.wanted, row.groups,
                             row.unhealthy, row.leaving, row.zones,
-                            optional_bytes(row.stored_bytes)});
+                            value_or_null(row.stored_bytes)});
   }
   report::DataTable exclusions{"exclusions", {"id", "is_marked", "is_complete", "left_bytes"}, {}};
   for (const RunningExclusion& row : analysis.exclusions) {
     exclusions.rows.push_back(
-        {row.id, row.is_marked, row.is_complete, optional_bytes(row.bytes_left)});
+        {row.id, row.is_marked, row.is_complete, value_or_null(row.bytes_left)});
   }
   report::DataTable terminating{"terminating", {"id", "what", "since", "is_stuck"}, {}};
   for (const TerminatingResource& row : analysis.terminating) {

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
@@ -28,11 +29,9 @@ std::string time_text(const std::optional<Time>& time) {
 }
 
 std::string conditions_text(const GroupRow& row) {
-  std::vector<std::string> parts;
-  for (const auto& [condition, since] : row.conditions) {
-    parts.push_back(fmt::format("{} since {}", name(condition), kube::format_time(since)));
-  }
-  return or_dash(fmt::format("{}", fmt::join(parts, ", ")));
+  return or_dash(joined(row.conditions, ", ", [](const auto& entry) {
+    return fmt::format("{} since {}", name(entry.first), kube::format_time(entry.second));
+  }));
 }
 
 Cells cells_of(const GroupRow& row) {
@@ -50,28 +49,20 @@ Cells cells_of(const GroupRow& row) {
           or_dash(fmt::format("{}", fmt::join(row.flags, ",")))};
 }
 
-void append_line(std::string& out, const Cells& cells,
-                 const std::array<std::size_t, kColumns>& widths) {
-  std::string line;
-  for (std::size_t i = 0; i < kColumns; ++i)
-    line += (i == 0 ? "" : "  ") + pad_right(cells[i], widths[i]);
-  line.resize(line.find_last_not_of(' ') + 1);
-  out += line + "\n";
-}
-
 std::string table_text(const GroupTable& table) {
-  std::vector<Cells> lines;
-  Cells heads;
-  std::ranges::copy(kHeads, heads.begin());
-  lines.push_back(heads);
+  std::vector<Cells> lines(1);
+  std::ranges::copy(kHeads, lines.front().begin());
   for (const GroupRow& row : table.rows) lines.push_back(cells_of(row));
   std::array<std::size_t, kColumns> widths{};
   for (const Cells& cells : lines) {
     for (std::size_t i = 0; i < kColumns; ++i) widths[i] = std::max(widths[i], cells[i].size());
   }
   std::string out;
-  for (const Cells& cells : lines) append_line(out, cells, widths);
-  return out;
+  for (const Cells& cells : lines) {
+    for (std::size_t i = 0; i < kColumns; ++i) out += pad_right(cells[i], widths[i]) + "  ";
+    out += "\n";
+  }
+  return without_trailing_blanks(out);
 }
 
 }  // namespace
@@ -96,19 +87,16 @@ Value optional_time(const std::optional<Time>& time) {
 }
 
 ValueList row_of(const GroupRow& row) {
-  ValueList conditions;
-  for (const auto& [condition, since] : row.conditions) {
-    Value entry = Value::map();
-    entry.set("type", name(condition)).set("since", kube::format_time(since));
-    conditions.push_back(std::move(entry));
-  }
+  Value conditions = value_list(row.conditions, [](const auto& entry) {
+    return ValueMap{{"type", name(entry.first)}, {"since", kube::format_time(entry.second)}};
+  });
   return {row.id,
           std::string(name(row.process_class)),
           row.domain.empty() ? Value() : Value(row.domain),
           text_list(row.addresses),
           row.reporting,
           row.expected,
-          row.stored_bytes ? Value(*row.stored_bytes) : Value(),
+          value_or_null(row.stored_bytes),
           row.marked.has_value(),
           row.time_unknown ? Value() : optional_time(row.marked),
           optional_time(row.excluded),
@@ -128,20 +116,15 @@ report::Document groups_document(const GroupTable& table, const Cluster& cluster
       .set("generation", cluster.generation)
       .set("groups", table.rows.size())
       .set("rebuilt", table.is_rebuilt);
-  for (const Remark& remark : table.disagreements) {
-    document.findings.push_back(
-        {Severity::Warning, remark.code, remark.text, Value::map(), Value::map(), ""});
-  }
-  for (const std::string& line : table.not_recoverable) {
-    document.findings.push_back(
-        {Severity::Note, "not-recoverable", line, Value::map(), Value::map(), ""});
-  }
+  for (const Remark& remark : table.disagreements)
+    document.findings.push_back({Severity::Warning, remark.code, remark.text});
+  for (const std::string& line : table.not_recoverable)
+    document.findings.push_back({Severity::Note, "not-recoverable", line});
   report::DataTable groups{
       "groups",
       {"id", "class", "domain", "addresses", "processes", "processes_expected", "stored_bytes",
        "is_marked", "marked", "excluded", "exclusion_skipped", "conditions", "flags"},
-      {}};
-  for (const GroupRow& row : table.rows) groups.rows.push_back(row_of(row));
+      mapped(table.rows, row_of)};
   document.tables.push_back(std::move(groups));
   return document;
 }

@@ -93,8 +93,7 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
   const bool is_blocked = simulation.ending == Ending::Blocked;
   if (settings.is_json()) {
     report::Document document = spread_document(spread, loaded.snapshot);
-    document.findings.push_back({Severity::Warning, "proposal", std::string(kSpreadProposal),
-                                 Value::map(), Value::map(), ""});
+    document.findings.push_back({Severity::Warning, "proposal", std::string(kSpreadProposal)});
     document.summary.set("operator_steps", simulation.steps.size()).set("is_blocked", is_blocked);
     streams.out(report::document_to_json(document));
   } else {
@@ -170,17 +169,15 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
     return refuse("F017", "--node-label",
                   "the labels of the nodes are unknown; give the nodes with --nodes");
   const std::vector<DrainPart> parts = select_groups(loaded.snapshot, wanted, settings.plan);
-  std::string what;
   for (const DrainPart& part : parts) {
     if (part.groups.empty()) return refuse_part(part, loaded.snapshot);
-    what += (what.empty() ? "" : ", ") + part.text;
   }
   const std::vector<std::string> ids = groups_of(parts);
   const ClusterSpec desired = with_removals(loaded.desired, ids);
   const auto preface = [&](const std::vector<TraceStep>& steps) -> Opening {
-    const std::string head =
-        fmt::format("Draining {} of {}/{}: {} group{}\n", what, loaded.snapshot.name_space,
-                    loaded.snapshot.name, ids.size(), ids.size() == 1 ? "" : "s");
+    const std::string head = fmt::format(
+        "Draining {} of {}/{}: {} group{}\n", joined(parts, ", ", &DrainPart::text),
+        loaded.snapshot.name_space, loaded.snapshot.name, ids.size(), ids.size() == 1 ? "" : "s");
     const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
     Opening opening{head + drain_to_text(drain) + "\nTo start the drain, run:\n",
                     drain_notes(drain)};

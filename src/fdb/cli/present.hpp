@@ -45,6 +45,7 @@ std::vector<LoadRequest> requests_of(const Settings& settings);
 /// One plan for all of them.
 Answer present_plan_together(const std::vector<Loaded>& objects, const Settings& settings,
                              cli::Streams& streams);
+
 Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Streams& streams);

@@ -34,16 +34,11 @@ Value shaping_options(const Settings& settings) {
   if (settings.plan.allow_unsafe) options.set("allow_unsafe", true);
   record(options, "node", settings.drain.nodes, true);
   record(options, "zone", settings.drain.zones, true);
-  std::vector<std::string> classes;
-  for (const ProcessClass c : settings.drain.classes) classes.emplace_back(name(c));
-  record(options, "class", classes, true);
-  std::vector<std::string> conditions;
-  for (const Condition condition : settings.drain.conditions)
-    conditions.emplace_back(name(condition));
-  record(options, "condition", conditions, true);
-  std::vector<std::string> labels;
-  for (const auto& [key, value] : settings.drain.node_labels) labels.push_back(key + "=" + value);
-  record(options, "node_label", labels, true);
+  const auto name_of = [](auto value) { return std::string(name(value)); };
+  const auto assignment = [](const auto& label) { return label.first + "=" + label.second; };
+  record(options, "class", mapped(settings.drain.classes, name_of), true);
+  record(options, "condition", mapped(settings.drain.conditions, name_of), true);
+  record(options, "node_label", mapped(settings.drain.node_labels, assignment), true);
   return options;
 }
 
@@ -107,10 +102,9 @@ OrLines<Planned> checked_plan(const Cluster& snapshot, const ClusterSpec& desire
 }
 
 OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOptions& options) {
-  std::vector<ObjectWish> wishes;
-  wishes.reserve(objects.size());
-  for (const Loaded& loaded : objects)
-    wishes.push_back({&loaded.snapshot, loaded.desired, loaded.desired_generation});
+  const auto wishes = mapped(objects, [](const Loaded& loaded) {
+    return ObjectWish{&loaded.snapshot, loaded.desired, loaded.desired_generation};
+  });
   JointPlan joint = plan_together(wishes, options);
   if (!joint.problems.empty()) return tl::unexpected(std::move(joint.problems));
   return joint;
@@ -126,9 +120,7 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
       return tl::unexpected(written.error());
   }
   const Opening opening = preface ? preface(planned.simulation.steps) : Opening{};
-  if (settings.format != Format::Text) {
-    planned.plan.notes.insert(planned.plan.notes.end(), opening.notes.begin(), opening.notes.end());
-  }
+  if (settings.format != Format::Text) append_all(planned.plan.notes, opening.notes);
   return present(planned.plan, planned.simulation.steps, opening.text, settings, streams);
 }
 

@@ -7,8 +7,10 @@
 #include <array>
 
 #include "ballast/core/visible.hpp"
+#include "ballast/fdb.hpp"
 #include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/fdb/cli/settings.hpp"
+#include "ballast/operators/cli/embedding.hpp"
 #include "present.hpp"
 
 namespace ballast::fdb {
@@ -86,6 +88,10 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
 
 OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
   return operators::plan_from_words(kSystem, words, is_way_back);
+}
+
+Result<plan::Plan> plan_change(const ChangeRequest& request) {
+  return operators::plan_request(request, plan_from_words);
 }
 
 }  // namespace ballast::fdb

@@ -138,44 +138,38 @@ std::vector<Option> subcommand_table(Settings& s) {
                    cli::integer_option(
                        "stop-after", "N", "with --write-state: write the state after step N", 1,
                        kMany, [&s](std::int64_t n) { s.stop_after = static_cast<int>(n); }))));
-  table.push_back(cli::only_for(
-      {"drain"},
-      cli::list_option("node", "NAME", "none", "drain this node; repeatable", s.drain.nodes)));
-  table.push_back(cli::only_for(
-      {"drain"}, cli::list_option("zone", "NAME", "none", "drain this fault domain; repeatable",
-                                  s.drain.zones)));
-  table.push_back(cli::only_for(
-      {"drain"}, cli::value_option("class", "CLASS", "none",
-                                   "replace all process groups of this class; repeatable",
-                                   [&s](std::string_view given) -> Status {
-                                     const auto c = parse_process_class(given);
-                                     if (!c)
-                                       return fail(quoted(given) + ": expected a process class");
-                                     s.drain.classes.push_back(*c);
-                                     return {};
-                                   })));
-  table.push_back(cli::only_for(
-      {"drain"}, cli::value_option("condition", "NAME", "none",
-                                   "replace all process groups with this condition; repeatable",
-                                   [&s](std::string_view given) -> Status {
-                                     const auto condition = parse_condition(given);
-                                     if (!condition)
-                                       return fail(quoted(given) +
-                                                   ": expected a condition of a process group");
-                                     s.drain.conditions.push_back(*condition);
-                                     return {};
-                                   })));
-  table.push_back(cli::only_for(
-      {"drain"}, cli::value_option("node-label", "KEY=VALUE", "none",
-                                   "drain all nodes with this label; repeatable",
-                                   [&s](std::string_view given) -> Status {
-                                     const auto equals = given.find('=');
-                                     if (equals == 0 || equals == std::string_view::npos)
-                                       return fail(quoted(given) + ": expected KEY=VALUE");
-                                     s.drain.node_labels.emplace_back(given.substr(0, equals),
-                                                                      given.substr(equals + 1));
-                                     return {};
-                                   })));
+  const auto add_class = [&s](std::string_view given) -> Status {
+    const auto c = parse_process_class(given);
+    if (!c) return fail(quoted(given) + ": expected a process class");
+    s.drain.classes.push_back(*c);
+    return {};
+  };
+  const auto add_condition = [&s](std::string_view given) -> Status {
+    const auto condition = parse_condition(given);
+    if (!condition) return fail(quoted(given) + ": expected a condition of a process group");
+    s.drain.conditions.push_back(*condition);
+    return {};
+  };
+  const auto add_label = [&s](std::string_view given) -> Status {
+    const auto equals = given.find('=');
+    if (equals == 0 || equals == std::string_view::npos)
+      return fail(quoted(given) + ": expected KEY=VALUE");
+    s.drain.node_labels.emplace_back(given.substr(0, equals), given.substr(equals + 1));
+    return {};
+  };
+  const auto for_drain = [&](Option option) {
+    table.push_back(cli::only_for({"drain"}, std::move(option)));
+  };
+  for_drain(cli::list_option("node", "NAME", "none", "drain this node; repeatable", s.drain.nodes));
+  for_drain(cli::list_option("zone", "NAME", "none", "drain this fault domain; repeatable",
+                             s.drain.zones));
+  for_drain(cli::value_option("class", "CLASS", "none",
+                              "replace all process groups of this class; repeatable", add_class));
+  for_drain(cli::value_option("condition", "NAME", "none",
+                              "replace all process groups with this condition; repeatable",
+                              add_condition));
+  for_drain(cli::value_option("node-label", "KEY=VALUE", "none",
+                              "drain all nodes with this label; repeatable", add_label));
   return table;
 }
 
@@ -187,8 +181,7 @@ void settle(Settings& s) {
   s.load.sets = s.sets;
   s.load.kube = s.kube;
   s.load.pod_files = s.kube.size();
-  for (const auto* more : {&s.nodes, &s.volumes})
-    s.load.kube.insert(s.load.kube.end(), more->begin(), more->end());
+  for (const auto* more : {&s.nodes, &s.volumes}) append_all(s.load.kube, *more);
   s.load.name = s.name;
   s.load.name_space = s.name_space;
   s.load.now = s.now;

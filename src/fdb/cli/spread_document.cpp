@@ -5,19 +5,11 @@
 namespace ballast::fdb {
 namespace {
 
-template <class T>
-Value known(const std::optional<T>& figure) {
-  return figure ? Value(*figure) : Value();
-}
-
 Value shares_of(const SpreadDomain& domain) {
-  Value shares = Value::list();
-  for (const SharedHost& share : domain.shares) {
-    Value entry = Value::map();
-    entry.set("host", share.host).set("with", share.with).set("groups", text_list(share.groups));
-    shares.push(std::move(entry));
-  }
-  return shares;
+  return value_list(domain.shares, [](const SharedHost& share) {
+    return ValueMap{
+        {"host", share.host}, {"with", share.with}, {"groups", text_list(share.groups)}};
+  });
 }
 
 report::DataTable classes_table(const Spread& spread) {
@@ -31,8 +23,9 @@ report::DataTable classes_table(const Spread& spread) {
     table.rows.push_back({std::string(name(row.process_class)), row.present(), row.wanted,
                           row.minimum, row.maximum, text_list(row.unbound), text_list(row.marked),
                           row.shrink, row.counts_hosts ? "hosts" : "fault domains",
-                          known(row.removal.before), known(row.removal.after),
-                          known(row.recreation.before), known(row.recreation.after)});
+                          value_or_null(row.removal.before), value_or_null(row.removal.after),
+                          value_or_null(row.recreation.before),
+                          value_or_null(row.recreation.after)});
   }
   return table;
 }
@@ -57,7 +50,7 @@ report::DataTable replaced_table(const Spread& spread) {
     for (const SpreadVictim& victim : row.victims) {
       table.rows.push_back({std::string(name(row.process_class)), victim.id,
                             victim.from.empty() ? Value() : Value(victim.from),
-                            std::string(code(victim.reason)), known(victim.stored_bytes)});
+                            std::string(code(victim.reason)), value_or_null(victim.stored_bytes)});
     }
   }
   return table;
@@ -105,8 +98,8 @@ report::Document spread_document(const Spread& spread, const Cluster& cluster) {
   document.summary.set("replacements", spread.replacements());
   if (const auto bytes = spread.bytes()) document.summary.set("bytes", *bytes);
   for (const SpreadWarning& warning : spread.warnings) {
-    document.findings.push_back({warning.is_danger ? Severity::Error : Severity::Warning,
-                                 warning.code, warning.text, Value::map(), Value::map(), ""});
+    document.findings.push_back(
+        {warning.is_danger ? Severity::Error : Severity::Warning, warning.code, warning.text});
   }
   document.tables = {classes_table(spread), domains_table(spread), replaced_table(spread),
                      added_table(spread), pods_table(spread, cluster)};

@@ -104,15 +104,14 @@ class ClassBlock {
       rows.push_back({"unbound", static_cast<int>(row_.unbound.size()), 0,
                       group_list(row_.unbound, "unbound"), "", ""});
     }
-    Row widths{"domain", 0, 0, "groups", "hosts", ""};
     const auto width = [&rows](const std::string& head, auto field) {
       std::size_t most = head.size();
       for (const Row& row : rows) most = std::max(most, (row.*field).size());
       return most;
     };
-    const std::size_t domain_width = width(widths.domain, &Row::domain);
-    const std::size_t group_width = width(widths.groups, &Row::groups);
-    const std::size_t host_width = width(widths.hosts, &Row::hosts);
+    const std::size_t domain_width = width("domain", &Row::domain);
+    const std::size_t group_width = width("groups", &Row::groups);
+    const std::size_t host_width = width("hosts", &Row::hosts);
     const bool counts = changes();
     add_line({pad_right("domain", domain_width), counts ? "before  after" : "",
               pad_right("groups", group_width), "hosts"});
@@ -246,26 +245,17 @@ std::string waits(const Spread& spread) {
                      spread.wait_between_removals_seconds, fmt::join(parts, "; "));
 }
 
-std::string indented(std::string_view text, std::string_view indent) {
-  std::string result;
-  while (!text.empty()) {
-    const std::size_t end = text.find('\n') + 1;
-    result += indent;
-    result += text.substr(0, end);
-    text.remove_prefix(end);
-  }
-  return result;
-}
-
 std::string labels(const Spread& spread, const Cluster& cluster) {
   if (spread.classes.empty()) return {};
   const ProcessClass c = spread.classes.front().process_class;
   const std::string key = domain_key(c, 0);
+  std::string yaml = doc::emit_yaml(spread_affinity(spread, cluster, c, key));
+  yaml.pop_back();
   return fmt::format(
       "\nEach pod gets these settings, where KEY is its domain:\n  label "
       "foundationdb.org/distribution-key: KEY\n  environment FDB_ZONE_ID=KEY\n  affinity (shown "
       "for {})\n{}",
-      key, indented(doc::emit_yaml(spread_affinity(spread, cluster, c, key)), "    "));
+      key, "    " + joined(split(yaml, '\n'), "\n    ") + "\n");
 }
 
 }  // namespace

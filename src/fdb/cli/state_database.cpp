@@ -57,14 +57,12 @@ class DatabaseStatus {
     if (db_.is_available && !db_.client_message.empty() && !db_.lists_processes)
       client.set("messages", Tree::list());
     if (!db_.coordinators_given) return;
-    Tree list = Tree::list();
-    std::size_t reachable = 0;
-    for (const CoordinatorState& coordinator : db_.coordinators) {
-      reachable += coordinator.is_reachable ? 1 : 0;
-      list.items().push_back(Tree::map({{"address", text(to_string(coordinator.address))},
-                                        {"reachable", Tree::boolean(coordinator.is_reachable)}}));
-    }
-    const bool has_quorum = db_.quorum_reachable && 2 * reachable > db_.coordinators.size();
+    Tree list = doc::to_list(db_.coordinators, [](const CoordinatorState& coordinator) {
+      return Tree::map({{"address", text(to_string(coordinator.address))},
+                        {"reachable", Tree::boolean(coordinator.is_reachable)}});
+    });
+    const auto reachable = std::ranges::count_if(db_.coordinators, &CoordinatorState::is_reachable);
+    const bool has_quorum = db_.quorum_reachable && 2 * reachable > std::ssize(db_.coordinators);
     Tree& coordinators = map_at(client, "coordinators");
     coordinators.set("coordinators", std::move(list));
     coordinators.set("quorum_reachable", Tree::boolean(has_quorum || db_.coordinators.empty()));
@@ -99,12 +97,10 @@ class DatabaseStatus {
         configuration_node(as_reported(*db_.configuration, world_.status.running_version));
     configuration.erase("regions");
     for (const auto& [key, value] : reported.entries()) configuration.set(key, value);
-    Tree excluded = Tree::list();
-    for (const std::string& target : db_.exclusions) {
-      const bool is_locality = target.find("locality_") == 0;
-      excluded.items().push_back(Tree::map({{is_locality ? "locality" : "address", text(target)}}));
-    }
-    configuration.set("excluded_servers", std::move(excluded));
+    configuration.set(
+        "excluded_servers", doc::to_list(db_.exclusions, [](const std::string& id) {
+          return Tree::map({{id.starts_with("locality_") ? "locality" : "address", text(id)}});
+        }));
     if (db_.coordinators_given) {
       configuration.set("coordinators_count",
                         Tree::integer(static_cast<std::int64_t>(db_.coordinators.size())));
@@ -160,26 +156,25 @@ class DatabaseStatus {
   }
 
   Tree processes() {
-    std::map<std::string, const Tree*> by_address;
+    std::map<std::string, const Tree::Entry*> by_address;
     Tree map = Tree::map();
-    for (const auto& [key, node] : entries_of(given_.at({"cluster", "processes"}))) {
-      if (is_foreign(node)) {
-        map.entries().emplace_back(key, node);
-      } else if (const Tree* address = node.find("address")) {
-        by_address[address->text()] = &node;
-        keys_[address->text()] = key;
+    for (const Tree::Entry& entry : entries_of(given_.at({"cluster", "processes"}))) {
+      if (is_foreign(entry.second)) {
+        map.entries().push_back(entry);
+      } else if (const Tree* address = entry.second.find("address")) {
+        by_address[address->text()] = &entry;
       }
     }
     for (const Member& group : world_.groups) {
       for (const Process& process : group.processes) {
         const std::string address =
             process.addresses.empty() ? std::string() : to_string(process.addresses.front());
-        const auto known = by_address.find(address);
+        const Tree::Entry* known = lookup(by_address, address);
         const std::string id = fmt::format("{}-{}", group.id, process.number);
-        if (known == by_address.end()) {
+        if (known == nullptr) {
           map.entries().emplace_back(sha256_hex(id).substr(0, 32), new_process(group, process));
         } else {
-          map.entries().emplace_back(keys_[address], old_process(*known->second, group, process));
+          map.entries().emplace_back(known->first, old_process(known->second, group, process));
         }
       }
     }
@@ -287,7 +282,6 @@ class DatabaseStatus {
   const Tree given_;
   const World& world_;
   const Database& db_;
-  std::map<std::string, std::string> keys_;
 };
 
 }  // namespace

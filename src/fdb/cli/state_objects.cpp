@@ -30,40 +30,20 @@ using kube::put;
 using kube::text;
 using kube::texts;
 
-/// Objects as they were given, by kind and name; those of other kinds in their order.
-class GivenObjects {
- public:
-  explicit GivenObjects(const Loaded& loaded) {
-    for (const Tree& object : loaded.objects) {
-      const Tree* kind = object.find("kind");
-      const Tree* name = object.at({"metadata", "name"});
-      if (kind == nullptr || name == nullptr) continue;
-      const std::string& k = kind->text();
-      const bool is_ours =
-          k == "Pod" || k == "PersistentVolumeClaim" || k == "Service" || k == "ConfigMap";
-      if (is_ours) {
-        named_[{k, name->text()}] = &object;
-      } else {
-        others_.push_back(&object);
-      }
-    }
-  }
-
-  [[nodiscard]] const Tree* find(const std::string& kind, const std::string& name) const {
-    const auto found = named_.find({kind, name});
-    return found == named_.end() ? nullptr : found->second;
-  }
-  [[nodiscard]] const std::vector<const Tree*>& others() const { return others_; }
-
- private:
-  std::map<std::pair<std::string, std::string>, const Tree*> named_;
-  std::vector<const Tree*> others_;
-};
-
 class Objects {
  public:
-  Objects(const Loaded& loaded, const World& world)
-      : given_(loaded), world_(world), cluster_(*world.snapshot) {
+  Objects(const Loaded& loaded, const World& world) : world_(world), cluster_(*world.snapshot) {
+    for (const Tree& given : loaded.objects) {
+      const std::string kind = text_at(given, {"kind"});
+      const Tree* name = given.at({"metadata", "name"});
+      if (given.find("kind") == nullptr || name == nullptr) continue;
+      if (kind == "Pod" || kind == "PersistentVolumeClaim" || kind == "Service" ||
+          kind == "ConfigMap") {
+        given_[{kind, name->text()}] = &given;
+      } else {
+        others_.push_back(&given);
+      }
+    }
     read_map();
   }
 
@@ -76,15 +56,11 @@ class Objects {
     }
     if (world_.has_headless_service) items.push_back(headless_service());
     if (world_.has_config_map) items.push_back(config_map());
-    for (const Tree* other : given_.others()) items.push_back(*other);
+    for (const Tree* other : others_) items.push_back(*other);
     return kube::list_of(std::move(items));
   }
 
  private:
-  [[nodiscard]] const ProcessSettings& settings(const Member& group) const {
-    return world_.spec.processes[index(group.process_class)];
-  }
-
   [[nodiscard]] Tree labels(const Member& group) const {
     Tree labels = texts(world_.spec.match_labels);
     labels.set(world_.spec.class_labels.front(), text(name(group.process_class)));
@@ -105,7 +81,7 @@ class Objects {
     const Pod& pod = *group.pod;
     const Tree* given = group.was_touched || group.pod_created || pod.is_assumed
                             ? nullptr
-                            : given_.find("Pod", pod.name);
+                            : lookup(given_, {"Pod", pod.name});
     Tree node = given != nullptr ? *given : new_pod(group);
     set_deletion(node, pod.terminating_since, group.pod_deleted || group.resources_deleted);
     if (given == nullptr) return node;
@@ -122,8 +98,7 @@ class Objects {
         node.find("spec") == nullptr ? nullptr : node.find("spec")->find("containers");
     if (containers == nullptr || !containers->is_list()) return;
     for (Tree& container : containers->items()) {
-      const Tree* name = container.find("name");
-      if (name != nullptr && name->text() == kSidecar && container.find("image") != nullptr)
+      if (text_at(container, {"name"}) == kSidecar && container.find("image") != nullptr)
         container.set("image", text(world_.spec.sidecar_image));
     }
   }
@@ -137,7 +112,8 @@ class Objects {
     if (!pod.distribution_key.empty())
       own.set(std::string(kFront) + "distribution-key", text(pod.distribution_key));
     if (!pod.metadata_differs) {
-      for (const auto& [key, value] : settings(group).pod.labels) own.set(key, text(value));
+      for (const auto& [key, value] : world_.spec.of(group.process_class).pod.labels)
+        own.set(key, text(value));
     }
     metadata.set("labels", std::move(own));
     metadata.set("annotations", pod_annotations(group));
@@ -173,13 +149,13 @@ class Objects {
                                                             : sha256_hex("outdated " + group.id)));
     if (!pod.node.empty()) set("current-node", pod.node);
     const bool by_service = pod.public_ip_source == IpSource::Service;
-    set("public-ip-source", by_service ? "service" : "pod");
+    set("public-ip-source", to_string(pod.public_ip_source));
     if (by_service && !pod.public_ips.empty()) set("public-ip", pod.public_ips.front());
-    set("image-type", pod.image_type == ImageType::Unified ? "unified" : "split");
+    set("image-type", to_string(pod.image_type));
     if (pod.ip_family != 0) set("ip-family", std::to_string(pod.ip_family));
     if (pod.is_isolated) set("isolate-process-group", "true");
     if (!pod.metadata_differs) {
-      for (const auto& [key, value] : settings(group).pod.annotations)
+      for (const auto& [key, value] : world_.spec.of(group.process_class).pod.annotations)
         annotations.set(key, text(value));
     }
     return annotations;
@@ -251,24 +227,20 @@ class Objects {
     Tree status = Tree::map({{"phase", text(kPhases[static_cast<std::size_t>(pod.phase)])}});
     if (pod.public_ip_source == IpSource::Pod && !pod.public_ips.empty()) {
       status.set("podIP", text(pod.public_ips.front()));
-      Tree ips = Tree::list();
-      for (const std::string& ip : pod.public_ips)
-        ips.items().push_back(Tree::map({{"ip", text(ip)}}));
-      status.set("podIPs", std::move(ips));
+      const auto entry = [](const std::string& ip) { return Tree::map({{"ip", text(ip)}}); };
+      status.set("podIPs", doc::to_list(pod.public_ips, entry));
     }
-    Tree containers = Tree::list();
-    for (const Container& own : pod.containers) {
-      containers.items().push_back(
-          Tree::map({{"name", text(own.name)}, {"ready", Tree::boolean(pod.is_ready)}}));
-    }
-    status.set("containerStatuses", std::move(containers));
+    status.set(
+        "containerStatuses", doc::to_list(pod.containers, [&](const Container& own) {
+          return Tree::map({{"name", text(own.name)}, {"ready", Tree::boolean(pod.is_ready)}});
+        }));
     return status;
   }
 
   [[nodiscard]] Tree claim(const Member& group) const {
     const Volume& volume = *group.volume;
     const Tree* given =
-        volume.is_assumed ? nullptr : given_.find("PersistentVolumeClaim", volume.name);
+        volume.is_assumed ? nullptr : lookup(given_, {"PersistentVolumeClaim", volume.name});
     Tree node = given != nullptr ? *given : object("PersistentVolumeClaim", volume.name);
     if (given == nullptr) {
       const std::string size = kube::format_bytes(volume.request_bytes);
@@ -286,19 +258,16 @@ class Objects {
             .set(std::string(kFront) + "last-applied-spec", text(volume.spec_hash));
     }
     if (!volume.metadata_differs) {
-      for (const auto& [key, value] : settings(group).volume.labels)
+      for (const auto& [key, value] : world_.spec.of(group.process_class).volume.labels)
         map_at(metadata, "labels").set(key, text(value));
     }
-    std::optional<Time> since;
-    if (volume.is_terminating && given == nullptr) since = world_.now;
-    if (given == nullptr || group.resources_deleted)
-      set_deletion(node, since, group.resources_deleted);
+    set_deletion(node, {}, group.resources_deleted || (volume.is_terminating && given == nullptr));
     return node;
   }
 
   [[nodiscard]] Tree service(const Member& group) const {
     const std::string name = pod_name(cluster_.name, group.process_class, group.number);
-    const Tree* given = given_.find("Service", name);
+    const Tree* given = lookup(given_, {"Service", name});
     Tree node = given != nullptr ? *given : object("Service", name);
     if (given == nullptr) {
       node.find("metadata")->set("labels", labels(group));
@@ -311,7 +280,7 @@ class Objects {
   }
 
   [[nodiscard]] Tree headless_service() const {
-    const Tree* given = given_.find("Service", cluster_.name);
+    const Tree* given = lookup(given_, {"Service", cluster_.name});
     if (given != nullptr) return *given;
     Tree node = object("Service", cluster_.name);
     node.find("metadata")->set("labels", texts(world_.spec.match_labels));
@@ -321,7 +290,7 @@ class Objects {
 
   [[nodiscard]] Tree config_map() const {
     const std::string name = config_map_name(cluster_.name);
-    const Tree* given = given_.find("ConfigMap", name);
+    const Tree* given = lookup(given_, {"ConfigMap", name});
     Tree node = given != nullptr ? *given : object("ConfigMap", name);
     node.set("data", texts(map_data_));
     return node;
@@ -329,7 +298,7 @@ class Objects {
 
   /// What the map holds: entries that are compared through the specs are as they were given.
   void read_map() {
-    const Tree* given = given_.find("ConfigMap", config_map_name(cluster_.name));
+    const Tree* given = lookup(given_, {"ConfigMap", config_map_name(cluster_.name)});
     map_data_ = world_.config_map;
     for (auto& [key, value] : map_data_) {
       const Tree* old = given == nullptr ? nullptr : given->at({"data", key});
@@ -345,7 +314,8 @@ class Objects {
 
   std::map<std::string, std::string> map_data_;
   bool map_is_current_ = false;
-  GivenObjects given_;
+  std::map<std::pair<std::string, std::string>, const Tree*> given_;  ///< by kind and name
+  std::vector<const Tree*> others_;  ///< given objects of kinds that the operator does not manage
   const World& world_;
   const Cluster& cluster_;
 };

@@ -29,16 +29,11 @@ std::string designed_name(Condition condition) {
 }
 
 Tree conditions_node(const Conditions& conditions, bool as_designed) {
-  Tree list = Tree::list();
-  for (std::size_t i = 0; i < kConditionCount; ++i) {
-    const auto condition = static_cast<Condition>(i);
-    if (!conditions.has(condition)) continue;
-    list.items().push_back(
-        Tree::map({{as_designed ? "condition" : "type",
-                    as_designed ? text(designed_name(condition)) : text(name(condition))},
-                   {"timestamp", Tree::integer(conditions.since(condition))}}));
-  }
-  return list;
+  return doc::to_list(conditions.list(), [&](Condition condition) {
+    return Tree::map({{as_designed ? "condition" : "type",
+                       as_designed ? text(designed_name(condition)) : text(name(condition))},
+                      {"timestamp", Tree::integer(conditions.since(condition))}});
+  });
 }
 
 Tree group_node(const Member& group, bool with_id) {
@@ -103,21 +98,16 @@ Tree status_node(const World& world, bool as_map) {
     node.set("runningVersion", Tree::string(to_string(status.running_version)));
   node.set("configured", Tree::boolean(status.is_configured));
   put(node, "connectionString", status.connection_string);
-  if (status.configuration) {
-    node.set("databaseConfiguration", configuration_node(*status.configuration));
-  } else if (world.db.configuration) {
-    node.set("databaseConfiguration", configuration_node(*world.db.configuration));
-  }
+  if (const auto& known = status.configuration ? status.configuration : world.db.configuration)
+    node.set("databaseConfiguration", configuration_node(*known));
   Tree required = Tree::map();
   if (status.required.tls) required.set("tls", Tree::boolean(true));
   if (status.required.non_tls) required.set("nonTLS", Tree::boolean(true));
   node.set("requiredAddresses", std::move(required));
   node.set("storageServersPerDisk", numbers(status.storage_densities));
   node.set("logServersPerDisk", numbers(status.log_densities));
-  Tree images = Tree::list();
-  for (const ImageType image : status.image_types)
-    images.items().push_back(text(image == ImageType::Unified ? "unified" : "split"));
-  node.set("imageTypes", std::move(images));
+  const auto image_node = [](ImageType image) { return text(to_string(image)); };
+  node.set("imageTypes", doc::to_list(status.image_types, image_node));
   Tree groups = as_map ? Tree::map() : Tree::list();
   for (const Member& group : world.groups) {
     if (as_map) {

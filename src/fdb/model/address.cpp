@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/address.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
@@ -42,11 +43,8 @@ bool is_address_text(std::string_view text) {
 std::optional<Address> parse_address(std::string_view text) {
   if (!is_address_text(text)) return std::nullopt;
   constexpr std::string_view kFromHostname = "(fromHostname)";
-  if (text.size() > kFromHostname.size() &&
-      text.substr(text.size() - kFromHostname.size()) == kFromHostname) {
+  if (text != kFromHostname && text.ends_with(kFromHostname))
     text.remove_suffix(kFromHostname.size());
-  }
-  if (text.empty()) return std::nullopt;
   bool is_tls = false;
   for (std::string_view rest = text; !rest.empty();) {
     if (auto address = host_and_port(rest)) {
@@ -89,12 +87,8 @@ std::optional<ConnectionString> parse_connection_string(std::string_view text) {
 }
 
 std::string to_string(const ConnectionString& connection) {
-  std::string text = connection.name + ":" + connection.generation + "@";
-  for (std::size_t i = 0; i < connection.coordinators.size(); ++i) {
-    if (i > 0) text += ',';
-    text += to_string(connection.coordinators[i]);
-  }
-  return text;
+  return connection.name + ":" + connection.generation + "@" +
+         joined(connection.coordinators, ",", [](const Address& one) { return to_string(one); });
 }
 
 }  // namespace ballast::fdb

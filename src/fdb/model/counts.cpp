@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/release.hpp"
 
 #include <algorithm>
@@ -14,25 +15,18 @@ std::string engine_name(const std::string& engine) {
 }
 
 int main_priority(const Region& region) {
-  for (const DataCenter& dc : region.data_centers) {
-    if (!dc.is_satellite) return dc.priority;
-  }
-  return 0;
+  const DataCenter* dc = find_by(region.data_centers, false, &DataCenter::is_satellite);
+  return dc == nullptr ? 0 : dc->priority;
 }
 
 void sort_regions(std::vector<Region>& regions) {
   for (Region& region : regions) {
-    std::sort(region.data_centers.begin(), region.data_centers.end(),
-              [](const DataCenter& a, const DataCenter& b) {
-                if (a.is_satellite != b.is_satellite) return !a.is_satellite;
-                if (a.priority != b.priority) return a.priority > b.priority;
-                return a.id < b.id;
-              });
+    std::ranges::sort(region.data_centers, {}, [](const DataCenter& dc) {
+      return std::tuple(dc.is_satellite, -std::int64_t{dc.priority}, dc.id);
+    });
   }
-  std::sort(regions.begin(), regions.end(), [](const Region& a, const Region& b) {
-    const int pa = main_priority(a);
-    const int pb = main_priority(b);
-    return pa != pb ? pa > pb : main_id(a) < main_id(b);
+  std::ranges::sort(regions, {}, [](const Region& region) {
+    return std::pair(-std::int64_t{main_priority(region)}, main_id(region));
   });
 }
 
@@ -111,28 +105,20 @@ int stateless_roles(const ClusterSpec& spec, const DatabaseConfiguration& roles)
   return sum;
 }
 
-std::string region_json(const std::vector<Region>& regions) {
-  std::string text = "[";
-  for (std::size_t r = 0; r < regions.size(); ++r) {
-    text += r > 0 ? ",{\"datacenters\":[" : "{\"datacenters\":[";
-    for (std::size_t d = 0; d < regions[r].data_centers.size(); ++d) {
-      const DataCenter& dc = regions[r].data_centers[d];
-      text += d > 0 ? R"(,{"id":")" : R"({"id":")";
-      text += dc.id + "\"";
-      if (dc.priority != 0) text += ",\"priority\":" + std::to_string(dc.priority);
-      if (dc.is_satellite) text += ",\"satellite\":1";
-      text += "}";
-    }
-    text += "]";
-    if (regions[r].satellite_logs > 0) {
-      text += ",\"satellite_logs\":" + std::to_string(regions[r].satellite_logs);
-    }
-    if (!regions[r].satellite_redundancy_mode.empty()) {
-      text += R"(,"satellite_redundancy_mode":")" + regions[r].satellite_redundancy_mode + "\"";
-    }
-    text += "}";
-  }
-  return text + "]";
+std::string data_center_json(const DataCenter& dc) {
+  std::string text = R"({"id":")" + dc.id + "\"";
+  if (dc.priority != 0) text += ",\"priority\":" + std::to_string(dc.priority);
+  return text + (dc.is_satellite ? ",\"satellite\":1}" : "}");
+}
+
+std::string region_json(const Region& region) {
+  std::string text =
+      "{\"datacenters\":[" + joined(region.data_centers, ",", data_center_json) + "]";
+  if (region.satellite_logs > 0)
+    text += ",\"satellite_logs\":" + std::to_string(region.satellite_logs);
+  if (!region.satellite_redundancy_mode.empty())
+    text += R"(,"satellite_redundancy_mode":")" + region.satellite_redundancy_mode + "\"";
+  return text + "}";
 }
 
 }  // namespace
@@ -196,6 +182,19 @@ std::string migration_type(const DatabaseConfiguration& live, const DatabaseConf
   return "disabled";
 }
 
+int total_replicas(const DatabaseConfiguration& configuration) {
+  return redundancy_of(configuration.redundancy_mode).replicas *
+         std::max(1, configuration.usable_regions);
+}
+
+std::set<std::string> data_center_ids(const DatabaseConfiguration& configuration) {
+  std::set<std::string> ids;
+  for (const Region& region : configuration.regions) {
+    for (const DataCenter& dc : region.data_centers) ids.insert(dc.id);
+  }
+  return ids;
+}
+
 PerClass<int> process_counts(const ClusterSpec& spec) {
   PerClass<int> counts = spec.counts;
   const DatabaseConfiguration roles = with_roles(spec);
@@ -228,7 +227,7 @@ std::map<std::string, std::string> configuration_fields(const DatabaseConfigurat
   std::map<std::string, std::string> fields(c.knobs.begin(), c.knobs.end());
   fields["redundancy_mode"] = c.redundancy_mode;
   fields["storage_engine"] = c.storage_engine;
-  if (!c.regions.empty()) fields["regions"] = region_json(c.regions);
+  if (!c.regions.empty()) fields["regions"] = "[" + joined(c.regions, ",", region_json) + "]";
   const auto counts =
       std::to_array<std::pair<const char*, int>>({{"usable_regions", c.usable_regions},
                                                   {"logs", c.logs},
@@ -248,9 +247,7 @@ std::string configure_text(const DatabaseConfiguration& c, bool is_new) {
   std::string text = is_new ? "new " : "";
   text += c.redundancy_mode + " " + c.storage_engine;
   const auto put = [&text](std::string_view key, int value) {
-    text += " ";
-    text += key;
-    text += "=" + std::to_string(value);
+    text += fmt::format(" {}={}", key, value);
   };
   put("usable_regions", c.usable_regions);
   put("logs", c.logs);
@@ -266,7 +263,7 @@ std::string configure_text(const DatabaseConfiguration& c, bool is_new) {
   for (const auto& [key, value] : c.knobs) {
     if (key == "log_spill" || key == "log_version") text += " " + key + ":=" + value;
   }
-  text += " regions=" + region_json(c.regions);
+  text += " regions=[" + joined(c.regions, ",", region_json) + "]";
   for (const auto& [key, value] : c.knobs) {
     if (key != "log_spill" && key != "log_version") text += " " + key + "=" + value;
   }

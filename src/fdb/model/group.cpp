@@ -10,22 +10,22 @@ namespace {
 std::optional<std::int64_t> sum_over(const std::vector<Process>& processes,
                                      std::optional<std::int64_t> Process::*field) {
   std::optional<std::int64_t> sum;
-  for (const Process& process : processes) {
-    if (const auto& bytes = process.*field) sum = sum.value_or(0) + *bytes;
-  }
+  for (const Process& process : processes) add_known(sum, process.*field);
   return sum;
 }
 
 }  // namespace
 
 bool ProcessGroup::is_coordinator() const {
-  return std::any_of(processes.begin(), processes.end(),
-                     [](const Process& p) { return p.is_coordinator; });
+  return std::ranges::any_of(processes, &Process::is_coordinator);
+}
+
+bool ProcessGroup::has_excluded_process() const {
+  return std::ranges::any_of(processes, &Process::is_excluded);
 }
 
 int ProcessGroup::reporting() const {
-  return static_cast<int>(std::count_if(processes.begin(), processes.end(),
-                                        [](const Process& p) { return !p.is_incomplete; }));
+  return static_cast<int>(std::ranges::count(processes, false, &Process::is_incomplete));
 }
 
 std::optional<std::int64_t> ProcessGroup::stored_bytes() const {
@@ -37,9 +37,7 @@ std::optional<std::int64_t> ProcessGroup::used_bytes() const {
 }
 
 const ProcessGroup* Cluster::find(std::string_view id) const {
-  const auto found =
-      std::lower_bound(groups.begin(), groups.end(), id,
-                       [](const ProcessGroup& g, std::string_view i) { return g.id < i; });
+  const auto found = std::ranges::lower_bound(groups, id, {}, &ProcessGroup::id);
   return found != groups.end() && found->id == id ? &*found : nullptr;
 }
 

@@ -3,6 +3,7 @@
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace ballast::fdb {
 namespace {
@@ -22,25 +23,19 @@ std::optional<GroupId> parse_group_id(std::string_view text) {
   const auto number = parse_count<int>(text.substr(last + 1));
   const auto front = text.substr(0, last);
   if (!number || !is_word(front)) return std::nullopt;
-  GroupId id;
-  id.number = *number;
   const auto hyphen = front.rfind('-');
-  if (hyphen == std::string_view::npos) {
-    id.class_name = std::string(front);
-    return id;
-  }
-  id.prefix = std::string(front.substr(0, hyphen));
-  id.class_name = std::string(front.substr(hyphen + 1));
-  return id;
+  if (hyphen == std::string_view::npos) return GroupId{"", std::string(front), *number};
+  return GroupId{std::string(front.substr(0, hyphen)), std::string(front.substr(hyphen + 1)),
+                 *number};
+}
+
+std::optional<ProcessClass> class_of_id(std::string_view id) {
+  const auto parsed = parse_group_id(id);
+  return parsed ? parse_process_class(parsed->class_name) : std::nullopt;
 }
 
 std::string group_id(std::string_view prefix, ProcessClass c, int number) {
-  std::string id(prefix);
-  if (!id.empty()) id += '-';
-  id += name(c);
-  id += '-';
-  id += std::to_string(number);
-  return id;
+  return fmt::format("{}{}{}-{}", prefix, prefix.empty() ? "" : "-", name(c), number);
 }
 
 std::string group_of_process_id(std::string_view process_id) {

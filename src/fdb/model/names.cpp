@@ -87,6 +87,14 @@ std::optional<Condition> parse_condition(std::string_view text) {
   return std::nullopt;
 }
 
+std::vector<Condition> Conditions::list() const {
+  std::vector<Condition> all;
+  for (std::size_t i = 0; all.size() < count_; ++i) {
+    if (since_[i] != kNever) all.push_back(static_cast<Condition>(i));
+  }
+  return all;
+}
+
 bool triggers_replacement(Condition c) {
   switch (c) {
     case Condition::PodFailing:

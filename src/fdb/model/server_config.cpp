@@ -14,10 +14,8 @@ namespace ballast::fdb {
 namespace {
 
 bool sets_parameter(const std::vector<std::string>& parameters, std::string_view key) {
-  return std::any_of(parameters.begin(), parameters.end(), [key](const std::string& parameter) {
-    return parameter.size() > key.size() && parameter.compare(0, key.size(), key) == 0 &&
-           parameter[key.size()] == '=';
-  });
+  return std::ranges::any_of(
+      parameters, [&](const auto& one) { return one.starts_with(std::string(key) + "="); });
 }
 
 std::string bracketed(const std::string& ip, ImageType image) {
@@ -34,10 +32,8 @@ std::vector<int> rendered_densities(const CommandInputs& inputs, ProcessClass c)
   return densities;
 }
 
-std::string joined(const std::vector<std::string>& lines) {
-  std::string text;
-  for (const std::string& line : lines) text += line + "\n";
-  return text;
+std::string as_lines(const std::vector<std::string>& lines) {
+  return joined(lines, "\n") + (lines.empty() ? "" : "\n");
 }
 
 /// What the entry of the unified image tells besides the command: the binary, and the family of
@@ -53,15 +49,19 @@ bool names_listen_address(const ClusterSpec& spec) {
   return spec.explicit_listen_address || spec.routing.public_ip_source == IpSource::Service;
 }
 
+std::vector<Address> addresses_of(const RequiredAddresses& required, const std::string& host,
+                                  int process) {
+  std::vector<Address> addresses;
+  if (required.tls) addresses.push_back({host, tls_port(process), true});
+  if (required.non_tls) addresses.push_back({host, plain_port(process), false});
+  return addresses;
+}
+
 std::string public_address(const RequiredAddresses& required, const std::string& host,
                            int process) {
-  std::string text;
-  if (required.tls) text = host + ":" + std::to_string(tls_port(process)) + ":tls";
-  if (required.non_tls) {
-    if (!text.empty()) text += ',';
-    text += host + ":" + std::to_string(plain_port(process));
-  }
-  return text;
+  return joined(addresses_of(required, host, process), ",", [](const Address& address) {
+    return fmt::format("{}:{}{}", address.host, address.port, address.is_tls ? ":tls" : "");
+  });
 }
 
 std::vector<std::string> listed_arguments(const CommandInputs& inputs, ProcessClass c,
@@ -115,7 +115,7 @@ std::vector<std::string> start_arguments(const CommandInputs& inputs, ProcessCla
 
 std::string command_signature(const CommandInputs& inputs, ProcessClass c, ImageType image,
                               int density) {
-  return joined(start_arguments(inputs, c, image, density, {}));
+  return as_lines(start_arguments(inputs, c, image, density, {}));
 }
 
 std::string monitor_key(ProcessClass c, ImageType image, int density) {
@@ -158,7 +158,7 @@ std::string pod_config_signature(const CommandInputs& inputs, ProcessClass c, Im
   const ClusterSpec& spec = *inputs.spec;
   const ClusterStatus& status = *inputs.status;
   std::string text = status.connection_string + "\n" + to_string(status.running_version) + "\n";
-  text += joined(spec.trusted_cas);
+  text += as_lines(spec.trusted_cas);
   // The entry of the unified image is one for all densities, and names the binary to start.
   text += command_signature(inputs, c, image, image == ImageType::Unified ? 1 : density);
   if (image == ImageType::Unified) text += unified_signature(spec);

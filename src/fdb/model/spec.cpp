@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/find.hpp"
+#include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/server_config.hpp"
 
 namespace ballast::fdb {
@@ -31,8 +33,7 @@ int ClusterSpec::density(ProcessClass c) const {
 bool ClusterSpec::is_eligible_coordinator(ProcessClass c) const {
   if (!is_stateful(c)) return false;
   return coordinator_selection.empty() ||
-         std::any_of(coordinator_selection.begin(), coordinator_selection.end(),
-                     [c](const auto& entry) { return entry.first == c; });
+         contains(coordinator_selection, c, &std::pair<ProcessClass, int>::first);
 }
 
 int ClusterSpec::coordinator_priority(ProcessClass c) const {
@@ -43,11 +44,8 @@ int ClusterSpec::coordinator_priority(ProcessClass c) const {
 }
 
 bool ClusterSpec::shares_database() const {
-  std::set<std::string> centers;
-  for (const Region& region : database.regions) {
-    for (const DataCenter& dc : region.data_centers) centers.insert(dc.id);
-  }
-  return centers.size() > 1 || !data_hall.empty() || fault_domain.zone_count.value_or(1) > 1 ||
+  return data_center_ids(database).size() > 1 || !data_hall.empty() ||
+         fault_domain.zone_count.value_or(1) > 1 ||
          fault_domain.key == "foundationdb.org/kubernetes-cluster";
 }
 

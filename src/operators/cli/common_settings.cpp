@@ -112,11 +112,7 @@ void record(Value& options, std::string_view key, const std::string& text) {
 void record(Value& options, std::string_view key, const std::vector<std::string>& texts,
             bool one_alone) {
   if (texts.empty()) return;
-  if (one_alone && texts.size() == 1) {
-    options.set(key, texts.front());
-  } else {
-    options.set(key, text_list(texts));
-  }
+  options.set(key, one_alone && texts.size() == 1 ? Value(texts.front()) : text_list(texts));
 }
 
 Value recorded(const CommonSettings& settings) {

@@ -14,17 +14,6 @@ namespace {
 
 using Wish = cli::ParsedLine::Wish;
 
-/// "plan, groups and drain", with the word before the last one given.
-std::string names_of(const std::vector<cli::Subcommand>& commands, std::string_view last_word) {
-  std::string names;
-  for (std::size_t i = 0; i < commands.size(); ++i) {
-    const bool is_last = i + 1 == commands.size();
-    names += i == 0 ? "" : is_last ? last_word : ", ";
-    names += commands[i].name;
-  }
-  return names;
-}
-
 class Run {
  public:
   Run(const Planner& planner, cli::Streams& streams)
@@ -58,16 +47,16 @@ class Run {
   }
 
   int command(const std::vector<std::string>& arguments) {
-    const auto& known = planner_.usage.commands;
-    if (arguments.empty())
-      return wrong_usage("missing subcommand: expected " + names_of(known, " or "));
+    const auto names = mapped(planner_.usage.commands, [](const cli::Subcommand& one) {
+      return std::string_view(one.name);
+    });
+    std::string expected = joined(names, ", ");
+    if (names.size() > 1) expected.replace(expected.rfind(", "), 2, " or ");
+    if (arguments.empty()) return wrong_usage("missing subcommand: expected " + expected);
     const std::string& word = arguments.front();
-    if (std::ranges::find(known, word, &cli::Subcommand::name) == known.end()) {
-      std::vector<std::string_view> names;
-      names.reserve(known.size());
-      for (const cli::Subcommand& command : known) names.emplace_back(command.name);
-      return wrong_usage(fmt::format("unknown subcommand {}: expected {}{}", quoted(word),
-                                     names_of(known, " or "), did_you_mean(word, names)));
+    if (!contains(names, word)) {
+      return wrong_usage(fmt::format("unknown subcommand {}: expected {}{}", quoted(word), expected,
+                                     did_you_mean(word, names)));
     }
     if (arguments.size() > 1) {
       return wrong_usage(fmt::format(

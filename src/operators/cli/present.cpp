@@ -98,13 +98,11 @@ std::vector<std::string> broken_lines(std::vector<std::string> problems) {
 
 int refuse_broken(const Program& program, const CommonSettings& settings,
                   const std::vector<std::string>& problems, cli::Streams& streams) {
-  std::string all;
-  for (const std::string& line : broken_lines(problems)) {
-    streams.err(fmt::format("{}: {}\n", program.tool, line));
-    all += (all.empty() ? "" : "\n") + line;
-  }
+  const std::vector<std::string> lines = broken_lines(problems);
+  for (const std::string& line : lines) streams.err(fmt::format("{}: {}\n", program.tool, line));
   if (settings.is_json()) {
-    streams.out(report::error_to_json(Error{all, {}, Fault::Internal}, program.tool, cli::kFailed));
+    streams.out(report::error_to_json(Error{joined(lines, "\n"), {}, Fault::Internal}, program.tool,
+                                      cli::kFailed));
   }
   return cli::kFailed;
 }

@@ -59,10 +59,7 @@ std::string to_string(const Diagnostic& diagnostic) {
 }
 
 std::vector<std::string> lines_of(const std::vector<Diagnostic>& diagnostics) {
-  std::vector<std::string> lines;
-  lines.reserve(diagnostics.size());
-  for (const Diagnostic& diagnostic : diagnostics) lines.push_back(to_string(diagnostic));
-  return lines;
+  return mapped(diagnostics, [](const Diagnostic& one) { return to_string(one); });
 }
 
 std::string blamed_on(const std::string& assignment, const std::string& message) {

@@ -4,13 +4,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/doc/access.hpp"
 
 namespace ballast::operators {
 namespace {
+
+using Kind = doc::Tree::Kind;
 
 std::string shown(const doc::Tree& node) {
   return node.is_scalar() ? quoted(node.text())
@@ -20,11 +23,7 @@ std::string shown(const doc::Tree& node) {
 }  // namespace
 
 std::optional<std::int64_t> whole_number(std::string_view text) {
-  std::int64_t value = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || read.ec != std::errc() || read.ptr != text.data() + text.size())
-    return std::nullopt;
-  return value;
+  return parse_number<std::int64_t>(text);
 }
 
 MapReader::MapReader(const doc::Tree* node, std::string path, const ReadContext& context)
@@ -47,18 +46,18 @@ const doc::Tree* MapReader::raw(std::string_view key) {
   return find(key);
 }
 
+const doc::Tree* MapReader::raw(std::string_view key, Kind kind, std::string_view expected) {
+  const doc::Tree* node = raw(key);
+  if (node == nullptr || node->kind() == kind) return node;
+  complain(context_.codes.kind, *node, key, fmt::format("{}: expected {}", shown(*node), expected));
+  return nullptr;
+}
+
 MapReader MapReader::map(std::string_view key) { return {raw(key), path_of(key), context_}; }
 
 std::vector<MapReader> MapReader::maps(std::string_view key) {
-  std::vector<MapReader> readers;
-  const doc::Tree* list = raw(key);
-  if (list == nullptr) return readers;
-  if (!list->is_list()) {
-    complain(context_.codes.kind, *list, key, shown(*list) + ": expected a list");
-    return readers;
-  }
-  for (const doc::Tree& item : list->items()) readers.emplace_back(&item, path_of(key), context_);
-  return readers;
+  return mapped(items_of(raw(key, Kind::List, "a list")),
+                [&](const doc::Tree& item) { return MapReader(&item, path_of(key), context_); });
 }
 
 void MapReader::ignore(std::initializer_list<std::string_view> keys) {
@@ -67,12 +66,8 @@ void MapReader::ignore(std::initializer_list<std::string_view> keys) {
 
 void MapReader::integer(std::string_view key, std::int64_t& out, std::int64_t least,
                         std::int64_t most) {
-  const doc::Tree* node = raw(key);
+  const doc::Tree* node = raw(key, Kind::Integer, "a whole number");
   if (node == nullptr) return;
-  if (node->kind() != doc::Tree::Kind::Integer) {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected a whole number");
-    return;
-  }
   const auto value = node->as_int();
   if (!value || *value < least || *value > most) {
     complain(context_.codes.range, *node, key,
@@ -96,23 +91,11 @@ void MapReader::integer(std::string_view key, std::optional<int>& out, std::int6
 }
 
 void MapReader::boolean(std::string_view key, bool& out) {
-  const doc::Tree* node = raw(key);
-  if (node == nullptr) return;
-  if (const auto value = node->as_bool()) {
-    out = *value;
-  } else {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected true or false");
-  }
+  if (const doc::Tree* node = raw(key, Kind::Bool, "true or false")) out = is_true(node);
 }
 
 void MapReader::text(std::string_view key, std::string& out) {
-  const doc::Tree* node = raw(key);
-  if (node == nullptr) return;
-  if (const auto value = node->as_string()) {
-    out = *value;
-  } else {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected a string");
-  }
+  if (const doc::Tree* node = raw(key, Kind::String, "a string")) out = node->text();
 }
 
 void MapReader::any_text(std::string_view key, std::string& out) {
@@ -126,12 +109,8 @@ void MapReader::any_text(std::string_view key, std::string& out) {
 }
 
 void MapReader::texts(std::string_view key, std::vector<std::string>& out) {
-  const doc::Tree* node = raw(key);
+  const doc::Tree* node = raw(key, Kind::List, "a list");
   if (node == nullptr) return;
-  if (!node->is_list()) {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected a list");
-    return;
-  }
   out.clear();
   for (const doc::Tree& item : node->items()) {
     if (const auto value = item.as_string()) {
@@ -149,22 +128,15 @@ std::optional<std::size_t> MapReader::one_of(std::string_view key,
   const std::string value = node->is_scalar() ? node->text() : std::string();
   const auto found = std::find(names.begin(), names.end(), value);
   if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
-  std::string expected;
-  for (const std::string_view name : names) {
-    expected += expected.empty() ? "" : ", ";
-    expected += name.empty() ? std::string_view("\"\"") : name;
-  }
+  const std::string expected =
+      joined(names, ", ", [](std::string_view name) { return name.empty() ? "\"\"" : name; });
   complain(context_.codes.choice, *node, key, shown(*node) + ": expected one of " + expected);
   return std::nullopt;
 }
 
 void MapReader::pairs(std::string_view key, Pairs& out) {
-  const doc::Tree* node = raw(key);
+  const doc::Tree* node = raw(key, Kind::Map, "a mapping");
   if (node == nullptr) return;
-  if (!node->is_map()) {
-    complain(context_.codes.kind, *node, key, shown(*node) + ": expected a mapping");
-    return;
-  }
   out.clear();
   for (const auto& [name, value] : node->entries()) {
     if (!value.is_scalar()) {
@@ -183,11 +155,8 @@ void MapReader::finish() {
     const std::string path = path_of(key);
     const std::string near = nearest(key);
     if (context_.unknown_keys != nullptr) context_.unknown_keys->push_back({path, near});
-    if (context_.notes != nullptr) {
-      const std::string hint = near.empty() ? "" : "; the nearest key is " + quoted(near);
-      context_.notes->push_back(
-          {"unknown-field", path + " is unknown and has no effect on the plan" + hint});
-    }
+    const std::string hint = near.empty() ? "" : "; the nearest key is " + quoted(near);
+    context_.note("unknown-field", path + " is unknown and has no effect on the plan" + hint);
   }
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ballast/core/input.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/write.hpp"
@@ -25,12 +26,6 @@ constexpr std::array<std::pair<std::string_view, std::vector<std::string> SavedI
                  {"pvs", &SavedInput::volumes},
                  {"status", &SavedInput::status},
                  {"pd", &SavedInput::pd}}};
-
-doc::Tree string_list(const std::vector<std::string>& strings) {
-  doc::Tree list = doc::Tree::list();
-  for (const std::string& one : strings) list.items().push_back(kube::text(one));
-  return list;
-}
 
 Result<std::vector<doc::Tree>> index_list(const doc::Tree* list, std::string_view key) {
   if (list == nullptr) return std::vector<doc::Tree>();
@@ -103,16 +98,14 @@ std::string saved_index(const SavedInput& input) {
   kube::put_time(index, "time", input.now);
   doc::Tree files = doc::Tree::map();
   for (const auto& [key, member] : kSavedFiles) {
-    if (!(input.*member).empty()) files.set(key, string_list(input.*member));
+    if (!(input.*member).empty()) files.set(key, doc::to_list(input.*member, kube::text));
   }
   index.set("files", std::move(files));
-  index.set("set", string_list(input.sets));
-  doc::Tree assumptions = doc::Tree::list();
-  for (const Remark& one : input.assumptions) {
-    assumptions.items().push_back(
-        doc::Tree::map({{"code", kube::text(one.code)}, {"text", kube::text(one.text)}}));
-  }
-  index.set("assumptions", std::move(assumptions));
+  index.set("set", doc::to_list(input.sets, kube::text));
+  index.set(
+      "assumptions", doc::to_list(input.assumptions, [](const Remark& one) {
+        return doc::Tree::map({{"code", kube::text(one.code)}, {"text", kube::text(one.text)}});
+      }));
   return doc::emit_json(index) + "\n";
 }
 

@@ -2,8 +2,10 @@
 #include "ballast/tidb/cli/run.hpp"
 
 #include "ballast/core/visible.hpp"
+#include "ballast/operators/cli/embedding.hpp"
 #include "ballast/operators/cli/system.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/tidb.hpp"
 #include "ballast/tidb/cli/plan_source.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/cli/to_plan.hpp"
@@ -158,6 +160,10 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
 
 OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
   return operators::plan_from_words(kSystem, words, is_way_back);
+}
+
+Result<plan::Plan> plan_change(const ChangeRequest& request) {
+  return operators::plan_request(request, plan_from_words);
 }
 
 }  // namespace ballast::tidb

@@ -71,6 +71,7 @@ struct Cluster {
   std::vector<Remark> disagreements;  ///< between status, pods, volumes and database
   std::vector<Remark> assumptions;    ///< made while loading; every plan lists them
   std::shared_ptr<const kube::SchedulingState> scheduling;  ///< null if no nodes were given
+  std::vector<std::string> unknown_fields;  ///< paths in either spec that the CRD does not have
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
 };

@@ -7,6 +7,7 @@
 #include <limits>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 namespace ballast::fdb {
 
@@ -50,6 +51,8 @@ class Conditions {
 
   [[nodiscard]] bool has(Condition c) const { return since_[at(c)] != kNever; }
   [[nodiscard]] bool any() const { return count_ != 0; }
+  /// Those that hold, in the order of the enumeration.
+  [[nodiscard]] std::vector<Condition> list() const;
   /// Precondition: has(c).
   [[nodiscard]] Time since(Condition c) const { return since_[at(c)]; }
   /// A condition that already holds keeps its time.
@@ -71,6 +74,11 @@ class Conditions {
     count_ = 0;
   }
 
+  void keep_only(Condition kept) {
+    const Time since = since_[at(kept)];
+    clear_all();
+    if (since != kNever) set(kept, since);
+  }
   friend bool operator==(const Conditions&, const Conditions&) = default;
 
  private:

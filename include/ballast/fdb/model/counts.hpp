@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "ballast/fdb/model/spec.hpp"
@@ -20,6 +21,11 @@ DatabaseConfiguration comparable_configuration(const DatabaseConfiguration& live
 /// The database's storage_migration_type once `next` is asked of one with `live`: "disabled" where
 /// neither sets it, "gradual" or "aggressive".
 std::string migration_type(const DatabaseConfiguration& live, const DatabaseConfiguration& next);
+
+/// Replicas of each key, in all regions together.
+int total_replicas(const DatabaseConfiguration& configuration);
+/// Of all regions, sorted.
+std::set<std::string> data_center_ids(const DatabaseConfiguration& configuration);
 
 /// Pods per class; -1 (none) is returned as it stands.
 PerClass<int> process_counts(const ClusterSpec& spec);

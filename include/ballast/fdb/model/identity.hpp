@@ -20,6 +20,8 @@ struct GroupId {
 /// Nothing where the text has no number at its end. Of the part before it, the last piece is the
 /// class, unless a longer end of it is a known one.
 std::optional<GroupId> parse_group_id(std::string_view text);
+/// The class that an ID names, if it names one.
+std::optional<ProcessClass> class_of_id(std::string_view id);
 std::string group_id(std::string_view prefix, ProcessClass c, int number);
 
 /// `dc1-storage-1-2` -> `dc1-storage-1`; `storage-2` stays.
@@ -31,6 +33,8 @@ inline std::string volume_name(std::string_view pod) { return std::string(pod) +
 inline std::string config_map_name(std::string_view cluster) {
   return std::string(cluster) + "-config";
 }
+/// The placeholder for the zone of a group or host whose zone is not known.
+inline std::string own_zone(const std::string& name) { return "<zone of " + name + ">"; }
 /// What the database is told to exclude for a whole pod.
 inline std::string locality_target(std::string_view group) {
   return "locality_instance_id:" + std::string(group);

@@ -125,12 +125,22 @@ struct ProcessGroup {
   [[nodiscard]] bool is_marked() const { return marked.has_value(); }
   [[nodiscard]] bool is_excluded() const { return excluded.has_value() || exclusion_skipped; }
   [[nodiscard]] bool is_leaving() const { return is_marked() && is_excluded(); }
+  [[nodiscard]] bool is_being_removed() const { return is_marked() && !is_excluded(); }
   [[nodiscard]] bool is_coordinator() const;
+  [[nodiscard]] bool has_excluded_process() const;
   /// Its servers that report all they have to.
   [[nodiscard]] int reporting() const;
   /// Sum over its servers; nothing where none is reported.
   [[nodiscard]] std::optional<std::int64_t> stored_bytes() const;
   [[nodiscard]] std::optional<std::int64_t> used_bytes() const;
 };
+
+/// The number of groups of each class that are not marked for removal.
+template <class Group>
+PerClass<int> unmarked_counts(const std::vector<Group>& groups) {
+  PerClass<int> counts{};
+  for (const Group& group : groups) counts[index(group.process_class)] += group.is_marked() ? 0 : 1;
+  return counts;
+}
 
 }  // namespace ballast::fdb

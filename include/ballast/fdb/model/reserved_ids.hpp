@@ -20,4 +20,14 @@ inline bool is_reserved_id(const std::string& id, ProcessClass c, const Cluster&
          contains(spec.groups_to_remove_without_exclusion, id);
 }
 
+/// The lowest number above `last` that is neither taken nor reserved.
+inline int next_free_number(int last, ProcessClass c, const std::set<int>& taken,
+                            const Cluster& snapshot, const ClusterSpec& spec, const Database& db) {
+  int number = last + 1;
+  while (taken.contains(number) ||
+         is_reserved_id(group_id(spec.group_prefix, c, number), c, snapshot, spec, db))
+    ++number;
+  return number;
+}
+
 }  // namespace ballast::fdb

@@ -59,6 +59,9 @@ std::map<std::string, std::string> config_map_data(const CommandInputs& inputs);
 std::string pod_config_signature(const CommandInputs& inputs, ProcessClass c, ImageType image,
                                  int density);
 
+/// The addresses of process i on `host`, TLS first.
+std::vector<Address> addresses_of(const RequiredAddresses& required, const std::string& host,
+                                  int process);
 /// `host:port` of process i as a public address of the wanted kinds, TLS first.
 std::string public_address(const RequiredAddresses& required, const std::string& host, int process);
 

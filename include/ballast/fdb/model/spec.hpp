@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/fdb/model/condition.hpp"
 #include "ballast/fdb/model/process_class.hpp"
 #include "ballast/fdb/model/redundancy.hpp"
@@ -22,6 +23,14 @@ enum class IpSource : std::uint8_t { Pod, Service };
 enum class UpdateStrategy : std::uint8_t { Replace, ReplaceTransactionSystem, Delete };
 /// How many pods go at once: deletionMode for recreation, removalMode for removal.
 enum class Mode : std::uint8_t { All, Zone, ProcessGroup, None };
+
+/// The spelling in a spec.
+inline std::string to_string(ImageType type) {
+  return type == ImageType::Split ? "split" : "unified";
+}
+inline std::string to_string(IpSource source) {
+  return source == IpSource::Pod ? "pod" : "service";
+}
 
 struct DataCenter {
   std::string id;
@@ -258,6 +267,7 @@ struct ClusterSpec {
 
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 
+  [[nodiscard]] const ProcessSettings& of(ProcessClass c) const { return processes[index(c)]; }
   [[nodiscard]] Redundancy redundancy() const { return redundancy_of(database.redundancy_mode); }
   /// Servers in one pod of the class; 1 for classes without a density.
   [[nodiscard]] int density(ProcessClass c) const;

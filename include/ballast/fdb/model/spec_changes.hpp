@@ -16,6 +16,12 @@ struct FieldChange {
   const SpecField* after = nullptr;
 };
 
+/// Whether `path` is `field` or lies below it.
+inline bool is_within(std::string_view path, std::string_view field) {
+  return path.starts_with(field) &&
+         (path.size() == field.size() || path[field.size()] == '.' || path[field.size()] == '[');
+}
+
 /// Sorted by path. Empty if either spec was not read from a document.
 std::vector<FieldChange> changed_fields(const ClusterSpec& before, const ClusterSpec& after);
 

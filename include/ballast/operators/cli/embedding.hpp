@@ -13,14 +13,18 @@
 
 namespace ballast::operators {
 
-/// Appends `option` and its value to `words`, once for each value.
-inline void append_option(std::vector<std::string>& words, const std::string& option,
-                          const std::vector<std::string>& values) {
-  for (const std::string& value : values) words.insert(words.end(), {option, value});
-}
-
-/// Converts the result of plan_from_words(). The error message has one line for each problem.
-inline Result<plan::Plan> as_result(tl::expected<plan::Plan, std::vector<std::string>> planned) {
+/// Plans a ChangeRequest. The error message has one line for each problem.
+template <class Request, class PlanFromWords>
+Result<plan::Plan> plan_request(const Request& request, PlanFromWords plan_from_words) {
+  std::vector<std::string> words = request.options;
+  const auto add = [&](const std::string& option, const std::vector<std::string>& values) {
+    for (const std::string& value : values) words.insert(words.end(), {option, value});
+  };
+  add("--current", request.current);
+  add("--desired", request.desired);
+  add("--set", request.set);
+  add("--kube", request.kube);
+  auto planned = plan_from_words(words, /*is_way_back=*/false);
   if (!planned) return tl::unexpected(Error{join(planned.error(), "\n"), {}});
   planned->tool_version = kVersion;
   return std::move(*planned);

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/error.hpp"
 
 namespace ballast::operators {

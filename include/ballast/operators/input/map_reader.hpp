@@ -39,6 +39,9 @@ struct ReadContext {
   std::vector<UnknownKey>* unknown_keys = nullptr;  ///< nullptr: nobody wants them
   ReadCodes codes;
 
+  void note(std::string code, std::string text) const {
+    if (notes != nullptr) notes->push_back({std::move(code), std::move(text)});
+  }
   /// The same context for a part whose unknown keys are expected.
   [[nodiscard]] ReadContext without_notes() const { return {errors, nullptr, nullptr, codes}; }
 };
@@ -57,6 +60,8 @@ class MapReader {
   [[nodiscard]] bool has(std::string_view key) const { return find(key) != nullptr; }
   /// The raw node; the key counts as known. Null counts as absent.
   const doc::Tree* raw(std::string_view key);
+  /// The same, but a node of another kind is an error and reads as absent.
+  const doc::Tree* raw(std::string_view key, doc::Tree::Kind kind, std::string_view expected);
   MapReader map(std::string_view key);
   /// A list of mappings; anything but a list is an error. Each is to be finished by its user.
   std::vector<MapReader> maps(std::string_view key);

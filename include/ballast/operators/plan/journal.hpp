@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/operators/plan/event.hpp"
 
 namespace ballast::operators {
@@ -54,10 +54,10 @@ class Journal : public Content {
 
   /// Both ignore repetitions.
   void note(std::string code, std::string text) {
-    add_once(this->notes, {std::move(code), std::move(text)});
+    append_once(this->notes, {std::move(code), std::move(text)});
   }
   void assume(std::string code, std::string text) {
-    add_once(this->assumptions, {std::move(code), std::move(text)});
+    append_once(this->assumptions, {std::move(code), std::move(text)});
   }
 
   // An operator that polls records the same wait in every reconcile. Such a wait stays open until
@@ -90,10 +90,6 @@ class Journal : public Content {
   }
 
  private:
-  static void add_once(std::vector<plan::CodedText>& list, plan::CodedText entry) {
-    if (!contains(list, entry)) list.push_back(std::move(entry));
-  }
-
   bool assume_healthy_ = false;
   bool allow_unsafe_ = false;
   std::size_t closed_ = 0;  ///< none of the first `closed_` records is an open wait

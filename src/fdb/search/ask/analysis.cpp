@@ -7,27 +7,17 @@
 
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 
 namespace ballast::fdb {
 namespace {
-
-std::string condition_names(const Conditions& conditions) {
-  std::string names;
-  for (std::size_t i = 0; i < kConditionCount; ++i) {
-    const auto condition = static_cast<Condition>(i);
-    if (!conditions.has(condition)) continue;
-    names += (names.empty() ? "" : ", ") + std::string(name(condition));
-  }
-  return names;
-}
 
 std::vector<ClassHealth> classes_of(const World& world) {
   PerClass<ClassHealth> all{};
   PerClass<std::set<std::string>> zones;
   for (const Member& group : world.groups) {
     ClassHealth& own = all[index(group.process_class)];
-    if (const auto bytes = group.stored_bytes())
-      own.stored_bytes = own.stored_bytes.value_or(0) + *bytes;
+    add_known(own.stored_bytes, group.stored_bytes());
     if (group.is_marked()) {
       ++own.leaving;
       continue;
@@ -47,20 +37,10 @@ std::vector<ClassHealth> classes_of(const World& world) {
   return rows;
 }
 
-bool is_excluded_in(const Database& db, const ProcessGroup& group) {
-  if (db.exclusions.contains(locality_target(group.id))) return true;
-  return !group.addresses.empty() &&
-         std::ranges::all_of(group.addresses, [&](const std::string& address) {
-           return db.exclusions.contains(address);
-         });
-}
-
 std::vector<RunningExclusion> exclusions_of(const World& world) {
   std::vector<RunningExclusion> list;
   for (const Member& group : world.groups) {
-    const bool is_told = is_excluded_in(world.db, group) ||
-                         std::ranges::any_of(group.processes, &Process::is_excluded);
-    if (!is_told || group.exclusion_skipped) continue;
+    if (!is_excluded_already(world.db, group) || group.exclusion_skipped) continue;
     RunningExclusion exclusion{group.id, group.is_marked(), false, std::nullopt};
     if (world.db.is_given) {
       exclusion.is_complete = std::ranges::none_of(group.processes, &Process::has_role);
@@ -108,7 +88,9 @@ Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   if (snapshot.database.coordinators_given) result.coordinators = check_coordinators(world).problem;
   for (const Member& group : world.groups) {
     if (!group.is_marked() && group.conditions.any())
-      result.unhealthy.push_back(group.id + ": " + condition_names(group.conditions));
+      result.unhealthy.push_back(
+          group.id + ": " +
+          joined(group.conditions.list(), ", ", [](Condition c) { return name(c); }));
   }
   result.classes = classes_of(world);
   result.exclusions = exclusions_of(world);

@@ -13,15 +13,6 @@
 namespace ballast::fdb {
 namespace {
 
-template <class Holds>
-std::vector<std::string> ids_where(const Cluster& cluster, const Holds& holds) {
-  std::vector<std::string> ids;
-  for (const ProcessGroup& group : cluster.groups) {
-    if (holds(group)) ids.push_back(group.id);
-  }
-  return ids;
-}
-
 std::optional<int> step_with(const std::vector<TraceStep>& steps, Action action,
                              const std::string& id) {
   for (std::size_t i = 0; i < steps.size(); ++i) {
@@ -65,15 +56,13 @@ Drain follow_drain(const Cluster& cluster, const ClusterSpec& desired,
 }
 
 std::vector<std::string> groups_on_node(const Cluster& cluster, std::string_view node) {
-  return ids_where(cluster, [node](const ProcessGroup& group) {
-    return !node.empty() && host_of(group) == node;
-  });
+  const auto is_there = [&](const ProcessGroup& g) { return !node.empty() && host_of(g) == node; };
+  return filtered(cluster.groups, is_there, &ProcessGroup::id);
 }
 
 std::vector<std::string> groups_in_zone(const Cluster& cluster, std::string_view zone) {
-  return ids_where(cluster, [zone](const ProcessGroup& group) {
-    return !zone.empty() && zone_of_group(group) == zone;
-  });
+  const auto is_there = [&](const auto& g) { return !zone.empty() && zone_of_group(g) == zone; };
+  return filtered(cluster.groups, is_there, &ProcessGroup::id);
 }
 
 std::vector<DrainPart> select_groups(const Cluster& cluster, const DrainSelection& selection,
@@ -85,20 +74,18 @@ std::vector<DrainPart> select_groups(const Cluster& cluster, const DrainSelectio
     parts.push_back({"--zone", zone, "zone " + zone, groups_in_zone(cluster, zone)});
   for (const ProcessClass c : selection.classes) {
     const std::string text(name(c));
-    parts.push_back(
-        {"--class", text, "class " + text,
-         ids_where(cluster, [c](const ProcessGroup& g) { return g.process_class == c; })});
+    const auto is_of_class = [c](const ProcessGroup& group) { return group.process_class == c; };
+    parts.push_back({"--class", text, "class " + text,
+                     filtered(cluster.groups, is_of_class, &ProcessGroup::id)});
   }
   if (!selection.conditions.empty()) {
     World world = make_world(cluster, cluster.spec, options);
     update_status(world);
     for (const Condition condition : selection.conditions) {
       const std::string text(name(condition));
-      DrainPart part{"--condition", text, "condition " + text, {}};
-      for (const Member& group : world.groups) {
-        if (group.conditions.has(condition)) part.groups.push_back(group.id);
-      }
-      parts.push_back(std::move(part));
+      const auto has_it = [&](const Member& group) { return group.conditions.has(condition); };
+      parts.push_back(
+          {"--condition", text, "condition " + text, filtered(world.groups, has_it, &Member::id)});
     }
   }
   for (const auto& [key, value] : selection.node_labels) {
@@ -109,7 +96,7 @@ std::vector<DrainPart> select_groups(const Cluster& cluster, const DrainSelectio
       return label != node->second.end() && label->second == value;
     };
     parts.push_back({"--node-label", key + "=" + value, "nodes with " + key + "=" + value,
-                     ids_where(cluster, has_label)});
+                     filtered(cluster.groups, has_label, &ProcessGroup::id)});
   }
   return parts;
 }
@@ -121,9 +108,7 @@ std::vector<std::string> groups_of(const std::vector<DrainPart>& parts) {
 }
 
 ClusterSpec with_removals(ClusterSpec spec, const std::vector<std::string>& groups) {
-  for (const std::string& id : groups) {
-    if (!contains(spec.groups_to_remove, id)) spec.groups_to_remove.push_back(id);
-  }
+  for (const std::string& id : groups) append_once(spec.groups_to_remove, id);
   return spec;
 }
 

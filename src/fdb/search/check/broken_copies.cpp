@@ -34,11 +34,9 @@ int lacking_coordinators(const Evidence& evidence) {
 std::optional<std::string> first_lack(const Evidence& evidence) {
   const Database& db = evidence.snapshot.database;
   if (evidence.options.assume_healthy || !db.is_given) return std::nullopt;
-  const std::string& mode = db.configuration ? db.configuration->redundancy_mode
-                                             : evidence.desired.database.redundancy_mode;
   if (db.replicas_remaining) {
     for (const int left : *db.replicas_remaining) {
-      if (left < redundancy_of(mode).minimum_domains)
+      if (left < required_zones(db, evidence.desired))
         return fmt::format("{} replicas remain", left);
     }
   }
@@ -139,57 +137,30 @@ class ZonesOfGroups {
   std::map<std::string, int> groups_in_;
 };
 
-/// Zones whose pods with data the plan has taken and not brought back.
-class DownZones {
- public:
-  void take(const std::string& id, const std::string& zone) {
-    zones_.remove(id);
-    zones_.place(id, zone.empty() ? id : zone);
+/// Zones that hold storage data and are not being emptied.
+ZonesOfGroups storage_zones(const Evidence& evidence) {
+  ZonesOfGroups zones;
+  for (const ProcessGroup& group : evidence.snapshot.groups) {
+    if (group.process_class != ProcessClass::Storage || group.is_excluded()) continue;
+    // Where a pod that is still to come lands is not known; it may be anywhere.
+    const bool is_to_come = !group.pod || is_starting(evidence.snapshot, evidence.desired, group);
+    const std::string zone = group.fault_domain.empty() && is_to_come ? "" : zone_of_group(group);
+    zones.place(group.id, zone.empty() ? "<" + group.id + ">" : zone);
   }
-  void bring_back(const std::string& id) { zones_.remove(id); }
-  [[nodiscard]] int count() const { return zones_.count(); }
-
- private:
-  ZonesOfGroups zones_;
-};
-
-/// Zones of a class that hold data and are not being emptied.
-class DataZones {
- public:
-  DataZones(const Evidence& evidence, ProcessClass c) : class_(c) {
-    for (const ProcessGroup& group : evidence.snapshot.groups) {
-      if (group.process_class != c || group.is_excluded()) continue;
-      // Where a pod that is still to come lands is not known; it may be anywhere.
-      const bool is_to_come = !group.pod || is_starting(evidence.snapshot, evidence.desired, group);
-      const std::string zone = group.fault_domain.empty() && is_to_come ? "" : zone_of_group(group);
-      zones_.place(group.id, zone.empty() ? "<" + group.id + ">" : zone);
-    }
-    // Servers of other objects in the same data centre hold copies, too.
-    for (const ForeignProcess& other : evidence.snapshot.database.foreign) {
-      const Process& process = other.process;
-      if (process.process_class == c && process.data_center == evidence.desired.data_center)
-        zones_.place("other " + other.group, process.zone);
-    }
+  // Servers of other objects in the same data centre hold copies, too.
+  for (const ForeignProcess& other : evidence.snapshot.database.foreign) {
+    const Process& process = other.process;
+    if (process.process_class == ProcessClass::Storage &&
+        process.data_center == evidence.desired.data_center)
+      zones.place("other " + other.group, process.zone);
   }
-  void add(const Evidence& evidence, const std::string& id) {
-    // Where a new pod lands is not known; it may be anywhere.
-    if (class_of(evidence, id) == class_) zones_.place(id, "<" + id + ">");
-  }
-  void empty(const std::string& id) { zones_.remove(id); }
-  [[nodiscard]] int count() const { return zones_.count(); }
-
- private:
-  ProcessClass class_;
-  ZonesOfGroups zones_;
-};
+  return zones;
+}
 
 class Copies final : public Rule {
  public:
   explicit Copies(const Evidence& evidence)
-      : Rule(evidence),
-        lack_(evidence),
-        quorum_(evidence),
-        data_(evidence, ProcessClass::Storage) {}
+      : Rule(evidence), lack_(evidence), quorum_(evidence), data_(storage_zones(evidence)) {}
 
  private:
   void take(const TraceStep& step) override {
@@ -216,25 +187,25 @@ class Copies final : public Rule {
   void follow(const TraceStep& step, const std::string& id) {
     const ProcessGroup* group = evidence_.snapshot.find(id);
     const auto c = class_of(evidence_, id);
-    if (step.action == Action::AddProcessGroup) data_.add(evidence_, id);
-    if (step.action == Action::CreatePod) down_.bring_back(id);
-    if (excludes_servers(step)) data_.empty(id);
+    // Where a new pod lands is not known; it may be anywhere.
+    if (step.action == Action::AddProcessGroup && c == ProcessClass::Storage)
+      data_.place(id, "<" + id + ">");
+    if (step.action == Action::CreatePod) down_.remove(id);
+    if (excludes_servers(step)) data_.remove(id);
     // What a finalizer holds is deleted in vain; whether its copies are missed, and when they lie
     // elsewhere, the operator learns from the database before it takes the next.
     const bool is_held = group != nullptr && group->pod && group->pod->is_held;
-    if (takes_pods(step) && c && is_stateful(*c) && !is_held)
-      down_.take(id, group == nullptr ? zone_of_new_pod(step, id) : zone_of_group(*group));
-  }
-
-  static std::string zone_of_new_pod(const TraceStep& step, const std::string& id) {
-    const auto found = step.pod_zones.find(id);
-    return found == step.pod_zones.end() ? "<" + id + ">" : found->second;
+    if (!takes_pods(step) || !c || !is_stateful(*c) || is_held) return;
+    const std::string zone =
+        group != nullptr ? zone_of_group(*group) : lookup(step.pod_zones, id, "<" + id + ">");
+    down_.remove(id);
+    down_.place(id, zone.empty() ? id : zone);
   }
 
   Lack lack_;
   LostQuorum quorum_;
-  DownZones down_;
-  DataZones data_;
+  ZonesOfGroups down_;  ///< pods with data that the plan has taken and not brought back
+  ZonesOfGroups data_;
 };
 
 }  // namespace

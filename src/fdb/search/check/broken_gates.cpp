@@ -40,9 +40,8 @@ class Counted {
       const bool reports = group.reporting() > 0 || is_unasked(evidence, group) ||
                            is_starting(evidence.snapshot, evidence.desired, group);
       if (reports && !group.is_excluded()) revive(group.id);
-      if (std::ranges::any_of(group.processes, &Process::is_excluded) && group.is_marked())
-        lose(group.id);
-      if (group.is_marked() && !group.is_excluded()) leaving_[group.id] = std::nullopt;
+      if (group.has_excluded_process() && group.is_marked()) lose(group.id);
+      if (group.is_being_removed()) leaving_[group.id] = std::nullopt;
       if (!group.processes.empty() && std::ranges::all_of(group.processes, &Process::is_excluded))
         excluded_before_.insert(group.id);
       if (group.exclusion_skipped || group.process_class == ProcessClass::Test)

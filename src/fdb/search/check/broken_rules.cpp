@@ -18,27 +18,16 @@ namespace {
 
 enum class Life { Present, Marked, Excluding, Excluded, Deleted };
 
-/// Excluded by whomever: the database knows, whatever the object notes.
-bool is_excluded_already(const Cluster& snapshot, const ProcessGroup& group) {
-  if (std::ranges::any_of(group.processes, &Process::is_excluded)) return true;
-  const auto& listed = snapshot.database.exclusions;
-  return listed.contains(locality_target(group.id)) ||
-         (!group.addresses.empty() &&
-          std::ranges::all_of(group.addresses, [&](const std::string& address) {
-            return listed.contains(address);
-          }));
-}
-
 /// How a group of the snapshot stands once the operator has looked at it.
 Life first_life(const Cluster& snapshot, const ProcessGroup& group) {
   if (!group.is_marked()) return Life::Present;
-  const bool any_excluded = std::ranges::any_of(group.processes, &Process::is_excluded);
   const int expected = group.pod ? group.pod->servers : 1;
   // A time of exclusion is taken back where all servers report and none is excluded.
-  const bool is_stale = !group.exclusion_skipped && !any_excluded && group.reporting() >= expected;
+  const bool is_stale =
+      !group.exclusion_skipped && !group.has_excluded_process() && group.reporting() >= expected;
   if (group.is_excluded() && !is_stale)
     return group.pod || group.volume ? Life::Excluded : Life::Deleted;
-  return is_excluded_already(snapshot, group) ? Life::Excluding : Life::Marked;
+  return is_excluded_already(snapshot.database, group) ? Life::Excluding : Life::Marked;
 }
 
 class Lives final : public Rule {
@@ -114,7 +103,8 @@ class Lives final : public Rule {
     if (life == nullptr) return;
     if (*life != Life::Present) return complain(id, "is marked twice");
     const ProcessGroup* group = evidence_.snapshot.find(id);
-    const bool is_early = group != nullptr && is_excluded_already(evidence_.snapshot, *group);
+    const bool is_early =
+        group != nullptr && is_excluded_already(evidence_.snapshot.database, *group);
     *life = is_early ? Life::Excluding : Life::Marked;
   }
 
@@ -216,13 +206,11 @@ std::optional<plan::Problem> Rule::apply(const TraceStep& step) {
 
 std::optional<ProcessClass> class_of(const Evidence& evidence, const std::string& id) {
   if (const ProcessGroup* group = evidence.snapshot.find(id)) return group->process_class;
-  const auto parsed = parse_group_id(id);
-  return parsed ? parse_process_class(parsed->class_name) : std::nullopt;
+  return class_of_id(id);
 }
 
 void hold(Rule&& rule, const Evidence& evidence, std::vector<std::string>& problems) {
-  for (std::string& line : lines_of(plan::replay_steps(evidence.steps, rule, false)))
-    problems.push_back(std::move(line));
+  append_all(problems, lines_of(plan::replay_steps(evidence.steps, rule, false)));
 }
 
 void check_lives(const Evidence& evidence, std::vector<std::string>& problems) {

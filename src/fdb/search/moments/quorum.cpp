@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/fdb/model/host.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 
@@ -18,11 +19,6 @@ struct Coordinator {
   bool is_named = false;  ///< by a name or a service, which follows the pod
   bool is_up = true;
 };
-
-bool is_name(const std::string& host) {
-  return host.rfind("<ip of ", 0) != 0 && host.find(':') == std::string::npos &&
-         host.find_first_not_of("0123456789.") != std::string::npos;
-}
 
 bool names_pod(const std::string& host, const Cluster& cluster, const ProcessGroup& group) {
   return host.starts_with(pod_name(cluster.name, group.process_class, group.number) + ".");
@@ -87,7 +83,7 @@ std::vector<Coordinator> chosen_coordinators(const TraceStep& step,
   std::vector<bool> named;
   for (std::string word; words >> word;) {
     const auto address = parse_address(word);
-    if (address && word != "coordinators") named.push_back(is_name(address->host));
+    if (address && word != "coordinators") named.push_back(!is_ip(address->host));
   }
   const bool all_named = !named.empty() && std::ranges::all_of(named, [](bool n) { return n; });
   for (const std::string& id : step.targets)

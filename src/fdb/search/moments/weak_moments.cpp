@@ -101,16 +101,11 @@ std::optional<plan::Weakest> least_redundancy(const CopiesDown& copies) {
 
 std::optional<plan::Weakest> least_quorum(const Cluster& cluster,
                                           const std::vector<TraceStep>& steps) {
-  std::optional<plan::Weakest> least;
-  int least_left = 0;
-  for (const ReachableCoordinators& moment : reachable_coordinators(cluster, steps)) {
-    if (least && moment.reachable >= least_left) continue;
-    least_left = moment.reachable;
-    least = {moment.step, "quorum", counted(static_cast<std::size_t>(moment.all), "coordinator"),
-             static_cast<std::int64_t>(moment.reachable),
-             static_cast<std::int64_t>(moment.all / 2 + 1)};
-  }
-  return least;
+  const auto moments = reachable_coordinators(cluster, steps);
+  const auto least = std::ranges::min_element(moments, {}, &ReachableCoordinators::reachable);
+  if (least == moments.end()) return std::nullopt;
+  return plan::Weakest{least->step, "quorum", counted(std::int64_t{least->all}, "coordinator"),
+                       least->reachable, least->all / 2 + 1};
 }
 
 std::optional<plan::Weakest> pause(const std::vector<TraceStep>& steps) {

@@ -32,11 +32,6 @@ std::optional<Time> ignored_from(const World& world, const Member& group) {
   return from;
 }
 
-bool is_spared(const World& world, const Member& group) {
-  const auto& spared = world.spec.buggify.ignore_during_restart;
-  return contains(spared, group.id);
-}
-
 bool is_match(const World& world, const Member& group) {
   const Conditions& conditions = group.conditions;
   if (!conditions.has(Condition::IncorrectCommandLine)) return false;
@@ -135,12 +130,11 @@ bool are_all_ready(World& world, const Readiness& readiness, const std::vector<M
         fmt::format("{} processes run, but {} are desired. The pods have a different number of "
                     "processes than the spec, and they are not replaced during a version change",
                     ready, expected));
-    world.delay_pass(5);
-    return false;
+  } else {
+    world.wait(Reconciler::BounceProcesses, "all-processes-ready", expected, readiness.missing,
+               readiness.ignored_from, fmt::format("{} of {} processes are ready", ready, expected),
+               {}, true);
   }
-  world.wait(Reconciler::BounceProcesses, "all-processes-ready", expected, readiness.missing,
-             readiness.ignored_from, fmt::format("{} of {} processes are ready", ready, expected),
-             {}, true);
   world.delay_pass(5);
   return false;
 }
@@ -155,10 +149,8 @@ void await(const World& world, const Member& group, Readiness& readiness) {
 /// wanted command: the operator restarts them again and again.
 bool restarts_in_vain(World& world, const std::vector<Member*>& matches) {
   const auto is_in_vain = [&world](const Member* group) {
-    const Pod* pod = group->pod ? &*group->pod : nullptr;
-    return pod != nullptr && pod->is_held && pod->terminating_since &&
-           group->processes.front().command ==
-               world.command_id(group->process_class, pod->image_type, pod->servers);
+    return group->pod && group->pod->is_held && group->pod->terminating_since &&
+           group->processes.front().command == world.command_id(*group);
   };
   if (world.is_upgrading || !std::ranges::all_of(matches, is_in_vain)) return false;
   world.block(Reconciler::BounceProcesses, "held-pods", ids_of(matches),
@@ -245,7 +237,9 @@ void bounce_processes(World& world) {
       await(world, group, readiness);
     has_old_config = has_old_config || group.conditions.has(Condition::IncorrectConfigMap);
     if (group.pod_created) continue;
-    if (!is_match(world, group) || group.processes.empty() || is_spared(world, group)) continue;
+    if (!is_match(world, group) || group.processes.empty() ||
+        contains(world.spec.buggify.ignore_during_restart, group.id))
+      continue;
     lacks_address = lacks_address || group.processes.front().addresses.empty();
     matches.push_back(&group);
   }

@@ -52,11 +52,7 @@ void change_coordinators(World& world) {
       self,
       are_present ? flags.uptime_for_undesired_coordinator : flags.uptime_for_missing_coordinator,
       are_present, choice->groups};
-  if (!passes(world, gate)) {
-    world.delay_pass(2);
-    return;
-  }
-  if (!takes_lock(world, self, choice->groups)) {
+  if (!passes(world, gate) || !takes_lock(world, self, choice->groups)) {
     world.delay_pass(2);
     return;
   }

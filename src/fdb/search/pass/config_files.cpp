@@ -30,9 +30,8 @@ std::vector<std::string> sections(const World& world, const std::string& key) {
         CommandEnvironment environment;
         environment.process = process;
         if (image == ImageType::Split) environment.number = std::to_string(process);
-        std::string command;
-        for (const std::string& argument : start_arguments(inputs, c, image, density, environment))
-          command += (command.empty() ? "" : " ") + argument;
+        const std::string command =
+            joined(start_arguments(inputs, c, image, density, environment), " ");
         list.push_back(density > 1 ? fmt::format("{} [fdbserver.{}]: {}", key, process, command)
                                    : key + ": " + command);
       }
@@ -59,7 +58,7 @@ std::vector<std::string> new_templates(const World& world,
     const std::string key = change.substr(1);
     if (change.front() == '-') continue;
     if (key == "cluster-file") lines.push_back(key + ": " + on_one_line(world.config_map.at(key)));
-    for (std::string& section : sections(world, key)) lines.push_back(std::move(section));
+    append_all(lines, sections(world, key));
   }
   return lines;
 }
@@ -102,13 +101,10 @@ void update_config_map(World& world) {
   world.has_config_map = true;
   if (is_same && !is_new) return;
   std::vector<std::string> templates = new_templates(world, changes);
-  std::sort(changes.begin(), changes.end(),
-            [](const std::string& a, const std::string& b) { return a.substr(1) < b.substr(1); });
-  std::string detail;
-  for (const std::string& change : changes) detail += (detail.empty() ? "" : " ") + change;
+  std::ranges::sort(changes, {}, [](const std::string& change) { return change.substr(1); });
   TraceStep& step = world.emit(Reconciler::UpdateConfigMap,
                                is_new ? Action::CreateConfigMap : Action::UpdateConfigMap,
-                               {config_map_name(world.snapshot->name)}, std::move(detail));
+                               {config_map_name(world.snapshot->name)}, joined(changes, " "));
   step.because = changes.empty() && !is_new ? "the ConfigMap's labels or annotations have changed"
                                             : "the ConfigMap is out of date";
   step.listing = std::move(templates);
@@ -141,8 +137,7 @@ void update_pod_config(World& world) {
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
     if (!group.pod || (group.pod_created && !world.pass.config_map_written)) continue;
-    const int wanted =
-        world.config_id(group.process_class, group.pod->image_type, group.pod->servers);
+    const int wanted = world.config_id(group);
     if (group.pod->config == wanted) continue;
     if (group.is_marked()) {
       // Its files stay as they are; only their hash is noted.

@@ -13,6 +13,7 @@
 #include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
+#include "ballast/fdb/search/world/coordinator_servers.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -48,10 +49,7 @@ std::optional<std::int64_t> bytes_to_move(const World& world, const DatabaseConf
   if (!total) return std::nullopt;
   if (live.storage_engine != next.storage_engine)
     return *total * redundancy_of(live.redundancy_mode).replicas;
-  const int before =
-      redundancy_of(live.redundancy_mode).replicas * std::max(1, live.usable_regions);
-  const int after = redundancy_of(next.redundancy_mode).replicas * std::max(1, next.usable_regions);
-  return *total * std::max(0, after - before);
+  return *total * std::max(0, total_replicas(next) - total_replicas(live));
 }
 
 /// From 7.0 on the database keeps its storage engine while storage_migration_type is "disabled",
@@ -63,40 +61,25 @@ bool is_engine_refused(const World& world, const DatabaseConfiguration& live,
   return migration_type(*world.db.configuration, next) == "disabled";
 }
 
-/// What runs, counted as the redundancy mode counts it: zones with storage, and data halls of them.
-struct Places {
-  std::set<std::string> zones;
-  std::set<std::string> halls;
-};
-
-Places storage_places(const World& world) {
-  Places places;
-  const auto add = [&](ProcessClass c, const Process& process) {
-    if (c != ProcessClass::Storage) return;
-    if (!process.zone.empty()) places.zones.insert(process.zone);
-    if (!process.data_hall.empty()) places.halls.insert(process.data_hall);
-  };
-  for (const Member& group : world.groups) {
-    for (const Process& process : group.processes) add(group.process_class, process);
-  }
-  for (const ForeignProcess& other : world.db.foreign)
-    add(other.process.process_class, other.process);
-  return places;
-}
-
 /// Why the servers that run now cannot hold the copies that the mode wants; empty: they can.
 std::string unserved(const World& world, const DatabaseConfiguration& live,
                      const DatabaseConfiguration& next) {
   if (live.redundancy_mode == next.redundancy_mode) return "";
-  const Places places = storage_places(world);
+  std::set<std::string> zones;
+  std::set<std::string> halls;
+  for_each_server(world, [&](const Server& server) {
+    if (server.process_class != ProcessClass::Storage) return;
+    if (!server.process->zone.empty()) zones.insert(server.process->zone);
+    if (!server.process->data_hall.empty()) halls.insert(server.process->data_hall);
+  });
   const Redundancy redundancy = redundancy_of(next.redundancy_mode);
-  if (redundancy.is_three_data_hall && places.halls.size() < 3) {
+  if (redundancy.is_three_data_hall && halls.size() < 3) {
     return fmt::format("{} needs 3 data halls, but storage processes run in {}",
-                       next.redundancy_mode, places.halls.size());
+                       next.redundancy_mode, halls.size());
   }
-  if (static_cast<int>(places.zones.size()) < redundancy.minimum_domains) {
+  if (static_cast<int>(zones.size()) < redundancy.minimum_domains) {
     return fmt::format("{} needs {} zones, but storage processes run in {}", next.redundancy_mode,
-                       redundancy.minimum_domains, places.zones.size());
+                       redundancy.minimum_domains, zones.size());
   }
   return "";
 }
@@ -143,12 +126,7 @@ void configure_first(World& world) {
 
 void configure_database(World& world) {
   if (!world.spec.automation.configure_database) {
-    const bool differs =
-        !world.status.is_configured ||
-        (world.db.configuration &&
-         !(comparable_configuration(*world.db.configuration, world.wanted_configuration) ==
-           world.wanted_configuration));
-    if (differs)
+    if (!world.status.is_configured || configuration_differs(world))
       world.block(Reconciler::UpdateDatabaseConfiguration, "config-disabled", {},
                   "configureDatabase is false");
     return;

@@ -21,15 +21,6 @@ namespace {
 
 constexpr int kMostNumber = 99999;  ///< that the operator draws
 
-/// The lowest number from `number` on that no group of the class has and that is not reserved.
-int free_number(const World& world, ProcessClass c, const std::set<int>& taken, int number) {
-  for (;; ++number) {
-    if (taken.contains(number)) continue;
-    const std::string id = group_id(world.spec.group_prefix, c, number);
-    if (!is_reserved_id(id, c, *world.snapshot, world.spec, world.db)) return number;
-  }
-}
-
 struct ClassState {
   int unmarked = 0;
   std::set<int> numbers;
@@ -122,7 +113,7 @@ void add_groups(World& world) {
     }
     int number = 0;
     for (int k = 0; k < missing; ++k) {
-      number = free_number(world, c, state.numbers, number + 1);
+      number = next_free_number(number, c, state.numbers, *world.snapshot, world.spec, world.db);
       Member group = new_member(world, c, number);
       if (!domains.empty()) {
         group.fault_domain = domain_key(c, domains[static_cast<std::size_t>(k)]);
@@ -135,11 +126,9 @@ void add_groups(World& world) {
   }
   if (ids.empty()) return;
   world.add_groups(std::move(added));
-  std::string detail = "count";
-  if (!places.empty()) {
-    detail.clear();
-    for (const auto& [id, place] : places) detail += (detail.empty() ? "" : ",") + place;
-  }
+  const std::string detail =
+      places.empty() ? "count"
+                     : joined(places, ",", [](const auto& place) { return place.second; });
   TraceStep& step =
       world.emit(Reconciler::AddProcessGroups, Action::AddProcessGroup, std::move(ids), detail);
   step.reason = "count";

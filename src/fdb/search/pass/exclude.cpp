@@ -32,10 +32,7 @@ Standing standing(const World& world, const Member& group) {
   if (world.by_locality()) return Standing::ToExclude;
   if (escapes_exclusion(world, group)) return Standing::Ongoing;  // the removal tells the dead end
   if (group.addresses.empty()) return Standing::Ongoing;
-  const bool all =
-      std::all_of(group.addresses.begin(), group.addresses.end(),
-                  [&](const std::string& ip) { return world.db.exclusions.contains(ip); });
-  return all ? Standing::Ongoing : Standing::ToExclude;
+  return has_all_addresses_excluded(world.db, group) ? Standing::Ongoing : Standing::ToExclude;
 }
 
 struct ClassWork {
@@ -101,17 +98,13 @@ bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, 
   std::vector<const Member*> gone(leaving.begin(), leaving.end());
   std::sort(gone.begin(), gone.end());
   for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
-    const bool concerned = std::any_of(leaving.begin(), leaving.end(),
-                                       [c](const Member* g) { return g->process_class == c; });
-    if (!concerned || world.wanted[index(c)] == 0) continue;
+    if (!contains(leaving, c, &Member::process_class) || world.wanted[index(c)] == 0) continue;
     std::set<std::string_view> zones;
     std::set<std::string_view> before;
     for (const Member& group : world.groups) {
       if (group.process_class != c || group.is_excluded()) continue;
       const bool goes_now = std::binary_search(gone.begin(), gone.end(), &group);
-      const bool is_being_emptied =
-          group.is_marked() && std::ranges::any_of(group.processes, &Process::is_excluded);
-      if (is_being_emptied && !goes_now) continue;
+      if (group.is_marked() && group.has_excluded_process() && !goes_now) continue;
       // A group whose zone nobody tells has one of its own at best.
       const std::string& zone = group.fault_domain.empty() ? group.id : group.fault_domain;
       before.insert(zone);
@@ -203,9 +196,8 @@ bool has_room(World& world, const std::vector<Member*>& leaving, Findings& findi
   if (space.is_checked) findings.free_share = space.ratio_b;
   findings.room = space.room;
   if (space.is_refused) {
-    std::string text;
-    for (const std::string& line : space.numbers) text += (text.empty() ? "" : "; ") + line;
-    world.block(Reconciler::ExcludeProcesses, "no-space", ids_of(leaving), text);
+    world.block(Reconciler::ExcludeProcesses, "no-space", ids_of(leaving),
+                joined(space.numbers, "; "));
     return false;
   }
   std::string shortage;
@@ -270,8 +262,7 @@ struct Admission {
 /// Groups that the budgets let go now; none where a transaction-system class has no budget.
 Admission admit(const World& world, const PerClass<ClassWork>& work) {
   Admission admission;
-  bool is_stopped = false;
-  std::string stopping;
+  std::vector<std::string_view> stopping;
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const ClassWork& own = work[i];
     const auto fitting =
@@ -282,13 +273,12 @@ Admission admit(const World& world, const PerClass<ClassWork>& work) {
     admission.uses_slack = admission.uses_slack ||
                            (fitting > 0 && !world.is_seed() &&
                             own.valid - static_cast<int>(fitting) - own.ongoing < world.wanted[i]);
-    if (own.targets.empty() || own.budget != 0 || !is_transaction_system(class_at(i))) continue;
-    is_stopped = true;
-    stopping += (stopping.empty() ? "" : ", ") + std::string(name(class_at(i)));
+    if (!own.targets.empty() && own.budget == 0 && is_transaction_system(class_at(i)))
+      stopping.push_back(name(class_at(i)));
   }
-  if (!is_stopped) return admission;
-  if (!admission.chosen.empty()) admission.stopped_by = stopping;
-  admission.held.insert(admission.held.end(), admission.chosen.begin(), admission.chosen.end());
+  if (stopping.empty()) return admission;
+  if (!admission.chosen.empty()) admission.stopped_by = joined(stopping, ", ");
+  append_all(admission.held, admission.chosen);
   admission.chosen.clear();
   return admission;
 }

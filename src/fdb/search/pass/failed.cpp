@@ -43,10 +43,7 @@ std::optional<std::int64_t> patience_for(const World& world, Condition condition
 
 /// The condition, in the order in which they are looked at, that has lasted too long.
 std::optional<Condition> failure(const World& world, const Member& group, bool taints_allowed) {
-  if (!group.conditions.any()) return std::nullopt;
-  for (std::size_t i = 0; i < kConditionCount; ++i) {
-    const auto condition = static_cast<Condition>(i);
-    if (!group.conditions.has(condition)) continue;
+  for (const Condition condition : group.conditions.list()) {
     const auto seconds = patience_for(world, condition, taints_allowed);
     if (seconds && group.conditions.since(condition) < world.now - *seconds) return condition;
   }
@@ -58,10 +55,8 @@ class Patience {
  public:
   void add(const World& world, const Member& group, bool taints_allowed) {
     // A pod that is on its way up ends what the group lacks.
-    if (!group.conditions.any() || group.pod_created) return;
-    for (std::size_t i = 0; i < kConditionCount; ++i) {
-      const auto condition = static_cast<Condition>(i);
-      if (!group.conditions.has(condition)) continue;
+    if (group.pod_created) return;
+    for (const Condition condition : group.conditions.list()) {
       const auto seconds = patience_for(world, condition, taints_allowed);
       if (!seconds) continue;
       const Time over = group.conditions.since(condition) + *seconds + 1;
@@ -97,7 +92,7 @@ class Budget {
     left_ = rules_.max_concurrent;
     for (const std::size_t i : world.departing()) {
       const Member& group = world.groups[i];
-      if (!group.is_marked() || group.is_excluded()) continue;
+      if (!group.is_being_removed()) continue;
       --left_;
       zones_.insert(group.fault_domain);
     }
@@ -118,30 +113,17 @@ class Budget {
 };
 
 /// "PodFailing, MissingProcesses for longer than 7200 s; NodeTaintReplacing for ...".
-class Reasons {
- public:
-  explicit Reasons(const Replacements& rules) : rules_(rules) {}
-  void add(Condition condition) {
-    std::string& names = condition == Condition::NodeTaintReplacing ? taints_ : others_;
-    if (names.find(name(condition)) == std::string::npos)
-      names += (names.empty() ? "" : ", ") + std::string(name(condition));
-  }
-  [[nodiscard]] std::string text() const {
-    std::string text;
-    if (!others_.empty())
-      text = fmt::format("{} for longer than {} s", others_, rules_.failure_seconds);
-    if (!taints_.empty()) {
-      text += fmt::format("{}{} for longer than {} s", text.empty() ? "" : "; ", taints_,
-                          rules_.taint_seconds);
-    }
-    return text;
-  }
-
- private:
-  const Replacements& rules_;
-  std::string others_;
-  std::string taints_;
-};
+std::string failure_text(const Replacements& rules, std::vector<Condition> conditions) {
+  const bool has_taint = std::erase(conditions, Condition::NodeTaintReplacing) > 0;
+  std::vector<std::string> parts;
+  const auto add = [&](std::string_view names, std::int64_t seconds) {
+    parts.push_back(fmt::format("{} for longer than {} s", names, seconds));
+  };
+  if (!conditions.empty())
+    add(joined(conditions, ", ", [](Condition c) { return name(c); }), rules.failure_seconds);
+  if (has_taint) add(name(Condition::NodeTaintReplacing), rules.taint_seconds);
+  return joined(parts, "; ");
+}
 
 }  // namespace
 
@@ -157,7 +139,7 @@ void replace_failed(World& world) {
   const bool is_tolerant = !world.pass.tolerance_lack;
   Budget budget(world);
   std::vector<std::string> marked;
-  Reasons reasons(rules);
+  std::vector<Condition> reasons;
   bool has_more = false;
   Patience patience;
   for (const std::size_t i : world.awake()) {
@@ -179,7 +161,7 @@ void replace_failed(World& world) {
     world.mark(group);
     group.exclusion_skipped = group.exclusion_skipped || skips;
     marked.push_back(group.id);
-    reasons.add(*condition);
+    append_once(reasons, *condition);
   }
   if (has_more) world.delay_pass(300);
   if (marked.empty()) {
@@ -190,7 +172,7 @@ void replace_failed(World& world) {
   TraceStep& step = world.emit(Reconciler::ReplaceFailedProcessGroups, Action::MarkForRemoval,
                                std::move(marked), "failed");
   step.reason = "failed";
-  step.because = reasons.text();
+  step.because = failure_text(rules, reasons);
   step.ends_pass = true;
   world.end_pass(0);
 }

@@ -9,30 +9,17 @@
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
+#include "ballast/fdb/search/spread/parts.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-struct Requests {
-  std::int64_t cpu = 0;
-  std::int64_t memory = 0;
-};
-
-Requests sum(const std::vector<Container>& containers) {
-  Requests total;
-  for (const Container& container : containers) {
-    total.cpu += container.cpu_milli;
-    total.memory += container.memory_bytes;
-  }
-  return total;
-}
-
 bool grows(const std::vector<Container>& now, const std::vector<Container>& wanted) {
-  if (now.empty()) return false;
-  const Requests a = sum(now);
-  const Requests b = sum(wanted);
-  return b.cpu > a.cpu || b.memory > a.memory;
+  const auto is_more = [&](std::int64_t Container::*request) {
+    return sum_of(wanted, request) > sum_of(now, request);
+  };
+  return !now.empty() && (is_more(&Container::cpu_milli) || is_more(&Container::memory_bytes));
 }
 
 /// Only pods of the split image have an init container of the operator's own, with requests.
@@ -59,19 +46,13 @@ bool security_differs(const Pod& pod, const PodTemplate& wanted) {
   return false;
 }
 
-bool is_data_volume_of(std::string_view volume, std::string_view pod) {
-  return volume.size() == pod.size() + 5 && volume.substr(0, pod.size()) == pod &&
-         volume.substr(pod.size()) == "-data";
-}
-
 /// Marks with the same reason are one step of the plan.
 class Marks {
  public:
   explicit Marks(World& world) : world_(world) {}
   void add(Member& group, const std::string& reason) {
     mark(world_, group);
-    auto known = std::find_if(reasons_.begin(), reasons_.end(),
-                              [&](const auto& r) { return r.first == reason; });
+    auto known = std::ranges::find(reasons_, reason, [](const auto& entry) { return entry.first; });
     if (known == reasons_.end()) known = reasons_.insert(reasons_.end(), {reason, {}});
     known->second.push_back(group.id);
   }
@@ -106,50 +87,32 @@ class Marks {
           "the PVC template has changed{}, and the operator never modifies an existing PVC",
           has == wanted ? "" : fmt::format(" ({} bytes -> {} bytes)", has, wanted));
     }
-    if (reason == "node-selector") return "nodeSelector differs between the pod and spec.processes";
-    if (reason == "update-strategy") {
-      return "the pod spec differs, and the update strategy replaces pods of this class";
-    }
-    if (reason == "fault-domain-rebalance") {
-      return "another fault domain would have fewer than its share of process groups";
-    }
-    if (reason == "fault-domain-over-max")
-      return "the fault domain has more than its share of process groups";
-    if (reason == "fault-domain-dropped") return "the fault domain is no longer needed";
-    if (reason == "fault-domain-unbound") return "the process group has no logical fault domain";
-    return "the pod cannot be changed in place: " + reason;
+    static const std::map<std::string, std::string> kTexts = {
+        {"node-selector", "nodeSelector differs between the pod and spec.processes"},
+        {"update-strategy",
+         "the pod spec differs, and the update strategy replaces pods of this class"},
+        {"fault-domain-rebalance",
+         "another fault domain would have fewer than its share of process groups"},
+        {"fault-domain-over-max", "the fault domain has more than its share of process groups"},
+        {"fault-domain-dropped", "the fault domain is no longer needed"},
+        {"fault-domain-unbound", "the process group has no logical fault domain"}};
+    return lookup(kTexts, reason, "the pod cannot be changed in place: " + reason);
   }
 
   World& world_;
   std::vector<std::pair<std::string, std::vector<std::string>>> reasons_;
 };
 
-std::vector<PackingMember> packing_members(const World& world, ProcessClass c) {
-  std::vector<PackingMember> members;
-  for (const Member& group : world.groups) {
-    if (group.process_class != c || group.is_marked()) continue;
-    PackingMember member;
-    member.id = group.id;
-    member.number = group.number;
-    if (group.has_bound_domain) member.domain = domain_of_key(c, group.fault_domain);
-    for (std::size_t i = 0; i < kConditionCount; ++i) {
-      const auto condition = static_cast<Condition>(i);
-      member.wants_replacement = member.wants_replacement || (triggers_replacement(condition) &&
-                                                              group.conditions.has(condition));
-    }
-    member.is_coordinator = group.is_coordinator();
-    member.stored_bytes = group.stored_bytes();
-    if (group.pod) member.created = group.pod->created;
-    members.push_back(std::move(member));
-  }
-  return members;
-}
-
 void pack_domains(World& world, Marks& marks, int& budget) {
   if (!world.spec.uses_distribution()) return;
   const int domains = world.spec.fault_domain.distribution.domains;
   for (std::size_t i = 0; i < kClassCount && domains > 0; ++i) {
-    const auto members = packing_members(world, class_at(i));
+    std::vector<PackingMember> members;
+    for (const Member& group : world.groups) {
+      if (group.process_class != class_at(i) || group.is_marked()) continue;
+      const auto domain = domain_of_key(group.process_class, group.fault_domain);
+      members.push_back(packing_member(group, group.has_bound_domain ? domain : std::nullopt));
+    }
     if (members.empty()) continue;
     for (const PackingVictim& victim : packing_victims(members, world.wanted[i], domains)) {
       if (budget <= 0) return;
@@ -174,10 +137,8 @@ std::vector<std::string> replacement_differences(const World& world, const Membe
             : group.volume->spec_hash;
     if (running != wanted.volume.hash) reasons.emplace_back("pvc-spec");
   }
-  if (group.volume && !group.volume->is_assumed &&
-      !is_data_volume_of(group.volume->name, pod.name)) {
+  if (group.volume && !group.volume->is_assumed && group.volume->name != volume_name(pod.name))
     reasons.emplace_back("pvc-name");
-  }
   if (spec.group_prefix != group.prefix) reasons.emplace_back("group-id");
   if (pod.public_ip_source != spec.routing.public_ip_source)
     reasons.emplace_back("public-ip-source");
@@ -200,15 +161,10 @@ std::vector<std::string> replacement_differences(const World& world, const Membe
 }
 
 bool is_replaced_by_strategy(const World& world, const Member& group) {
-  switch (world.spec.automation.update_strategy) {
-    case UpdateStrategy::Replace:
-      return true;
-    case UpdateStrategy::ReplaceTransactionSystem:
-      return is_transaction_system(group.process_class);
-    case UpdateStrategy::Delete:
-      return false;
-  }
-  return false;
+  const UpdateStrategy strategy = world.spec.automation.update_strategy;
+  return strategy == UpdateStrategy::Replace ||
+         (strategy == UpdateStrategy::ReplaceTransactionSystem &&
+          is_transaction_system(group.process_class));
 }
 
 std::string replacement_reason(const World& world, const Member& group) {
@@ -225,10 +181,8 @@ void replace_misconfigured(World& world) {
   const auto& limit = world.spec.automation.max_concurrent_replacements;
   if (limit && !world.is_seed()) {
     budget = *limit;
-    for (const std::size_t i : world.departing()) {
-      const Member& group = world.groups[i];
-      budget -= group.is_marked() && !group.is_excluded() ? 1 : 0;
-    }
+    for (const std::size_t i : world.departing())
+      budget -= world.groups[i].is_being_removed() ? 1 : 0;
   }
   Marks marks(world);
   for (Member& group : world.groups) {

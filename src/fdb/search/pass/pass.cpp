@@ -41,16 +41,13 @@ constexpr std::array<Reconcile, 22> kBeforeRemoval = {update_config_map,
 
 /// The flow of the first design: marks before the config map, coordinators before the exclude.
 void move_coordinators_first(World& world) {
-  const bool hits = std::any_of(world.groups.begin(), world.groups.end(), [](const Member& g) {
-    return g.is_marked() && !g.is_excluded() && g.is_coordinator();
-  });
+  const bool hits = std::ranges::any_of(
+      world.groups, [](const Member& g) { return g.is_being_removed() && g.is_coordinator(); });
   if (!hits) {
     change_coordinators(world);
     return;
   }
-  const bool is_pending = std::any_of(world.groups.begin(), world.groups.end(),
-                                      [](const Member& g) { return g.pod_created; });
-  if (is_pending) return;
+  if (std::ranges::any_of(world.groups, &Member::pod_created)) return;
   if (const auto choice = choose_coordinators(world)) {
     set_coordinators(world, Reconciler::ChangeCoordinators, *choice, "coordinators-invalid",
                      "a coordinator is about to be excluded");
@@ -63,16 +60,11 @@ void move_coordinators_first(World& world) {
 
 /// Everything marked is excluded at once, after the new pods have come up.
 void exclude_when_ready(World& world) {
-  const bool is_pending = std::any_of(world.groups.begin(), world.groups.end(),
-                                      [](const Member& g) { return g.pod_created; });
-  if (!is_pending) exclude_processes(world);
+  if (std::ranges::none_of(world.groups, &Member::pod_created)) exclude_processes(world);
 }
 
 void confirm_exclusions(World& world) {
-  std::vector<std::string> ids;
-  for (const Member& group : world.groups) {
-    if (group.exclude_running) ids.push_back(group.id);
-  }
+  const auto ids = filtered(world.groups, &Member::exclude_running, &Member::id);
   if (!ids.empty()) {
     world.wait(Reconciler::ExcludeProcesses, "exclusion-complete", 1, ids, std::nullopt);
     world.release(Reconciler::ExcludeProcesses, "exclusion-complete", 1);
@@ -82,9 +74,7 @@ void confirm_exclusions(World& world) {
 
 /// The template of a density that is gone stays until the groups are forgotten.
 void update_config_map_late(World& world) {
-  const bool leaving = std::any_of(world.groups.begin(), world.groups.end(),
-                                   [](const Member& g) { return g.is_leaving(); });
-  if (!leaving) update_config_map(world);
+  if (std::ranges::none_of(world.groups, &Member::is_leaving)) update_config_map(world);
 }
 
 constexpr std::array<Reconcile, 20> kSeed = {update_status,
@@ -174,8 +164,7 @@ void note_synced_files(World& world) {
   for (const auto& [id, since] : world.maintenance_groups) {
     Member* group = world.find(id);
     if (group == nullptr || !group->pod || was_maintained(world, *group)) continue;
-    const Pod& pod = *group->pod;
-    if (pod.config == world.config_id(group->process_class, pod.image_type, pod.servers))
+    if (group->pod->config == world.config_id(*group))
       group->conditions.clear(Condition::IncorrectConfigMap);
   }
 }

@@ -14,6 +14,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
+#include "ballast/fdb/search/world/exclusions.hpp"
 #include "removals.hpp"
 
 namespace ballast::fdb {
@@ -33,29 +34,22 @@ bool has_leftovers(const Member& group) {
 /// Groups that are excluded but that buggify keeps.
 void hold_back(World& world, std::vector<Member*>& ready) {
   const auto& names = world.spec.buggify.block_removal;
-  std::vector<Member*> kept;
-  std::copy_if(ready.begin(), ready.end(), std::back_inserter(kept),
-               [&](const Member* group) { return contains(names, group->id); });
+  const auto is_kept = [&](const Member* group) { return contains(names, group->id); };
+  const std::vector<Member*> kept = filtered(ready, is_kept);
   if (kept.empty()) return;
   world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval lists it");
-  std::erase_if(ready, [&](const Member* group) { return contains(names, group->id); });
+  std::erase_if(ready, is_kept);
 }
 
-std::string_view zone_of(const Member& group) {
-  return group.fault_domain.empty() ? std::string_view(kUnknownZone) : group.fault_domain;
-}
-
-std::string_view first_zone(const std::vector<Member*>& groups) {
-  std::string_view first = zone_of(*groups.front());
-  for (const Member* group : groups) first = std::min(first, zone_of(*group));
-  return first;
+std::string_view zone_of(const Member* group) {
+  return group->fault_domain.empty() ? std::string_view(kUnknownZone) : group->fault_domain;
 }
 
 /// The zone with the most of the groups, the lowest name among equals.
 std::string_view largest_zone(const std::vector<Member*>& groups) {
   std::unordered_map<std::string_view, int> count;
   count.reserve(groups.size());
-  for (const Member* group : groups) ++count[zone_of(*group)];
+  for (const Member* group : groups) ++count[zone_of(group)];
   std::string_view best;
   int most = 0;
   for (const auto& [zone, size] : count) {
@@ -68,7 +62,7 @@ std::string_view largest_zone(const std::vector<Member*>& groups) {
 
 std::string all_zones(const std::vector<Member*>& groups) {
   std::set<std::string_view> zones;
-  for (const Member* group : groups) zones.insert(zone_of(*group));
+  for (const Member* group : groups) zones.insert(zone_of(group));
   return fmt::format("{}", fmt::join(zones, ","));
 }
 
@@ -85,11 +79,9 @@ std::vector<Member*> removal_batch(World& world, const std::vector<Member*>& rea
     return ready;
   }
   // One by one they go in any order, which is one of the operator's many.
-  zone = mode == Mode::ProcessGroup ? first_zone(ready) : largest_zone(ready);
-  std::vector<Member*> chosen;
-  for (Member* group : ready) {
-    if (zone_of(*group) == zone) chosen.push_back(group);
-  }
+  zone = mode == Mode::ProcessGroup ? zone_of(std::ranges::min(ready, {}, zone_of))
+                                    : largest_zone(ready);
+  auto chosen = filtered(ready, [&](const Member* group) { return zone_of(group) == zone; });
   if (mode == Mode::ProcessGroup) chosen.resize(1);
   return chosen;
 }
@@ -112,9 +104,8 @@ void delete_resources(World& world, const std::vector<Member*>& chosen, const st
   world.release(kRemover, "recovery-age", world.options.flags.recovery_for_exclusion);
   TraceStep& step = world.emit(kRemover, Action::DeleteResources, ids_of(deletable), zone);
   step.because = "their exclusion is complete; pod, PVC and service are deleted together";
-  for (const Member* group : deletable) {
-    if (group->exclusion_skipped) step.because = "they are removed without exclusion";
-  }
+  if (std::ranges::any_of(deletable, &Member::exclusion_skipped))
+    step.because = "they are removed without exclusion";
   for (Member* group : deletable) group->resources_deleted = true;
 }
 
@@ -126,17 +117,9 @@ std::vector<std::string> listed(const World& world, const Member& group) {
   for (const std::string& ip : group.addresses) {
     if (world.db.exclusions.contains(ip)) targets.push_back(ip);
   }
-  if (targets.empty() && !group.exclusion_skipped) {
-    if (world.by_locality()) {
-      targets.push_back(locality_target(group.id));
-    } else {
-      targets = group.addresses;
-    }
-  }
+  if (targets.empty() && !group.exclusion_skipped) targets = exclusion_targets(world, group);
   if (world.by_locality() && is_log_class(group.process_class) && !group.exclusion_skipped) {
-    for (const std::string& ip : group.addresses) {
-      if (!contains(targets, ip)) targets.push_back(ip);
-    }
+    for (const std::string& ip : group.addresses) append_once(targets, ip);
   }
   return targets;
 }
@@ -168,27 +151,18 @@ void include(World& world, const std::vector<Member*>& terminating) {
       return;
     }
     const std::int64_t age = world.options.flags.recovery_for_inclusion;
-    if (!passes(world, {kRemover, age, true, ids_of(listed_groups)})) {
-      world.delay_pass(60);
-      return;
-    }
-    if (!takes_lock(world, kRemover, ids_of(listed_groups))) {
+    if (!passes(world, {kRemover, age, true, ids_of(listed_groups)}) ||
+        !takes_lock(world, kRemover, ids_of(listed_groups))) {
       world.delay_pass(60);
       return;
     }
     world.release(kRemover, "recovery-age", age);
-    std::string command = "include";
     std::vector<std::string> all_targets;
-    for (const Member* group : listed_groups) {
-      for (std::string& target : listed(world, *group)) {
-        command += " " + target;
-        all_targets.push_back(std::move(target));
-      }
-    }
+    for (const Member* group : listed_groups) append_all(all_targets, listed(world, *group));
     TraceStep& step = world.emit(kRemover, Action::Include, ids_of(listed_groups));
     step.because =
         "all their resources are deleted, so their addresses and localities can be reused";
-    step.commands = {command};
+    step.commands = {"include " + joined(all_targets, " ")};
     step.needs_lock = world.spec.uses_locks;
     for (const std::string& target : all_targets) world.db.exclusions.erase(target);
     world.recovered();
@@ -217,11 +191,8 @@ bool may_remove(World& world, const std::vector<Member*>& ready) {
 }  // namespace
 
 void remove_groups(World& world) {
-  const auto any_departing = [&world](const auto& is_meant) {
-    return std::ranges::any_of(world.departing(),
-                               [&](std::size_t i) { return is_meant(world.groups[i]); });
-  };
-  if (!any_departing([](const Member& group) { return group.is_marked(); })) return;
+  const auto is_marked = [&](std::size_t i) { return world.groups[i].is_marked(); };
+  if (std::ranges::none_of(world.departing(), is_marked)) return;
   Removals work = collect_removals(world);
   if (!verify_exclusions(world, work)) return;
   hold_back(world, work.ready);

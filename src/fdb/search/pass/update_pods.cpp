@@ -98,9 +98,7 @@ std::vector<Member*> batch(const World& world, const std::vector<Member*>& list,
   std::map<std::string, std::vector<Member*>> zones;
   for (Member* group : list) zones[zone_or_own(*group)].push_back(group);
   for (const auto& [name, members] : zones) {
-    const bool has_storage = std::any_of(members.begin(), members.end(), [](const Member* g) {
-      return g->process_class == ProcessClass::Storage;
-    });
+    const bool has_storage = contains(members, ProcessClass::Storage, &Member::process_class);
     // One by one, nobody asks for a maintenance that the operator itself did not begin.
     if (mode == Mode::Zone && !world.db.maintenance_zone.empty() &&
         name != world.db.maintenance_zone && has_storage)
@@ -125,9 +123,7 @@ bool has_terminating_pod(const Member* group) { return group->pod->terminating_s
 
 /// False where another zone is under maintenance.
 bool enter_maintenance(World& world, const std::vector<Member*>& list, const std::string& zone) {
-  const bool has_storage = std::any_of(list.begin(), list.end(), [](const Member* g) {
-    return g->process_class == ProcessClass::Storage;
-  });
+  const bool has_storage = contains(list, ProcessClass::Storage, &Member::process_class);
   if (!world.spec.automation.use_maintenance_checker || !has_storage || zone.empty()) return true;
   if (!world.db.maintenance_zone.empty() && world.db.maintenance_zone != zone) {
     hold_for_maintenance(world, list);

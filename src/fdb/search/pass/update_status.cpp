@@ -47,9 +47,7 @@ void update_addresses(const World& world, Member& group) {
   const Pod& pod = *group.pod;
   if (pod.public_ips.empty()) return;
   if (group.is_marked() || !world.db.is_available) {
-    for (const std::string& ip : pod.public_ips) {
-      if (!contains(group.addresses, ip)) group.addresses.push_back(ip);
-    }
+    for (const std::string& ip : pod.public_ips) append_once(group.addresses, ip);
     return;
   }
   group.addresses = pod.public_ips;
@@ -73,22 +71,19 @@ void process_conditions(World& world, Member& group) {
   const bool is_missing = group.reporting() < world.expected_processes(group);
   if (knows) conditions.assign(Condition::MissingProcesses, is_missing, world.now);
   if (group.processes.empty()) return;
-  const int wanted =
-      world.command_id(group.process_class, group.pod->image_type, group.pod->servers);
+  const int wanted = world.command_id(group);
   bool is_incorrect = false;
-  bool is_excluded = false;
-  bool has_error = false;
   bool is_busy = false;
   for (const Process& process : group.processes) {
     is_incorrect = is_incorrect || process.command != wanted ||
                    (world.is_upgrading && process.version != to_string(world.spec.version));
-    is_excluded = is_excluded || process.is_excluded;
-    has_error = has_error || process.has_io_error;
     is_busy = is_busy || (world.options.flags.high_run_loop_busy &&
                           process.run_loop_busy >= *world.options.flags.high_run_loop_busy);
   }
   conditions.assign(Condition::IncorrectCommandLine, is_incorrect, world.now);
   if (is_missing || !world.db.is_given || !world.db.lists_processes) return;
+  const bool is_excluded = group.has_excluded_process();
+  const bool has_error = std::ranges::any_of(group.processes, &Process::has_io_error);
   conditions.assign(Condition::ProcessIsMarkedAsExcluded, is_excluded, world.now);
   conditions.assign(Condition::ProcessHasIoError, has_error, world.now);
   conditions.assign(Condition::ProcessHasHighRunLoopBusy, is_busy, world.now);
@@ -113,7 +108,7 @@ bool pod_conditions(World& world, Member& group) {
     conditions.assign(Condition::IncorrectSidecarImage,
                       pod.sidecar_version != to_string(world.spec.version), world.now);
   }
-  const int config = world.config_id(group.process_class, pod.image_type, pod.servers);
+  const int config = world.config_id(group);
   // While versions change, the files are compared and not the hash that is noted of them.
   // A pod of this very pass is held against the map that it was made with.
   const bool is_ahead = group.pod_created && pod.created == world.now && pod.config == -1;
@@ -146,13 +141,9 @@ void taint_conditions(World& world, Member& group) {
   std::optional<Time> detected;
   std::optional<Time> replaced_from;
   for (const auto& [key, since] : group.taints) {
-    const auto rule_for = [&](std::string_view wanted) {
-      return std::find_if(rules.begin(), rules.end(),
-                          [&](const TaintOption& o) { return o.key == wanted; });
-    };
-    auto rule = rule_for(key);
-    if (rule == rules.end()) rule = rule_for("*");
-    if (rule == rules.end()) continue;
+    const TaintOption* rule = find_by(rules, key, &TaintOption::key);
+    if (rule == nullptr) rule = find_by(rules, "*", &TaintOption::key);
+    if (rule == nullptr) continue;
     const Time from = std::min(since, world.now);
     detected = detected ? std::min(*detected, from) : from;
     const Time over = from + rule->seconds + 1;
@@ -180,10 +171,8 @@ void update_conditions(World& world, Member& group) {
   if (!group.pod) {
     conditions.clear(Condition::IncorrectCommandLine);
     if (is_leaving) {
-      const bool is_known = conditions.has(Condition::ResourcesTerminating);
-      const Time since = is_known ? conditions.since(Condition::ResourcesTerminating) : world.now;
-      conditions.clear_all();
-      conditions.set(Condition::ResourcesTerminating, since);
+      conditions.keep_only(Condition::ResourcesTerminating);
+      conditions.set(Condition::ResourcesTerminating, world.now);
     } else {
       conditions.set(Condition::MissingPod, world.now);
     }
@@ -193,17 +182,10 @@ void update_conditions(World& world, Member& group) {
   update_addresses(world, group);
   const auto terminating = group.pod->terminating_since;
   if (is_leaving) {
-    const bool had = conditions.has(Condition::ResourcesTerminating);
-    const Time since = had ? conditions.since(Condition::ResourcesTerminating) : world.now;
-    conditions.clear_all();
-    if (terminating || had) conditions.set(Condition::ResourcesTerminating, since);
+    conditions.keep_only(Condition::ResourcesTerminating);
+    if (terminating) conditions.set(Condition::ResourcesTerminating, world.now);
     if (!terminating) process_conditions(world, group);
-    if (group.is_leaving()) {
-      for (std::size_t i = 0; i < kConditionCount; ++i) {
-        const auto c = static_cast<Condition>(i);
-        if (c != Condition::ResourcesTerminating) conditions.clear(c);
-      }
-    }
+    if (group.is_leaving()) conditions.keep_only(Condition::ResourcesTerminating);
     return;
   }
   if (terminating) {
@@ -223,10 +205,9 @@ void update_conditions(World& world, Member& group) {
 
 /// It differs from the wish in a way that only its replacement ends, and in nothing else.
 bool waits_for_replacement(const World& world, const Member& group) {
-  for (std::size_t i = 0; i < kConditionCount; ++i) {
-    const auto c = static_cast<Condition>(i);
-    if (c != Condition::IncorrectPodSpec && group.conditions.has(c)) return false;
-  }
+  Conditions others = group.conditions;
+  others.clear(Condition::IncorrectPodSpec);
+  if (others.any()) return false;
   const bool has_volume = group.volume && !group.volume->metadata_differs;
   return (has_volume || !is_stateful(group.process_class)) &&
          !replacement_reason(world, group).empty();
@@ -242,11 +223,6 @@ bool can_settle(const World& world, const Member& group) {
   return !group.conditions.any() || waits_for_replacement(world, group);
 }
 
-template <class T>
-void insert_once(std::vector<T>& list, T value) {
-  if (!contains(list, value)) list.push_back(value);
-}
-
 /// The zone that the latest of its processes reports.
 void observe_zone(Member& group) {
   if (group.has_bound_domain || group.processes.empty()) return;
@@ -260,19 +236,10 @@ void observe_zone(Member& group) {
   if (latest != nullptr && !is_made_up) group.fault_domain = latest->zone;
 }
 
-std::string list_text(const std::vector<int>& list) {
-  std::string text;
-  for (const int value : list) text += (text.empty() ? "" : ",") + std::to_string(value);
-  return text;
-}
+std::string list_text(const std::vector<int>& list) { return joined(list, ","); }
 
 std::string image_text(const std::vector<ImageType>& list) {
-  std::string text;
-  for (const ImageType type : list) {
-    text += text.empty() ? "" : ",";
-    text += type == ImageType::Split ? "split" : "unified";
-  }
-  return text;
+  return joined(list, ",", [](ImageType type) { return to_string(type); });
 }
 
 std::string required_text(const RequiredAddresses& required) {
@@ -319,11 +286,11 @@ void update_fields(World& world) {
     if (!group.pod || is_passed_over(world, group)) continue;
     const Pod& pod = *group.pod;  // most are like the one before
     if (group.process_class == ProcessClass::Storage) {
-      if (storage.back() != pod.servers) insert_once(storage, pod.servers);
+      if (storage.back() != pod.servers) append_once(storage, pod.servers);
     } else if (is_log_class(group.process_class) && logs.back() != pod.servers) {
-      insert_once(logs, pod.servers);
+      append_once(logs, pod.servers);
     }
-    if (images.back() != pod.image_type) insert_once(images, pod.image_type);
+    if (images.back() != pod.image_type) append_once(images, pod.image_type);
   }
   std::sort(storage.begin(), storage.end());
   std::sort(logs.begin(), logs.end());
@@ -359,27 +326,18 @@ void update_status(World& world) {
   const int epoch = world.epoch();
   join_database(world);
   follow_running_version(world);
-  if (is_narrow) {
-    for (const std::size_t i : world.departing()) {
-      if (!world.is_settled(world.groups[i])) observe_zone(world.groups[i]);
-    }
-  } else {
-    for (const std::size_t i : world.awake()) {
-      if (!world.is_settled(world.groups[i])) observe_zone(world.groups[i]);
-    }
-    mark_named(world);
+  for (const std::size_t i : is_narrow ? world.departing() : world.awake()) {
+    if (!world.is_settled(world.groups[i])) observe_zone(world.groups[i]);
   }
+  if (!is_narrow) mark_named(world);
   if (!is_narrow || world.pods_changed) update_fields(world);
   world.pods_changed = false;
-  const auto update = [&world](Member& group) {
-    if (world.is_settled(group)) return;
+  for (const std::size_t i :
+       is_narrow&& epoch == world.epoch() ? world.departing() : world.awake()) {
+    Member& group = world.groups[i];
+    if (world.is_settled(group)) continue;
     update_conditions(world, group);
     if (can_settle(world, group)) world.settle_down(group);
-  };
-  if (is_narrow && epoch == world.epoch()) {
-    for (const std::size_t i : world.departing()) update(world.groups[i]);
-  } else {
-    for (const std::size_t i : world.awake()) update(world.groups[i]);
   }
   // Conditions are judged by the commands of the status that was read, not of the one to write.
   follow_listen_addresses(world);

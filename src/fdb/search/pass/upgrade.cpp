@@ -12,6 +12,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
+#include "ballast/fdb/search/world/coordinator_servers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
 
 namespace ballast::fdb {
@@ -26,13 +27,9 @@ bool speaks(const std::optional<Version>& client, const Version& wanted) {
 /// Hosts of the database's own servers: an fdbcli in one of their pods is no client to wait for.
 std::set<std::string> own_hosts(const World& world) {
   std::set<std::string> hosts;
-  const auto add = [&](const Process& process) {
-    if (!process.addresses.empty()) hosts.insert(process.addresses.front().host);
-  };
-  for (const Member& group : world.groups) {
-    for (const Process& process : group.processes) add(process);
-  }
-  for (const ForeignProcess& other : world.db.foreign) add(other.process);
+  for_each_server(world, [&](const Server& server) {
+    if (!server.process->addresses.empty()) hosts.insert(server.process->addresses.front().host);
+  });
   return hosts;
 }
 
@@ -64,18 +61,14 @@ std::optional<Version> reported_version(const World& world) {
   std::map<Version, int> servers;
   std::string_view text;  // mostly the same for all
   int* number = nullptr;
-  const auto count = [&](const Process& process) {
-    if (number == nullptr || process.version != text) {
-      text = process.version;
+  for_each_server(world, [&](const Server& server) {
+    if (number == nullptr || server.process->version != text) {
+      text = server.process->version;
       const auto version = parse_version(text);
       number = version ? &servers[*version] : nullptr;
     }
     if (number != nullptr) ++*number;
-  };
-  for (const Member& group : world.groups) {
-    for (const Process& process : group.processes) count(process);
-  }
-  for (const ForeignProcess& other : world.db.foreign) count(other.process);
+  });
   std::optional<Version> most;
   for (const auto& [version, sum] : servers) {
     if (!most || sum >= servers.at(*most)) most = version;
@@ -179,7 +172,7 @@ void generate_cluster_file(World& world) {
     if (group.processes.empty()) {
       start_processes(pods, group);
       for (Process& process : group.processes) {
-        if (process.zone.empty()) process.zone = "<zone of " + group.id + ">";
+        if (process.zone.empty()) process.zone = own_zone(group.id);
       }
     }
   }

@@ -20,9 +20,7 @@ constexpr std::int64_t kPendingForgiven =
 
 bool is_excluded_by(const World& world, const Member& group) {
   if (world.by_locality()) return world.db.exclusions.contains(locality_target(group.id));
-  if (group.addresses.empty()) return false;
-  return std::all_of(group.addresses.begin(), group.addresses.end(),
-                     [&](const std::string& ip) { return world.db.exclusions.contains(ip); });
+  return has_all_addresses_excluded(world.db, group);
 }
 
 bool has_ended_roles(const Member& group) {
@@ -146,12 +144,6 @@ Removals collect_removals(World& world) {
 
 bool verify_exclusions(World& world, Removals& work) {
   if (work.to_verify.empty()) return true;
-  const auto is_late = [&](const Member* g) { return g->exclude_running; };
-  const bool any_started =
-      std::any_of(work.to_verify.begin(), work.to_verify.end(), [&](const Member* g) {
-        return g->is_excluded() || is_excluded_by(world, *g) ||
-               (!world.by_locality() && g->addresses.empty());
-      });
   const std::int64_t age = world.options.flags.recovery_for_exclusion;
   std::vector<Member*> held;
   for (Member* group : work.to_verify) {
@@ -159,7 +151,6 @@ bool verify_exclusions(World& world, Removals& work) {
     if (!is_terminating(*group) && (group->is_excluded() || is_excluded_by(world, *group)))
       held.push_back(group);
   }
-  if (!any_started) held.clear();
   // Where there is neither a locality nor an address to ask for, the database is not asked.
   const bool asks = world.by_locality() || std::ranges::any_of(work.to_verify, [](const Member* g) {
                       return !g->addresses.empty();
@@ -175,7 +166,7 @@ bool verify_exclusions(World& world, Removals& work) {
   }
   std::vector<Member*> confirmed;
   for (Member* group : work.to_verify) {
-    if (is_late(group) || !is_done(world, *group)) {
+    if (group->exclude_running || !is_done(world, *group)) {
       work.waiting.push_back(group);
     } else {
       confirmed.push_back(group);

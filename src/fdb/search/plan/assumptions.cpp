@@ -39,8 +39,7 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
     list.push_back({"bytes-estimated",
                     "storage processes that report no size hold an equal share of the data"});
   }
-  const bool adds = std::any_of(simulation.steps.begin(), simulation.steps.end(),
-                                [](const TraceStep& s) { return s.action == Action::CreatePod; });
+  const bool adds = contains(simulation.steps, Action::CreatePod, &TraceStep::action);
   const PodScheduling& scheduling = simulation.world.scheduling;
   if (adds) {
     for (const Remark& one : scheduling.assumptions(simulation.world))

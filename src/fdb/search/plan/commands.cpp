@@ -19,9 +19,9 @@ std::string with_escaped_quotes(std::string_view command) {
 }  // namespace
 
 std::string label_selector(const Cluster& snapshot) {
-  std::string selector;
-  for (const auto& [key, value] : snapshot.spec.match_labels)
-    selector += (selector.empty() ? "" : ",") + shell_word(key) + "=" + shell_word(value);
+  const std::string selector = joined(snapshot.spec.match_labels, ",", [](const auto& label) {
+    return shell_word(label.first) + "=" + shell_word(label.second);
+  });
   return selector.empty() ? "foundationdb.org/fdb-cluster-name=" + shell_word(snapshot.name)
                           : selector;
 }
@@ -35,35 +35,18 @@ void add_commands(const Cluster& snapshot, const TraceStep& step, plan::Step& ou
                                  : command;
     out.commands.push_back({plan::CommandUse::Hand, "fdbcli --exec " + shell_quoted(text)});
   }
-  switch (step.action) {
-    case Action::MarkForRemoval:
-    case Action::AddProcessGroup:
-    case Action::SetStatus:
-      out.commands.push_back({plan::CommandUse::Watch, kubectl + "get foundationdbcluster " +
-                                                           shell_word(snapshot.name) + " -o yaml"});
-      break;
-    case Action::CreatePvc:
-      out.commands.push_back({plan::CommandUse::Watch, kubectl + "get pvc -l " + selector});
-      break;
-    case Action::CreatePod:
-    case Action::DeletePod:
-    case Action::DeleteResources:
-      out.commands.push_back({plan::CommandUse::Watch, kubectl + "get pods -l " + selector});
-      break;
-    case Action::UpdateConfigMap:
-    case Action::CreateConfigMap:
-      out.commands.push_back(
-          {plan::CommandUse::Watch,
-           kubectl + "get configmap " + shell_word(step.targets.front()) + " -o yaml"});
-      break;
-    case Action::Exclude:
-    case Action::KillProcesses:
-    case Action::ConfigureDatabase:
-      out.commands.push_back({plan::CommandUse::Watch, "fdbcli --exec 'status details'"});
-      break;
-    default:
-      break;
-  }
+  const auto watch = [&](std::initializer_list<Action> actions, const std::string& command) {
+    if (contains(actions, step.action)) out.commands.push_back({plan::CommandUse::Watch, command});
+  };
+  watch({Action::MarkForRemoval, Action::AddProcessGroup, Action::SetStatus},
+        kubectl + "get foundationdbcluster " + shell_word(snapshot.name) + " -o yaml");
+  watch({Action::CreatePvc}, kubectl + "get pvc -l " + selector);
+  watch({Action::CreatePod, Action::DeletePod, Action::DeleteResources},
+        kubectl + "get pods -l " + selector);
+  watch({Action::UpdateConfigMap, Action::CreateConfigMap},
+        kubectl + "get configmap " + shell_word(config_map_name(snapshot.name)) + " -o yaml");
+  watch({Action::Exclude, Action::KillProcesses, Action::ConfigureDatabase},
+        "fdbcli --exec 'status details'");
 }
 
 }  // namespace ballast::fdb

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "cycles.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,21 +12,17 @@ namespace {
 /// Groups of the classes that report no servers and are not on their way out: the budget of
 /// exclusions waits for them.
 std::vector<std::string> silent_groups(const World& world, ClassSet classes) {
-  std::vector<std::string> ids;
-  for (const Member& group : world.groups) {
-    const bool is_meant = (classes & class_bit(group.process_class)) != 0;
-    if (is_meant && !group.is_marked() && group.conditions.has(Condition::MissingProcesses))
-      ids.push_back(group.id);
-  }
-  return ids;
+  const auto is_silent = [&](const Member& group) {
+    return (classes & class_bit(group.process_class)) != 0 && !group.is_marked() &&
+           group.conditions.has(Condition::MissingProcesses);
+  };
+  return filtered(world.groups, is_silent, &Member::id);
 }
 
 /// Automatic replacement would act on the silent groups if those that leave did not hold its slots.
 bool are_slots_taken(const World& world) {
   const Replacements& rules = world.spec.automation.replacements;
-  const auto held = std::count_if(world.groups.begin(), world.groups.end(), [](const Member& g) {
-    return g.is_marked() && !g.is_excluded();
-  });
+  const auto held = std::ranges::count_if(world.groups, &Member::is_being_removed);
   return rules.enabled && rules.max_concurrent > 0 && held >= rules.max_concurrent;
 }
 
@@ -50,8 +46,7 @@ std::vector<std::string> find_cycle(const World& world, const TraceStep& dead_en
   const auto silent = silent_groups(world, dead_end.classes);
   if (silent.empty() || dead_end.targets.empty()) return {};
   if (!are_slots_taken(world) && !is_node_held(world, silent, dead_end.targets)) return {};
-  return {fmt::format("{}", fmt::join(dead_end.targets, ", ")),
-          fmt::format("{}", fmt::join(silent, ", "))};
+  return {joined(dead_end.targets, ", "), joined(silent, ", ")};
 }
 
 }  // namespace ballast::fdb

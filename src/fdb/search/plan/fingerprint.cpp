@@ -36,11 +36,8 @@ std::string fingerprint(const Cluster& snapshot, const ClusterSpec& desired) {
                            group.fault_domain, group.marked.value_or(-1),
                            group.excluded.value_or(-1), group.exclusion_skipped));
     for (const std::string& address : group.addresses) print.line(address);
-    for (std::size_t i = 0; i < kConditionCount; ++i) {
-      const auto c = static_cast<Condition>(i);
-      if (group.conditions.has(c))
-        print.line(fmt::format("{} {}", name(c), group.conditions.since(c)));
-    }
+    for (const Condition c : group.conditions.list())
+      print.line(fmt::format("{} {}", name(c), group.conditions.since(c)));
     if (group.pod)
       print.line(fmt::format("{} {} {} {}", group.pod->name, group.pod->node, group.pod->servers,
                              static_cast<int>(group.pod->phase)));

@@ -8,11 +8,13 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/kube/object.hpp"
@@ -25,6 +27,8 @@ namespace {
 /// The operator has reconciled the stored spec, and nothing has gone wrong since.
 constexpr std::string_view kReconciled =
     R"((.status.generations | del(.hasPendingRemoval)) == {"reconciled": .metadata.generation})";
+
+constexpr std::string_view kStatus = "fdbcli --exec 'status json'";
 
 /// Groups of the snapshot by their IDs, others by their classes.
 struct Targets {
@@ -50,6 +54,11 @@ class GateWriter {
 
   std::vector<plan::Gate> gates_of(const TraceStep& step) {
     targets_ = split(step);
+    add_gates_of(step);
+    return std::exchange(gates_, {});
+  }
+
+  void add_gates_of(const TraceStep& step) {
     switch (step.action) {
       case Action::CreateConfigMap:
       case Action::UpdateConfigMap:
@@ -70,22 +79,26 @@ class GateWriter {
       case Action::CreatePvc:
         return free_of({"MissingPVC"}, "has its PVC");
       case Action::CreatePod:
-        return both(new_pods_run(), free_of({"MissingPod", "PodPending", "MissingProcesses"},
-                                            "runs and reports to the database"));
+        new_pods_run();
+        return free_of({"MissingPod", "PodPending", "MissingProcesses"},
+                       "runs and reports to the database");
       case Action::DeletePod:
         return old_pods_are_gone();
       case Action::SyncPodConfig:
-        return both(files_differ(), free_of({"IncorrectConfigMap"}, "has the new configuration"));
+        files_differ();
+        return free_of({"IncorrectConfigMap"}, "has the new configuration");
       case Action::UpdatePodMetadata:
         return free_of({"IncorrectPodMetadata"}, "has the new labels");
       case Action::UpdateSidecarImage:
         return free_of({"IncorrectSidecarImage"}, "has the new sidecar");
       case Action::KillProcesses:
-        return both(restarted(), free_of({"IncorrectCommandLine"}, "runs its new command line"));
+        restarted();
+        return free_of({"IncorrectCommandLine"}, "runs its new command line");
       case Action::Exclude:
-        return excludes_servers(step) ? excluded() : std::vector<plan::Gate>{};
+        return excluded(step);
       case Action::ChangeCoordinators:
-        return both(new_connection_string(), coordinators_are_well());
+        new_connection_string();
+        return coordinators_are_well();
       case Action::DeleteResources:
         return resources_are_gone();
       case Action::Include:
@@ -93,7 +106,7 @@ class GateWriter {
       case Action::DropProcessGroup:
         return forgotten();
       default:
-        return {};
+        return;
     }
   }
 
@@ -103,7 +116,7 @@ class GateWriter {
 
   /// Until the operator has seen the edit, the status shows no work, and most later conditions
   /// would be true already.
-  [[nodiscard]] std::vector<plan::Gate> edit_is_seen(const ClusterSpec& desired) const {
+  std::vector<plan::Gate> edit_is_seen(const ClusterSpec& desired) {
     constexpr std::size_t kMostFields = 20;
     std::vector<std::string> filters;
     for (const FieldChange& change : changed_fields(snapshot_.spec, desired)) {
@@ -119,13 +132,11 @@ class GateWriter {
                                     plan::jq_list(desired.groups_to_remove)));
     if (snapshot_.generation > 0 && (!filters.empty() || desired != snapshot_.spec))
       filters.push_back(fmt::format(".metadata.generation > {}", snapshot_.generation));
-    std::vector<plan::Gate> gates;
     if (!filters.empty())
-      gates.push_back(plan::json_gate("the edit is applied", object_,
-                                      fmt::format("{}", fmt::join(filters, " and "))));
-    gates.push_back(plan::json_gate("the operator has seen the spec", object_,
-                                    "([.status.generations[]?] | max) == .metadata.generation"));
-    return gates;
+      require("the edit is applied", object_, fmt::format("{}", fmt::join(filters, " and ")));
+    require("the operator has seen the spec", object_,
+            "([.status.generations[]?] | max) == .metadata.generation");
+    return std::exchange(gates_, {});
   }
 
  private:
@@ -140,14 +151,10 @@ class GateWriter {
     }
     return targets;
   }
-  [[nodiscard]] std::string names() const { return listed(targets_.ids, 3); }
-  [[nodiscard]] static std::string database() { return "fdbcli --exec 'status json'"; }
-
-  static std::vector<plan::Gate> both(std::vector<plan::Gate> first,
-                                      const std::vector<plan::Gate>& second) {
-    first.insert(first.end(), second.begin(), second.end());
-    return first;
+  void require(std::string text, std::string_view source, std::string_view filter) {
+    gates_.push_back(plan::json_gate(std::move(text), source, filter));
   }
+  [[nodiscard]] std::string names() const { return listed(targets_.ids, 3); }
 
   [[nodiscard]] std::string list_of(std::string_view kinds) const {
     return fmt::format("{} get {} -l {} -o json", kubectl_, kinds, label_selector(snapshot_));
@@ -176,86 +183,81 @@ class GateWriter {
     return ".metadata.creationTimestamp > " + plan::jq_text(kube::format_time(newest));
   }
 
-  [[nodiscard]] std::vector<plan::Gate> old_pods_are_gone() const {
-    if (targets_.ids.empty()) return {};
-    return {plan::json_gate("the old pods of " + names() + " are gone", list_of("pod"),
-                            fmt::format("{} | all({})", own_items(), is_new_pod()))};
+  void old_pods_are_gone() {
+    if (targets_.ids.empty()) return;
+    require("the old pods of " + names() + " are gone", list_of("pod"),
+            fmt::format("{} | all({})", own_items(), is_new_pod()));
   }
 
-  [[nodiscard]] std::vector<plan::Gate> new_pods_run() const {
+  void new_pods_run() {
     // A script that starts late would never see the pod of a group that is removed afterwards.
     const auto staying = std::ranges::count_if(
         targets_.ids, [&](const std::string& id) { return !removed_.contains(id); });
-    if (staying == 0) return {};
-    return {plan::json_gate(
-        "the new pods of " + names() + " run", list_of("pod"),
-        fmt::format(R"({} | map(select({} and .status.phase == "Running")) | length >= {})",
-                    own_items(), is_new_pod(), staying))};
+    if (staying == 0) return;
+    require("the new pods of " + names() + " run", list_of("pod"),
+            fmt::format(R"({} | map(select({} and .status.phase == "Running")) | length >= {})",
+                        own_items(), is_new_pod(), staying));
   }
 
-  [[nodiscard]] std::vector<plan::Gate> files_differ() const {
+  void files_differ() {
     std::set<std::string> hashes;
     for (const std::string& id : targets_.ids) {
       const auto& pod = snapshot_.find(id)->pod;
       if (pod && !pod->config_hash.empty() && !pod->outdated_seen) hashes.insert(pod->config_hash);
     }
-    if (hashes.empty() || !has_new_files_) return {};
-    return {plan::json_gate(
+    if (hashes.empty() || !has_new_files_) return;
+    require(
         "the pods of " + names() + " have the new files", list_of("pod"),
         fmt::format(
             R"({} | all(.metadata.annotations["foundationdb.org/last-applied-config-map"] as $h | {} | index($h) | not))",
-            own_items(), plan::jq_list({hashes.begin(), hashes.end()})))};
+            own_items(), plan::jq_list({hashes.begin(), hashes.end()})));
   }
 
-  [[nodiscard]] std::vector<plan::Gate> restarted() const {
+  void restarted() {
     // The status has a clock of its own. Without it, the time of the snapshot may be made up.
-    if (targets_.ids.empty() || !snapshot_.database.timestamp) return {};
-    return {plan::json_gate(
-        "the processes of " + names() + " have restarted", database(),
-        fmt::format(
-            ".client.database_status.available and (.client.timestamp as $now | "
-            "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
-            "$now - .uptime_seconds >= {}] | all)",
-            plan::jq_list(targets_.ids), *snapshot_.database.timestamp))};
+    if (targets_.ids.empty() || !snapshot_.database.timestamp) return;
+    require("the processes of " + names() + " have restarted", kStatus,
+            fmt::format(
+                ".client.database_status.available and (.client.timestamp as $now | "
+                "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
+                "$now - .uptime_seconds >= {}] | all)",
+                plan::jq_list(targets_.ids), *snapshot_.database.timestamp));
   }
 
-  [[nodiscard]] std::vector<plan::Gate> configured() const {
-    return {plan::json_gate(
-        "the database has the desired configuration", object_,
-        ".status.configured == true and .status.generations.needsConfigurationChange == null")};
+  void configured() {
+    require("the database has the desired configuration", object_,
+            ".status.configured == true and .status.generations.needsConfigurationChange == null");
   }
 
-  [[nodiscard]] std::vector<plan::Gate> new_connection_string() const {
-    return {plan::json_gate("the connection string has changed", object_,
-                            fmt::format("(.status.connectionString // \"\") != {}",
-                                        plan::jq_text(snapshot_.status.connection_string)))};
+  void new_connection_string() {
+    require("the connection string has changed", object_,
+            fmt::format("(.status.connectionString // \"\") != {}",
+                        plan::jq_text(snapshot_.status.connection_string)));
   }
 
-  [[nodiscard]] std::vector<plan::Gate> services(const TraceStep& step) const {
+  void services(const TraceStep& step) {
     if (step.classes != 0) return free_of({"MissingService"}, "has its service");
     const bool exists = step.action == Action::CreateService;
-    return {
-        plan::json_gate(fmt::format("the headless service {}", exists ? "exists" : "is deleted"),
-                        list_of("service"),
-                        fmt::format("any(.items[]; .metadata.name == {}){}",
-                                    plan::jq_text(snapshot_.name), exists ? "" : " | not"))};
+    require(fmt::format("the headless service {}", exists ? "exists" : "is deleted"),
+            list_of("service"),
+            fmt::format("any(.items[]; .metadata.name == {}){}", plan::jq_text(snapshot_.name),
+                        exists ? "" : " | not"));
   }
 
   /// Some values last only while the operation runs, so its end counts, too.
-  [[nodiscard]] std::vector<plan::Gate> status_fields(const TraceStep& step) const {
+  void status_fields(const TraceStep& step) {
     if (step.changes.empty()) return new_connection_string();
     const plan::Change& change = step.changes.front();
     const auto* text = change.to.get<std::string>();
-    if (text == nullptr) return {};
+    if (text == nullptr) return;
     const std::string_view words =
         change.path == "status.requiredAddresses" ? "keys" : "map(tostring)";
-    return {
-        plan::json_gate(fmt::format("{} is {}", change.path, *text), object_,
-                        fmt::format("((.{} // []) | {} | sort) == ({} | split(\",\") | sort) or {}",
-                                    change.path, words, plan::jq_text(*text), kReconciled))};
+    require(fmt::format("{} is {}", change.path, *text), object_,
+            fmt::format("((.{} // []) | {} | sort) == ({} | split(\",\") | sort) or {}",
+                        change.path, words, plan::jq_text(*text), kReconciled));
   }
 
-  std::vector<plan::Gate> config_map(const TraceStep& step) {
+  void config_map(const TraceStep& step) {
     std::vector<std::string> filters;
     for (const std::string& key : step.keys_added)
       filters.push_back(fmt::format("(.data | has({}))", plan::jq_text(key)));
@@ -272,113 +274,100 @@ class GateWriter {
       has_new_files_ = true;
     }
     const std::string& map = step.targets.front();
-    std::vector<plan::Gate> gates;
     if (!filters.empty()) {
-      gates.push_back(plan::json_gate(fmt::format("ConfigMap {} has changed: {}", map, step.detail),
-                                      kubectl_ + " get configmap " + shell_word(map) + " -o json",
-                                      fmt::format("{}", fmt::join(filters, " and "))));
+      require(fmt::format("ConfigMap {} has changed: {}", map, step.detail),
+              kubectl_ + " get configmap " + shell_word(map) + " -o json",
+              fmt::format("{}", fmt::join(filters, " and ")));
     }
-    gates.push_back(plan::json_gate("ConfigMap " + map + " is up to date", object_,
-                                    ".status.hasIncorrectConfigMap != true"));
-    return gates;
+    require("ConfigMap " + map + " is up to date", object_,
+            ".status.hasIncorrectConfigMap != true");
   }
 
-  std::vector<plan::Gate> marked() {
+  void marked() {
     for (const std::string& id : targets_.ids) --staying_[classes_.of(id)];
-    if (targets_.ids.empty()) return {};
-    return {plan::json_gate(
+    if (targets_.ids.empty()) return;
+    require(
         names() + " marked for removal, or gone", object_,
         fmt::format("[.status.processGroups[] | select(.processGroupID as $i | {} | index($i)) | "
                     ".removalTimestamp != null] | all",
-                    plan::jq_list(targets_.ids)))};
+                    plan::jq_list(targets_.ids)));
   }
 
-  std::vector<plan::Gate> added(const TraceStep& step) {
+  void added(const TraceStep& step) {
     for (const std::string& id : step.targets) ++staying_[classes_.of(id)];
-    std::vector<plan::Gate> gates;
     for (const std::string& of : targets_.new_classes) {
       const int count = staying_[of];
-      gates.push_back(
-          plan::json_gate(fmt::format("{} of class {} that stay",
-                                      counted(std::int64_t{count}, "process group"), of),
-                          object_,
-                          fmt::format("[.status.processGroups[] | select(.processClass == {} and "
-                                      ".removalTimestamp == null)] | length >= {}",
-                                      plan::jq_text(of), count)));
+      require(fmt::format("{} of class {} that stay", counted(std::int64_t{count}, "process group"),
+                          of),
+              object_,
+              fmt::format("[.status.processGroups[] | select(.processClass == {} and "
+                          ".removalTimestamp == null)] | length >= {}",
+                          plan::jq_text(of), count));
     }
-    return gates;
   }
 
   /// None of the groups that stay is in one of these conditions.
-  std::vector<plan::Gate> free_of(const std::vector<std::string>& conditions,
-                                  std::string_view what) const {
-    std::vector<plan::Gate> gates;
+  void free_of(const std::vector<std::string>& conditions, std::string_view what) {
     const auto add = [&](const std::string& who, const std::string& which) {
-      gates.push_back(plan::json_gate(
+      require(
           fmt::format("{}: each {}", who, what), object_,
           fmt::format("[.status.processGroups[] | select(.removalTimestamp == null) | select({}) | "
                       ".processGroupConditions[]? | .type | select(. as $c | {} | index($c))] | "
                       "length == 0",
-                      which, plan::jq_list(conditions))));
+                      which, plan::jq_list(conditions)));
     };
     if (!targets_.ids.empty())
       add(names(),
           fmt::format(".processGroupID as $i | {} | index($i)", plan::jq_list(targets_.ids)));
     for (const std::string& of : targets_.new_classes)
       add("class " + of, ".processClass == " + plan::jq_text(of));
-    return gates;
   }
 
   /// Excluded, and no server holds data or the log any more.
-  std::vector<plan::Gate> excluded() const {
-    if (targets_.ids.empty()) return {};
-    return {plan::json_gate(
-        names() + " excluded and without data, or gone", database(),
-        fmt::format(
-            "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
-            ".excluded == true and ([.roles[]?.role] | all(. == \"coordinator\"))] | all",
-            plan::jq_list(targets_.ids)))};
+  void excluded(const TraceStep& step) {
+    if (targets_.ids.empty() || !excludes_servers(step)) return;
+    require(names() + " excluded and without data, or gone", kStatus,
+            fmt::format(
+                "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
+                ".excluded == true and ([.roles[]?.role] | all(. == \"coordinator\"))] | all",
+                plan::jq_list(targets_.ids)));
   }
 
-  static std::vector<plan::Gate> coordinators_are_well() {
-    return {plan::json_gate(
-        "a quorum of coordinators is reachable, and none of them is excluded", database(),
-        ".client.coordinators.quorum_reachable == true and ([.cluster.processes[] | "
-        "select(.excluded == true) | .roles[]? | select(.role == \"coordinator\")] | length == "
-        "0)")};
+  void coordinators_are_well() {
+    require("a quorum of coordinators is reachable, and none of them is excluded", kStatus,
+            ".client.coordinators.quorum_reachable == true and ([.cluster.processes[] | "
+            "select(.excluded == true) | .roles[]? | select(.role == \"coordinator\")] | length == "
+            "0)");
   }
 
-  std::vector<plan::Gate> resources_are_gone() const {
-    if (targets_.ids.empty()) return {};
-    return {plan::json_gate("the pods and PVCs of " + names() + " are gone", list_of("pod,pvc"),
-                            own_items() + " | length == 0")};
+  void resources_are_gone() {
+    if (targets_.ids.empty()) return;
+    require("the pods and PVCs of " + names() + " are gone", list_of("pod,pvc"),
+            own_items() + " | length == 0");
   }
 
   /// The command is "include A B ...".
-  static std::vector<plan::Gate> included(const TraceStep& step) {
+  void included(const TraceStep& step) {
     std::vector<std::string> words;
     for (const std::string& command : step.commands) {
-      for (std::size_t at = command.find(' '); at != std::string::npos;) {
-        const std::size_t end = command.find(' ', at + 1);
-        words.push_back(command.substr(at + 1, end == std::string::npos ? end : end - at - 1));
-        at = end;
+      for (const std::string_view word : ballast::split(command, ' ')) {
+        if (word != "include") words.emplace_back(word);
       }
     }
-    if (words.empty()) return {};
-    return {plan::json_gate(
-        "the database no longer lists them as excluded", database(),
-        fmt::format("[.cluster.configuration.excluded_servers[]? | (.locality // .address) | "
-                    "select(. as $e | {} | index($e))] | length == 0",
-                    plan::jq_list(words)))};
+    if (words.empty()) return;
+    require("the database no longer lists them as excluded", kStatus,
+            fmt::format("[.cluster.configuration.excluded_servers[]? | (.locality // .address) | "
+                        "select(. as $e | {} | index($e))] | length == 0",
+                        plan::jq_list(words)));
   }
 
-  std::vector<plan::Gate> forgotten() const {
-    if (targets_.ids.empty()) return {};
-    return {plan::json_gate(
+  void forgotten() {
+    if (targets_.ids.empty()) return;
+    require(
         "the status no longer lists " + names(), object_,
         fmt::format("[.status.processGroups[].processGroupID | select(. as $i | {} | index($i))] | "
                     "length == 0",
-                    plan::jq_list(targets_.ids)))};
+                    plan::jq_list(targets_.ids)));
   }
 
   const Cluster& snapshot_;
@@ -387,6 +376,7 @@ class GateWriter {
   std::string object_;                  ///< prints the cluster's object
   std::map<std::string, int> staying_;  ///< groups that are not marked, by class
   Targets targets_;                     ///< of the step at hand
+  std::vector<plan::Gate> gates_;       ///< of the step at hand
   std::set<std::string> removed_;       ///< by any step of the plan
   bool has_new_files_ = false;          ///< an earlier step changed a file that every pod has
 };

@@ -51,18 +51,11 @@ Density density_of(const Cluster& snapshot, const ClusterSpec& desired, ProcessC
   return density;
 }
 
-std::int64_t cpu_of(const ProcessSettings& settings) {
-  std::int64_t sum = 0;
-  for (const Container& container : settings.pod.containers)
-    sum += container.name == "foundationdb" ? container.cpu_milli : 0;
-  return sum;
-}
-
-std::int64_t memory_of(const ProcessSettings& settings) {
-  std::int64_t sum = 0;
-  for (const Container& container : settings.pod.containers)
-    sum += container.name == "foundationdb" ? container.memory_bytes : 0;
-  return sum;
+/// What the main container requests.
+std::int64_t request_of(const ProcessSettings& settings, std::int64_t Container::*request) {
+  return sum_of(settings.pod.containers, [&](const Container& container) {
+    return container.name == "foundationdb" ? container.*request : 0;
+  });
 }
 
 std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, ProcessClass c,
@@ -78,6 +71,8 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
     text += fmt::format(", disk {} -> {} per pod", disk_text(old.volume.bytes),
                         disk_text(wanted.volume.bytes));
   }
+  const auto cpu_of = [](const auto& of) { return request_of(of, &Container::cpu_milli); };
+  const auto memory_of = [](const auto& of) { return request_of(of, &Container::memory_bytes); };
   const double share = static_cast<double>(density.before) / std::max(1, density.after);
   if (cpu_of(old) == cpu_of(wanted) && memory_of(old) == memory_of(wanted)) {
     if (share != 1) text += ", CPU and memory per process " + times(share, "doubled", "halved");
@@ -92,9 +87,7 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
 void add_counts(const Cluster& snapshot, const ClusterSpec& desired,
                 std::vector<std::string>& parts) {
   const PerClass<int> wanted = wanted_pods(desired);
-  PerClass<int> now{};
-  for (const ProcessGroup& group : snapshot.groups)
-    now[index(group.process_class)] += group.is_marked() ? 0 : 1;
+  const PerClass<int> now = unmarked_counts(snapshot.groups);
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (now[i] != wanted[i])
       parts.push_back(fmt::format("{} pods {} -> {}", name(class_at(i)), now[i], wanted[i]));

@@ -44,6 +44,9 @@ void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simula
                plan::Plan& plan);
 /// What stands behind fewer copies once a step has taken pods away, and what may come of it.
 void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan& plan);
+/// Groups (several that stand alike are joined by ", ") of which each waits for the next and the
+/// last for the first. Empty where the dead end is no cycle of groups.
+std::vector<std::string> find_cycle(const World& world, const TraceStep& dead_end);
 /// A block with its cycle and its remedies.
 plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
                        const PlanOptions& options, const Simulation& simulation,

@@ -8,7 +8,6 @@
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
 #include "ballast/fdb/search/world/layout.hpp"
-#include "cycles.hpp"
 #include "parts.hpp"
 
 namespace ballast::fdb {
@@ -38,15 +37,12 @@ Value facts(const TraceStep& step, int wave) {
   system.set("lock", step.needs_lock);
   system.set("requeue", step.ends_pass ? "ends-pass" : step.is_delayed ? "delayed" : "none");
   if (!step.moves.empty()) {
-    Value moves = Value::list();
-    for (const TraceStep::Move& of : step.moves) {
-      Value move = Value::map();
-      move.set("group", of.group);
-      if (of.bytes) move.set("bytes", *of.bytes);
-      if (of.most) move.set("bytes_at_most", *of.most);
-      moves.push(std::move(move));
-    }
-    system.set("moves", std::move(moves));
+    system.set("moves", value_list(step.moves, [](const TraceStep::Move& of) {
+                 Value move = ValueMap{{"group", of.group}};
+                 if (of.bytes) move.set("bytes", *of.bytes);
+                 if (of.most) move.set("bytes_at_most", *of.most);
+                 return move;
+               }));
   }
   return system;
 }
@@ -95,10 +91,7 @@ plan::Wait gate_of(const TraceStep& step, std::optional<std::int64_t> seconds) {
 /// The pods that the step makes, with their servers; lines that belong to it.
 void add_parts(const TraceStep& step, plan::Step& out) {
   for (const std::string& line : step.listing) out.substeps.emplace_back(line);
-  for (const GroupLayout& layout : step.layouts) {
-    if (out.after.is_null()) out.after = Value::map();
-    out.after.set(layout.group, layout_value(layout));
-  }
+  for (const GroupLayout& layout : step.layouts) out.after.set(layout.group, layout_value(layout));
 }
 
 }  // namespace
@@ -111,8 +104,8 @@ std::string GroupClasses::of(const std::string& id) {
     next_ = static_cast<std::size_t>(group - groups.data()) + 1;
     return std::string(name(group->process_class));
   }
-  const auto parsed = parse_group_id(id);
-  return parsed && parse_process_class(parsed->class_name) ? parsed->class_name : std::string();
+  const auto c = class_of_id(id);
+  return c ? std::string(name(*c)) : std::string();
 }
 
 plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,

@@ -6,19 +6,6 @@
 namespace ballast::fdb {
 namespace {
 
-Value list_of(const std::vector<int>& numbers) {
-  Value list = Value::list();
-  for (const int number : numbers) list.push(number);
-  return list;
-}
-
-Value coordinators_value(const std::vector<CoordinatorState>& coordinators) {
-  Value list = Value::list();
-  for (const CoordinatorState& coordinator : coordinators)
-    list.push(to_string(coordinator.address));
-  return list;
-}
-
 Value required_value(const RequiredAddresses& required) {
   Value list = Value::list();
   if (required.tls) list.push("tls");
@@ -27,14 +14,11 @@ Value required_value(const RequiredAddresses& required) {
 }
 
 Value region_value(const Region& region) {
-  Value centers = Value::list();
-  for (const DataCenter& dc : region.data_centers) {
-    Value entry = Value::map();
-    entry.set("id", dc.id).set("priority", dc.priority).set("satellite", dc.is_satellite);
-    centers.push(std::move(entry));
-  }
-  Value value = Value::map();
-  value.set("datacenters", std::move(centers));
+  Value value;
+  value.set(
+      "datacenters", value_list(region.data_centers, [](const DataCenter& dc) {
+        return ValueMap{{"id", dc.id}, {"priority", dc.priority}, {"satellite", dc.is_satellite}};
+      }));
   if (region.satellite_logs != 0) value.set("satellite_logs", region.satellite_logs);
   if (!region.satellite_redundancy_mode.empty())
     value.set("satellite_redundancy_mode", region.satellite_redundancy_mode);
@@ -57,10 +41,8 @@ Value configuration_value(const DatabaseConfiguration& configuration) {
   if (configuration.log_routers > 0) value.set("log_routers", configuration.log_routers);
   if (configuration.remote_logs > 0) value.set("remote_logs", configuration.remote_logs);
   for (const auto& [knob, setting] : configuration.knobs) value.set(knob, setting);
-  if (configuration.regions.empty()) return value;
-  Value regions = Value::list();
-  for (const Region& region : configuration.regions) regions.push(region_value(region));
-  value.set("regions", std::move(regions));
+  if (!configuration.regions.empty())
+    value.set("regions", value_list(configuration.regions, region_value));
   return value;
 }
 
@@ -76,17 +58,16 @@ void set_classes(const Groups& groups, Value& map) {
   }
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (pods[i] == 0) continue;
-    Value row = Value::map();
-    row.set("pods", pods[i]).set("processes", processes[i]);
-    map.set(name(class_at(i)), std::move(row));
+    map.set(name(class_at(i)), ValueMap{{"pods", pods[i]}, {"processes", processes[i]}});
   }
 }
 
 void set_status(const ClusterStatus& status, const Database& database,
                 const DatabaseConfiguration& wanted, Value& map) {
-  map.set("coordinators", coordinators_value(database.coordinators))
-      .set("storage_servers_per_disk", list_of(status.storage_densities))
-      .set("log_servers_per_disk", list_of(status.log_densities))
+  const auto address_of = [](const CoordinatorState& one) { return to_string(one.address); };
+  map.set("coordinators", value_list(database.coordinators, address_of))
+      .set("storage_servers_per_disk", value_list(status.storage_densities))
+      .set("log_servers_per_disk", value_list(status.log_densities))
       .set("required_addresses", required_value(status.required));
   if (status.running_version.is_known())
     map.set("running_version", to_string(status.running_version));

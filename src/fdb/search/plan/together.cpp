@@ -42,7 +42,7 @@ class Merger {
 
   plan::Plan run(const std::vector<Place>& places) {
     for (const Place& place : places)
-      numbers_[place.object][place.number] = static_cast<int>(numbers_of(places, place)) + 1;
+      numbers_[place.object][place.number] = static_cast<int>(&place - places.data()) + 1;
     take_head();
     int last_turn = 0;
     for (const Place& place : places) {
@@ -59,10 +59,6 @@ class Merger {
   }
 
  private:
-  static std::ptrdiff_t numbers_of(const std::vector<Place>& places, const Place& place) {
-    return &place - places.data();
-  }
-
   [[nodiscard]] std::string joint_headline() const {
     const std::string objects = counted(plans_.size(), "FoundationDBCluster");
     if (merged_.steps.empty() && merged_.blocked.empty())
@@ -80,14 +76,8 @@ class Merger {
     merged_.profile = first.profile;
     merged_.now = first.now;
     merged_.assumptions = first.assumptions;
-    Value names = Value::list();
-    std::string prints;
-    for (std::size_t i = 0; i < plans_.size(); ++i) {
-      names.push(names_[i]);
-      prints += plans_[i].fingerprint + "\n";
-    }
-    merged_.cluster.set("objects", std::move(names));
-    merged_.fingerprint = sha256_hex(prints);
+    merged_.cluster.set("objects", text_list(names_));
+    merged_.fingerprint = sha256_hex(joined(plans_, "\n", &plan::Plan::fingerprint) + "\n");
     merged_.before = Value::map();
     merged_.after = Value::map();
   }
@@ -111,10 +101,6 @@ class Merger {
     merged_.steps.push_back(std::move(step));
   }
 
-  static void add_once(std::vector<plan::CodedText>& list, const plan::CodedText& text) {
-    if (!contains(list, text)) list.push_back(text);
-  }
-
   void take_warning(plan::Warning warning, std::size_t object) {
     std::vector<int> steps;
     for (const int step : warning.steps) {
@@ -129,24 +115,17 @@ class Merger {
     if (same == merged_.warnings.end()) {
       merged_.warnings.push_back(std::move(warning));
     } else {
-      same->steps.insert(same->steps.end(), warning.steps.begin(), warning.steps.end());
+      append_all(same->steps, warning.steps);
       std::ranges::sort(same->steps);
     }
   }
 
-  static void add(std::optional<std::int64_t>& sum, const std::optional<std::int64_t>& value) {
-    if (value) sum = sum.value_or(0) + *value;
-  }
-
   void take_totals(const plan::Totals& own) {
     plan::Totals& sum = merged_.totals;
-    add(sum.bytes, own.bytes);
-    add(sum.added, own.added);
-    add(sum.removed, own.removed);
-    add(sum.replaced, own.replaced);
-    add(sum.restarted, own.restarted);
-    add(sum.recreated, own.recreated);
-    add(sum.moved, own.moved);
+    using plan::Totals;
+    for (const auto total : {&Totals::bytes, &Totals::added, &Totals::removed, &Totals::replaced,
+                             &Totals::restarted, &Totals::recreated, &Totals::moved})
+      add_known(sum.*total, own.*total);
     if (own.seconds_at_least)
       sum.seconds_at_least = std::max(sum.seconds_at_least.value_or(0), *own.seconds_at_least);
   }
@@ -160,7 +139,7 @@ class Merger {
   /// What is told of waves names steps: here those of the whole.
   void take_notes(std::size_t i) {
     for (const plan::CodedText& text : plans_[i].notes) {
-      if (text.code != "wave-peak") add_once(merged_.notes, text);
+      if (text.code != "wave-peak") append_once(merged_.notes, text);
     }
     const Simulation& simulation = joint_.objects[i];
     const auto number = [&](std::size_t own) {
@@ -181,10 +160,10 @@ class Merger {
       merged_.blocked.push_back(std::move(blocked));
     }
     for (plan::Warning& warning : own.warnings) take_warning(std::move(warning), i);
-    for (const plan::CodedText& text : own.assumptions) add_once(merged_.assumptions, text);
+    for (const plan::CodedText& text : own.assumptions) append_once(merged_.assumptions, text);
     take_notes(i);
-    for (const plan::CodedText& text : own.deferred) add_once(merged_.deferred, text);
-    for (const plan::CodedText& text : own.later) add_once(merged_.later, text);
+    for (const plan::CodedText& text : own.deferred) append_once(merged_.deferred, text);
+    for (const plan::CodedText& text : own.later) append_once(merged_.later, text);
     for (plan::Queue& queue : own.queues) {
       queue.name += " of " + names_[i];
       merged_.queues.push_back(std::move(queue));

@@ -110,22 +110,17 @@ plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
     const bool is_cause = step.footprint.pods == peak.pods.value_or(0) && step.pass == peak_pass &&
                           step.action == Action::CreatePod;
     if (is_higher) peak_pass = step.pass;
-    if (is_higher || is_cause) {
-      peak = peak_of(step.footprint, n);
-    }
+    if (is_higher || is_cause) peak = peak_of(step.footprint, n);
   }
   totals.steps = n;
   totals.phases = simulation.passes;
   totals.bytes = total_bytes(snapshot, simulation, rebalance_bytes(snapshot, desired, simulation));
   totals.seconds_at_least = simulation.world.now - snapshot.now;
-  const auto count = [](const std::set<std::string>& set) {
-    return static_cast<std::int64_t>(set.size());
-  };
-  totals.added = count(added);
-  totals.removed = count(removed);
-  totals.replaced = count(replaced);
-  totals.restarted = count(restarted);
-  totals.recreated = count(recreated);
+  totals.added = std::ssize(added);
+  totals.removed = std::ssize(removed);
+  totals.replaced = std::ssize(replaced);
+  totals.restarted = std::ssize(restarted);
+  totals.recreated = std::ssize(recreated);
   if (peak.pods) totals.peak = peak;
   return totals;
 }
@@ -165,15 +160,14 @@ void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::
       if (step.pass == first_mark) {
         replacements.running += static_cast<std::int64_t>(step.targets.size());
       } else {
-        replacements.waiting.insert(replacements.waiting.end(), step.targets.begin(),
-                                    step.targets.end());
+        append_all(replacements.waiting, step.targets);
       }
     }
     if (step.action == Action::DeleteResources) {
       if (!has_deleted) {
         deletions.running = static_cast<std::int64_t>(step.targets.size());
       } else {
-        deletions.waiting.insert(deletions.waiting.end(), step.targets.begin(), step.targets.end());
+        append_all(deletions.waiting, step.targets);
       }
       has_deleted = true;
     }

@@ -38,11 +38,6 @@ constexpr auto kUnmodelled = std::to_array<UnmodelledField>({
      "This overrides the monitor configuration that the operator writes."},
 });
 
-bool is_within(std::string_view path, std::string_view field) {
-  return path.starts_with(field) &&
-         (path.size() == field.size() || path[field.size()] == '.' || path[field.size()] == '[');
-}
-
 /// The new binaries come from the image, so an image that stays the same cannot bring them.
 bool has_pinned_image(const ClusterSpec& before, const ClusterSpec& after) {
   const auto is_pinned = [&](const std::string& old_image, const std::string& image) {
@@ -68,9 +63,7 @@ void flag_unmodelled(const Cluster& snapshot, const ClusterSpec& desired, plan::
           }))
         flag(field.path, field.effect);
     }
-    for (const Remark& note : snapshot.notes) {
-      if (note.code != "unknown-field") continue;
-      const std::string path = note.text.substr(0, note.text.find(' '));
+    for (const std::string& path : snapshot.unknown_fields) {
       if (std::ranges::any_of(changes, [&](const FieldChange& change) {
             return change.after != nullptr && is_within(change.path, path);
           })) {

@@ -13,31 +13,20 @@ namespace {
 
 using plan::Loss;
 
-RemedyEdit edit_of(std::string text, Loss loss, std::string cost, std::vector<std::string> set,
-                   void (*apply)(ClusterSpec&)) {
-  RemedyEdit edit;
-  edit.loss = loss;
-  edit.cost = std::move(cost);
-  edit.text = std::move(text);
-  edit.set = std::move(set);
-  edit.apply = [apply](Trial& trial, int) { apply(trial.spec); };
-  return edit;
-}
-
 std::vector<RemedyEdit> migrations(const RemedyContext& context) {
   const auto& total = context.snapshot.database.total_kv_bytes;
   const std::string data =
       total ? size_text(*total * context.desired.redundancy().replicas) : std::string("all data");
   RemedyEdit gradual =
-      edit_of("convert the storage servers one at a time with the perpetual storage wiggle",
-              Loss::Effort, fmt::format("{} to move, slowly and with little load", data),
-              {"databaseConfiguration.storage_migration_type=gradual",
-               "databaseConfiguration.perpetual_storage_wiggle=1"},
-              [](ClusterSpec& spec) {
-                spec.database.knobs["storage_migration_type"] = "gradual";
-                spec.database.knobs["perpetual_storage_wiggle"] = "1";
-              });
-  RemedyEdit aggressive = edit_of(
+      spec_edit("convert the storage servers one at a time with the perpetual storage wiggle",
+                Loss::Effort, fmt::format("{} to move, slowly and with little load", data),
+                {"databaseConfiguration.storage_migration_type=gradual",
+                 "databaseConfiguration.perpetual_storage_wiggle=1"},
+                [](ClusterSpec& spec) {
+                  spec.database.knobs["storage_migration_type"] = "gradual";
+                  spec.database.knobs["perpetual_storage_wiggle"] = "1";
+                });
+  RemedyEdit aggressive = spec_edit(
       "convert all storage servers at once", Loss::Service,
       fmt::format("{} to move as fast as the disks allow, which slows down clients", data),
       {"databaseConfiguration.storage_migration_type=aggressive"},
@@ -47,7 +36,7 @@ std::vector<RemedyEdit> migrations(const RemedyContext& context) {
 }
 
 RemedyEdit unlock(const RemedyContext& context) {
-  return edit_of(
+  return spec_edit(
       "find out why this cluster's ID is on the lock deny list, then remove it", Loss::Wish,
       "this operator acts on the database again, together with the other operators",
       {fmt::format("lockOptions.denyList[id={}].allow=true", context.desired.group_prefix)},
@@ -56,32 +45,31 @@ RemedyEdit unlock(const RemedyContext& context) {
 
 std::vector<RemedyEdit> by_locality(const RemedyContext& context) {
   if (!supports_locality_exclusion(context.snapshot.status.running_version)) return {};
-  return {edit_of("exclude by locality, which needs no address", Loss::None, "",
-                  {"automationOptions.useLocalitiesForExclusion=true"},
-                  [](ClusterSpec& spec) { spec.automation.use_localities = true; })};
+  return {spec_edit("exclude by locality, which needs no address", Loss::None, "",
+                    {"automationOptions.useLocalitiesForExclusion=true"},
+                    [](ClusterSpec& spec) { spec.automation.use_localities = true; })};
 }
 
 /// A group that is marked before its pod is relabelled keeps the address of its service.
 std::vector<RemedyEdit> right_addresses(const RemedyContext& context) {
   std::vector<RemedyEdit> edits = by_locality(context);
   edits.push_back(
-      edit_of("replace all process groups at once, while their addresses are known", Loss::Effort,
-              "the old and new pods of all process groups run at the same time",
-              {"automationOptions.maxConcurrentReplacements=null"},
-              [](ClusterSpec& spec) { spec.automation.max_concurrent_replacements.reset(); }));
+      spec_edit("replace all process groups at once, while their addresses are known", Loss::Effort,
+                "the old and new pods of all process groups run at the same time",
+                {"automationOptions.maxConcurrentReplacements=null"},
+                [](ClusterSpec& spec) { spec.automation.max_concurrent_replacements.reset(); }));
   return edits;
 }
 
 RemedyEdit pods_before_services(const RemedyContext& context) {
   if (context.snapshot.spec.routing.public_ip_source == IpSource::Pod) {
-    return edit_of("wait until the pods are back, and only then change publicIPSource", Loss::Wish,
-                   "a second edit", {"routing.publicIPSource=pod"},
-                   [](ClusterSpec& spec) { spec.routing.public_ip_source = IpSource::Pod; });
+    return spec_edit("wait until the pods are back, and only then change publicIPSource",
+                     Loss::Wish, "a second edit", {"routing.publicIPSource=pod"},
+                     [](ClusterSpec& spec) { spec.routing.public_ip_source = IpSource::Pod; });
   }
-  RemedyEdit edit;
-  edit.text =
-      "create the Services manually, each with the name of its pod, modelled on the existing ones";
-  return edit;
+  return advice(
+      "create the Services manually, each with the name of its pod, modelled on the existing ones",
+      Loss::Effort);
 }
 
 /// Names need new pods, none are made while TLS is switched, and that ends with new coordinators,
@@ -90,7 +78,7 @@ std::vector<RemedyEdit> tls_before_names(const RemedyContext& context) {
   if (!context.simulation.world.is_tls_conversion() ||
       !context.desired.routing.dns_in_cluster_file || context.snapshot.spec.routing.dns_localities)
     return {};
-  RemedyEdit edit = edit_of(
+  RemedyEdit edit = spec_edit(
       "switch TLS first and DNS names afterwards, because in one edit each waits for the other",
       Loss::Wish, "a second edit", {"routing.useDNSInClusterFile=false"}, [](ClusterSpec& spec) {
         spec.routing.dns_in_cluster_file = spec.routing.dns_localities = false;
@@ -102,31 +90,25 @@ std::vector<RemedyEdit> tls_before_names(const RemedyContext& context) {
 RemedyEdit rename_engine(const RemedyContext& context) {
   const std::string engine = reported_engine(context.desired.database.storage_engine,
                                              context.simulation.world.status.running_version);
-  RemedyEdit edit;
-  edit.loss = Loss::None;
-  edit.text = "use the name that the database reports; it is the same storage engine";
-  edit.set = {"databaseConfiguration.storage_engine=" + engine};
-  edit.apply = [engine](Trial& trial, int) { trial.spec.database.storage_engine = engine; };
-  return edit;
+  return spec_edit("use the name that the database reports; it is the same storage engine",
+                   Loss::None, "", {"databaseConfiguration.storage_engine=" + engine},
+                   [engine](ClusterSpec& spec) { spec.database.storage_engine = engine; });
 }
 
 RemedyEdit restore_quorum() {
-  RemedyEdit edit;
-  edit.loss = Loss::None;
-  edit.text =
+  return advice(
       "restore the quorum first: bring the coordinator pods back and keep their volumes. If they "
       "have new IP addresses, run "
       "hfdb fix-addresses with the same inputs; it prints the commands that set a new connection "
-      "string";
-  return edit;
+      "string");
 }
 
 RemedyEdit configure_by_hand(const RemedyContext& context) {
   const std::string& mode = context.desired.database.redundancy_mode;
-  RemedyEdit edit;
-  edit.text =
+  RemedyEdit edit = advice(
       "manually configure a redundancy mode that the operator supports, once enough processes run "
-      "for it";
+      "for it",
+      Loss::Effort);
   edit.commands = {"fdbcli --exec 'configure " + (mode.empty() ? "double" : mode) + "'"};
   return edit;
 }

@@ -65,6 +65,22 @@ Tried try_out(const RemedyContext& context, const RemedyEdit& edit) {
 
 }  // namespace
 
+RemedyEdit advice(std::string text, plan::Loss loss) {
+  RemedyEdit edit;
+  edit.text = std::move(text);
+  edit.loss = loss;
+  return edit;
+}
+
+RemedyEdit spec_edit(std::string text, plan::Loss loss, std::string cost,
+                     std::vector<std::string> set, std::function<void(ClusterSpec&)> apply) {
+  RemedyEdit edit = advice(std::move(text), loss);
+  edit.cost = std::move(cost);
+  edit.set = std::move(set);
+  edit.apply = [change = std::move(apply)](Trial& trial, int) { change(trial.spec); };
+  return edit;
+}
+
 std::vector<plan::Remedy> find_remedies(const Cluster& snapshot, const ClusterSpec& desired,
                                         const PlanOptions& options, const Simulation& simulation,
                                         const TraceStep& dead_end) {
@@ -74,8 +90,7 @@ std::vector<plan::Remedy> find_remedies(const Cluster& snapshot, const ClusterSp
   for (const RemedyEdit& edit : remedy_edits(context)) {
     if (!working.empty() && !edit.is_alternative) continue;
     Tried tried = try_out(context, edit);
-    auto& list = tried.works ? working : stuck;
-    if (!contains(list, tried.remedy)) list.push_back(std::move(tried.remedy));
+    append_once(tried.works ? working : stuck, std::move(tried.remedy));
   }
   return working.empty() ? stuck : working;
 }

@@ -41,7 +41,7 @@ class Table {
       std::string_view gate;
       void (Table::*collect)();
     };
-    static constexpr std::array<Line, 21> kLines = {
+    static constexpr std::array<Line, 22> kLines = {
         {{"exclude-budget", &Table::budget},
          {"replacement-unschedulable", &Table::unschedulable},
          {"no-address", &Table::address},
@@ -62,11 +62,11 @@ class Table {
          {"left-unhealthy", &Table::unhealthy},
          {"fault-tolerance", &Table::dead_groups},
          {"unavailable", &Table::wait},
-         {"generations", &Table::wait}}};
+         {"generations", &Table::wait},
+         {"lag", &Table::wait}}};
     for (const Line& line : kLines) {
       if (line.gate == dead_end_.gate) (this->*line.collect)();
     }
-    if (dead_end_.gate == "lag") wait();
     if (dead_end_.gate == "unschedulable")
       advise("add or free nodes that match the pod template, or relax its requests and rules");
     return std::move(edits_);
@@ -78,25 +78,15 @@ class Table {
     edits_.back().loss = loss;
     edits_.back().cost = std::move(text);
   }
-  template <class Apply>
-  void add(std::string text, std::string set, Apply apply) {
-    RemedyEdit edit;
-    edit.loss = Loss::None;
-    edit.text = std::move(text);
-    edit.set = {std::move(set)};
-    edit.apply = [apply](Trial& trial, int) { apply(trial.spec); };
-    edits_.push_back(std::move(edit));
+  void add(std::string text, std::string set, std::function<void(ClusterSpec&)> apply) {
+    edits_.push_back(
+        spec_edit(std::move(text), Loss::None, "", {std::move(set)}, std::move(apply)));
   }
-  void advise(std::string text) {
-    RemedyEdit edit;
-    edit.loss = Loss::None;
-    edit.text = std::move(text);
-    edits_.push_back(std::move(edit));
-  }
+
+  void advise(std::string text) { edits_.push_back(advice(std::move(text))); }
   template <class Apply>
   void count(const std::string& path, std::string text, int from, Apply apply) {
-    RemedyEdit edit;
-    edit.text = std::move(text);
+    RemedyEdit edit = advice(std::move(text), Loss::Effort);
     edit.set = {path + "={}"};
     edit.apply = [apply](Trial& trial, int n) { apply(trial.spec, n); };
     edit.counts = true;
@@ -117,7 +107,7 @@ class Table {
   void remove_groups(std::string text, std::string_view field, std::vector<std::string> ids,
                      std::vector<std::string> ClusterSpec::*list) {
     add(std::move(text), fmt::format("{}=[{}]", field, fmt::join(ids, ",")),
-        [ids, list](ClusterSpec& s) { (s.*list).insert((s.*list).end(), ids.begin(), ids.end()); });
+        [ids, list](ClusterSpec& s) { append_all(s.*list, ids); });
     costs(Loss::Effort, "their data is copied to other processes");
   }
 
@@ -228,9 +218,8 @@ class Table {
   void space() {
     count_class(ProcessClass::Storage, "add storage pods to hold the data");
     larger_volumes();
-    int groups = 0;
-    for (const ProcessGroup& group : snapshot_.groups)
-      groups += group.process_class == ProcessClass::Storage ? 1 : 0;
+    const auto groups = static_cast<int>(
+        std::ranges::count(snapshot_.groups, ProcessClass::Storage, &ProcessGroup::process_class));
     if (wanted_pods(desired_)[index(ProcessClass::Storage)] < groups) {
       add("keep the current number of storage pods",
           fmt::format("processCounts.storage={}", groups),
@@ -297,8 +286,7 @@ class Table {
   /// A command for each pod of the dead end, and what it makes of the pod.
   template <class Apply>
   void change_pods(std::string text, std::string_view command, std::string cost, Apply apply) {
-    RemedyEdit edit;
-    edit.text = std::move(text);
+    RemedyEdit edit = advice(std::move(text));
     for (const std::string& id : dead_end_.targets) {
       const ProcessGroup* group = snapshot_.find(id);
       if (group == nullptr || !group->pod) continue;
@@ -311,7 +299,6 @@ class Table {
         if (group.pod && contains(ids, group.id)) apply(*group.pod);
       }
     };
-    edit.loss = Loss::None;
     edit.cost = std::move(cost);
     edits_.push_back(std::move(edit));
   }
@@ -361,9 +348,7 @@ class Table {
   }
 
   void passes() {
-    RemedyEdit edit;
-    edit.loss = Loss::None;
-    edit.text = "allow more reconciles";
+    RemedyEdit edit = advice("allow more reconciles");
     edit.commands = {"hfdb plan --max-passes {}"};
     const int done = std::max(1, world_.passes);
     edit.apply = [](Trial& trial, int n) { trial.options.max_passes = n; };

@@ -75,26 +75,16 @@ void finish(Simulation& result) {
     return g.is_marked() && !(g.pod && g.pod->is_held && g.pod->terminating_since);
   });
   if (dead_ends.empty() && (has_marked || !result.differences.empty())) {
-    TraceStep step;
-    step.pass = world.pass.number;
-    step.action = Action::Blocked;
-    step.gate = "no-progress";
-    step.detail = step.gate;
-    step.at = world.now;
-    for (const std::string& difference : result.differences) {
-      step.observed += (step.observed.empty() ? "" : "; ") + difference;
-    }
-    dead_ends.push_back(std::move(step));
+    dead_ends.push_back(final_block(world, "no-progress", joined(result.differences, "; ")));
   }
   if (dead_ends.empty()) dead_ends = unfinished_groups(world, !result.steps.empty());
   if (dead_ends.empty()) return;
   join(dead_ends);
   result.ending = Ending::Blocked;
   for (TraceStep& step : dead_ends) {
-    const bool known =
-        std::any_of(result.steps.begin(), result.steps.end(), [&](const TraceStep& s) {
-          return s.action == Action::Blocked && s.gate == step.gate && s.targets == step.targets;
-        });
+    const bool known = std::ranges::any_of(result.steps, [&](const TraceStep& s) {
+      return is_block(s, step.gate) && s.targets == step.targets;
+    });
     if (!known) result.steps.push_back(std::move(step));
   }
 }
@@ -124,20 +114,15 @@ Cluster end_of(const Cluster& snapshot, const World& world) {
 
 std::vector<std::string> remaining_differences(const World& world) {
   std::vector<std::string> differences;
-  PerClass<int> unmarked{};
-  for (const Member& group : world.groups)
-    unmarked[index(group.process_class)] += group.is_marked() ? 0 : 1;
+  const PerClass<int> unmarked = unmarked_counts(world.groups);
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (unmarked[i] == world.wanted[i]) continue;
     differences.push_back(fmt::format("only {} of {} process groups of class {} exist", unmarked[i],
                                       world.wanted[i], name(class_at(i))));
   }
   if (!world.status.is_configured) differences.emplace_back("the database is not configured");
-  if (world.db.configuration &&
-      !(comparable_configuration(*world.db.configuration, world.wanted_configuration) ==
-        world.wanted_configuration)) {
+  if (configuration_differs(world))
     differences.emplace_back("the database configuration differs from the spec");
-  }
   if (world.status.is_configured && world.db.coordinators_given &&
       !world.status.connection_string.empty()) {
     const CoordinatorCheck check = check_coordinators(world);

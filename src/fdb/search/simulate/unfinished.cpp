@@ -12,6 +12,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
+#include "ballast/fdb/search/simulate/parts.hpp"
 #include "ballast/fdb/search/simulate/simulate.hpp"
 #include "ballast/kube/object.hpp"
 
@@ -56,18 +57,13 @@ struct Verdict {
 };
 
 Verdict judge(const World& world, const Member& group, Condition c) {
-  const bool is_replaced = triggers_replacement(c) || c == Condition::NodeTaintReplacing;
-  if (is_replaced) {
-    Verdict verdict{replacement_obstacle(world, group), std::nullopt};
-    if (!verdict.obstacle.empty()) return verdict;
+  if (triggers_replacement(c) || c == Condition::NodeTaintReplacing) {
+    if (auto obstacle = replacement_obstacle(world, group); !obstacle.empty())
+      return {std::move(obstacle), std::nullopt};
     const Time from = group.conditions.since(c) + failure_seconds(world, c);
-    if (from >= world.now) {
-      verdict.obstacle = "automatic replacement would start at " + kube::format_time(from);
-      verdict.from = from;
-      return verdict;
-    }
-    verdict.obstacle = "automatic replacement does not apply to it";
-    return verdict;
+    if (from >= world.now)
+      return {"automatic replacement would start at " + kube::format_time(from), from};
+    return {"automatic replacement does not apply to it", std::nullopt};
   }
   if (c == Condition::NodeTaintDetected) return {"its node is tainted", std::nullopt};
   if (!is_mere_difference(c)) return {};
@@ -95,13 +91,21 @@ std::string gate_of(const Verdict& verdict) {
 
 }  // namespace
 
+TraceStep final_block(const World& world, const std::string& gate, std::string observed) {
+  TraceStep step;
+  step.pass = world.pass.number;
+  step.action = Action::Blocked;
+  step.gate = step.detail = gate;
+  step.at = world.now;
+  step.observed = std::move(observed);
+  return step;
+}
+
 std::vector<LeftUnhealthy> left_unhealthy(const World& world) {
   std::vector<LeftUnhealthy> left;
   for (const Member& group : world.groups) {
-    if (group.is_marked() || !group.conditions.any()) continue;
-    for (std::size_t i = 0; i < kConditionCount; ++i) {
-      const auto c = static_cast<Condition>(i);
-      if (!group.conditions.has(c)) continue;
+    if (group.is_marked()) continue;
+    for (const Condition c : group.conditions.list()) {
       Verdict verdict = judge(world, group, c);
       left.push_back({group.id, std::string(name(c)), group.conditions.since(c), verdict.from,
                       std::move(verdict.obstacle)});
@@ -119,24 +123,18 @@ std::vector<TraceStep> unfinished_groups(const World& world, bool has_steps) {
   std::map<std::pair<std::string, std::string>, Reason> reasons;  // gate and obstacle
   for (const Member& group : world.groups) {
     if (group.is_marked()) continue;
-    for (std::size_t i = 0; i < kConditionCount; ++i) {
-      const auto c = static_cast<Condition>(i);
-      if (!group.conditions.has(c) || (has_steps && !is_mere_difference(c))) continue;
+    for (const Condition c : group.conditions.list()) {
+      if (has_steps && !is_mere_difference(c)) continue;
       const Verdict verdict = judge(world, group, c);
       Reason& reason = reasons[{gate_of(verdict), verdict.obstacle}];
-      if (!contains(reason.groups, group.id)) reason.groups.push_back(group.id);
+      append_once(reason.groups, group.id);
       reason.conditions.insert(std::string(name(c)));
       reason.classes |= class_bit(group.process_class);
     }
   }
   std::vector<TraceStep> dead_ends;
   for (auto& [key, reason] : reasons) {
-    TraceStep step;
-    step.pass = world.pass.number;
-    step.action = Action::Blocked;
-    step.gate = key.first;
-    step.detail = step.gate;
-    step.at = world.now;
+    TraceStep step = final_block(world, key.first, "");
     step.classes = reason.classes;
     step.observed =
         fmt::format("{} {} {}{}{}", counted(reason.groups.size(), "group"),

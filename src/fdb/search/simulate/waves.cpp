@@ -36,15 +36,10 @@ std::string unknown_text(std::string_view what, std::int64_t pods) {
 }  // namespace
 
 void raise(Footprint& peak, const Footprint& other) {
-  const auto raise_one = [&](std::int64_t Footprint::*figure) {
+  for (const auto figure :
+       {&Footprint::pods, &Footprint::cpu_milli, &Footprint::cpu_unknown_pods,
+        &Footprint::memory_bytes, &Footprint::memory_unknown_pods, &Footprint::volume_bytes})
     peak.*figure = std::max(peak.*figure, other.*figure);
-  };
-  raise_one(&Footprint::pods);
-  raise_one(&Footprint::cpu_milli);
-  raise_one(&Footprint::cpu_unknown_pods);
-  raise_one(&Footprint::memory_bytes);
-  raise_one(&Footprint::memory_unknown_pods);
-  raise_one(&Footprint::volume_bytes);
   for (std::size_t i = 0; i < kClassCount; ++i)
     peak.pods_of_class[i] = std::max(peak.pods_of_class[i], other.pods_of_class[i]);
 }
@@ -80,10 +75,7 @@ std::vector<plan::CodedText> wave_notes(const Simulation& simulation,
                                         const std::vector<Wave>& waves,
                                         const std::function<int(std::size_t)>& number) {
   std::vector<plan::CodedText> notes;
-  const bool creates =
-      std::any_of(simulation.steps.begin(), simulation.steps.end(),
-                  [](const TraceStep& step) { return step.action == Action::CreatePod; });
-  if (!creates) return notes;
+  if (!contains(simulation.steps, Action::CreatePod, &TraceStep::action)) return notes;
   for (std::size_t i = 0; i < std::min(waves.size(), kMostTold); ++i) {
     notes.push_back(
         {"wave-peak", fmt::format("wave {} (steps {} to {}): {}", i + 1, number(waves[i].first + 1),

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/search/spread/packing.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 
 namespace ballast::fdb {
@@ -34,7 +36,9 @@ class Packer {
     drop_misplaced();
     while (const auto fullest = fullest_above(maximum_))
       take_from(*fullest, PackingReason::OverMaximum);
-    while (deficit() > open()) {
+    const auto shortfall = [&](int load) { return std::max(0, minimum_ - load); };
+    // The new groups that are still to come cannot fill every domain.
+    while (sum_of(load_, shortfall) > std::max(0, wanted_ - sum_of(load_))) {
       const auto fullest = fullest_above(minimum_);
       if (!fullest) break;
       take_from(*fullest, PackingReason::Rebalance);
@@ -76,17 +80,6 @@ class Packer {
     victims_.push_back({members_[*victim].id, reason});
   }
 
-  [[nodiscard]] int open() const {
-    int sum = 0;
-    for (const int n : load_) sum += n;
-    return std::max(0, wanted_ - sum);
-  }
-  [[nodiscard]] int deficit() const {
-    int sum = 0;
-    for (const int n : load_) sum += std::max(0, minimum_ - n);
-    return sum;
-  }
-
   const std::vector<PackingMember>& members_;
   std::vector<bool> gone_;
   std::vector<int> load_;
@@ -99,17 +92,10 @@ class Packer {
 }  // namespace
 
 std::string_view code(PackingReason reason) {
-  switch (reason) {
-    case PackingReason::Dropped:
-      return "fault-domain-dropped";
-    case PackingReason::Unbound:
-      return "fault-domain-unbound";
-    case PackingReason::OverMaximum:
-      return "fault-domain-over-max";
-    case PackingReason::Rebalance:
-      return "fault-domain-rebalance";
-  }
-  return "";
+  constexpr auto kCodes =
+      std::to_array<std::string_view>({"fault-domain-dropped", "fault-domain-unbound",
+                                       "fault-domain-over-max", "fault-domain-rebalance"});
+  return kCodes.at(static_cast<std::size_t>(reason));
 }
 
 std::vector<PackingVictim> packing_victims(const std::vector<PackingMember>& members, int wanted,
@@ -146,10 +132,7 @@ std::string domain_key(ProcessClass c, int domain) {
 
 std::optional<int> domain_of_key(ProcessClass c, std::string_view key) {
   const std::string_view front = name(c);
-  if (key.size() < front.size() + 2 || key.substr(0, front.size()) != front ||
-      key[front.size()] != '-') {
-    return std::nullopt;
-  }
+  if (!key.starts_with(front) || !key.substr(front.size()).starts_with('-')) return std::nullopt;
   return parse_count<int>(key.substr(front.size() + 1));
 }
 

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <set>
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/reserved_ids.hpp"
@@ -16,26 +17,6 @@ namespace ballast::fdb {
 namespace {
 
 using Groups = std::vector<const ProcessGroup*>;
-
-bool wants_replacement(const ProcessGroup& group) {
-  for (std::size_t i = 0; i < kConditionCount; ++i) {
-    const auto condition = static_cast<Condition>(i);
-    if (group.conditions.has(condition) && triggers_replacement(condition)) return true;
-  }
-  return false;
-}
-
-PackingMember packing_member(const ProcessGroup& group) {
-  PackingMember member;
-  member.id = group.id;
-  member.number = group.number;
-  member.domain = bound_domain(group);
-  member.wants_replacement = wants_replacement(group);
-  member.is_coordinator = group.is_coordinator();
-  member.stored_bytes = group.stored_bytes();
-  if (group.pod) member.created = group.pod->created;
-  return member;
-}
 
 void add_domains(SpreadClass& row, const Groups& groups, int wanted_domains) {
   std::set<int> indices;
@@ -62,9 +43,8 @@ void add_domains(SpreadClass& row, const Groups& groups, int wanted_domains) {
 }
 
 void add_victims(SpreadClass& row, const Groups& groups, int domains) {
-  std::vector<PackingMember> members;
-  members.reserve(groups.size());
-  for (const ProcessGroup* group : groups) members.push_back(packing_member(*group));
+  const auto members = mapped(
+      groups, [](const auto* group) { return packing_member(*group, bound_domain(*group)); });
   for (const PackingVictim& victim : packing_victims(members, row.wanted, domains)) {
     const auto it = std::ranges::find(groups, victim.id, &ProcessGroup::id);
     const auto from = bound_domain(**it);
@@ -73,35 +53,13 @@ void add_victims(SpreadClass& row, const Groups& groups, int domains) {
   }
 }
 
-/// The lowest numbers that no group has and that neither an exclusion nor a removal list names.
-class FreeNumbers {
- public:
-  FreeNumbers(const Cluster& cluster, const ClusterSpec& spec, ProcessClass c)
-      : cluster_(cluster), spec_(spec), class_(c) {
-    for (const ProcessGroup& group : cluster.groups) {
-      if (group.process_class == c) taken_.insert(group.number);
-    }
+void add_newcomers(SpreadClass& row, const Cluster& cluster, const ClusterSpec& spec, int domains) {
+  const ProcessClass c = row.process_class;
+  std::set<int> taken;
+  for (const ProcessGroup& group : cluster.groups) {
+    if (group.process_class == c) taken.insert(group.number);
   }
-
-  std::string next() {
-    for (;;) {
-      const int number = ++last_;
-      std::string id = group_id(spec_.group_prefix, class_, number);
-      if (!taken_.contains(number) &&
-          !is_reserved_id(id, class_, cluster_, spec_, cluster_.database))
-        return id;
-    }
-  }
-
- private:
-  const Cluster& cluster_;
-  const ClusterSpec& spec_;
-  ProcessClass class_;
-  std::set<int> taken_;
-  int last_ = 0;
-};
-
-void add_newcomers(SpreadClass& row, FreeNumbers numbers, int domains) {
+  int number = 0;
   std::vector<int> occupied(static_cast<std::size_t>(domains), 0);
   int staying = 0;
   for (int z = 0; z < domains; ++z) {
@@ -112,7 +70,8 @@ void add_newcomers(SpreadClass& row, FreeNumbers numbers, int domains) {
   }
   for (const int z : packing_places(occupied, row.wanted - staying)) {
     ++occupied[static_cast<std::size_t>(z)];
-    row.newcomers.push_back({numbers.next(), domain_key(row.process_class, z)});
+    number = next_free_number(number, c, taken, cluster, spec, cluster.database);
+    row.newcomers.push_back({group_id(spec.group_prefix, c, number), domain_key(c, z)});
   }
   row.shrink = std::max(0, staying - row.wanted);
   for (int i = 0; i < row.shrink; ++i) {
@@ -141,7 +100,7 @@ SpreadClass spread_class(const Cluster& cluster, const ClusterSpec& desired, Pro
   }
   add_domains(row, groups, domains);
   add_victims(row, groups, domains);
-  add_newcomers(row, FreeNumbers(cluster, desired, c), domains);
+  add_newcomers(row, cluster, desired, domains);
   add_rounds(row, groups, desired.automation, cluster.given.pods);
   return row;
 }
@@ -149,15 +108,11 @@ SpreadClass spread_class(const Cluster& cluster, const ClusterSpec& desired, Pro
 }  // namespace
 
 int SpreadClass::present() const {
-  int sum = static_cast<int>(unbound.size());
-  for (const SpreadDomain& domain : domains) sum += domain.before;
-  return sum;
+  return static_cast<int>(unbound.size()) + sum_of(domains, &SpreadDomain::before);
 }
 
 int Spread::replacements() const {
-  std::size_t sum = 0;
-  for (const SpreadClass& row : classes) sum += row.victims.size();
-  return static_cast<int>(sum);
+  return sum_of(classes, [](const auto& row) { return static_cast<int>(row.victims.size()); });
 }
 
 std::optional<std::int64_t> Spread::bytes() const {
@@ -170,6 +125,16 @@ std::optional<std::int64_t> Spread::bytes() const {
     }
   }
   return sum;
+}
+
+PackingMember packing_member(const ProcessGroup& group, std::optional<int> domain) {
+  return {.id = group.id,
+          .number = group.number,
+          .domain = domain,
+          .wants_replacement = std::ranges::any_of(group.conditions.list(), triggers_replacement),
+          .is_coordinator = group.is_coordinator(),
+          .stored_bytes = group.stored_bytes(),
+          .created = group.pod ? group.pod->created : std::nullopt};
 }
 
 std::optional<int> bound_domain(const ProcessGroup& group) {
@@ -197,9 +162,7 @@ Spread plan_spread(const Cluster& cluster, const ClusterSpec& desired,
   const PerClass<int> wanted = wanted_pods(desired);
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const ProcessClass c = class_at(i);
-    const bool has_groups =
-        std::ranges::any_of(cluster.groups, [c](const auto& g) { return g.process_class == c; });
-    if (wanted[i] == 0 && !has_groups) continue;
+    if (wanted[i] == 0 && !contains(cluster.groups, c, &ProcessGroup::process_class)) continue;
     spread.classes.push_back(spread_class(cluster, desired, c, wanted[i], options.domains));
   }
   add_shared_hosts(spread, cluster);

@@ -52,10 +52,6 @@ void warn_of_tolerance(Spread& spread, const ClusterSpec& desired) {
 }
 
 void warn_of_places(Spread& spread, const Cluster& cluster) {
-  std::set<std::string> hosts;
-  for (const ProcessGroup& group : cluster.groups) {
-    if (const std::string& host = host_of(group); !host.empty()) hosts.insert(host);
-  }
   const int needed = needed_places(spread);
   const int nodes = cluster.given.nodes ? static_cast<int>(cluster.node_taints.size()) : 0;
   if (cluster.given.nodes && nodes > 0 && nodes < needed && spread.topology_key == kHostname) {

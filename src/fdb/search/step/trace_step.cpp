@@ -86,15 +86,11 @@ std::string to_brief(const std::vector<TraceStep>& steps) {
   std::string text;
   int number = 0;
   for (const TraceStep& step : steps) {
-    text += std::to_string(++number) + "\t" + class_names(step.classes) + "\t";
-    for (std::size_t i = 0; i < step.targets.size(); ++i) {
-      if (i > 0) text += ',';
-      text += visible(step.targets[i]);
-    }
-    if (step.targets.empty()) text += '-';
-    text += "\t";
-    text += name(step.action);
-    text += "\t" + (step.detail.empty() ? std::string("-") : visible(step.detail)) + "\n";
+    const std::string targets =
+        joined(step.targets, ",", [](const auto& id) { return visible(id); });
+    text += fmt::format("{}\t{}\t{}\t{}\t{}\n", ++number, class_names(step.classes),
+                        step.targets.empty() ? "-" : targets, name(step.action),
+                        step.detail.empty() ? "-" : visible(step.detail));
   }
   return text;
 }

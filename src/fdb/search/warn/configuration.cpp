@@ -57,11 +57,8 @@ void warn_of_configuration(WarningList& list) {
                  ? "The storage engine changes. The perpetual storage wiggle converts the servers "
                    "one at a time, long after the plan has ended."
                  : "The storage engine changes, so all data is rewritten.");
-    const auto wiggle = wanted.knobs.find("perpetual_storage_wiggle");
-    const auto live_wiggle = live->knobs.find("perpetual_storage_wiggle");
-    const bool wiggles = wiggle != wanted.knobs.end()
-                             ? wiggle->second != "0"
-                             : live_wiggle != live->knobs.end() && live_wiggle->second != "0";
+    const std::string wiggle = "perpetual_storage_wiggle";
+    const bool wiggles = lookup(wanted.knobs, wiggle, lookup(live->knobs, wiggle, "0")) != "0";
     if (type == "gradual" && !wiggles) {
       list.add("engine-stays", plan::Severity::Warning,
                "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
@@ -108,11 +105,9 @@ void warn_of_configuration(WarningList& list) {
   }
   tell_buggified(list);
   for (const TraceStep& step : list.simulation.steps) {
-    if (step.action == Action::Blocked &&
-        (step.gate == "client-versions" || step.gate == "downgrade")) {
+    if (is_block(step, "client-versions") || is_block(step, "downgrade"))
       list.add(step.gate, plan::Severity::Danger, step.observed);
-    }
-    if (step.action == Action::Blocked && step.gate == "isolated")
+    if (is_block(step, "isolated"))
       list.add("isolated", plan::Severity::Warning,
                fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed));
   }

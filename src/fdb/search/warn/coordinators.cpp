@@ -45,17 +45,10 @@ std::vector<std::string> churned_groups(const WarningList& list) {
     for (const std::string& id : steps[i].targets) {
       const auto leave = leaves.find(id);
       if (leave == leaves.end() || leave->second < i) continue;
-      if (!contains(churned, id)) churned.push_back(id);
+      append_once(churned, id);
     }
   }
   return churned;
-}
-
-std::vector<TraceStep> coordinator_changes(const Simulation& simulation) {
-  std::vector<TraceStep> changes;
-  std::copy_if(simulation.steps.begin(), simulation.steps.end(), std::back_inserter(changes),
-               [](const TraceStep& step) { return step.action == Action::ChangeCoordinators; });
-  return changes;
 }
 
 /// Classes with volumes of which the plan replaces no group.
@@ -80,7 +73,9 @@ std::optional<std::string> better_selection(const WarningList& list, std::size_t
     spec.coordinator_selection = {{c, 10}, {ProcessClass::Storage, 0}};
     if (c == ProcessClass::Storage) spec.coordinator_selection.pop_back();
     const Simulation other = simulate(list.snapshot, spec, list.options);
-    const auto fewer = coordinator_changes(other);
+    const auto fewer = filtered(other.steps, [](const TraceStep& step) {
+      return step.action == Action::ChangeCoordinators;
+    });
     if (other.ending == Ending::Blocked || fewer.size() >= changes || fewer.empty()) continue;
     std::vector<std::string> entries;
     for (const auto& [selected, priority] : spec.coordinator_selection)

@@ -61,11 +61,6 @@ void warn_of_lost_classes(WarningList& list) {
   }
 }
 
-int copies_of(const DatabaseConfiguration& configuration) {
-  return redundancy_of(configuration.redundancy_mode).replicas *
-         std::max(1, configuration.usable_regions);
-}
-
 std::set<std::string> region_ids(const DatabaseConfiguration& configuration) {
   std::set<std::string> ids;
   for (const Region& region : configuration.regions) {
@@ -81,8 +76,8 @@ void warn_of_fewer_copies(WarningList& list) {
   const auto& live = list.snapshot.database.configuration;
   if (steps.empty() || !live) return;
   const DatabaseConfiguration& wanted = list.desired.database;
-  const int before = copies_of(*live);
-  const int after = copies_of(wanted);
+  const int before = total_replicas(*live);
+  const int after = total_replicas(wanted);
   if (after < before) {
     const bool is_last = redundancy_of(wanted.redundancy_mode).fault_tolerance == 0;
     list.add("fewer-copies", is_last ? plan::Severity::Danger : plan::Severity::Warning,

@@ -18,10 +18,8 @@ void warn_of_modes(WarningList& list) {
              "All affected pods are deleted at once, with no wait between zones.",
              removes.empty() ? recreates : removes);
   }
-  const bool blocked_mode = std::any_of(
-      list.simulation.steps.begin(), list.simulation.steps.end(),
-      [](const TraceStep& s) { return s.action == Action::Blocked && s.gate == "mode-none"; });
-  if (blocked_mode)
+  const auto is_mode_none = [](const TraceStep& step) { return is_block(step, "mode-none"); };
+  if (std::ranges::any_of(list.simulation.steps, is_mode_none))
     list.add("mode-none", plan::Severity::Warning,
              "removalMode or deletionMode is None, so the change never finishes.");
   if (list.desired.redundancy().fault_tolerance == 0 && !(removes.empty() && recreates.empty())) {
@@ -29,10 +27,10 @@ void warn_of_modes(WarningList& list) {
              "Redundancy mode single keeps only one replica of the data.");
   }
   for (const TraceStep& step : list.simulation.steps) {
-    if (step.action == Action::Blocked && step.gate == "fault-tolerance") {
+    if (is_block(step, "fault-tolerance")) {
       list.add("low-tolerance", plan::Severity::Warning, step.observed + ", so removals wait");
     }
-    if (step.action == Action::Blocked && step.gate == "no-address") {
+    if (is_block(step, "no-address")) {
       list.add("no-address", plan::Severity::Danger,
                fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed), {},
                step.targets.front());

@@ -35,12 +35,10 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
   }
   if (group != nullptr) {
     const auto& without = list.desired.groups_to_remove_without_exclusion;
-    int left = 0;
-    for (const ProcessGroup& other : list.snapshot.groups)
-      left += other.process_class == group->process_class && !other.is_marked() &&
-                      !contains(without, other.id)
-                  ? 1
-                  : 0;
+    const auto left = std::ranges::count_if(list.snapshot.groups, [&](const ProcessGroup& other) {
+      return other.process_class == group->process_class && !other.is_marked() &&
+             !contains(without, other.id);
+    });
     text += fmt::format(". Remaining {1} process groups: {0}; the fault tolerance is {2}", left,
                         name(group->process_class), list.desired.redundancy().fault_tolerance);
   }
@@ -52,32 +50,23 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
   list.add("removal-without-exclusion", plan::Severity::Danger, text, {step}, id);
 }
 
-void without_exclusion(WarningList& list) {
-  for (const auto& [id, step] : unemptied_removals(list)) warn_without_exclusion(list, id, step);
-}
-
 /// It is a tester, which holds nothing, or the snapshot has its exclusion and the operator waits
 /// for the end of that.
 bool needs_no_exclude(const WarningList& list, const std::string& id) {
   const ProcessGroup* group = list.snapshot.find(id);
-  if (group == nullptr) {
-    const auto parsed = parse_group_id(id);
-    return parsed && parsed->class_name == name(ProcessClass::Test);
-  }
+  if (group == nullptr) return class_of_id(id) == ProcessClass::Test;
   if (group->process_class == ProcessClass::Test) return true;
   const Database& db = list.snapshot.database;
   if (group->exclusion_skipped || has_unchecked_exclusion(db, *group)) return false;
   if (group->excluded) return true;
-  const auto& without = list.desired.groups_to_remove_without_exclusion;
-  if (std::ranges::find(without, id) != without.end()) return false;
-  return has_exclusion(db, *group) || std::ranges::any_of(group->processes, &Process::is_excluded);
+  if (contains(list.desired.groups_to_remove_without_exclusion, id)) return false;
+  return has_exclusion(db, *group) || group->has_excluded_process();
 }
 
 /// The database cannot tell whether a server that it does not see has been emptied.
 void unseen_exclusions(WarningList& list) {
   if (!list.snapshot.given.database) return;
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
+  for (const TraceStep& step : list.simulation.steps) {
     if (!excludes_servers(step)) continue;
     for (const std::string& id : step.targets) {
       const ProcessGroup* group = list.snapshot.find(id);
@@ -85,16 +74,9 @@ void unseen_exclusions(WarningList& list) {
       list.add("exclusion-unverified", plan::Severity::Note,
                id + " does not report to the database, so the operator cannot see that its "
                     "exclusion is complete and repeats it before the removal",
-               {list.numbers()[i]}, id);
+               {list.number_of(step)}, id);
     }
   }
-}
-
-int unmarked_groups(const WarningList& list, ProcessClass c) {
-  int count = 0;
-  for (const ProcessGroup& group : list.snapshot.groups)
-    count += group.process_class == c && !group.is_marked() ? 1 : 0;
-  return count;
 }
 
 void shrink_victim(WarningList& list, const std::string& id, int step) {
@@ -107,7 +89,7 @@ void shrink_victim(WarningList& list, const std::string& id, int step) {
     return;
   }
   const bool shrinks = wanted_pods(list.desired)[index(group->process_class)] <
-                       unmarked_groups(list, group->process_class);
+                       unmarked_counts(list.snapshot.groups)[index(group->process_class)];
   if (!shrinks) {
     std::string text = fmt::format(
         "{} is marked for removal although class {} does not shrink, because it has not reported "
@@ -126,9 +108,8 @@ void shrink_victim(WarningList& list, const std::string& id, int step) {
         group->conditions.any())
       continue;
     if (list.simulation.world.find(sick.id) == nullptr) continue;
-    for (std::size_t k = 0; k < kConditionCount; ++k) {
-      const auto c = static_cast<Condition>(k);
-      if (!triggers_replacement(c) || !sick.conditions.has(c)) continue;
+    for (const Condition c : sick.conditions.list()) {
+      if (!triggers_replacement(c)) continue;
       const auto bytes = group->stored_bytes();
       list.add(
           "shrink-marks-silent", plan::Severity::Danger,
@@ -143,10 +124,9 @@ void shrink_victim(WarningList& list, const std::string& id, int step) {
 }
 
 void shrink_silent(WarningList& list) {
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
+  for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::MarkForRemoval || step.reason != "shrink") continue;
-    for (const std::string& id : step.targets) shrink_victim(list, id, list.numbers()[i]);
+    for (const std::string& id : step.targets) shrink_victim(list, id, list.number_of(step));
   }
 }
 
@@ -155,20 +135,19 @@ void shrink_silent(WarningList& list) {
 std::vector<UnemptiedRemoval> unemptied_removals(const WarningList& list) {
   std::vector<UnemptiedRemoval> found;
   std::set<std::string> excluded;  // so far: the exclude that follows a deletion saves nothing
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
+  for (const TraceStep& step : list.simulation.steps) {
     if (excludes_servers(step)) excluded.insert(step.targets.begin(), step.targets.end());
     if (step.action != Action::DeleteResources) continue;
     for (const std::string& id : step.targets) {
       if (!excluded.contains(id) && !needs_no_exclude(list, id))
-        found.push_back({id, list.numbers()[i]});
+        found.push_back({id, list.number_of(step)});
     }
   }
   return found;
 }
 
 void warn_of_removals(WarningList& list) {
-  without_exclusion(list);
+  for (const auto& [id, step] : unemptied_removals(list)) warn_without_exclusion(list, id, step);
   unseen_exclusions(list);
   shrink_silent(list);
 }

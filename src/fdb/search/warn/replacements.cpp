@@ -22,13 +22,12 @@ struct Misfits {
 
 Misfits misfits_of(const WarningList& list) {
   Misfits found;
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
+  for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::MarkForRemoval ||
         step.reconciler != Reconciler::ReplaceMisconfiguredProcessGroups)
       continue;
     found.count += step.targets.size();
-    found.steps.push_back(list.numbers()[i]);
+    found.steps.push_back(list.number_of(step));
     found.for_volumes = found.for_volumes || step.reason == "pvc-spec";
     for (const std::string& id : step.targets) {
       if (const ProcessGroup* group = list.snapshot.find(id)) found.groups.push_back(group);
@@ -146,14 +145,13 @@ void warn_of_pod_and_knob(WarningList& list) {
 void warn_of_lacking_nodes(WarningList& list) {
   std::vector<int> steps;
   std::string text;
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
+  for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::MarkForRemoval || step.reason != "failed") continue;
     for (const std::string& id : step.targets) {
       const ProcessGroup* group = list.snapshot.find(id);
       if (group == nullptr || !group->pod || group->pod->unschedulable.empty()) continue;
       text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", id, group->pod->unschedulable);
-      if (steps.empty() || steps.back() != list.numbers()[i]) steps.push_back(list.numbers()[i]);
+      append_once(steps, list.number_of(step));
     }
   }
   if (steps.empty()) return;

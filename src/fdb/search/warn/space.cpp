@@ -18,16 +18,14 @@ constexpr double kDanger = 0.15;
 constexpr double kScarce = 0.1;
 
 void warn_of_moves(WarningList& list) {
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
-    if (step.action == Action::Blocked && step.gate == "no-space")
-      list.add("no-space", plan::Severity::Danger, step.observed);
-    if (list.numbers()[i] == 0 || !step.free_share || *step.free_share >= kComfort) continue;
+  for (const TraceStep& step : list.simulation.steps) {
+    if (is_block(step, "no-space")) list.add("no-space", plan::Severity::Danger, step.observed);
+    if (list.number_of(step) == 0 || !step.free_share || *step.free_share >= kComfort) continue;
     list.add("tight-space",
              *step.free_share < kDanger ? plan::Severity::Danger : plan::Severity::Warning,
              fmt::format("The disks of the remaining storage servers will be {:.0f} % full.",
                          (1 - *step.free_share) * 100),
-             {list.numbers()[i]});
+             {list.number_of(step)});
   }
 }
 

@@ -11,12 +11,11 @@ namespace {
 
 /// Dead ends of the planner alone, passed because that is allowed.
 void warn_of_unsafe_exclusions(WarningList& list) {
-  for (std::size_t i = 0; i < list.simulation.steps.size(); ++i) {
-    const TraceStep& step = list.simulation.steps[i];
+  for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::Exclude || step.unserved.empty()) continue;
     list.add("zone-shortage", plan::Severity::Danger,
              step.unserved + ", so the data cannot be replicated as the redundancy mode requires",
-             {list.numbers()[i]});
+             {list.number_of(step)});
   }
 }
 

@@ -13,15 +13,13 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
 
 namespace ballast::fdb {
 namespace {
 
 using Fields = std::map<std::string, std::string>;
-
-std::string image_name(ImageType type) { return type == ImageType::Split ? "split" : "unified"; }
-std::string source_name(IpSource source) { return source == IpSource::Service ? "service" : "pod"; }
 
 Value or_null(const Fields& fields, const std::string& key) {
   const auto found = fields.find(key);
@@ -47,46 +45,43 @@ std::string template_path(ProcessClass c, bool is_general, std::string_view what
 
 /// Settings of the whole cluster that stand in every pod.
 void compare_settings(Changes& changes, const ClusterSpec& before, const ClusterSpec& after) {
-  const auto compare_one = [&](const char* path, const Value& from, const Value& to) {
-    add_change(changes, path, from, to);
-  };
-  compare_one("spec.version", to_string(before.version), to_string(after.version));
-  compare_one("spec.imageType", image_name(before.image_type), image_name(after.image_type));
-  compare_one("image of foundationdb", before.main_image, after.main_image);
-  compare_one("image of foundationdb-kubernetes-sidecar", before.sidecar_image,
-              after.sidecar_image);
-  compare_one("spec.routing.publicIPSource", source_name(before.routing.public_ip_source),
-              source_name(after.routing.public_ip_source));
-  compare_one("spec.routing.podIPFamily", before.routing.ip_family, after.routing.ip_family);
-  compare_one("spec.routing.defineDNSLocalityFields", before.routing.dns_localities,
-              after.routing.dns_localities);
-  compare_one("spec.routing.useDNSInClusterFile", before.routing.dns_in_cluster_file,
-              after.routing.dns_in_cluster_file);
-  compare_one("spec.routing.headlessService", before.routing.headless_service,
-              after.routing.headless_service);
-  compare_one("spec.routing.dnsDomain", before.routing.dns_domain, after.routing.dns_domain);
-  compare_one("spec.faultDomain.key", before.fault_domain.key, after.fault_domain.key);
-  compare_one("spec.faultDomain.value", before.fault_domain.value, after.fault_domain.value);
-  compare_one("spec.faultDomain.valueFrom", before.fault_domain.value_from,
-              after.fault_domain.value_from);
+  add_change(changes, "spec.version", to_string(before.version), to_string(after.version));
+  add_change(changes, "spec.imageType", to_string(before.image_type), to_string(after.image_type));
+  add_change(changes, "image of foundationdb", before.main_image, after.main_image);
+  add_change(changes, "image of foundationdb-kubernetes-sidecar", before.sidecar_image,
+             after.sidecar_image);
+  add_change(changes, "spec.routing.publicIPSource", to_string(before.routing.public_ip_source),
+             to_string(after.routing.public_ip_source));
+  add_change(changes, "spec.routing.podIPFamily", before.routing.ip_family,
+             after.routing.ip_family);
+  add_change(changes, "spec.routing.defineDNSLocalityFields", before.routing.dns_localities,
+             after.routing.dns_localities);
+  add_change(changes, "spec.routing.useDNSInClusterFile", before.routing.dns_in_cluster_file,
+             after.routing.dns_in_cluster_file);
+  add_change(changes, "spec.routing.headlessService", before.routing.headless_service,
+             after.routing.headless_service);
+  add_change(changes, "spec.routing.dnsDomain", before.routing.dns_domain,
+             after.routing.dns_domain);
+  add_change(changes, "spec.faultDomain.key", before.fault_domain.key, after.fault_domain.key);
+  add_change(changes, "spec.faultDomain.value", before.fault_domain.value,
+             after.fault_domain.value);
+  add_change(changes, "spec.faultDomain.valueFrom", before.fault_domain.value_from,
+             after.fault_domain.value_from);
   const Distribution& old_packing = before.fault_domain.distribution;
   const Distribution& packing = after.fault_domain.distribution;
-  compare_one("spec.faultDomain.distribution.enabled", old_packing.enabled, packing.enabled);
-  compare_one("spec.useExplicitListenAddress", before.explicit_listen_address,
-              after.explicit_listen_address);
-  compare_one("spec.logGroup", before.log_group, after.log_group);
-  compare_one("spec.processGroupIDPrefix", before.group_prefix, after.group_prefix);
-  compare_one("spec.trustedCAs", before.trusted_cas.size(), after.trusted_cas.size());
+  add_change(changes, "spec.faultDomain.distribution.enabled", old_packing.enabled,
+             packing.enabled);
+  add_change(changes, "spec.useExplicitListenAddress", before.explicit_listen_address,
+             after.explicit_listen_address);
+  add_change(changes, "spec.logGroup", before.log_group, after.log_group);
+  add_change(changes, "spec.processGroupIDPrefix", before.group_prefix, after.group_prefix);
+  add_change(changes, "spec.trustedCAs", before.trusted_cas.size(), after.trusted_cas.size());
   compare(changes, "spec.labels.matchLabels.", fields_of(before.match_labels),
           fields_of(after.match_labels));
 }
 
 std::string density_path(ProcessClass c) {
   return c == ProcessClass::Storage ? "spec.storageServersPerPod" : "spec.logServersPerPod";
-}
-
-const Container* container_named(const std::vector<Container>& list, std::string_view name) {
-  return find_by(list, name, &Container::name);
 }
 
 /// What the pod itself shows to be other than wanted, whatever the specs say.
@@ -102,14 +97,14 @@ void compare_pod(Changes& changes, const World& world, const Member& group) {
   if (pod.is_assumed) return;
   compare(changes, path + "spec.nodeSelector.", fields_of(pod.node_selector),
           fields_of(wanted.pod.node_selector));
-  add_change(changes, "spec.imageType", image_name(pod.image_type), image_name(spec.image_type));
+  add_change(changes, "spec.imageType", to_string(pod.image_type), to_string(spec.image_type));
   if (pod.image_type != spec.image_type) return;
   const auto images = std::to_array<std::pair<std::string_view, const std::string*>>(
       {{"foundationdb", &spec.main_image},
        {"foundationdb-kubernetes-sidecar", &spec.sidecar_image}});
   for (const auto& [name, image] : images) {
-    const Container* own = container_named(pod.containers, name);
-    const Container* other = container_named(wanted.pod.containers, name);
+    const Container* own = find_by(pod.containers, name, &Container::name);
+    const Container* other = find_by(wanted.pod.containers, name, &Container::name);
     if (own == nullptr || own->image.empty()) continue;
     if (other != nullptr && !other->image.empty()) continue;
     add_change(changes, fmt::format("image of {}", name), own->image, *image);
@@ -141,9 +136,7 @@ Changes collect_classes(const World& world, const std::vector<std::string>& grou
 /// Arguments by name; nothing where a line is no argument.
 std::optional<Fields> arguments_of(std::string_view text) {
   Fields fields;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
+  for (const std::string_view line : split(text, '\n')) {
     if (line.empty()) continue;
     if (!line.starts_with("--")) return std::nullopt;
     const auto equals = line.find('=');
@@ -223,8 +216,7 @@ Changes command_changes(World& world, const std::vector<std::string>& groups) {
   std::set<std::tuple<ProcessClass, int, int>> seen;
   return collect(world, groups, [&](Changes& list, const Member& group) {
     if (!group.pod || group.processes.empty()) return;
-    const int wanted =
-        world.command_id(group.process_class, group.pod->image_type, group.pod->servers);
+    const int wanted = world.command_id(group);
     for (const Process& process : group.processes) {
       if (!seen.emplace(group.process_class, process.command, wanted).second) continue;
       const std::string path = fmt::format("fdbserver of {} ", name(group.process_class));

@@ -106,8 +106,7 @@ Result<CoordinatorChoice> choose_coordinators(const World& world) {
   const auto chosen = choose(candidates, count, rules);
   if (!chosen)
     return fail(shortage_text(world, chosen.error().message, count, candidates.size(), zones));
-  std::vector<Server> picked;
-  for (const std::size_t i : *chosen) picked.push_back(sources[i]);
+  auto picked = mapped(*chosen, [&](std::size_t i) { return sources[i]; });
   std::ranges::sort(picked, {},
                     [](const Server& server) -> const std::string& { return *server.id; });
   CoordinatorChoice choice;

@@ -16,10 +16,6 @@ namespace {
 constexpr std::string_view kMain = "foundationdb";
 constexpr std::string_view kSidecar = "foundationdb-kubernetes-sidecar";
 
-const Container* named(const std::vector<Container>& list, std::string_view name) {
-  return find_by(list, name, &Container::name);
-}
-
 /// The image that the spec gives to a container; empty where the spec leaves it to others.
 std::string wanted_image(const ClusterSpec& spec, const Container& templated) {
   if (!templated.image.empty()) return templated.image;
@@ -38,7 +34,7 @@ bool contradicts(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
     return asked != 0 && has != asked;
   };
   return std::ranges::any_of(pod.containers, [&](const Container& now) {
-    const Container* other = named(wanted.containers, now.name);
+    const Container* other = find_by(wanted.containers, now.name, &Container::name);
     if (other == nullptr) return false;
     if (now.has_resources && (is_other(now.cpu_milli, other->cpu_milli) ||
                               is_other(now.memory_bytes, other->memory_bytes)))
@@ -73,8 +69,10 @@ std::optional<std::string> variable(const Container* container, std::string_view
 
 void hear_container(Testimony& testimony, const Container& now, const ClusterSpec& old_spec,
                     const ClusterSpec& new_spec, ProcessClass c) {
-  const Container* old = named(old_spec.processes[index(c)].pod.containers, now.name);
-  const Container* wanted = named(new_spec.processes[index(c)].pod.containers, now.name);
+  const Container* old =
+      find_by(old_spec.processes[index(c)].pod.containers, now.name, &Container::name);
+  const Container* wanted =
+      find_by(new_spec.processes[index(c)].pod.containers, now.name, &Container::name);
   if (old == nullptr || wanted == nullptr) return;
   if (!now.image.empty() && now.name != kSidecar)
     testimony.hear(now.image, wanted_image(old_spec, *old), wanted_image(new_spec, *wanted));
@@ -167,9 +165,6 @@ void hear_whole_pod(Testimony& testimony, const ProcessGroup& group, const Clust
 bool is_as_wished(const ProcessGroup& group, const ClusterSpec& old, const ClusterSpec& wanted) {
   const Pod& pod = *group.pod;
   const ProcessClass c = group.process_class;
-  const auto template_of = [c](const ClusterSpec& spec) -> const PodTemplate& {
-    return spec.processes[index(c)].pod;
-  };
   Testimony testimony;
   testimony.hear(pod.servers, old.density(c), wanted.density(c));
   testimony.hear(pod.image_type, old.image_type, wanted.image_type);
@@ -181,10 +176,9 @@ bool is_as_wished(const ProcessGroup& group, const ClusterSpec& old, const Clust
   if (const auto trusts = sets_variable(pod, "FDB_TLS_CA_FILE"))
     testimony.hear(*trusts, !old.trusted_cas.empty(), !wanted.trusted_cas.empty());
   testimony.hear(group.prefix, old.group_prefix, wanted.group_prefix);
-  testimony.hear(pod.node_selector, template_of(old).node_selector,
-                 template_of(wanted).node_selector);
-  testimony.hear(pod.fs_group, template_of(old).fs_group, template_of(wanted).fs_group);
-  testimony.hear(pod.run_as_user, template_of(old).run_as_user, template_of(wanted).run_as_user);
+  testimony.hear(pod.node_selector, old.of(c).pod.node_selector, wanted.of(c).pod.node_selector);
+  testimony.hear(pod.fs_group, old.of(c).pod.fs_group, wanted.of(c).pod.fs_group);
+  testimony.hear(pod.run_as_user, old.of(c).pod.run_as_user, wanted.of(c).pod.run_as_user);
   testimony.hear(pod.distribution_key.empty(), !old.uses_distribution(),
                  !wanted.uses_distribution());
   for (const Container& now : pod.containers) hear_container(testimony, now, old, wanted, c);
@@ -206,13 +200,12 @@ bool differs(const World& world, const Member& group, bool shape_differs) {
   return !is_as_wished(group, old, world.spec);
 }
 
-bool lacks(const Pairs& held, const Pairs& wanted) {
-  return std::ranges::any_of(wanted, [&held](const auto& entry) { return !contains(held, entry); });
-}
-
 /// Labels and annotations are added and changed; those that a template no longer has stay.
 template <class Held, class Wanted>
 bool lacks_metadata(const Held& held, const Wanted& wanted) {
+  const auto lacks = [](const Pairs& has, const Pairs& needs) {
+    return std::ranges::any_of(needs, [&](const auto& entry) { return !contains(has, entry); });
+  };
   return lacks(held.labels, wanted.labels) || lacks(held.annotations, wanted.annotations);
 }
 
@@ -220,16 +213,13 @@ bool lacks_metadata(const Held& held, const Wanted& wanted) {
 /// made from and what was noted of it do.
 bool metadata_differs(const World& world, const Member& group, bool has_annotations) {
   const Pod& pod = *group.pod;
-  const auto template_of = [&group](const ClusterSpec& spec) -> const PodTemplate& {
-    return spec.processes[index(group.process_class)].pod;
-  };
-  const PodTemplate& wanted = template_of(world.spec);
+  const PodTemplate& wanted = world.spec.of(group.process_class).pod;
   // An annotation that is brought up to date in place; the one that names the IP family is not.
   if (pod.public_ip_source != world.spec.routing.public_ip_source) return true;
   if (has_annotations && !pod.is_assumed) return lacks_metadata(pod, wanted);
   // A pod that was scheduled a moment ago lacks the note that names its node, and nothing else.
   constexpr std::int64_t kSoon = 120;
-  return lacks_metadata(template_of(world.snapshot->spec), wanted) ||
+  return lacks_metadata(world.snapshot->spec.of(group.process_class).pod, wanted) ||
          is_noted(group, Condition::IncorrectPodMetadata, kSoon);
 }
 

@@ -20,19 +20,13 @@ int wanted_coordinators(const World& world) {
 
 HardLimits coordinator_limits(const World& world) {
   HardLimits limits;
-  const int count = wanted_coordinators(world);
-  if (world.spec.database.usable_regions <= 1) {
-    limits.zone = 1;
-    if (world.spec.redundancy().is_three_data_hall) limits.data_hall = 3;
-    return limits;
-  }
-  std::set<std::string> centers;
-  for (const Region& region : world.spec.database.regions) {
-    for (const DataCenter& dc : region.data_centers) centers.insert(dc.id);
-  }
   limits.zone = 1;
-  const int kinds = std::max(1, static_cast<int>(centers.size()));
-  limits.data_center = (count + kinds - 1) / kinds;
+  if (world.spec.database.usable_regions > 1) {
+    const int centers = std::max(1, static_cast<int>(data_center_ids(world.spec.database).size()));
+    limits.data_center = (wanted_coordinators(world) + centers - 1) / centers;
+  } else if (world.spec.redundancy().is_three_data_hall) {
+    limits.data_hall = 3;
+  }
   return limits;
 }
 

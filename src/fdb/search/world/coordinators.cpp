@@ -23,10 +23,7 @@ std::string written_host(const World& world, const Address& address, const Serve
   if (!connection) return address.host;
   Address named = address;
   named.host = dns_of(world, server);
-  for (const Address& written : connection->coordinators) {
-    if (written == named) return written.host;
-  }
-  return address.host;
+  return contains(connection->coordinators, named) ? named.host : address.host;
 }
 
 /// Adds up coordinators of each value of a locality. A value that is not told counts nowhere.

@@ -19,6 +19,16 @@ bool has_exclusion(const Database& db, const ProcessGroup& group) {
                              [&](const std::string& ip) { return listed.contains(ip); });
 }
 
+bool has_all_addresses_excluded(const Database& db, const ProcessGroup& group) {
+  const auto is_listed = [&](const std::string& ip) { return db.exclusions.contains(ip); };
+  return !group.addresses.empty() && std::ranges::all_of(group.addresses, is_listed);
+}
+
+bool is_excluded_already(const Database& db, const ProcessGroup& group) {
+  return group.has_excluded_process() || db.exclusions.contains(locality_target(group.id)) ||
+         has_all_addresses_excluded(db, group);
+}
+
 bool is_under_exclusion(const World& world, const Member& group, const Process& process) {
   const auto& listed = world.db.exclusions;
   return listed.contains(locality_target(group.id)) ||
@@ -40,7 +50,7 @@ bool escapes_exclusion(const World& world, const Member& group) {
 
 bool has_unchecked_exclusion(const Database& db, const ProcessGroup& group) {
   if (!db.is_given || !group.excluded || group.exclusion_skipped || group.processes.empty() ||
-      std::ranges::any_of(group.processes, &Process::is_excluded))
+      group.has_excluded_process())
     return false;
   return (group.pod && group.pod->terminating_since) || is_maintained(db, group);
 }

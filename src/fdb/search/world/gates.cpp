@@ -19,9 +19,7 @@ void describe_targets(const World& world, TraceStep& step) {
   const auto end = world.groups.end();
   for (const std::string& id : step.targets) {
     if (at != end && at->id < id) ++at;
-    if (at != end && at->id != id)
-      at = std::lower_bound(
-          at, end, id, [](const Member& g, const std::string& wanted) { return g.id < wanted; });
+    if (at != end && at->id != id) at = std::ranges::lower_bound(at, end, id, {}, &Member::id);
     if (at != end && at->id == id) step.classes |= class_bit(at->process_class);
   }
 }
@@ -147,9 +145,7 @@ bool passes(World& world, const DatabaseGate& gate) {
 bool is_tolerant(World& world, const DatabaseGate& gate) {
   const auto& lack = world.pass.tolerance_lack;
   if (!lack || world.is_seed()) return true;
-  const bool is_lost =
-      std::ranges::any_of(world.db.coordinators,
-                          [](const CoordinatorState& coordinator) { return coordinator.is_lost; });
+  const bool is_lost = std::ranges::any_of(world.db.coordinators, &CoordinatorState::is_lost);
   // Coordinators that the plan's own steps took away come back, or others are chosen.
   if (is_lost || !lacks_fault_tolerance(world)) {
     world.wait(gate.reconciler, "fault-tolerance", 1, gate.targets, std::nullopt, *lack);
@@ -188,13 +184,10 @@ bool takes_lock(World& world, Reconciler reconciler, const std::vector<std::stri
 std::optional<std::string> lacks_fault_tolerance(const World& world) {
   const Database& db = world.db;
   if (!db.is_available) return "the database is not available";
-  const int minimum = redundancy_of(db.configuration ? db.configuration->redundancy_mode
-                                                     : world.spec.database.redundancy_mode)
-                          .minimum_domains;
+  const int minimum = required_zones(db, world.spec);
   if (db.replicas_remaining) {
     if (db.replicas_remaining->empty()) return "the status reports no storage team";
-    const int least =
-        *std::min_element(db.replicas_remaining->begin(), db.replicas_remaining->end());
+    const int least = std::ranges::min(*db.replicas_remaining);
     if (least < minimum) return fmt::format("only {} of {} replicas remain", least, minimum);
   }
   if (db.logs) {

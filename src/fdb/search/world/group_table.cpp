@@ -6,16 +6,6 @@
 namespace ballast::fdb {
 namespace {
 
-std::vector<std::pair<Condition, Time>> sorted_conditions(const Conditions& conditions) {
-  std::vector<std::pair<Condition, Time>> list;
-  for (std::size_t i = 0; i < kConditionCount; ++i) {
-    const auto condition = static_cast<Condition>(i);
-    if (conditions.has(condition)) list.emplace_back(condition, conditions.since(condition));
-  }
-  std::ranges::stable_sort(list, {}, &std::pair<Condition, Time>::second);
-  return list;
-}
-
 bool lacks_resources(const Member& group) {
   const auto kinds = {Condition::MissingPod, Condition::MissingPvc, Condition::MissingService,
                       Condition::PodPending};
@@ -35,7 +25,9 @@ GroupRow row_of(const World& world, const Member& group) {
   row.excluded = group.excluded;
   row.exclusion_skipped = group.exclusion_skipped;
   row.time_unknown = group.marked_time_unknown;
-  row.conditions = sorted_conditions(group.conditions);
+  for (const Condition c : group.conditions.list())
+    row.conditions.emplace_back(c, group.conditions.since(c));
+  std::ranges::stable_sort(row.conditions, {}, &std::pair<Condition, Time>::second);
   if (group.is_coordinator()) row.flags.emplace_back("coordinator");
   if (group.exclusion_skipped) row.flags.emplace_back("skipped");
   if (lacks_resources(group)) row.flags.emplace_back("pending-resources");

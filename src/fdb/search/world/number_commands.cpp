@@ -14,34 +14,20 @@
 namespace ballast::fdb {
 namespace {
 
-/// What commands and files are wished to be, with the addresses that are required now and with all
-/// others: that changes while TLS is switched, or while pods learn their own IPs.
-class Wishes {
- public:
-  explicit Wishes(const World& world) : world_(world) {
-    const RequiredAddresses now = world.status.required;
-    for (const RequiredAddresses& required :
-         {now, RequiredAddresses{false, true}, RequiredAddresses{true, true},
-          RequiredAddresses{true, false}}) {
-      for (const bool has_listen_ips : {true, false}) {
-        statuses_.push_back(world.status);
-        statuses_.back().required = required;
-        statuses_.back().has_listen_ips = has_listen_ips;
-      }
+/// The status with the addresses that are required now, and with all others: they change while TLS
+/// is switched, or while pods learn their own IPs.
+std::vector<ClusterStatus> possible_statuses(const ClusterStatus& status) {
+  std::vector<ClusterStatus> statuses;
+  for (const RequiredAddresses& required :
+       {status.required, {false, true}, {true, true}, {true, false}}) {
+    for (const bool has_listen_ips : {true, false}) {
+      statuses.push_back(status);
+      statuses.back().required = required;
+      statuses.back().has_listen_ips = has_listen_ips;
     }
   }
-  [[nodiscard]] std::vector<CommandInputs> inputs() const {
-    std::vector<CommandInputs> list;
-    const Cluster& snapshot = *world_.snapshot;
-    for (const ClusterStatus& status : statuses_)
-      list.push_back({&world_.spec, &status, &snapshot.name, &snapshot.name_space});
-    return list;
-  }
-
- private:
-  const World& world_;
-  std::vector<ClusterStatus> statuses_;
-};
+  return statuses;
+}
 
 /// Numbers of the commands and configurations that the snapshot asked for, and those of the wished
 /// files by their hash, once for each kind of pod.
@@ -53,7 +39,10 @@ class OldSignatures {
     std::map<std::string, int> wished_configs;
   };
 
-  OldSignatures(World& world, const CommandInputs& old) : world_(world), old_(old), wishes_(world) {
+  OldSignatures(World& world, const CommandInputs& old)
+      : world_(world), old_(old), statuses_(possible_statuses(world.status)) {
+    for (const ClusterStatus& status : statuses_)
+      wishes_.push_back({&world.spec, &status, old.cluster, old.name_space});
     const auto& map = world.snapshot->config_map;
     if (!map) return;
     const auto holds = [&](const std::string& key, const std::string& text) {
@@ -87,7 +76,7 @@ class OldSignatures {
           world_.commands.id(command_signature(old_, c, pod.image_type, pod.servers)),
           world_.configs.id(pod_config_signature(old_, c, pod.image_type, pod.servers)),
           {}};
-      for (const CommandInputs& wish : wishes_.inputs()) {
+      for (const CommandInputs& wish : wishes_) {
         known->second.wished_configs.emplace(
             wished_map_hash(wish, c, pod.image_type, pod.servers),
             world_.configs.id(pod_config_signature(wish, c, pod.image_type, pod.servers)));
@@ -97,7 +86,7 @@ class OldSignatures {
   }
   /// Number of the wished command that the process runs, or -1.
   int wished_command(const Member& group, const Process& process) {
-    for (const CommandInputs& wish : wishes_.inputs()) {
+    for (const CommandInputs& wish : wishes_) {
       if (!runs_command(wish, group, process)) continue;
       const Pod& pod = *group.pod;
       return world_.commands.id(
@@ -109,7 +98,8 @@ class OldSignatures {
  private:
   World& world_;
   const CommandInputs& old_;
-  const Wishes wishes_;
+  const std::vector<ClusterStatus> statuses_;
+  std::vector<CommandInputs> wishes_;  ///< the desired spec with each of `statuses_`
   bool is_current_ = false;
   bool knows_hashes_ = false;
   std::map<std::tuple<ProcessClass, ImageType, int>, Ids> ids_;
@@ -133,8 +123,7 @@ void number_group(Member& group, OldSignatures& signatures) {
   const bool is_outdated = group.carried.has(Condition::IncorrectConfigMap) || !pod.has_config_hash;
   if (is_copied ? !*is_copied : is_outdated) group.pod->config = -1;
   // An edit that never reached its files is taken back, or one that has reached them is repeated.
-  const auto wished = wished_configs.find(pod.config_hash);
-  if (wished != wished_configs.end()) group.pod->config = wished->second;
+  group.pod->config = lookup(wished_configs, pod.config_hash, pod.config);
 }
 
 }  // namespace

@@ -60,8 +60,7 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
 std::string node_domain(const FaultDomain& domain, const kube::Machine& node) {
   if (domain.key.starts_with("foundationdb.org/")) return "";
   if (domain.value_from.empty() || domain.value_from == "spec.nodeName") return node.name;
-  const auto label = node.labels.find(domain.key);
-  return label == node.labels.end() ? "" : label->second;
+  return lookup(node.labels, domain.key);
 }
 
 bool is_cordoned(const PlanOptions& options, const kube::Machine& node) {
@@ -149,8 +148,7 @@ void PodScheduling::forget_deleted(const World& world) {
 
 std::string PodScheduling::zone_of(const World& world, const kube::Machine& node) const {
   const std::string domain = node_domain(world.spec.fault_domain, node);
-  const auto known = zones_.find(domain);
-  return domain.empty() || known == zones_.end() ? domain : known->second;
+  return domain.empty() ? domain : lookup(zones_, domain, domain);
 }
 
 void PodScheduling::place(World& world, Member& group) {

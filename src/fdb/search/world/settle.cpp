@@ -23,29 +23,29 @@ bool hangs(World& world, Member& group) {
   return true;
 }
 
-void delete_everything(World& world, Member& group) {
-  if (hangs(world, group)) {
-    if (group.volume) group.volume->is_terminating = true;
-    group.has_service = false;
-    group.service_ip.clear();
-    return;
-  }
+void remove_pod(World& world, Member& group) {
   world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
-  group.resources_deleted = false;
-  group.pod_created = false;
   world.edit(group).pod.reset();
-  group.volume.reset();
+  group.processes.clear();
+}
+
+void delete_everything(World& world, Member& group) {
   group.has_service = false;
   group.service_ip.clear();
-  group.processes.clear();
+  if (hangs(world, group)) {
+    if (group.volume) group.volume->is_terminating = true;
+    return;
+  }
+  remove_pod(world, group);
+  group.resources_deleted = false;
+  group.pod_created = false;
+  group.volume.reset();
 }
 
 void delete_pod(World& world, Member& group) {
   if (hangs(world, group)) return;
-  world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
+  remove_pod(world, group);
   group.pod_deleted = false;
-  world.edit(group).pod.reset();
-  group.processes.clear();
   // Its servers are not missed yet: the operator asks for those of pods that exist.
   group.conditions.set(Condition::MissingPod, world.now);
 }
@@ -62,9 +62,7 @@ bool vanish(World& world, Member& group) {
   bool happened = false;
   if (is_vanishing(world, group) && group.pod) {
     if (group.is_leaving()) {
-      world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
-      world.edit(group).pod.reset();
-      group.processes.clear();
+      remove_pod(world, group);
     } else {
       delete_pod(world, group);
     }
@@ -91,9 +89,7 @@ void heal_data(World& world) {
   Database& db = world.db;
   db.data_is_healthy = true;
   if (!db.replicas_remaining) return;
-  const int copies = redundancy_of(db.configuration ? db.configuration->redundancy_mode
-                                                    : world.spec.database.redundancy_mode)
-                         .minimum_domains;
+  const int copies = required_zones(db, world.spec);
   for (int& left : *db.replicas_remaining) left = std::max(left, copies);
 }
 
@@ -204,12 +200,8 @@ bool settle(World& world) {
   world.scheduling.run(world);
   Events events;
   NewZones zones(world);
-  if (world.pass.is_quiet) {
-    for (const std::size_t i : world.departing())
-      settle_group(world, zones, world.groups[i], events);
-  } else {
-    for (const std::size_t i : world.awake()) settle_group(world, zones, world.groups[i], events);
-  }
+  for (const std::size_t i : world.pass.is_quiet ? world.departing() : world.awake())
+    settle_group(world, zones, world.groups[i], events);
   world.pods_changed = world.pods_changed || events.happened;
   if (events.drained) spread_data(world);
   if (events.killed) finish_upgrade(world);

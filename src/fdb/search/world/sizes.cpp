@@ -39,10 +39,8 @@ bool estimate_sizes(World& world) {
   const Database& db = world.db;
   if (!db.is_given) return false;
   std::optional<std::int64_t> stored;
-  if (db.total_kv_bytes && db.configuration) {
-    stored = *db.total_kv_bytes * redundancy_of(db.configuration->redundancy_mode).replicas *
-             std::max(1, db.configuration->usable_regions);
-  }
+  if (db.total_kv_bytes && db.configuration)
+    stored = *db.total_kv_bytes * total_replicas(*db.configuration);
   const bool has_shared_stored = share_out(world.groups, stored, &Process::stored_bytes);
   const bool has_shared_used =
       share_out(world.groups, db.total_disk_used_bytes, &Process::used_bytes);

@@ -33,8 +33,7 @@ Disk disk_of(const Member& group) {
 
 bool holds_storage(const Member& group) {
   if (group.process_class == ProcessClass::Storage) return !group.processes.empty();
-  return std::any_of(group.processes.begin(), group.processes.end(),
-                     [](const Process& p) { return p.has_storage_role; });
+  return std::ranges::any_of(group.processes, &Process::has_storage_role);
 }
 
 }  // namespace

@@ -34,11 +34,7 @@ std::string hall_of(const World& world, const Member& group) {
 void set_addresses(const World& world, const Member& group, Process& process) {
   std::string host = group.addresses.empty() ? "<ip of " + group.id + ">" : group.addresses.back();
   if (!process.addresses.empty()) host = process.addresses.front().host;  // a restart moves nothing
-  process.addresses.clear();
-  if (world.status.required.tls)
-    process.addresses.push_back({host, tls_port(process.number), true});
-  if (world.status.required.non_tls)
-    process.addresses.push_back({host, plain_port(process.number), false});
+  process.addresses = addresses_of(world.status.required, host, process.number);
 }
 
 /// The address that a pod gets when it starts: a new one each time, but for those of services.
@@ -89,7 +85,7 @@ std::string NewZones::zone_for(const Member& group) {
       return least->first;
     }
   }
-  return "<zone of " + group.id + ">";
+  return own_zone(group.id);
 }
 
 /// Groups of the class that stay, in each zone that has any of the class; counted once.
@@ -119,7 +115,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
   const std::string ip = pod.public_ips.front();
   if (pod.public_ip_source == IpSource::Service) group.service_ip = ip;
   if (!group.is_marked()) group.addresses.clear();
-  if (!contains(group.addresses, ip)) group.addresses.push_back(ip);
+  append_once(group.addresses, ip);
   group.fault_domain = zones.zone_for(group);
   const Conditions before = group.conditions;
   for (const Condition c :
@@ -129,10 +125,9 @@ void start_pod(World& world, NewZones& zones, Member& group) {
     group.conditions.clear(c);
   }
   group.taints.clear();
-  if (!world.status.connection_string.empty() || world.snapshot->given.status) {
-    if (world.status.is_configured || !world.status.connection_string.empty())
-      start_processes(world, group);
-  }
+  if (!world.status.connection_string.empty() ||
+      (world.snapshot->given.status && world.status.is_configured))
+    start_processes(world, group);
   if (group.processes.empty()) group.conditions.set(Condition::MissingProcesses, world.now);
   // Under maintenance the operator does not notice that servers which it missed have come.
   if (is_maintained(world.db, group) && before.has(Condition::MissingProcesses))
@@ -142,8 +137,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
 void restart(World& world, Member& group) {
   world.edit(group).is_killed = false;
   if (!group.pod) return;
-  const int command =
-      world.command_id(group.process_class, group.pod->image_type, group.pod->servers);
+  const int command = world.command_id(group);
   for (Process& process : group.processes) {
     process.command = command;
     process.started = world.now;
@@ -174,7 +168,7 @@ void start_processes(World& world, Member& group) {
     process.version =
         to_string(world.is_upgrading ? world.status.running_version : world.spec.version);
     process.started = world.now;
-    process.command = world.command_id(group.process_class, pod.image_type, pod.servers);
+    process.command = world.command_id(group);
     if (has_sizes) {
       process.stored_bytes = 0;
       process.used_bytes = 0;

@@ -9,6 +9,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
+#include "ballast/fdb/search/spread/parts.hpp"
 #include "ballast/fdb/search/world/commands.hpp"
 #include "ballast/fdb/search/world/listen_addresses.hpp"
 #include "ballast/fdb/search/world/sizes.hpp"
@@ -18,12 +19,9 @@ namespace ballast::fdb {
 namespace {
 
 void bind_domain(Member& group) {
-  if (group.pod && domain_of_key(group.process_class, group.pod->distribution_key)) {
-    group.fault_domain = group.pod->distribution_key;
-    group.has_bound_domain = true;
-  } else if (domain_of_key(group.process_class, group.fault_domain)) {
-    group.has_bound_domain = true;
-  }
+  const bool has_key = group.pod && domain_of_key(group.process_class, group.pod->distribution_key);
+  if (has_key) group.fault_domain = group.pod->distribution_key;
+  group.has_bound_domain = bound_domain(group).has_value();
 }
 
 std::vector<int> densities(const World& world, bool logs) {
@@ -81,12 +79,8 @@ void find_work_under_way(World& world) {
 }
 
 void count_requests(Footprint& sum, const std::vector<Container>& containers, int sign) {
-  std::int64_t cpu_milli = 0;
-  std::int64_t memory_bytes = 0;
-  for (const Container& container : containers) {
-    cpu_milli += container.cpu_milli;
-    memory_bytes += container.memory_bytes;
-  }
+  const std::int64_t cpu_milli = sum_of(containers, &Container::cpu_milli);
+  const std::int64_t memory_bytes = sum_of(containers, &Container::memory_bytes);
   sum.cpu_milli += sign * cpu_milli;
   sum.cpu_unknown_pods += cpu_milli == 0 ? sign : 0;
   sum.memory_bytes += sign * memory_bytes;
@@ -202,8 +196,7 @@ void World::drop_groups(const std::vector<std::string>& ids) {
 }
 
 Member* World::find(std::string_view id) {
-  const auto found = std::lower_bound(groups.begin(), groups.end(), id,
-                                      [](const Member& g, std::string_view i) { return g.id < i; });
+  const auto found = std::ranges::lower_bound(groups, id, {}, &Member::id);
   return found != groups.end() && found->id == id ? &*found : nullptr;
 }
 
@@ -234,6 +227,16 @@ int World::config_id(ProcessClass c, ImageType image, int density) {
   const auto [entry, is_new] = config_cache_.try_emplace({c, image, density}, 0);
   if (is_new) entry->second = configs.id(pod_config_signature(inputs(), c, image, density));
   return entry->second;
+}
+
+int World::command_id(const Member& group) {
+  assert(group.pod);
+  return command_id(group.process_class, group.pod->image_type, group.pod->servers);
+}
+
+int World::config_id(const Member& group) {
+  assert(group.pod);
+  return config_id(group.process_class, group.pod->image_type, group.pod->servers);
 }
 
 const std::vector<std::size_t>& World::departing() {

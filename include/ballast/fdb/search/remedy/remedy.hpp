@@ -45,6 +45,12 @@ struct RemedyContext {
   const TraceStep& dead_end;
 };
 
+/// A remedy that is text only, so it cannot be tried.
+RemedyEdit advice(std::string text, plan::Loss loss = plan::Loss::None);
+/// A remedy that edits the spec: `set` has the --set arguments, and `apply` does the same.
+RemedyEdit spec_edit(std::string text, plan::Loss loss, std::string cost,
+                     std::vector<std::string> set, std::function<void(ClusterSpec&)> apply);
+
 /// Whether the plan is blocked because the coordinators have no quorum. No edit helps then.
 bool needs_quorum(const RemedyContext& context);
 

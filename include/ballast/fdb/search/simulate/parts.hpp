@@ -16,6 +16,8 @@ int pass_cap(const Cluster& snapshot, const PlanOptions& options);
 /// Ends the simulation for having made that many.
 void give_up(World& world, int cap);
 
+/// A block that no reconciler has reported, at the end of the last pass.
+TraceStep final_block(const World& world, const std::string& gate, std::string observed);
 /// What is left over becomes dead ends, and the ending follows. The steps are the simulation's by
 /// now.
 void finish(Simulation& result);

@@ -12,6 +12,8 @@ namespace ballast::fdb {
 
 /// The logical domain that the pod's label or else the status names; nothing: unbound.
 std::optional<int> bound_domain(const ProcessGroup& group);
+/// `domain`: the logical domain that the group is bound to.
+PackingMember packing_member(const ProcessGroup& group, std::optional<int> domain);
 /// Node of a pod that was given; empty where there is none.
 const std::string& host_of(const ProcessGroup& group);
 

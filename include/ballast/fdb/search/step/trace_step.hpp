@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/condition.hpp"
 #include "ballast/fdb/model/process_class.hpp"
 #include "ballast/plan/plan.hpp"
@@ -168,6 +170,9 @@ struct TraceStep {
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.
 std::string to_brief(const std::vector<TraceStep>& steps);
 
+inline bool is_block(const TraceStep& step, std::string_view gate) {
+  return step.action == Action::Blocked && step.gate == gate;
+}
 /// A later reconcile may still replace this wait.
 inline bool is_open_wait(const TraceStep& step) {
   return step.action == Action::Wait && !step.is_released;

@@ -33,14 +33,16 @@ class WarningList {
   }
   /// Number of each step of the trace in the plan; 0 for dead ends.
   [[nodiscard]] const std::vector<int>& numbers() const { return numbers_; }
+  /// `step` must be an element of simulation.steps.
+  [[nodiscard]] int number_of(const TraceStep& step) const {
+    return numbers_.at(static_cast<std::size_t>(&step - simulation.steps.data()));
+  }
+
   /// Numbers of the steps that fit.
   template <class Fits>
   [[nodiscard]] std::vector<int> steps_with(Fits fits) const {
-    std::vector<int> steps;
-    for (std::size_t i = 0; i < simulation.steps.size(); ++i) {
-      if (numbers_[i] != 0 && fits(simulation.steps[i])) steps.push_back(numbers_[i]);
-    }
-    return steps;
+    const auto is_meant = [&](const TraceStep& step) { return number_of(step) != 0 && fits(step); };
+    return filtered(simulation.steps, is_meant, [&](const auto& step) { return number_of(step); });
   }
   [[nodiscard]] std::vector<int> steps_of(Action action) const {
     return steps_with([action](const TraceStep& step) { return step.action == action; });

@@ -15,6 +15,10 @@ std::vector<std::string> exclusion_targets(const World& world, const Member& gro
 /// The database lists the group's locality or any of its addresses, whoever put it there.
 bool has_exclusion(const Database& db, const ProcessGroup& group);
 
+/// The database lists every address of the group, and there is at least one.
+bool has_all_addresses_excluded(const Database& db, const ProcessGroup& group);
+/// The database lists the locality or all addresses, or it reports a process as excluded.
+bool is_excluded_already(const Database& db, const ProcessGroup& group);
 /// The database lists the locality or the address that the server has now.
 bool is_under_exclusion(const World& world, const Member& group, const Process& process);
 

@@ -15,6 +15,8 @@
 #include <vector>
 
 #include "ballast/fdb/model/cluster.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/server_config.hpp"
 #include "ballast/fdb/search/step/options.hpp"
 #include "ballast/fdb/search/step/trace_step.hpp"
@@ -200,6 +202,9 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   void recovered() { db.recovered_at = now; }
   [[nodiscard]] int command_id(ProcessClass c, ImageType image, int density);
   [[nodiscard]] int config_id(ProcessClass c, ImageType image, int density);
+  /// The same for the group's pod, which must exist.
+  [[nodiscard]] int command_id(const Member& group);
+  [[nodiscard]] int config_id(const Member& group);
   /// Its conditions stay as they are until something happens to the group.
   [[nodiscard]] bool is_settled(const Member& group) const { return group.settled_in == epoch_; }
   void settle_down(Member& group) const {
@@ -264,7 +269,20 @@ inline bool is_maintained(const Database& db, const ProcessGroup& group) {
 
 /// The group's fault domain. A group whose zone is not known counts as a zone of its own.
 inline std::string zone_or_own(const ProcessGroup& group) {
-  return group.fault_domain.empty() ? "<zone of " + group.id + ">" : group.fault_domain;
+  return group.fault_domain.empty() ? own_zone(group.id) : group.fault_domain;
+}
+
+/// The zones that the database's current redundancy mode needs.
+inline int required_zones(const Database& db, const ClusterSpec& desired) {
+  const DatabaseConfiguration& current = db.configuration ? *db.configuration : desired.database;
+  return redundancy_of(current.redundancy_mode).minimum_domains;
+}
+
+/// The database has a configuration, and it is not the desired one.
+inline bool configuration_differs(const World& world) {
+  const DatabaseConfiguration& wanted = world.wanted_configuration;
+  return world.db.configuration &&
+         comparable_configuration(*world.db.configuration, wanted) != wanted;
 }
 
 /// "the database is not available", with the cause that the client reported.
@@ -320,10 +338,7 @@ std::optional<std::string> lacks_fault_tolerance(const World& world);
 /// In their order: whoever records a step sorts its targets.
 template <class Group>
 std::vector<std::string> ids_of(const std::vector<Group*>& groups) {
-  std::vector<std::string> ids;
-  ids.reserve(groups.size());
-  for (const Member* group : groups) ids.push_back(group->id);
-  return ids;
+  return mapped(groups, &Member::id);
 }
 
 }  // namespace ballast::fdb
