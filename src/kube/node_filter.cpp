@@ -8,6 +8,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/kube/quantity.hpp"
 
 namespace ballast::kube {
@@ -133,14 +134,14 @@ std::string NodeFilter::topology_refusal(const Machine& node) const {
     const std::string* value = label_value(node.labels, domains.first);
     return value != nullptr && domains.second.contains(*value);
   };
-  if (std::ranges::any_of(avoided_, is_in)) return "anti-affinity";
-  if (std::ranges::any_of(repelled_, is_in)) return "anti-affinity of a running pod";
+  if (std::ranges::any_of(avoided_, is_in)) return "pod anti-affinity not satisfied";
+  if (std::ranges::any_of(repelled_, is_in)) return "anti-affinity of a running pod not satisfied";
   for (const PodTerm& term : pod_.affinity) {
-    if (!node.labels.contains(term.topology_key)) return "pod affinity";
+    if (!node.labels.contains(term.topology_key)) return "pod affinity not satisfied";
     // The first pod of a group with affinity to itself may go anywhere.
     if (attracted_.empty() && term_matches(term, pod_, pod_)) continue;
     const auto domains = attracted_.find(term.topology_key);
-    if (domains == attracted_.end() || !is_in(*domains)) return "pod affinity";
+    if (domains == attracted_.end() || !is_in(*domains)) return "pod affinity not satisfied";
   }
   for (std::size_t i = 0; i < spread_.size(); ++i) {
     const std::string& key = pod_.spread[i].term.topology_key;
@@ -149,7 +150,7 @@ std::string NodeFilter::topology_refusal(const Machine& node) const {
     const std::int64_t count =
         amount_of(spread_[i].by_domain, *domain) + (spread_[i].matches_itself ? 1 : 0);
     if (count - spread_[i].minimum > pod_.spread[i].max_skew)
-      return fmt::format("topology spread over {}", key);
+      return fmt::format("topology spread over {} not satisfied", key);
   }
   return "";
 }
@@ -159,7 +160,7 @@ std::string NodeFilter::refusal(std::size_t node) const {
   if (std::string text = node_mismatch(machine, pod_); !text.empty()) return text;
   if (const auto names = short_resources(node); !names.empty()) return names.front();
   if (machine.max_pods && std::ssize(loads_[node].pods) >= *machine.max_pods)
-    return "no room for one more pod";
+    return "too many pods";
   if (std::string text = port_refusal(node); !text.empty()) return text;
   if (std::string text = volumes_.match(pod_, node).refusal; !text.empty()) return text;
   return topology_refusal(machine);
@@ -167,8 +168,9 @@ std::string NodeFilter::refusal(std::size_t node) const {
 
 std::string NodeFilter::shortage(const std::string& resource, std::int64_t free) const {
   const auto show = resource == "cpu" ? format_cpu : format_bytes;
-  return fmt::format("{} {} free of {} needed", resource, show(std::max<std::int64_t>(free, 0)),
-                     show(amount_of(pod_.requests, resource)));
+  return fmt::format("insufficient {}: {} requested, at most {} free", resource,
+                     show(amount_of(pod_.requests, resource)),
+                     show(std::max<std::int64_t>(free, 0)));
 }
 
 std::string NodeFilter::explain(const std::string& otherwise) const {
@@ -178,8 +180,8 @@ std::string NodeFilter::explain(const std::string& otherwise) const {
     if (!pod_.requests.contains(first)) parts.push_back(first.empty() ? otherwise : first);
     for (const std::string& resource : short_resources(*node))
       parts.push_back(shortage(resource, amount_of(loads_[*node].free, resource)));
-    return fmt::format("bound to {} by its local volume: {}", state_.nodes[*node].name,
-                       join(parts, ", "));
+    return fmt::format("its local volume binds the pod to {}, which is not available ({})",
+                       state_.nodes[*node].name, join(parts, "; "));
   }
   std::map<std::string, std::int64_t> counts;
   Resources most_free;
@@ -193,8 +195,9 @@ std::string NodeFilter::explain(const std::string& otherwise) const {
   for (const auto& [reason, count] : counts)
     by_count.emplace(-count,
                      most_free.contains(reason) ? shortage(reason, most_free[reason]) : reason);
-  for (const auto& [count, text] : by_count) parts.push_back(fmt::format("{} {}", -count, text));
-  return fmt::format("0 of {} nodes: {}", loads_.size(), join(parts, ", "));
+  for (const auto& [count, text] : by_count)
+    parts.push_back(fmt::format("{} ({})", counted(-count, "node"), text));
+  return fmt::format("0/{} nodes are available: {}", loads_.size(), join(parts, ", "));
 }
 
 }  // namespace ballast::kube

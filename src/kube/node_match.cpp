@@ -87,10 +87,11 @@ std::string node_mismatch(const Machine& node, const PodRules& pod) {
   if (!node.ready) return "not ready";
   if (node.unschedulable &&
       !tolerates(pod.tolerations, {"node.kubernetes.io/unschedulable", "", "NoSchedule"}))
-    return "unschedulable";
-  if (const Taint* taint = untolerated_taint(node, pod.tolerations)) return "taint " + taint->key;
-  if (!has_labels(node, pod.node_selector)) return "node selector";
-  return selects(pod.node_terms, node) ? "" : "node affinity";
+    return "cordoned";
+  if (const Taint* taint = untolerated_taint(node, pod.tolerations))
+    return "untolerated taint " + taint->key;
+  if (!has_labels(node, pod.node_selector)) return "node selector not matched";
+  return selects(pod.node_terms, node) ? "" : "node affinity not matched";
 }
 
 }  // namespace ballast::kube

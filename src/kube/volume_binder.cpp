@@ -162,7 +162,8 @@ std::string VolumeBinder::match_unbound(const ClaimRequest& claim, std::size_t n
   }
   if (best) {
     match.volumes.emplace(claim.name, *best);
-    return selects(state_->volumes[*best].node_terms, machine) ? "" : "volume node affinity";
+    return selects(state_->volumes[*best].node_terms, machine) ? ""
+                                                               : "volume node affinity conflict";
   }
   if (storage_class.provisions && claim.selector.empty()) {
     if (selects(storage_class.allowed_topologies, machine)) return "";
@@ -170,7 +171,8 @@ std::string VolumeBinder::match_unbound(const ClaimRequest& claim, std::size_t n
   }
   if (!claim.storage_class && storage_class.name.empty() && !state_->classes.empty())
     return "no default StorageClass";
-  return fmt::format("no {} volume of {}", storage_class.name, format_bytes(claim.bytes));
+  return fmt::format("no free volume of StorageClass {} with {}", storage_class.name,
+                     format_bytes(claim.bytes));
 }
 
 VolumeBinder::Match VolumeBinder::match(const PodRules& pod, std::size_t node) const {
@@ -181,8 +183,8 @@ VolumeBinder::Match VolumeBinder::match(const PodRules& pod, std::size_t node) c
     if (const auto volume = volume_of(pod, claim)) {
       if (selects(state_->volumes[*volume].node_terms, machine)) continue;
       const auto host = index_->node_of[*volume];
-      return {host ? fmt::format("not {}, where its volume is", state_->nodes[*host].name)
-                   : "volume node affinity",
+      return {host ? fmt::format("its volume is on {}", state_->nodes[*host].name)
+                   : "volume node affinity conflict",
               {}};
     }
     if (!is_bound_elsewhere(pod, claim)) {
@@ -190,7 +192,7 @@ VolumeBinder::Match VolumeBinder::match(const PodRules& pod, std::size_t node) c
       unbound.push_back(stored == nullptr ? &claim : &stored->request);
     } else if (!claim.mounted_on.empty() && claim.mounted_on != machine.name &&
                needs_local(claim)) {
-      return {fmt::format("not {}, where its volume is", claim.mounted_on), {}};
+      return {fmt::format("its volume is on {}", claim.mounted_on), {}};
     }
   }
   std::ranges::stable_sort(unbound, {}, &ClaimRequest::bytes);

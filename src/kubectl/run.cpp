@@ -28,6 +28,22 @@ void assume_same_context(const Options& options, Capture& capture) {
                                           fmt::join(flags, " ")));
 }
 
+/// A manifest without a namespace often belongs to another one than the context's. Its plan would
+/// create a second cluster.
+void warn_of_default_namespace(const Options& options, const std::vector<Manifest>& manifests,
+                               const Capture& capture, cli::Streams& streams) {
+  const auto has_namespace = [](const Manifest& one) {
+    return !object_namespace(one.object).empty();
+  };
+  if (!capture.current.empty() || !options.name_space.empty() ||
+      std::ranges::any_of(manifests, has_namespace))
+    return;
+  streams.err(fmt::format(
+      "{}: warning: the manifest has no namespace, and the current one has no cluster named {}, so "
+      "the plan creates it. If the cluster runs in another namespace, add -n NAMESPACE.\n",
+      kTool, capture.index.name));
+}
+
 void add_cluster_files(Capture& capture) {
   const auto add = [&](const Objects& objects, Words& role, const char* name) {
     ListText list;
@@ -57,6 +73,7 @@ Result<Operator> capture_cluster(const Options& options, const std::string& scra
   if (status) status = read_desired(options, *manifests, scratch_file, client, capture);
   if (status) status = read_resources(options, client, capture);
   if (!status) return fail(status.error());
+  warn_of_default_namespace(options, *manifests, capture, streams);
   read_database_status(options, client, capture);
   assume_same_context(options, capture);
   add_cluster_files(capture);
@@ -87,7 +104,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   Words words{options.command == "analyze" && !is_fdb ? "show" : options.command,
               "--current=" + directory};
   words.insert(words.end(), options.planner_flags.begin(), options.planner_flags.end());
-  return is_fdb ? fdb::run({"hfdb", words}, streams) : tidb::run({"htidb", words}, streams);
+  return is_fdb ? fdb::run({kTool, words}, streams) : tidb::run({kTool, words}, streams);
 }
 
 }  // namespace ballast::kubectl

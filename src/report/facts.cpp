@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/facts.hpp"
 
+#include "ballast/core/shell.hpp"
 #include "ballast/report/figures.hpp"
 #include "ballast/report/words.hpp"
 #include "sentences.hpp"
@@ -27,6 +28,15 @@ std::vector<std::string> target_texts(const std::vector<plan::Subject>& targets)
   texts.reserve(merged.size());
   for (const plan::Subject& subject : merged) texts.push_back(subject_text(subject));
   return texts;
+}
+
+/// Programs read the word "claim" in stored substeps. People know it as a PVC.
+std::string substep_text(const Value& substep) {
+  constexpr std::string_view kClaim = " claim ";
+  std::string text = value_text(substep);
+  if (text.starts_with("mark claim ") || text.starts_with("delete claim "))
+    text.replace(text.find(kClaim), kClaim.size(), " PVC ");
+  return text;
 }
 
 class FactList {
@@ -66,14 +76,20 @@ std::vector<Fact> facts_of(const plan::Step& step) {
   for (const std::string& text : target_texts(step.targets)) facts.add(FactKind::Target, text);
   for (const plan::Change& change : step.changes) facts.add(FactKind::Change, change_text(change));
   facts.add(FactKind::Why, reason_text(step.reason));
-  facts.add(FactKind::Detail, step.detail);
-  for (const plan::Wait& wait : step.waits_for) facts.add(FactKind::Wait, wait_text(wait));
+  facts.add(FactKind::Detail, detail_text(step));
+  for (const plan::Wait& wait : step.waits_for) {
+    if (!is_named_wait(step) || &wait != &step.waits_for.front()) {
+      facts.add(FactKind::Wait, wait_text(wait));
+    } else if (wait.observed.is_string()) {
+      facts.add(FactKind::Detail, value_text(wait.observed));
+    }
+  }
   facts.add(FactKind::Cost, cost_text(step.cost));
   for (std::string& text : unprotected_texts(step.unprotected))
     facts.add(FactKind::Unprotected, text);
   for (const plan::CodedText& risk : step.risks)
     facts.add(FactKind::Risk, risk.text.empty() ? risk.code : risk.text);
-  for (const Value& substep : step.substeps) facts.add(FactKind::Substep, value_text(substep));
+  for (const Value& substep : step.substeps) facts.add(FactKind::Substep, substep_text(substep));
   return facts.take();
 }
 
@@ -113,7 +129,8 @@ std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {
   if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
   for (const plan::Remedy& remedy : blocked.remedies) {
     lines.push_back("Fix: " + remedy.text);
-    for (const std::string& assignment : remedy.set) lines.push_back("  set " + assignment);
+    for (const std::string& assignment : remedy.set)
+      lines.push_back("  --set " + shell_word(assignment));
     for (const std::string& command : remedy.commands) lines.push_back("  " + command);
   }
   return lines;

@@ -13,6 +13,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/words.hpp"
+#include "sentences.hpp"
 
 namespace ballast::report {
 namespace {
@@ -209,9 +210,8 @@ std::string run_text(const Run& run, const Tally& tally) {
   const auto* known = std::ranges::find(kPhrases, run.front().action, &Phrase::action);
   const std::string fallback = fmt::format("Run {} on", step.action);
   const Phrase phrase = known == kPhrases.end() ? Phrase{"", fallback} : *known;
-  std::string noun =
-      phrase.noun.empty() ? key_in_words(step.subject.kind) : std::string(phrase.noun);
-  if (noun == "statefulset") noun = "StatefulSet";
+  const std::string noun =
+      phrase.noun.empty() ? kind_noun(step.subject.kind) : std::string(phrase.noun);
   if (tally.names.size() > 1) {
     return fmt::format("{} {}{}{}: {}", phrase.before, counted(tally.names.size(), noun),
                        phrase.after, tally.pace(), tally.list(step.action == "reboot" ? 8 : 3));
@@ -221,7 +221,7 @@ std::string run_text(const Run& run, const Tally& tally) {
   if (step.action == "change_tier" && !step.changes.empty())
     text += fmt::format(" to {}", value_text(step.changes.back().to));
   if (step.action == "create-statefulset" && step.detail.starts_with("replicas "))
-    text += fmt::format(" ({})", step.detail);
+    text += fmt::format(" ({})", detail_text(step));
   return text;
 }
 

@@ -5,12 +5,19 @@
 #include <utility>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/core/words.hpp"
 
 namespace ballast::report {
 
 std::string joined_with_and(std::span<const std::string> parts) {
   if (parts.size() < 2) return join(parts, "");
   return join(parts.first(parts.size() - 1), ", ") + " and " + parts.back();
+}
+
+std::string kind_noun(std::string_view kind) {
+  if (kind == "claim") return "PVC";
+  if (kind == "statefulset") return "StatefulSet";
+  return kind == "config_map" || kind == "configmap" ? "ConfigMap" : key_in_words(kind);
 }
 
 std::string member_noun(std::string_view component) {

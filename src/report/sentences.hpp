@@ -13,10 +13,24 @@ namespace ballast::report {
 /// "a", "a and b", "a, b and c".
 std::string joined_with_and(std::span<const std::string> parts);
 
+/// The kind of a subject as its own system spells it: "PVC" for "claim".
+std::string kind_noun(std::string_view kind);
+
+/// Whether the text of a plan names the codes of its remarks, so that people can look them up.
+inline bool shows_codes(plan::System system) {
+  return system == plan::System::Tidb || system == plan::System::Fdb;
+}
+
 /// What a margin of `component` counts: "TiKV store" for "tikv".
 std::string member_noun(std::string_view component);
 
 /// "Deadlock: a needs b, which needs a". The cycle must not be empty.
 std::string deadlock_text(const plan::Blocked& blocked);
+
+/// The detail of a step in words. Empty if the other lines of the step say the same.
+std::string detail_text(const plan::Step& step);
+
+/// Whether the step only waits, and its reason already says for what.
+bool is_named_wait(const plan::Step& step);
 
 }  // namespace ballast::report

@@ -38,9 +38,8 @@ std::string with_steps(std::string text, const std::vector<int>& steps) {
                      listed(numbers, 4));
 }
 
-/// TiDB's codes are what people look up in the manual.
 std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
-  const bool shows_code = plan.system == plan::System::Tidb && !code.empty() && !text.empty();
+  const bool shows_code = shows_codes(plan.system) && !code.empty() && !text.empty();
   return shows_code ? fmt::format("{} [{}]", text, code) : text.empty() ? code : text;
 }
 
@@ -124,10 +123,24 @@ class Summariser {
 
   void add_blocks() {
     Groups groups;
+    std::vector<plan::Blocked> shown;
     for (const plan::Blocked& blocked : plan_.blocked) {
       plan::Blocked cause{
           blocked.step, blocked.code, blocked.text, blocked.subject, {}, {}, {}, {}, {}};
+      // The headline names the cluster, unless the plan has several.
+      if (cause.subject.kind == "cluster" && plan_.cluster.find("objects") == nullptr)
+        cause.subject = {};
+      // One outage stops several reconcilers, and each of them reports it.
+      const auto is_same = [&](const plan::Blocked& other) {
+        return other.text == blocked.text && other.subject == blocked.subject &&
+               other.required == blocked.required && other.observed == blocked.observed;
+      };
+      if (std::ranges::any_of(shown, is_same)) continue;
       Remark remark{"Cause", blocked_text(cause), {}, Safety::Blocked};
+      if (plan_.system == plan::System::Fdb) {
+        remark.text = with_code(plan_, remark.text, blocked.code);
+        shown.push_back(blocked);
+      }
       // The causes of Ganeti plans state these values themselves.
       const bool has_values = plan_.system != plan::System::Ganeti;
       if (has_values && !blocked.required.is_null())

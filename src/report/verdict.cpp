@@ -68,6 +68,8 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.subject.kind == plan::kUnplannedKind || is_unassessed(warning.code))
       add_clause(found.cautions, unassessed);
+    // That some checks were skipped would only distract from a block.
+    if (warning.code == "not-checked" && !plan.blocked.empty()) continue;
     for (const auto& [code, clause] : kCautionCodes) {
       if (warning.code == code) add_clause(found.cautions, std::string(clause));
     }
@@ -209,9 +211,9 @@ Evidence evidence_of(const plan::Plan& plan) {
 
 std::string blocked_sentence(const plan::Plan& plan) {
   if (plan.steps.empty()) return "Blocked: no step is possible. The cause is below.";
-  return fmt::format("Blocked: the goal is not reached after {}. The cause is below.",
-                     plan.steps.size() == 1 ? "the only possible step"
-                                            : fmt::format("all {} steps", plan.steps.size()));
+  return fmt::format(
+      "Blocked: the plan ends after step {} without reaching its goal. The cause is below.",
+      plan.steps.size());
 }
 
 void assess(const plan::Plan& plan, Verdict& verdict) {

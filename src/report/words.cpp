@@ -8,6 +8,7 @@
 
 #include "ballast/core/visible.hpp"
 #include "exposures.hpp"
+#include "sentences.hpp"
 
 #include <fmt/format.h>
 
@@ -117,9 +118,11 @@ std::string value_text(const Value& value) {
 }
 
 std::string subject_text(const plan::Subject& subject) {
-  const std::string kind = key_in_words(subject.kind);
+  const std::string kind = kind_noun(subject.kind);
   std::string text = kind.empty() ? subject.name : kind + " " + subject.name;
-  if (!subject.group.empty()) text += fmt::format(" ({})", subject.group);
+  // A component without sets has the group "NAME/-".
+  if (!subject.group.empty() && !subject.group.ends_with("/-"))
+    text += fmt::format(" ({})", subject.group);
   return text;
 }
 
@@ -186,8 +189,9 @@ std::string wait_text(const plan::Wait& wait) {
   if (!wait.text.empty()) text += (text.empty() ? "" : ": ") + wait.text;
   if (text.empty()) text = wait.gate;
   std::string facts;
-  if (!wait.required.is_null()) append_part(facts, "required " + value_text(wait.required));
-  if (!wait.observed.is_null()) append_part(facts, "observed " + value_text(wait.observed));
+  if (!wait.required.is_null() && !text.ends_with(" " + value_text(wait.required)))
+    append_part(facts, "required: " + value_text(wait.required));
+  if (!wait.observed.is_null()) append_part(facts, "now: " + value_text(wait.observed));
   if (wait.seconds_at_least)
     append_part(facts, "at least " + duration_text(*wait.seconds_at_least));
   if (wait.ok) append_part(facts, *wait.ok ? "met now" : "not met yet");
@@ -211,7 +215,7 @@ std::string reason_text(const plan::Reason& reason) {
 
 std::string coded_text(plan::System system, const plan::CodedText& coded) {
   if (coded.text.empty()) return coded.code;
-  const bool has_code = system == plan::System::Tidb && !coded.code.empty();
+  const bool has_code = shows_codes(system) && !coded.code.empty();
   return has_code ? fmt::format("{}: {}", coded.code, coded.text) : coded.text;
 }
 
@@ -342,7 +346,14 @@ std::string blocked_text(const plan::Blocked& blocked) {
   std::string text;
   if (blocked.step) text = fmt::format("step {}: ", *blocked.step);
   if (!blocked.subject.name.empty()) text += subject_text(blocked.subject) + ": ";
-  text += blocked.text.empty() ? blocked.code : blocked.text;
+  // The text of a TiDB block ends with its code.
+  const std::string ending = ": " + blocked.code;
+  if (blocked.text.ends_with(ending)) {
+    text += fmt::format("{} [{}]", blocked.text.substr(0, blocked.text.size() - ending.size()),
+                        blocked.code);
+  } else {
+    text += blocked.text.empty() ? blocked.code : blocked.text;
+  }
   if (!blocked.required.is_null()) text += "; required: " + value_text(blocked.required);
   if (!blocked.observed.is_null()) text += "; found: " + value_text(blocked.observed);
   if (!blocked.gate.empty()) text += fmt::format(" (precondition {})", blocked.gate);

@@ -92,8 +92,8 @@ void assume_running(Cluster& cluster, const ClusterSpec& desired) {
   assume_connection_string(cluster);
   cluster.assumptions.push_back(
       {"cluster-assumed",
-       "a healthy cluster runs with the spec in --current, which has no status; process group IDs, "
-       "addresses, zones and coordinators are placeholders"});
+       "a healthy cluster runs with the current spec (the FoundationDBCluster has no status); "
+       "process group IDs, addresses, zones and coordinators are placeholders"});
 }
 
 }  // namespace ballast::fdb

@@ -308,7 +308,8 @@ class Loader {
     if (cluster.config_map && cluster.config_map->contains("cluster-file"))
       cluster.status.connection_string = cluster.config_map->at("cluster-file");
     cluster.assumptions.push_back(
-        {"cluster-assumed", "the given pods run a configured database (--current has no status)"});
+        {"cluster-assumed",
+         "the given pods run a configured database (the FoundationDBCluster has no status)"});
   }
 
   /// A list without pods means either that all pods are gone or that pods were not requested.
@@ -321,11 +322,11 @@ class Loader {
         cluster.groups, [](const ProcessGroup& group) { return !group.processes.empty(); });
     if (!any_reports && (has_empty_list || given.database)) {
       cluster.given.pods = true;
-      cluster.assumptions.push_back({"pods-gone", "all pods are gone (--kube lists no pods)"});
+      cluster.assumptions.push_back({"pods-gone", "all pods are gone (the pod list is empty)"});
     } else if (!any_reports || has_empty_list) {
       cluster.disagreements.push_back(
           {"no-pods-listed",
-           "--kube lists no pods. The plan assumes that every process group has a healthy pod."});
+           "The pod list is empty. The plan assumes that every process group has a healthy pod."});
     }
   }
 
@@ -422,7 +423,7 @@ class Loader {
       // --set and patches are shorthand for an edit, so they only get a reminder.
       if (stored == nullptr || (has_desired_manifest_ && set_behind(path) == nullptr)) {
         context.errors->add("F004", path + ".containers",
-                            "missing: the CRD requires it; write containers: []", place);
+                            "the CRD requires this field; write containers: []", place);
       } else {
         result_.snapshot.notes.push_back(
             {"containers-required",
@@ -475,7 +476,7 @@ class Loader {
     if (assignment == nullptr) return;
     errors_.add(
         "F018", "",
-        fmt::format("--set {}: the path cannot exist{}", quoted(*assignment),
+        fmt::format("--set {}: the spec has no such field{}", quoted(*assignment),
                     key.nearest.empty() ? "" : "; the nearest key is " + quoted(key.nearest)));
   }
 

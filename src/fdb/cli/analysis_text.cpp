@@ -56,7 +56,7 @@ std::string reconciled_text(const Analysis& analysis) {
 std::string database_lines(const Analysis& analysis) {
   if (!analysis.is_known) {
     const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
-    return line("database", problem.empty() ? "unknown (no --status was given)"
+    return line("database", problem.empty() ? "unknown (no database status was given)"
                                             : problem + ", as the operator last reported");
   }
   std::string available = analysis.is_available ? "yes" : "NO";
@@ -79,7 +79,7 @@ std::string class_table(const Analysis& analysis) {
                     row.stored_bytes ? size_text(*row.stored_bytes) : "-"});
   }
   const TextTable table{{{"class", Align::Left},
-                         {"wanted", Align::Right},
+                         {"desired", Align::Right},
                          {"groups", Align::Right},
                          {"unhealthy", Align::Right},
                          {"leaving", Align::Right},
@@ -99,7 +99,7 @@ std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
   text += line("reconciled", reconciled_text(analysis));
   text += line("unhealthy", analysis.unhealthy.empty() ? "none" : listed(analysis.unhealthy));
   text += line("terminating", analysis.terminating.empty()
-                                  ? "nothing"
+                                  ? "none"
                                   : listed(mapped(analysis.terminating, &terminating_text)));
   text += line("exclusions", analysis.exclusions.empty()
                                  ? "none"

@@ -42,10 +42,9 @@ std::string drain_to_text(const Drain& drain) {
 
 std::vector<plan::CodedText> drain_notes(const Drain& drain) {
   if (drain.weak_moments.empty()) {
-    return {{"fault-tolerance",
-             fmt::format("the fault tolerance of {} is kept throughout, because data moves off "
-                         "each process group before its pod is deleted",
-                         drain.fault_tolerance)}};
+    return {{"fault-tolerance", fmt::format("the fault tolerance of {} is kept, because data moves "
+                                            "away before each pod is deleted",
+                                            drain.fault_tolerance)}};
   }
   std::vector<plan::CodedText> notes;
   for (const WeakMoment& moment : drain.weak_moments) {

@@ -7,6 +7,7 @@
 
 #include "analysis_report.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/cli/drain_report.hpp"
@@ -143,6 +144,18 @@ std::vector<std::string> drain_commands(const Cluster& snapshot,
   return commands;
 }
 
+std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& parts,
+                       const std::vector<std::string>& ids) {
+  std::vector<std::string> selected;
+  selected.reserve(parts.size());
+  for (const DrainPart& part : parts) {
+    selected.push_back(part.option == "--condition" ? "the process groups with " + part.text
+                                                    : part.text);
+  }
+  return fmt::format("Drain {} of {} (namespace {}): replace {}.", listed(selected, 3),
+                     snapshot.name, snapshot.name_space, listed(ids, 3));
+}
+
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
                                                     const Cluster& snapshot) {
   const std::string kind = part.option == "--node-label" ? "node label" : part.option.substr(2);
@@ -153,8 +166,8 @@ tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
                               quoted(part.value)));
   }
   return refuse("F017", part.option,
-                fmt::format("{}: expected a {} that has a process group{}", quoted(part.value),
-                            kind, did_you_mean(part.value, names_like(part, snapshot))));
+                fmt::format("no process group matches the {1} {0}{2}", quoted(part.value), kind,
+                            did_you_mean(part.value, names_like(part, snapshot))));
 }
 
 }  // namespace
@@ -175,12 +188,10 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   const std::vector<std::string> ids = groups_of(parts);
   const ClusterSpec desired = with_removals(loaded.desired, ids);
   const auto preface = [&](const std::vector<TraceStep>& steps) -> Opening {
-    const std::string head = fmt::format(
-        "Draining {} of {}/{}: {} group{}\n", joined(parts, ", ", &DrainPart::text),
-        loaded.snapshot.name_space, loaded.snapshot.name, ids.size(), ids.size() == 1 ? "" : "s");
     const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
-    Opening opening{head + drain_to_text(drain) + "\nTo start the drain, run:\n",
-                    drain_notes(drain)};
+    Opening opening{
+        "Process groups to replace:\n" + drain_to_text(drain) + "\nTo start the drain, run:\n",
+        drain_notes(drain), drain_goal(loaded.snapshot, parts, ids)};
     for (const std::string& command : drain_commands(loaded.snapshot, parts, wanted, desired)) {
       opening.text += "  " + command + "\n";
       opening.notes.push_back({"drain-start", "To start the drain, run: " + command});
@@ -203,10 +214,11 @@ Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Str
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                                cli::Streams& streams) {
   if (!loaded.snapshot.given.pods)
-    return refuse("F017", "--kube", "missing: expected the pods, for their current addresses");
+    return refuse("F017", "--kube",
+                  "the current addresses of the pods are unknown; give the pods with --kube");
   if (!parse_connection_string(loaded.snapshot.status.connection_string)) {
     return refuse("F017", "status.connectionString",
-                  "missing: expected the connection string in the cluster's status");
+                  "the cluster's status has no connection string");
   }
   const FixedAddresses fixed = fix_addresses(loaded.snapshot);
   streams.out(settings.format == Format::Shell

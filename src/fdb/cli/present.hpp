@@ -32,6 +32,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback);
 struct Opening {
   std::string text;
   std::vector<plan::CodedText> notes;
+  std::string goal{};  ///< the headline's first sentence; empty: the planner's own
 };
 
 /// Gets the plan's steps. May be empty.

@@ -80,6 +80,13 @@ tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
       {"F001", "--write-state", written.error().message, written.error().place});
 }
 
+/// The planner sees a drain only as a replacement. What else its headline says is kept.
+std::string with_goal(const std::string& headline, const std::string& goal) {
+  const std::size_t replacement = headline.find("Replace ");
+  return replacement == std::string::npos ? goal + " " + headline
+                                          : headline.substr(0, replacement) + goal;
+}
+
 Answer present(plan::Plan& plan, const std::vector<TraceStep>& trace, const std::string& opening,
                const Settings& settings, cli::Streams& streams) {
   plan.tool_version = kVersion;
@@ -120,6 +127,7 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
       return tl::unexpected(written.error());
   }
   const Opening opening = preface ? preface(planned.simulation.steps) : Opening{};
+  if (!opening.goal.empty()) planned.plan.headline = with_goal(planned.plan.headline, opening.goal);
   if (settings.format != Format::Text) append_all(planned.plan.notes, opening.notes);
   return present(planned.plan, planned.simulation.steps, opening.text, settings, streams);
 }

@@ -51,10 +51,11 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   settle(settings);
   if (settings.load.current.empty())
     return operators::wrong_usage(
-        {"F017", "--current", "missing: expected the file with the FoundationDBCluster"});
+        {"F017", "--current",
+         "this option is required; give the file with the FoundationDBCluster"});
   if (command == "spread" && !settings.domains)
     return operators::wrong_usage(
-        {"F017", "--domains", "missing: expected the number of fault domains"});
+        {"F017", "--domains", "this option is required; give the number of fault domains"});
   if (command == "drain" && settings.drain.is_empty())
     return operators::wrong_usage(
         {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});

@@ -149,8 +149,8 @@ class ClassBlock {
     const std::string from = victim.from.empty() ? "" : " of " + victim.from;
     const bool holds_data = row_.process_class == ProcessClass::Storage && bytes;
     const std::string size = holds_data ? fmt::format(" ({})", size_text(*bytes)) : "";
-    out_ += fmt::format("  replace {}{}{}: {}: {}\n", fmt::join(ids, ", "), from, size,
-                        code(victim.reason), because(victim));
+    out_ += fmt::format("  replace {}{}{}: {} [{}]\n", fmt::join(ids, ", "), from, size,
+                        because(victim), code(victim.reason));
     return i;
   }
 

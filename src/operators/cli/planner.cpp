@@ -8,6 +8,7 @@
 #include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/plan_json.hpp"
+#include "plugin_errors.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -16,8 +17,8 @@ using Wish = cli::ParsedLine::Wish;
 
 class Run {
  public:
-  Run(const Planner& planner, cli::Streams& streams)
-      : planner_(planner), settings_(*planner.settings), streams_(streams) {}
+  Run(const Planner& planner, bool is_plugin, cli::Streams& streams)
+      : planner_(planner), settings_(*planner.settings), is_plugin_(is_plugin), streams_(streams) {}
 
   int run(const std::vector<std::string>& words) {
     const auto parsed = cli::parse_command_line(planner_.usage, planner_.options, words);
@@ -78,8 +79,9 @@ class Run {
 
   [[nodiscard]] int usage_status() const { return cli::usage_status(settings_.detailed_exit_code); }
 
-  int refuse(const std::vector<Diagnostic>& diagnostics, int status) {
-    const std::string_view tool = planner_.program.tool;
+  int refuse(std::vector<Diagnostic> diagnostics, int status) {
+    const std::string_view tool = is_plugin_ ? kPluginProgram : planner_.program.tool;
+    if (is_plugin_) std::ranges::transform(diagnostics, diagnostics.begin(), for_plugin_user);
     std::vector<std::string> lines = lines_of(diagnostics);
     const Diagnostic& first = diagnostics.front();
     if (first.fault == Fault::Usage) {
@@ -96,20 +98,21 @@ class Run {
     errors.reserve(diagnostics.size());
     for (const Diagnostic& one : diagnostics)
       errors.push_back({one.code, one.path, one.message, one.place});
-    streams_.out(
-        report::errors_to_json(fmt::format("{}", fmt::join(lines, "\n")), errors, tool, status));
+    streams_.out(report::errors_to_json(fmt::format("{}", fmt::join(lines, "\n")), errors,
+                                        planner_.program.tool, status));
     return status;
   }
 
   const Planner& planner_;
   CommonSettings& settings_;
+  bool is_plugin_;
   cli::Streams& streams_;
 };
 
 }  // namespace
 
 int run(const Planner& planner, const cli::Invocation& invocation, cli::Streams& streams) {
-  return Run(planner, streams).run(invocation.words);
+  return Run(planner, invocation.program == kPluginProgram, streams).run(invocation.words);
 }
 
 tl::expected<void, std::vector<std::string>> read_words(const Planner& planner,

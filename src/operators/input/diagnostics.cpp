@@ -52,10 +52,13 @@ std::vector<Diagnostic> Diagnostics::told() const {
 }
 
 std::string to_string(const Diagnostic& diagnostic) {
-  const std::string place = to_string(diagnostic.place);
+  Place place = diagnostic.place;
+  if (place.file == "-") place.file = "standard input";
+  std::string head = to_string(place);
+  head += (head.empty() ? "" : ": ") + diagnostic.code;
+  if (!diagnostic.path.empty() && diagnostic.path != "-") head += " " + diagnostic.path;
   // Keys and texts of the input are part of it: one line, whatever is in them.
-  return visible(fmt::format("{}: {} {}: {}", place.empty() ? "-" : place, diagnostic.code,
-                             diagnostic.path.empty() ? "-" : diagnostic.path, diagnostic.message));
+  return visible(fmt::format("{}: {}", head, diagnostic.message));
 }
 
 std::vector<std::string> lines_of(const std::vector<Diagnostic>& diagnostics) {

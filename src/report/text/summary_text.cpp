@@ -25,7 +25,7 @@ class SummaryPrinter {
     print_remarks(summary.alerts);
     if (!summary.changes.empty()) heading("Changes:");
     for (const std::string& change : summary.changes) paragraph("  ", change, 6);
-    print_outline(summary.outline);
+    print_outline(summary.outline, plan.steps.size());
     print_remarks(summary.remarks);
     if (plan.steps.empty()) return std::move(out_);
     if (summary.remarks.empty()) out_ += '\n';
@@ -60,9 +60,15 @@ class SummaryPrinter {
     }
   }
 
-  void print_outline(const Outline& outline) {
+  /// The numbers are those of the full plan, because warnings and --stop-after refer to them.
+  void print_outline(const Outline& outline, std::size_t steps) {
     if (outline.items.empty()) return;
-    heading("Steps:");
+    const bool has_gaps = outline.bookkeeping + outline.waits > 0;
+    heading(has_gaps ? fmt::format("Steps ({} in all; the missing numbers are {}):", steps,
+                                   outline.waits == 0         ? "bookkeeping"
+                                   : outline.bookkeeping == 0 ? "waits"
+                                                              : "bookkeeping and waits")
+                     : "Steps:");
     std::size_t width = 0;
     for (const OutlineItem& item : outline.items) width = std::max(width, item.range().size());
     for (const OutlineItem& item : outline.items) {

@@ -204,7 +204,7 @@ TEST_CASE("spread: domains that cannot be had") {
   ClusterSpec spec;
   CHECK(spread_refusal(spec, 2).empty());
   CHECK(spread_refusal(spec, 1) ==
-        "1 fault domains: expected at least 2, the redundancy mode is double");
+        "too few fault domains (1): at least 2 are needed for redundancy mode double");
   CHECK(spread_refusal(spec, 0) == "0 fault domains: expected at least 1");
   spec.fault_domain.key = "foundationdb.org/none";
   CHECK_FALSE(spread_refusal(spec, 3).empty());

@@ -76,11 +76,13 @@ spec:
                       "db");
   const char* port = "{hostNetwork: true, containers: [{ports: [{containerPort: 80}]}]}";
   CHECK(outcome(scheduler, db_pod("p", port)) == "b1");
-  CHECK(outcome(scheduler, db_pod("q", port)) == "0 of 3 nodes: 3 host port 80 in use");
+  CHECK(outcome(scheduler, db_pod("q", port)) ==
+        "0/3 nodes are available: 3 nodes (host port 80 in use)");
   const char* disk = "containers: [{resources: {limits: {ephemeral-storage: 6Gi}}}]";
   CHECK(outcome(scheduler, db_pod("r", disk)) == "b1");
   CHECK(outcome(scheduler, db_pod("s", disk)) ==
-        "0 of 3 nodes: 3 ephemeral-storage 4Gi free of 6Gi needed");
+        "0/3 nodes are available: 3 nodes (insufficient ephemeral-storage: 6Gi requested, at most "
+        "4Gi free)");
 }
 
 TEST_CASE("the anti-affinity of a running pod applies only to the namespaces that it names") {
@@ -112,7 +114,8 @@ topologySpreadConstraints: [{topologyKey: zone, labelSelector: {matchLabels: {ap
   REQUIRE_FALSE(bindings);
   CHECK(bindings.error().pod == "q");
   CHECK(bindings.error().reason ==
-        "0 of 3 nodes: 2 topology spread over zone, 1 cpu 0 free of 1 needed");
+        "0/3 nodes are available: 2 nodes (topology spread over zone not satisfied), 1 node "
+        "(insufficient cpu: 1 requested, at most 0 free)");
   CHECK(scheduler.node_of("p") == nullptr);
 }
 
@@ -130,7 +133,8 @@ volumeBindingMode: WaitForFirstConsumer)",
       "db");
   CHECK(outcome(scheduler, db_pod("p", "{}", 2)) == "a2");
   scheduler.remove("p");
-  CHECK(outcome(scheduler, db_pod("q", "{}", 2)) == "0 of 3 nodes: 3 no local volume of 0");
+  CHECK(outcome(scheduler, db_pod("q", "{}", 2)) ==
+        "0/3 nodes are available: 3 nodes (no free volume of StorageClass local with 0)");
   scheduler.delete_claim("p-0");
   scheduler.delete_claim("p-1");
   CHECK(outcome(scheduler, db_pod("q", "{}", 2)) == "a2");
@@ -142,7 +146,8 @@ TEST_CASE("a zonal volume keeps its pod in its zone") {
       three_nodes({volume_on("v", "zone", "b", "claimRef: {name: p-0, namespace: db},")}), "db");
   CHECK(outcome(scheduler, db_pod("p", "{}", 1)) == "b1");
   CHECK(outcome(scheduler, db_pod("p", "nodeSelector: {zone: a}", 1)) ==
-        "0 of 3 nodes: 2 volume node affinity, 1 node selector");
+        "0/3 nodes are available: 2 nodes (volume node affinity conflict), 1 node (node selector "
+        "not matched)");
 }
 
 TEST_CASE("unchecked rules and lucky choices are named") {

@@ -16,8 +16,8 @@ TEST_CASE("diagnostics are sorted by file as named, then by place; what has no p
   errors.add("E2", "p", "second", {"b", 9, 1});
   errors.add("E1", "p", "first", {"b", 2, 7});
   errors.add("E3", "", "of no place");
-  CHECK(operators::lines_of(errors.sorted()) == Lines{"-: E3 -: of no place", "b:2:7: E1 p: first",
-                                                      "b:9:1: E2 p: second", "a:1:1: E2 p: late"});
+  CHECK(operators::lines_of(errors.sorted()) ==
+        Lines{"E3: of no place", "b:2:7: E1 p: first", "b:9:1: E2 p: second", "a:1:1: E2 p: late"});
 }
 
 TEST_CASE("what several parts inherit is told once") {
@@ -33,5 +33,5 @@ TEST_CASE("of many diagnostics the rest is counted") {
     errors.add("E1", "", "wrong", {"f", i, 1});
   const auto told = errors.told();
   REQUIRE(told.size() == Diagnostics::kMostTold + 1);
-  CHECK(to_string(told.back()) == "-: MORE -: 3 more errors are not listed");
+  CHECK(to_string(told.back()) == "MORE: 3 more errors are not listed");
 }

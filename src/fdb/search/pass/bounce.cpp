@@ -246,7 +246,8 @@ void bounce_processes(World& world) {
   if (matches.empty()) return;
   const std::vector<std::string> ids = ids_of(matches);
   if (!world.spec.automation.kill_processes) {
-    world.block(Reconciler::BounceProcesses, "config-disabled", ids, "killProcesses is false");
+    world.block(Reconciler::BounceProcesses, "config-disabled", ids,
+                "killProcesses is false, so the operator restarts no process");
     return;
   }
   if (has_old_config || lacks_address) {

@@ -34,8 +34,7 @@ void change_coordinators(World& world) {
   if (check.are_valid || !check.addresses_ready) return;
   if (!world.db.quorum_reachable) {
     world.block(self, "coordinators", {},
-                "a majority of the coordinators is unreachable, so the database is down and the "
-                "operator cannot change them");
+                "the database is not available: a majority of the coordinators is unreachable");
     world.delay_pass(2);
     return;
   }

@@ -128,7 +128,7 @@ void configure_database(World& world) {
   if (!world.spec.automation.configure_database) {
     if (!world.status.is_configured || configuration_differs(world))
       world.block(Reconciler::UpdateDatabaseConfiguration, "config-disabled", {},
-                  "configureDatabase is false");
+                  "configureDatabase is false, so the operator does not configure the database");
     return;
   }
   if (!world.status.is_configured) {

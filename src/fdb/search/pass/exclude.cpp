@@ -303,8 +303,8 @@ std::string budget_text(const World& world, ProcessClass c, const ClassWork& own
   const int tolerance = world.spec.redundancy().fault_tolerance;
   const int wanted = world.wanted[index(c)];
   return fmt::format(
-      "{}: {} healthy groups + fault tolerance {} - {} desired - {} being excluded = {} exclusions "
-      "allowed",
+      "class {} has too few healthy process groups ({} healthy + {} fault tolerance - {} desired - "
+      "{} being excluded = {} exclusions allowed)",
       name(c), own.valid, tolerance, wanted, own.ongoing,
       own.valid + tolerance - wanted - own.ongoing);
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "ballast/core/units.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
@@ -85,7 +86,7 @@ class Marks {
       const std::int64_t wanted = world_.spec.processes[index(group.process_class)].volume.bytes;
       return fmt::format(
           "the PVC template has changed{}, and the operator never modifies an existing PVC",
-          has == wanted ? "" : fmt::format(" ({} bytes -> {} bytes)", has, wanted));
+          has == wanted ? "" : fmt::format(" ({} -> {})", size_text(has), size_text(wanted)));
     }
     static const std::map<std::string, std::string> kTexts = {
         {"node-selector", "nodeSelector differs between the pod and spec.processes"},

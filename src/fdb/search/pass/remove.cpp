@@ -37,7 +37,7 @@ void hold_back(World& world, std::vector<Member*>& ready) {
   const auto is_kept = [&](const Member* group) { return contains(names, group->id); };
   const std::vector<Member*> kept = filtered(ready, is_kept);
   if (kept.empty()) return;
-  world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval lists it");
+  world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval prevents its removal");
   std::erase_if(ready, is_kept);
 }
 
@@ -71,7 +71,8 @@ std::vector<Member*> removal_batch(World& world, const std::vector<Member*>& rea
                                    std::string& zone) {
   const Mode mode = world.is_seed() ? Mode::All : world.spec.automation.removal_mode;
   if (mode == Mode::None) {
-    world.block(kRemover, "mode-none", ids_of(ready), "removalMode is None");
+    world.block(kRemover, "mode-none", ids_of(ready),
+                "removalMode is None, so the operator removes no process group");
     return {};
   }
   if (mode == Mode::All) {

@@ -167,7 +167,8 @@ void update_pods(World& world) {
     return;
   }
   if (rules.deletion_mode == Mode::None) {
-    world.block(kUpdater, "mode-none", ids_of(list), "deletionMode is None");
+    world.block(kUpdater, "mode-none", ids_of(list),
+                "deletionMode is None, so the operator recreates no pod");
     world.end_pass(0);
     return;
   }

@@ -40,7 +40,7 @@ void mark_named(World& world) {
   TraceStep& step = world.emit(Reconciler::UpdateStatus, Action::MarkForRemoval, std::move(named),
                                "named-for-removal");
   step.reason = "named-for-removal";
-  step.because = "the spec lists them for removal";
+  step.because = "the spec requests the removal";
 }
 
 void update_addresses(const World& world, Member& group) {

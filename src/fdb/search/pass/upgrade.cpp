@@ -109,8 +109,9 @@ void check_client_compatibility(World& world) {
   for (const auto& [address, log_group] : unsupported_clients(world))
     unsupported += fmt::format("{}{} ({})", unsupported.empty() ? "" : ", ", address, log_group);
   if (unsupported.empty()) return;
-  world.block(self, "client-versions", {},
-              "clients without " + to_string(world.spec.version) + ": " + unsupported);
+  world.block(
+      self, "client-versions", {},
+      "these clients do not support version " + to_string(world.spec.version) + ": " + unsupported);
   world.end_pass(60);
 }
 

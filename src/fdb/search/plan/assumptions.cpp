@@ -13,9 +13,10 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
   if (simulation.steps.empty()) return list;
   if (!snapshot.status.is_configured && !snapshot.given.database &&
       !simulation.world.spec.seed_connection_string.empty()) {
-    list.push_back({"seed-assumed",
-                    "the database that seedConnectionString names is available, and its "
-                    "configuration and coordinators need no change (no --status was given)"});
+    list.push_back(
+        {"seed-assumed",
+         "the database that seedConnectionString names is available, and its configuration and "
+         "coordinators need no change (no database status was given)"});
   }
   list.push_back({"optimistic-world",
                   "new pods start and data moves without delay, so all times are lower bounds"});
@@ -28,7 +29,8 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
       list.push_back(
           {"volumes-assumed", "every PVC matches the current spec (no PVCs were given)"});
     if (!snapshot.given.database)
-      list.push_back({"database-assumed", "the database is healthy (no --status was given)"});
+      list.push_back(
+          {"database-assumed", "the database is healthy (no database status was given)"});
   }
   if (std::ranges::any_of(snapshot.database.foreign, &ForeignProcess::is_assumed)) {
     list.push_back(

@@ -275,7 +275,7 @@ class GateWriter {
     }
     const std::string& map = step.targets.front();
     if (!filters.empty()) {
-      require(fmt::format("ConfigMap {} has changed: {}", map, step.detail),
+      require(fmt::format("ConfigMap {} has changed", map),
               kubectl_ + " get configmap " + shell_word(map) + " -o json",
               fmt::format("{}", fmt::join(filters, " and ")));
     }
@@ -287,7 +287,7 @@ class GateWriter {
     for (const std::string& id : targets_.ids) --staying_[classes_.of(id)];
     if (targets_.ids.empty()) return;
     require(
-        names() + " marked for removal, or gone", object_,
+        names() + ": marked for removal, or already removed", object_,
         fmt::format("[.status.processGroups[] | select(.processGroupID as $i | {} | index($i)) | "
                     ".removalTimestamp != null] | all",
                     plan::jq_list(targets_.ids)));
@@ -297,8 +297,8 @@ class GateWriter {
     for (const std::string& id : step.targets) ++staying_[classes_.of(id)];
     for (const std::string& of : targets_.new_classes) {
       const int count = staying_[of];
-      require(fmt::format("{} of class {} that stay", counted(std::int64_t{count}, "process group"),
-                          of),
+      require(fmt::format("{} of class {} will remain",
+                          counted(std::int64_t{count}, "process group"), of),
               object_,
               fmt::format("[.status.processGroups[] | select(.processClass == {} and "
                           ".removalTimestamp == null)] | length >= {}",
@@ -326,7 +326,7 @@ class GateWriter {
   /// Excluded, and no server holds data or the log any more.
   void excluded(const TraceStep& step) {
     if (targets_.ids.empty() || !excludes_servers(step)) return;
-    require(names() + " excluded and without data, or gone", kStatus,
+    require(names() + ": excluded and empty, or already removed", kStatus,
             fmt::format(
                 "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
                 ".excluded == true and ([.roles[]?.role] | all(. == \"coordinator\"))] | all",

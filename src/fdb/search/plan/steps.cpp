@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
 #include "ballast/fdb/search/world/layout.hpp"
@@ -133,7 +134,7 @@ plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,
   if (step.needs_lock) {
     plan::Wait lock;
     lock.gate = "lock";
-    lock.text = "waits for the lock if another operator holds it";
+    lock.text = "the lock, if another operator holds it";
     out.waits_for.push_back(std::move(lock));
   }
   add_commands(snapshot, step, out);
@@ -168,7 +169,11 @@ plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
                        const PlanOptions& options, const Simulation& simulation,
                        const TraceStep& step) {
   operators::Block block{step.gate, {"cluster", snapshot.name, ""}};
-  if (!step.targets.empty()) {
+  // These causes lie in the database or the spec, not in the process groups that they hold up.
+  constexpr auto kClusterWide = std::to_array<std::string_view>(
+      {"unavailable", "generations", "fault-tolerance", "lag", "lock", "mode-none",
+       "config-disabled", "unavailable-zones"});
+  if (!step.targets.empty() && !contains(kClusterWide, step.gate)) {
     block.subject = {"process_group", step.targets.front(),
                      GroupClasses(snapshot).of(step.targets.front())};
   }

@@ -136,8 +136,8 @@ void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
   plan.notes.push_back(
       {"bytes-beside-steps",
        total == moved + rebalanced
-           ? fmt::format("of the total of {}, rebalancing moves {} to the new process groups "
-                         "outside of any step",
+           ? fmt::format("the total of {} includes {} that the database moves to the new process "
+                         "groups in the background",
                          size_text(total), size_text(rebalanced))
            : fmt::format("the exclusions move {}. These process groups hold {} now, and "
                          "rebalancing moves the other {} to new process groups earlier",

@@ -61,7 +61,7 @@ class Table {
          {"replacement-budget", &Table::replacement_budget},
          {"left-unhealthy", &Table::unhealthy},
          {"fault-tolerance", &Table::dead_groups},
-         {"unavailable", &Table::wait},
+         {"unavailable", &Table::unavailable},
          {"generations", &Table::wait},
          {"lag", &Table::wait}}};
     for (const Line& line : kLines) {
@@ -372,7 +372,13 @@ class Table {
     wait();
   }
 
-  void wait() { advise(dead_end_.observed + "; wait, then plan again"); }
+  void wait() { advise("wait until this has cleared, then plan again"); }
+
+  void unavailable() {
+    advise(
+        "bring the database back first, then plan again. Check that its pods are running, and read "
+        "the output of status details in fdbcli");
+  }
 
   const Cluster& snapshot_;
   const ClusterSpec& desired_;

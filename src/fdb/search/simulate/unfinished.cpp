@@ -137,14 +137,14 @@ std::vector<TraceStep> unfinished_groups(const World& world, bool has_steps) {
     TraceStep step = final_block(world, key.first, "");
     step.classes = reason.classes;
     step.observed =
-        fmt::format("{} {} {}{}{}", counted(reason.groups.size(), "group"),
+        fmt::format("{} {} the condition {}{}{}", counted(reason.groups.size(), "process group"),
                     reason.groups.size() == 1 ? "keeps" : "keep",
                     fmt::join(reason.conditions, ", "), key.second.empty() ? "" : ": ", key.second);
     if (key.first == "replacement-budget")
-      step.observed =
-          fmt::format("{} {} misconfigured: {}, {}", counted(reason.groups.size(), "group"),
-                      reason.groups.size() == 1 ? "stays" : "stay",
-                      fmt::join(reason.conditions, ", "), key.second);
+      step.observed = fmt::format("{} {} misconfigured ({}), because {}",
+                                  counted(reason.groups.size(), "process group"),
+                                  reason.groups.size() == 1 ? "stays" : "stay",
+                                  fmt::join(reason.conditions, ", "), key.second);
     step.targets = std::move(reason.groups);
     dead_ends.push_back(std::move(step));
   }

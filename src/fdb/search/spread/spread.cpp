@@ -179,8 +179,8 @@ std::string spread_refusal(const ClusterSpec& desired, int domains) {
   const int minimum = desired.redundancy().minimum_domains;
   if (domains >= minimum) return {};
   const std::string& mode = desired.database.redundancy_mode;
-  return fmt::format("{} fault domains: expected at least {}, the redundancy mode is {}", domains,
-                     minimum, mode.empty() ? "double" : mode);
+  return fmt::format("too few fault domains ({}): at least {} are needed for redundancy mode {}",
+                     domains, minimum, mode.empty() ? "double" : mode);
 }
 
 }  // namespace ballast::fdb

@@ -37,9 +37,10 @@ void warn_of_modes(WarningList& list) {
     }
   }
   if (!list.steps_of(Action::MarkForRemoval).empty()) {
-    list.add("mark-is-permanent", plan::Severity::Warning,
-             "Reverting the spec does not cancel these removals.",
-             list.steps_of(Action::MarkForRemoval));
+    list.add(
+        "mark-is-permanent", plan::Severity::Warning,
+        "Once a process group is marked for removal, reverting the spec does not bring it back.",
+        list.steps_of(Action::MarkForRemoval));
   }
 }
 

@@ -53,7 +53,7 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
   if (more.pods <= 0) return;
   list.add("unbounded-replacement", plan::Severity::Warning,
            fmt::format("maxConcurrentReplacements is not set, so old and new pods run at the same "
-                       "time. This needs up to {} more pods, with {}",
+                       "time. This needs capacity for up to {} more pods: {}",
                        more.pods, room_text(more)),
            misfits.steps);
 }

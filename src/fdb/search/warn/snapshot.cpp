@@ -21,8 +21,8 @@ void tell_leftovers(WarningList& list) {
            .empty();
   if (is_blocked) return;  // the dead ends tell them all
   for (const LeftUnhealthy& left : list.simulation.left) {
-    std::string text = fmt::format("{} still has {} (since {})", left.group, left.condition,
-                                   kube::format_time(left.since));
+    std::string text = fmt::format("{} still has the condition {} after the plan (since {})",
+                                   left.group, left.condition, kube::format_time(left.since));
     if (!left.obstacle.empty()) text += "; " + left.obstacle;
     list.add("left-unhealthy", plan::Severity::Note, text, {}, left.group);
   }
@@ -65,11 +65,11 @@ void warn_of_unchecked(WarningList& list) {
   std::vector<std::string> unchecked;
   const Database& db = list.snapshot.database;
   if (!db.is_given) {
-    unchecked.emplace_back("the health of the database (no --status was given)");
+    unchecked.emplace_back("the health of the database (no database status was given)");
   } else {
-    if (!db.replicas_remaining) unchecked.emplace_back("replicas (cluster.data)");
-    if (!db.logs) unchecked.emplace_back("logs (cluster.logs)");
-    if (!db.recovered_at) unchecked.emplace_back("age of the last recovery");
+    if (!db.replicas_remaining) unchecked.emplace_back("the replication of the data");
+    if (!db.logs) unchecked.emplace_back("the replication of the logs");
+    if (!db.recovered_at) unchecked.emplace_back("the time since the last recovery");
   }
   const auto blind = list.steps_with([](const TraceStep& step) {
     return step.action == Action::Exclude && step.moves_data && step.checks.empty() &&

@@ -63,9 +63,10 @@ std::string shortage_text(const World& world, const std::string& message, int co
   const std::string& mode = world.spec.database.redundancy_mode;
   return fmt::format(
       "{}. The operator needs {} coordinators ({} redundancy), each in its own zone. Eligible "
-      "processes: {}; zones: {} ({}); missing zones: {}",
+      "processes: {}; zones: {}{}; missing zones: {}",
       message, count, mode.empty() ? "double" : mode, candidates, zones.size(),
-      fmt::join(zones, ", "), std::max(0, count - static_cast<int>(zones.size())));
+      zones.empty() ? "" : fmt::format(" ({})", fmt::join(zones, ", ")),
+      std::max(0, count - static_cast<int>(zones.size())));
 }
 
 }  // namespace

@@ -129,8 +129,8 @@ void check_placement_rules(const Input& input, Outcome& outcome) {
     if (removes_store && (live.placement_rules_enabled || !live.placement_rules.empty())) {
       outcome.assumptions.push_back(
           {"A-PLACEMENT-RULES",
-           "no placement rule needs the removed stores (to check this, give --pd the output of "
-           "pd-ctl store and of pd-ctl config placement-rules show)"});
+           "no placement rule needs the removed stores (to check this, the plan needs the output "
+           "of pd-ctl store and of pd-ctl config placement-rules show)"});
     }
     return;
   }

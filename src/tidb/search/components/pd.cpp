@@ -107,9 +107,9 @@ bool PdRules::require_unused(const Target& target) {
   }
   if (pods == 0 && !contains(input_.desired.others_running, true)) return true;
   return journal_.block(
-      target,
-      {"B-PD-IN-USE", "PD can scale to 0 only after TiKV, TiFlash, TiDB, TiCDC and Pump have",
-       fmt::format("{} of them still {}", counted(pods, "pod"), of_count(pods, "runs", "run"))});
+      target, {"B-PD-IN-USE", "TiKV, TiFlash, TiDB, TiCDC and Pump must scale to 0 before PD can",
+               fmt::format("{} of these components still {}", counted(pods, "pod"),
+                           of_count(pods, "runs", "run"))});
 }
 
 bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int64_t remaining) {
@@ -363,7 +363,9 @@ bool PdRules::may_remove_instance(const InstanceRef& instance) {
 }
 
 void PdRules::remove_instance(const InstanceRef& instance, Line& step) {
-  step.substeps = {"if it is leader: transfer to the peer healthy longest", "delete the member"};
+  step.substeps = {
+      "if it is leader: transfer the leadership to the peer that has been healthy longest",
+      "delete the member"};
   const Member* member = member_of(instance.group, instance.pod);
   if (member == nullptr) return;
   if (live_.leader == member->name) live_.leader.clear();
@@ -379,7 +381,8 @@ bool PdRules::restart_instance(const InstanceRef& instance, Line& step) {
                        down > 1 ? ": another PD group restarts an instance at the same time" : ""))
       return false;
   }
-  step.substeps.emplace_back("if it is leader: transfer to the peer healthy longest");
+  step.substeps.emplace_back(
+      "if it is leader: transfer the leadership to the peer that has been healthy longest");
   if (member != nullptr) member->healthy = true;
   if (live_.leader == instance.pod) live_.leader.clear();
   return true;

@@ -129,9 +129,10 @@ kube::SchedulingPolicy Capacity::policy_for(const SetSpec& set, std::int64_t tot
   if (const Membership kind = row_of(set.component).membership;
       kind != Membership::PdMember && kind != Membership::TikvStore)
     return {"", [](const auto&, const auto&, auto&) {}};
-  return {"", HighAvailabilityRule{set.component, topology_key_, total, profile_ == Profile::V10},
-          fmt::format("at the limit of {} pods per topology for {} in all", name_of(set.component),
-                      total)};
+  return {
+      "", HighAvailabilityRule{set.component, topology_key_, total, profile_ == Profile::V10},
+      fmt::format("tidb-scheduler allows no further {} pod in this topology, with {} pods in all",
+                  name_of(set.component), total)};
 }
 
 void Capacity::remove(const std::string& pod) { scheduler_.remove(pod); }

@@ -108,8 +108,8 @@ void member_remedies(Candidates& into, const Input& input, const Line& block) {
   if (code == "B-PD-UNHEALTHY") into.add("repair the named member first", {}, {}, {}, heal_members);
   if (code == "B-PD-CHECK") check(into, input);
   if (code == "B-NOT-SYNCED") {
-    into.add("pass current pd-ctl output with --pd, or wait until the operator has synced", {}, {},
-             {}, [](Input& changed) {
+    into.add("plan again with current output of pd-ctl, or wait until the operator has synced", {},
+             {}, {}, [](Input& changed) {
                changed.live.synced = {};
                changed.live.optional_synced = {};
              });

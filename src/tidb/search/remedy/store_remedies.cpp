@@ -32,7 +32,7 @@ void more_stores(Candidates& into, const Input& input, const Line& block) {
     const SetSpec beside = set_beside(input, spec, n);
     const auto apply = [c, beside](Input& tried) { tried.desired.of(c).push_back(beside); };
     if (n < live->replicas && !gets_through(input, apply)) continue;
-    into.add(fmt::format("add stores first, in a new set {} with {}", beside.name,
+    into.add(fmt::format("first add stores in a new set, {}, with {}", beside.name,
                          counted(n, "replica")),
              {Loss::Effort, "an additional set and its volumes"}, set_first_extra(input, beside),
              {}, apply);
