@@ -215,8 +215,10 @@ std::string reason_text(const plan::Reason& reason) {
 
 std::string coded_text(plan::System system, const plan::CodedText& coded) {
   if (coded.text.empty()) return coded.code;
-  const bool has_code = shows_codes(system) && !coded.code.empty();
-  return has_code ? fmt::format("{}: {}", coded.code, coded.text) : coded.text;
+  if (!shows_codes(system) || coded.code.empty()) return coded.text;
+  // The lower-case codes of hfdb would read like a part of the sentence if they came first.
+  return system == plan::System::Fdb ? fmt::format("{} [{}]", coded.text, coded.code)
+                                     : fmt::format("{}: {}", coded.code, coded.text);
 }
 
 std::string warning_text(plan::System system, const plan::Warning& warning) {

@@ -152,8 +152,8 @@ std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& pa
     selected.push_back(part.option == "--condition" ? "the process groups with " + part.text
                                                     : part.text);
   }
-  return fmt::format("Drain {} of {} (namespace {}): replace {}.", listed(selected, 3),
-                     snapshot.name, snapshot.name_space, listed(ids, 3));
+  return fmt::format("Drain {} of {} (namespace {}): replace {}.", ballast::listed(selected, 3),
+                     snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
 }
 
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,

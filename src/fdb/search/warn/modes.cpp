@@ -37,10 +37,9 @@ void warn_of_modes(WarningList& list) {
     }
   }
   if (!list.steps_of(Action::MarkForRemoval).empty()) {
-    list.add(
-        "mark-is-permanent", plan::Severity::Warning,
-        "Once a process group is marked for removal, reverting the spec does not bring it back.",
-        list.steps_of(Action::MarkForRemoval));
+    list.add("mark-is-permanent", plan::Severity::Warning,
+             "Reverting the spec does not bring back groups that are marked for removal.",
+             list.steps_of(Action::MarkForRemoval));
   }
 }
 
