@@ -63,7 +63,9 @@ TEST_CASE("remedies of a lag, an unavailable database and many generations: wait
   for (const char* gate : {"lag", "unavailable", "generations"}) {
     const auto edits = scene.edits(gate);
     REQUIRE(edits.size() == 1);
-    CHECK(edits[0].text == "why; wait, then plan again");
+    // The cause is printed just above, so the remedy does not repeat it.
+    CHECK(edits[0].text.find("why") == std::string::npos);
+    CHECK(edits[0].text.find("then plan again") != std::string::npos);
     CHECK_FALSE(edits[0].apply);
   }
 }

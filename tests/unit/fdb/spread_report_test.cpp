@@ -74,10 +74,10 @@ TEST_CASE("spread text: who leaves, who comes, and why") {
                   "  domain     before  after  groups                          hosts\n"
                   "  storage-0       2      2  storage-1, storage-4            unknown\n") !=
         std::string::npos);
-  CHECK(text.find("  storage-2       2      1  storage-3, storage-6 (removed)  unknown\n"
-                  "  storage-3       0      1  storage-7 (new)                 unknown\n"
-                  "  replace storage-6 of storage-2: fault-domain-rebalance: another domain would "
-                  "stay below the minimum of 1, so the fullest domain gives up a group\n") !=
+  CHECK(text.find("  storage-2       2      1  storage-3, storage-6 (removed)  unknown\n  "
+                  "storage-3       0      1  storage-7 (new)                 unknown\n  replace "
+                  "storage-6 of storage-2: another domain would stay below the minimum of 1, so "
+                  "the fullest domain gives up a group [fault-domain-rebalance]\n") !=
         std::string::npos);
 }
 

@@ -69,20 +69,20 @@ Blocked
   process class storage: the new pods fit on no node; required: 3; found: 1 (precondition free nodes)
       Deadlock: storage-1 needs storage-2, which needs storage-1
       Fix: ask for fewer processes
-        set spec.processCounts.storage=4
+        --set 'spec.processCounts.storage=4'
         kubectl get nodes
 
 Not part of this plan
-  the version change is made after this
+  the version change is made after this [UPGRADE]
 
 Later
-  if a node is added, 2 steps follow
+  if a node is added, 2 steps follow [IF_NODE]
 
 Queues
   replacements: 1 in the first batch (limit 1), 1 later: storage-3
 
 Notes
-  pods were read from pods.yaml
+  pods were read from pods.yaml [PODS]
 )");
 }
 

@@ -156,7 +156,8 @@ TEST_CASE("what passes by itself or is asked for by an annotation") {
   request.sets = {"pd.replicas=5"};
   Input unsynced = input_from(request);
   unsynced.live.synced[index_of(Component::Pd)] = false;
-  CHECK(way_out(plan_cluster(unsynced)).starts_with("B-NOT-SYNCED: pass current pd-ctl output"));
+  CHECK(
+      way_out(plan_cluster(unsynced)).starts_with("B-NOT-SYNCED: plan again with current output"));
 
   Input stores = input_from(request_for(values(3), values(3, "", "v2.2.0")));
   stores.desired.check_stores_up = true;
