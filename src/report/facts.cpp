@@ -30,15 +30,6 @@ std::vector<std::string> target_texts(const std::vector<plan::Subject>& targets)
   return texts;
 }
 
-/// Programs read the word "claim" in stored substeps. People know it as a PVC.
-std::string substep_text(const Value& substep) {
-  constexpr std::string_view kClaim = " claim ";
-  std::string text = value_text(substep);
-  if (text.starts_with("mark claim ") || text.starts_with("delete claim "))
-    text.replace(text.find(kClaim), kClaim.size(), " PVC ");
-  return text;
-}
-
 class FactList {
  public:
   void add(FactKind kind, const std::string& text) {
@@ -89,7 +80,8 @@ std::vector<Fact> facts_of(const plan::Step& step) {
     facts.add(FactKind::Unprotected, text);
   for (const plan::CodedText& risk : step.risks)
     facts.add(FactKind::Risk, risk.text.empty() ? risk.code : risk.text);
-  for (const Value& substep : step.substeps) facts.add(FactKind::Substep, substep_text(substep));
+  for (const Value& substep : step.substeps)
+    facts.add(FactKind::Substep, substep_text(value_text(substep)));
   return facts.take();
 }
 

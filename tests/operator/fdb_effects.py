@@ -154,7 +154,7 @@ def of_plan(plan):
     return outcome([passes[n] for n in sorted(passes)], end)
 
 
-OTHERS = "from other FoundationDBClusters: "
+OTHERS = "and of other objects "
 
 
 def of_others(names):

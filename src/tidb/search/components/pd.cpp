@@ -363,9 +363,7 @@ bool PdRules::may_remove_instance(const InstanceRef& instance) {
 }
 
 void PdRules::remove_instance(const InstanceRef& instance, Line& step) {
-  step.substeps = {
-      "if it is leader: transfer the leadership to the peer that has been healthy longest",
-      "delete the member"};
+  step.substeps = {"if it is leader: transfer to the peer healthy longest", "delete the member"};
   const Member* member = member_of(instance.group, instance.pod);
   if (member == nullptr) return;
   if (live_.leader == member->name) live_.leader.clear();
@@ -381,8 +379,7 @@ bool PdRules::restart_instance(const InstanceRef& instance, Line& step) {
                        down > 1 ? ": another PD group restarts an instance at the same time" : ""))
       return false;
   }
-  step.substeps.emplace_back(
-      "if it is leader: transfer the leadership to the peer that has been healthy longest");
+  step.substeps.emplace_back("if it is leader: transfer to the peer healthy longest");
   if (member != nullptr) member->healthy = true;
   if (live_.leader == instance.pod) live_.leader.clear();
   return true;

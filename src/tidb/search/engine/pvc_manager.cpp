@@ -126,7 +126,7 @@ void PvcManager::expand_set(const SetSpec& spec, LiveSet& live, const std::strin
     step.substeps = {fmt::format("set the request of {} to {}", name, size)};
     if (is_last)
       step.substeps.push_back(fmt::format(
-          "delete StatefulSet {} but keep its pods, then recreate it with the new PVC template",
+          "delete StatefulSet {} with its pods kept, create it again with the new claim template",
           live.statefulset));
     step.commands = {kubectl(CommandUse::Watch, "get pvc {}", name)};
   }
