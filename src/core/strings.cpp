@@ -2,6 +2,7 @@
 #include "ballast/core/strings.hpp"
 
 #include <array>
+#include <cctype>
 
 #include "ballast/core/utf8.hpp"
 
@@ -92,6 +93,12 @@ std::string pad_left(std::string_view text, std::size_t width) {
 std::string pad_right(std::string_view text, std::size_t width) {
   const std::size_t length = utf8_length(text);
   return std::string(text) + std::string(width > length ? width - length : 0, ' ');
+}
+
+std::string lower_case(std::string_view text) {
+  std::string result(text);
+  for (char& c : result) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return result;
 }
 
 }  // namespace ballast

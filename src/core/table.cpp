@@ -32,6 +32,20 @@ std::string TextTable::render(std::string_view prefix) const {
   return text;
 }
 
+std::string aligned_columns(const std::vector<std::vector<std::string>>& lines) {
+  std::vector<std::size_t> widths(lines.at(0).size());
+  for (const auto& line : lines) {
+    for (std::size_t i = 0; i < line.size(); ++i)
+      widths.at(i) = std::max(widths.at(i), utf8_length(line[i]));
+  }
+  std::string text;
+  for (const auto& line : lines) {
+    for (std::size_t i = 0; i < line.size(); ++i)
+      text += i + 1 == line.size() ? line[i] + "\n" : pad_right(line[i], widths[i]) + "  ";
+  }
+  return text;
+}
+
 std::string without_trailing_blanks(std::string_view lines) {
   std::string result;
   for (const char c : lines) {

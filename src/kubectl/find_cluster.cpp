@@ -28,12 +28,6 @@ struct Wanted {
   }
 };
 
-std::string lower_case(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return result;
-}
-
 Result<Wanted> parse_wanted(const Options& options) {
   const std::size_t slash = options.cluster.find('/');
   Wanted wanted{nullptr, options.cluster.substr(slash + 1), options.name_space};

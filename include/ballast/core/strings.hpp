@@ -26,4 +26,7 @@ std::string shown_list(std::span<const std::string_view> parts);
 std::string pad_left(std::string_view text, std::size_t width);
 std::string pad_right(std::string_view text, std::size_t width);
 
+/// Changes only the ASCII letters.
+std::string lower_case(std::string_view text);
+
 }  // namespace ballast

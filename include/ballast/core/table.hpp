@@ -23,6 +23,9 @@ struct TextTable {
   [[nodiscard]] std::string render(std::string_view prefix = "") const;
 };
 
+/// Left-aligned columns with two blanks between them. All lines have as many cells as the first.
+std::string aligned_columns(const std::vector<std::vector<std::string>>& lines);
+
 /// Lines without the padding of their last column.
 std::string without_trailing_blanks(std::string_view lines);
 

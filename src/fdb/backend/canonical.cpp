@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/backend/canonical.hpp"
 
-#include <algorithm>
-#include <array>
 #include <cstdint>
-#include <optional>
-#include <vector>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/sha256.hpp"

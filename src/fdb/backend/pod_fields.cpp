@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The fields of pods and volume claims that Kubernetes knows, as deep as people write them by hand.
-#include <algorithm>
-#include <array>
 #include <initializer_list>
 #include <string_view>
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 
 #include "ballast/fdb/backend/canonical.hpp"
 #include "ballast/fdb/model/address.hpp"

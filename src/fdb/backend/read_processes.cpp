@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Pod and volume templates of the classes.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

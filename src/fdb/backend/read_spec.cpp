@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "ballast/doc/access.hpp"

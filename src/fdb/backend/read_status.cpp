@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/address.hpp"

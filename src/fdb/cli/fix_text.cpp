@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include "analysis_report.hpp"
-#include "ballast/core/words.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -2,9 +2,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <array>
-
 #include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
@@ -15,12 +12,7 @@
 namespace ballast::fdb {
 namespace {
 
-constexpr std::size_t kColumns = 10;
-using Cells = std::array<std::string, kColumns>;
-
-constexpr std::array<std::string_view, kColumns> kHeads{
-    "ID",     "CLASS",  "DOMAIN",   "ADDRESSES",  "PROCESSES",
-    "STORED", "MARKED", "EXCLUDED", "CONDITIONS", "FLAGS"};
+using Cells = std::vector<std::string>;
 
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : visible(text); }
 
@@ -50,19 +42,10 @@ Cells cells_of(const GroupRow& row) {
 }
 
 std::string table_text(const GroupTable& table) {
-  std::vector<Cells> lines(1);
-  std::ranges::copy(kHeads, lines.front().begin());
-  for (const GroupRow& row : table.rows) lines.push_back(cells_of(row));
-  std::array<std::size_t, kColumns> widths{};
-  for (const Cells& cells : lines) {
-    for (std::size_t i = 0; i < kColumns; ++i) widths[i] = std::max(widths[i], cells[i].size());
-  }
-  std::string out;
-  for (const Cells& cells : lines) {
-    for (std::size_t i = 0; i < kColumns; ++i) out += pad_right(cells[i], widths[i]) + "  ";
-    out += "\n";
-  }
-  return without_trailing_blanks(out);
+  std::vector<Cells> lines{{"ID", "CLASS", "DOMAIN", "ADDRESSES", "PROCESSES", "STORED", "MARKED",
+                            "EXCLUDED", "CONDITIONS", "FLAGS"}};
+  append_all(lines, mapped(table.rows, cells_of));
+  return aligned_columns(lines);
 }
 
 }  // namespace

@@ -2,8 +2,6 @@
 #include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/fdb/search/plan/together.hpp"
 
-#include <fmt/format.h>
-
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/cli/settings.hpp"
 #include "ballast/fdb/search/ask/drain.hpp"

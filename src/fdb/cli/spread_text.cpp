@@ -3,7 +3,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"

@@ -2,7 +2,6 @@
 #include "ballast/fdb/model/spec.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"

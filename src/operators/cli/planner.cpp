@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/plan_json.hpp"

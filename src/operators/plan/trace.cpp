@@ -3,20 +3,16 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
-#include <optional>
 #include <string_view>
 
+#include "ballast/core/strings.hpp"
 #include "ballast/operators/plan/event.hpp"
 
 namespace ballast::operators {
 
 std::string gate_of(std::string_view code) {
   if (code.starts_with("B-") || is_refusal(code)) code.remove_prefix(2);
-  std::string gate(code);
-  for (char& c : gate) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return gate;
+  return lower_case(code);
 }
 
 bool is_refusal(std::string_view code) { return code.starts_with("U-"); }

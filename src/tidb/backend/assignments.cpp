@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <span>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/edit.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/model/names.hpp"
@@ -101,13 +103,11 @@ Status check_object_path(const std::string& kind, Keys keys) {
   }
   std::string_view component = keys[0];
   if (is_listed("pds tidbs tikvs", component)) component.remove_suffix(1);
-  if (!is_listed("discovery pd pdms pump ticdc tidb tiflash tikv tiproxy", component))
+  if (component != "discovery" && row_at_key(component) == nullptr)
     return check_field(Scope::TidbCluster, "", keys);
   return check_field(Scope::Component, component,
                      keys.subspan(keys.size() > 1 && keys[1] == "extra" ? 2 : 1));
 }
-
-std::string kind_of_object(const Tree& object) { return text_of(object.find("kind")); }
 
 /// Removes "PREFIX." from the start of `path`, if it is there.
 bool cut_prefix(std::string& path, const std::string& prefix) {
@@ -138,12 +138,9 @@ Tree new_part(const Tree& main, const std::string& component) {
   });
   spec.set("cluster", Tree::map({{"name", Tree::string(object_name_of(main))}}));
   // A node port or a load balancer address can belong to only one Service.
-  Tree* block = spec.find(component);
-  if (Tree* service = block == nullptr ? nullptr : block->find("service");
-      service != nullptr && service->is_map()) {
-    for (const char* key : {"clusterIP", "loadBalancerIP", "mysqlNodePort", "statusNodePort"})
-      service->erase(key);
-  }
+  if (Tree* block = spec.find(component))
+    erase_keys(block->find("service"),
+               {"clusterIP", "loadBalancerIP", "mysqlNodePort", "statusNodePort"});
   return part;
 }
 
@@ -153,10 +150,8 @@ Result<Tree*> add_object(Documents& side, const std::string& object_name, std::s
   const std::size_t slash = keys[0].find('/');
   const bool is_group = side.kind == Documents::Kind::Groups;
   const std::string name = slash == std::string::npos ? keys[0] : keys[0].substr(slash + 1);
-  const auto like = std::ranges::find(side.objects, keys[0].substr(0, slash), kind_of_object);
-  const Tree* source = !is_group                    ? main_object(side, object_name)
-                       : like == side.objects.end() ? nullptr
-                                                    : &*like;
+  const Tree* source = is_group ? find_by(side.objects, keys[0].substr(0, slash), kind_of_object)
+                                : main_object(side, object_name);
   if (source == nullptr || keys.size() < 2 || !is_dns_label(name) ||
       is_group == (slash == std::string::npos)) {
     return fail(is_group ? "expected +KIND/NAME.FIELD, with a kind of group that already exists"
@@ -165,9 +160,7 @@ Result<Tree*> add_object(Documents& side, const std::string& object_name, std::s
   Tree object = is_group
                     ? manifest_of(*source)
                     : new_part(*source, keys[1] == "spec" && keys.size() > 2 ? keys[2] : keys[1]);
-  Tree metadata = Tree::map({{"name", Tree::string(name)}});
-  if (const Tree* ns = source->at({"metadata", "namespace"})) metadata.set("namespace", *ns);
-  object.set("metadata", std::move(metadata));
+  object = renamed(std::move(object), name);
   if (counterpart(side, object) != nullptr) return fail(quoted(name) + " already exists");
   path.erase(0, keys[0].size() + 2);
   return &side.objects.emplace_back(std::move(object));
@@ -202,8 +195,7 @@ Result<Tree*> target_object(Documents& side, const std::string& object_name, std
     if (auto named = named_object(side, path); !named || *named != nullptr) return named;
   }
   if (is_group) {
-    std::vector<std::string> names(side.objects.size());
-    std::ranges::transform(side.objects, names.begin(), object_name_of);
+    const auto names = mapped(side.objects, object_name_of);
     return fail("the path must start with the name of a group or of the Cluster" +
                 did_you_mean(first, std::vector<std::string_view>(names.begin(), names.end())));
   }

@@ -9,9 +9,21 @@
 
 namespace ballast::tidb {
 
+namespace {
+
+std::string_view block_key(const ComponentRow& row) {
+  return row.list_key.empty() ? row.name : row.list_key;
+}
+
+}  // namespace
+
+const ComponentRow* row_at_key(std::string_view key) {
+  return find_by(kComponentTable, key, block_key);
+}
+
 const doc::Tree* find_block(const doc::Tree& spec, Component component) {
   const ComponentRow& row = row_of(component);
-  const doc::Tree* node = spec.find(row.list_key.empty() ? row.name : row.list_key);
+  const doc::Tree* node = spec.find(block_key(row));
   if (node == nullptr || node->is_null()) return nullptr;
   if (row.list_key.empty()) return node;
   return find_where(node->items(),
@@ -20,7 +32,7 @@ const doc::Tree* find_block(const doc::Tree& spec, Component component) {
 
 void set_block(doc::Tree& spec, Component component, doc::Tree block) {
   const ComponentRow& row = row_of(component);
-  const std::string_view key = row.list_key.empty() ? row.name : row.list_key;
+  const std::string_view key = block_key(row);
   if (!row.list_key.empty()) {
     const doc::Tree* old = spec.find(key);
     doc::Tree list = old != nullptr && old->is_list() ? *old : doc::Tree::list();

@@ -11,7 +11,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <vector>
 
 namespace ballast::tidb {
 
@@ -54,16 +53,13 @@ std::string canonical(const Tree& node) {
 std::string canonical_quantities(const Tree& node, const std::string& path, std::string_view skip,
                                  Diagnostics& errors) {
   if (!node.is_map()) return canonical(node);
-  std::map<std::string, std::string> amounts;
+  std::map<std::string, std::int64_t> amounts;
   for (const auto& [key, value] : node.entries()) {
-    if (const auto amount = quantity_milli(&value, path + "." + key, errors);
-        amount && key != skip) {
-      amounts[key] = fmt::format("{}", *amount);
-    }
+    if (const auto amount = quantity_milli(&value, path + "." + key, errors); amount && key != skip)
+      amounts[key] = *amount;
   }
-  std::string result;
-  for (const auto& [key, amount] : amounts) result += fmt::format("{}={},", key, amount);
-  return result;
+  return joined(amounts, "",
+                [](const auto& one) { return fmt::format("{}={},", one.first, one.second); });
 }
 
 namespace {

@@ -6,6 +6,7 @@
 #include "ballast/kube/documents.hpp"
 #include "ballast/operators/input/missing.hpp"
 #include "field_reader.hpp"
+#include "manifests.hpp"
 
 #include <fmt/format.h>
 
@@ -18,8 +19,6 @@ namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-
-std::string kind_of(const Tree& document) { return text_of(document.find("kind")); }
 
 /// Other projects also have kinds that are called Cluster, or that end in Group.
 bool is_foreign(const Tree& document) {
@@ -61,7 +60,7 @@ class Reader {
       unknown(*skipped_, result_.file,
               fmt::format("found kind {}, but no TidbCluster and no Cluster or group of "
                           "core.pingcap.com",
-                          quoted(kind_of(*skipped_))));
+                          quoted(kind_of_object(*skipped_))));
     }
     return std::move(result_);
   }
@@ -69,11 +68,8 @@ class Reader {
  private:
   void add(const Tree& document, const std::string& file) {
     if (result_.file.empty()) result_.file = file;
-    if (!document.is_map()) {
-      unknown(document, file, "expected a mapping");
-      return;
-    }
-    const std::string kind = kind_of(document);
+    if (!document.is_map()) return unknown(document, file, "expected a mapping");
+    const std::string kind = kind_of_object(document);
     if (kind == "TidbCluster") {
       add_object(document, file, Documents::Kind::Cluster);
     } else if (is_group_kind(kind) && !is_foreign(document)) {
@@ -92,7 +88,7 @@ class Reader {
   /// The output of helm and kustomize contains other objects. A misspelled kind is still an error,
   /// because skipping the object would plan its deletion.
   void skip(const Tree& document, const std::string& file) {
-    const std::string kind = kind_of(document);
+    const std::string kind = kind_of_object(document);
     if (const std::string hint = kind_hint(kind); !hint.empty() && !is_foreign(document)) {
       unknown(document, file, fmt::format("unknown kind {}{}", quoted(kind), hint));
     } else if (!skipped_) {
@@ -104,31 +100,26 @@ class Reader {
   void needed_key(const Tree& document, const std::string& file) {
     constexpr std::string_view kSaid = "unknown content";
     for (const std::string_view key : {"kind", "spec", "clusterName", "tikv", "tidb"}) {
-      const auto slip = std::ranges::find_if(document.entries(), [&](const auto& entry) {
+      const auto is_slip = [&](const auto& entry) {
         return operators::is_slip_for(entry.first, key);
-      });
-      if (slip == document.entries().end()) continue;
-      return operators::add_missing(errors_, {"E015", "-", std::string(kSaid), ""}, document, key);
+      };
+      if (std::ranges::any_of(document.entries(), is_slip))
+        return operators::add_missing(errors_, {"E015", "-", std::string(kSaid), ""}, document,
+                                      key);
     }
     unknown(document, file,
             fmt::format("{}: found no TidbCluster, group, `spec`, pd, tikv or tidb", kSaid));
   }
 
   void add_object(const Tree& document, const std::string& file, Documents::Kind kind) {
-    if (result_.kind != Documents::Kind::None && result_.kind != kind) {
-      unknown(document, file, "this file has a different format than the earlier ones");
-      return;
-    }
+    if (!is_same_format(document, file, kind)) return;
     check_version(document, kind);
     const Tree* spec = document.find("spec");
-    if (spec == nullptr || !spec->is_map()) {
-      if (spec == nullptr) {
-        operators::add_missing(errors_, {"E015", "-", "spec is missing", ""}, document, "spec");
-      } else {
-        errors_.add("E015", "spec", "spec must be a mapping", spec->place());
-      }
-      return;
-    }
+    if (spec == nullptr)
+      return operators::add_missing(errors_, {"E015", "-", "spec is missing", ""}, document,
+                                    "spec");
+    if (!spec->is_map())
+      return errors_.add("E015", "spec", "spec must be a mapping", spec->place());
     result_.kind = kind;
     result_.objects.push_back(document);
   }
@@ -142,26 +133,26 @@ class Reader {
     if (version == nullptr || version->text() == expected) return;
     errors_.add("E015", "apiVersion",
                 fmt::format("{} is not a known version of {}: expected {}", quoted(version->text()),
-                            kind_of(document), expected),
+                            kind_of_object(document), expected),
                 version->place());
   }
 
   void add_patch(const Tree& document, const Tree& spec, const std::string& file) {
-    if (!spec.is_map()) {
-      unknown(spec, file, "spec must be a mapping");
-      return;
-    }
+    if (!spec.is_map()) return unknown(spec, file, "spec must be a mapping");
     result_.patch = result_.patch ? doc::merged(*result_.patch, document) : document;
   }
 
   void add_values(const Tree& document, const std::string& file) {
-    if (result_.kind != Documents::Kind::None && result_.kind != Documents::Kind::Values) {
-      unknown(document, file, "this file has a different format than the earlier ones");
-      return;
-    }
+    if (!is_same_format(document, file, Documents::Kind::Values)) return;
     result_.values =
         result_.kind == Documents::Kind::Values ? doc::merged(result_.values, document) : document;
     result_.kind = Documents::Kind::Values;
+  }
+
+  bool is_same_format(const Tree& document, const std::string& file, Documents::Kind kind) {
+    if (result_.kind == Documents::Kind::None || result_.kind == kind) return true;
+    unknown(document, file, "this file has a different format than the earlier ones");
+    return false;
   }
 
   void unknown(const Tree& document, const std::string& file, std::string text) {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
@@ -147,7 +146,7 @@ std::vector<AppliedValue> applied_values(const Documents& current, const Documen
     });
     constexpr std::size_t kEnoughValues = 6;
     changed.resize(std::min(changed.size(), kEnoughValues));
-    std::ranges::move(changed, std::back_inserter(values));
+    append_all(values, changed);
   }
   return values;
 }

@@ -61,9 +61,8 @@ class InfraReader {
 
  private:
   std::vector<Tree> parse(const SourceText& source, std::string_view expected) {
-    auto documents = parse_source(source, expected, errors_);
-    if (!documents) return {};
-    return kube::flatten_lists(std::move(*documents));
+    return kube::flatten_lists(
+        parse_source(source, expected, errors_).value_or(std::vector<Tree>()));
   }
 
   void unknown(const Tree& node, const std::string& file, std::string_view expected) {
@@ -73,10 +72,7 @@ class InfraReader {
   /// Keys of the short form; what is misspelled would be a node with less, or more, than it has.
   void known_keys(const Tree& item, const std::string& path,
                   std::initializer_list<std::string_view> known) {
-    if (!item.is_map()) {
-      errors_.add("E015", path, "must be a mapping", item.place());
-      return;
-    }
+    if (!item.is_map()) return errors_.add("E015", path, "must be a mapping", item.place());
     for (const auto& [key, value] : item.entries()) {
       if (contains(known, key)) continue;
       const auto near = std::ranges::find_if(

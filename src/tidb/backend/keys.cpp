@@ -6,6 +6,7 @@
 #include <array>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "fields.hpp"
@@ -62,10 +63,6 @@ std::optional<KeyUse> use_in(std::span<const KeyGroup> groups, std::string_view 
   return std::nullopt;
 }
 
-void append_words(std::vector<std::string_view>& into, std::string_view list) {
-  std::ranges::copy(split(list, ' '), std::back_inserter(into));
-}
-
 std::optional<std::string> nearest_key(std::string_view key, std::vector<std::string_view> known) {
   std::ranges::sort(known);
   const auto found = nearest(key, known);
@@ -100,15 +97,14 @@ std::optional<std::string> nearest_component_key(std::string_view key, bool valu
                                                  Component component) {
   if (!values) return nearest_key(key, field_names(Scope::Component, name_of(component)));
   std::vector<std::string_view> known;
-  for (const KeyGroup& group : kChartKeys) append_words(known, group.names);
+  for (const KeyGroup& group : kChartKeys) append_all(known, split(group.names, ' '));
   return nearest_key(key, std::move(known));
 }
 
 std::optional<std::string> nearest_cluster_key(std::string_view key, bool values) {
   if (!values) return nearest_key(key, field_names(Scope::TidbCluster));
-  std::vector<std::string_view> known;
-  append_words(known, kChartClusterKeys);
-  append_words(known, kOtherComponents);
+  std::vector<std::string_view> known = split(kChartClusterKeys, ' ');
+  append_all(known, split(kOtherComponents, ' '));
   return nearest_key(key, std::move(known));
 }
 

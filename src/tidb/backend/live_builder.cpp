@@ -39,7 +39,7 @@ class Builder {
     }
     claims();
     pods_elsewhere();
-    live_.remarks.insert(live_.remarks.end(), from_.pd.remarks.begin(), from_.pd.remarks.end());
+    append_all(live_.remarks, from_.pd.remarks);
     live_.newest = std::max({from_.status.newest, from_.kube.newest, from_.pd.newest});
     return std::move(live_);
   }
@@ -72,19 +72,13 @@ class Builder {
     if (from_.current != nullptr) live_.ns = from_.current->ns;
     if (live_.ns.empty()) live_.ns = from_.desired->ns;
     if (!live_.ns.empty()) return;
-    for (const KubeStatefulSet& set : from_.kube.sets) {
-      for (const Component c : kAllComponents) {
-        if (owns(c, set)) {
-          live_.ns = set.ns;
-          return;
-        }
-      }
-    }
-    for (const KubePod& pod : from_.kube.pods) {
-      if (pod.instance == cluster_) {
-        live_.ns = pod.ns;
-        return;
-      }
+    const auto is_ours = [&](const KubeStatefulSet& set) {
+      return std::ranges::any_of(kAllComponents, [&](Component c) { return owns(c, set); });
+    };
+    if (const KubeStatefulSet* set = find_where(from_.kube.sets, is_ours)) {
+      live_.ns = set->ns;
+    } else if (const KubePod* pod = find_by(from_.kube.pods, cluster_, &KubePod::instance)) {
+      live_.ns = pod->ns;
     }
   }
 
@@ -96,9 +90,6 @@ class Builder {
     auto scheduling = std::make_shared<kube::SchedulingState>(from_.infra.scheduling);
     scheduling->append(from_.kube.scheduling);
     live_.scheduling = std::move(scheduling);
-    live_.phase = {};
-    for (const Component c : kAllComponents)
-      live_.phase_of(c) = from_.status.components[index_of(c)].phase;
     live_.other_phases = from_.status.other_phases;
     live_.bootstrapped = from_.status.bootstrapped;
     live_.failover_uid = from_.status.failover_uid;
@@ -107,6 +98,7 @@ class Builder {
     live_.pods_known = from_.kube.has_pods;
     for (const Component c : kAllComponents) {
       const ComponentStatus& status = from_.status.components[index_of(c)];
+      live_.phase_of(c) = status.phase;
       live_.suspended_of(c) = status.phase == "Suspend" && status.sets.empty() && !sets_complete(c);
     }
   }
@@ -144,9 +136,7 @@ class Builder {
     for (const KubeStatefulSet& kube : from_.kube.sets) {
       if (!here(kube.ns) || !owns(c, kube) || !done.insert(kube.name).second) continue;
       SetSpec spec;
-      const auto& wished = from_.desired->of(c);
-      const auto found = std::ranges::find(wished, kube.name, &SetSpec::statefulset);
-      if (found != wished.end()) {
+      if (const SetSpec* found = find_by(from_.desired->of(c), kube.name, &SetSpec::statefulset)) {
         spec = *found;
       } else {
         spec.component = c;
@@ -282,8 +272,7 @@ class Builder {
                            &pod);
       }
     }
-    const auto found = pod_index_.find(pod_name(statefulset, ordinal));
-    return found == pod_index_.end() ? nullptr : found->second;
+    return lookup(pod_index_, pod_name(statefulset, ordinal));
   }
 
   void stores() {
@@ -343,9 +332,8 @@ class Builder {
   void pod_health(Component c) {
     for (LiveSet& set : live_.of(c)) {
       for (LivePod& pod : set.pods) {
-        const auto found =
-            std::ranges::find(from_.status.tidb_members, pod.name, &TidbMember::name);
-        if (found == from_.status.tidb_members.end()) continue;
+        const auto* found = find_by(from_.status.tidb_members, pod.name, &TidbMember::name);
+        if (found == nullptr) continue;
         pod.healthy = found->healthy;
         if (!found->healthy) pod.unhealthy_since = found->since;
         if (pod.node.empty()) pod.node = found->node;
@@ -371,10 +359,8 @@ class Builder {
 
   void pods_elsewhere() {
     std::set<std::string> ours;
-    for (const Component c : kAllComponents) {
-      for (const LiveSet& set : live_.of(c)) {
-        for (const LivePod& pod : set.pods) ours.insert(pod.name);
-      }
+    for (const LiveSet& set : all_sets(live_)) {
+      for (const LivePod& pod : set.pods) ours.insert(pod.name);
     }
     for (const KubePod& pod : from_.kube.pods) {
       if (here(pod.ns) && ours.contains(pod.pod.name)) continue;
@@ -399,16 +385,14 @@ class Builder {
 Live build_live(const LiveSources& sources) { return Builder(sources).build(); }
 
 DefaultName running_style(const KubeData& kube, const std::string& cluster) {
-  bool plain = false;
-  bool suffixed = false;
-  for (const KubeStatefulSet& set : kube.sets) {
-    for (const Component c : kAllComponents) {
-      plain = plain || set.name == statefulset_name(cluster, c, kDefaultSet, DefaultName::Plain);
-      suffixed =
-          suffixed || set.name == statefulset_name(cluster, c, kDefaultSet, DefaultName::Suffixed);
-    }
-  }
-  return suffixed && !plain ? DefaultName::Suffixed : DefaultName::Plain;
+  const auto runs = [&](DefaultName style) {
+    return std::ranges::any_of(kAllComponents, [&](Component c) {
+      return contains(kube.sets, statefulset_name(cluster, c, kDefaultSet, style),
+                      &KubeStatefulSet::name);
+    });
+  };
+  return runs(DefaultName::Suffixed) && !runs(DefaultName::Plain) ? DefaultName::Suffixed
+                                                                  : DefaultName::Plain;
 }
 
 }  // namespace ballast::tidb

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/live_dump.hpp"
 
-#include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/write.hpp"
 
@@ -66,11 +65,10 @@ struct Revisions {
 
 Tree statefulset_of(const LiveSet& set, const std::string& ns) {
   Tree object = kube::object("apps/v1", "StatefulSet", set.statefulset, ns);
-  std::vector<std::string> slots;
-  for (const std::int64_t slot : set.spec.slots) slots.push_back(fmt::format("{}", slot));
   Tree& metadata = *object.find("metadata");
   metadata.set("generation", whole(2));
-  metadata.set("annotations", Tree::map({{"delete-slots", text("[" + join(slots, ",") + "]")}}));
+  metadata.set("annotations",
+               Tree::map({{"delete-slots", text("[" + joined(set.spec.slots, ",") + "]")}}));
 
   Tree strategy = Tree::map({{"type", text(set.rolling_update ? "RollingUpdate" : "OnDelete")}});
   if (set.rolling_update) {
@@ -194,12 +192,10 @@ Tree claim_of(const Claim& claim, const std::string& ns) {
 Tree kube_list_of(const Live& live, const std::string& cluster, Form form) {
   const bool grouped = form == Form::Groups;
   std::vector<Tree> items;
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : live.of(c)) {
-      if (!grouped) items.push_back(statefulset_of(set, live.ns));
-      for (const LivePod& pod : set.pods)
-        items.push_back(pod_of(set, pod, cluster, live.ns, grouped));
-    }
+  for (const LiveSet& set : all_sets(live)) {
+    if (!grouped) items.push_back(statefulset_of(set, live.ns));
+    for (const LivePod& pod : set.pods)
+      items.push_back(pod_of(set, pod, cluster, live.ns, grouped));
   }
   for (const OtherPod& pod : live.other_pods) items.push_back(other_pod_of(pod));
   for (const Claim& claim : live.claims) {

@@ -23,7 +23,7 @@ bool is_v2_cluster(const Tree& object) { return text_of(object.find("kind")) == 
 /// The name of the cluster that an object is part of. A TidbCluster that joins one which is not in
 /// the input stands for itself.
 std::string cluster_of(const Tree& object, const std::set<std::string>& tidb_clusters) {
-  std::string joined = text_at(object, {"spec", "cluster", "name"});
+  std::string joined = joined_cluster(object);
   const bool is_group = text_of(object.find("kind")).ends_with("Group");
   return is_group || tidb_clusters.contains(joined) ? joined : object_name_of(object);
 }
@@ -48,7 +48,7 @@ bool describes_whole_cluster(const Documents& current, const Documents& desired)
            std::ranges::none_of(current.objects, is_v2_cluster);
   }
   return !std::ranges::all_of(desired.objects, [&](const Tree& part) {
-    const std::string joined = text_at(part, {"spec", "cluster", "name"});
+    const std::string joined = joined_cluster(part);
     const auto has = [&](const Documents& side) {
       return contains(side.objects, joined, object_name_of);
     };
@@ -73,11 +73,29 @@ void quote_fractions(Tree& node, bool is_quantity) {
 
 std::string object_name_of(const Tree& object) { return text_at(object, {"metadata", "name"}); }
 
+std::string kind_of_object(const Tree& object) { return text_of(object.find("kind")); }
+
+std::string joined_cluster(const Tree& object) {
+  return text_at(object, {"spec", "cluster", "name"});
+}
+
+Tree renamed(Tree object, const std::string& name) {
+  Tree metadata = Tree::map({{"name", Tree::string(name)}});
+  if (const Tree* ns = object.at({"metadata", "namespace"})) metadata.set("namespace", *ns);
+  object.set("metadata", std::move(metadata));
+  return object;
+}
+
+void erase_keys(Tree* node, std::initializer_list<std::string_view> keys) {
+  if (node == nullptr || !node->is_map()) return;
+  for (const std::string_view key : keys) node->erase(key);
+}
+
 const Tree* counterpart(const Documents& side, const Tree& like) {
-  const std::string kind = text_of(like.find("kind"));
+  const std::string kind = kind_of_object(like);
   const std::string name = object_name_of(like);
   return find_where(side.objects, [&](const Tree& object) {
-    return object_name_of(object) == name && text_of(object.find("kind")) == kind;
+    return object_name_of(object) == name && kind_of_object(object) == kind;
   });
 }
 
@@ -134,9 +152,8 @@ Tree manifest_of(Tree object) {
   quote_fractions(object, false);
   Tree* metadata = object.find("metadata");
   if (metadata == nullptr || !metadata->is_map()) return object;
-  for (const char* key :
-       {"creationTimestamp", "generation", "managedFields", "resourceVersion", "selfLink", "uid"})
-    metadata->erase(key);
+  erase_keys(metadata, {"creationTimestamp", "generation", "managedFields", "resourceVersion",
+                        "selfLink", "uid"});
   Tree* annotations = metadata->find("annotations");
   if (annotations != nullptr && annotations->is_map() && annotations->erase(kube::kLastApplied) &&
       annotations->entries().empty())

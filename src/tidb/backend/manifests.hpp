@@ -12,6 +12,15 @@
 namespace ballast::tidb {
 
 std::string object_name_of(const doc::Tree& object);
+std::string kind_of_object(const doc::Tree& object);
+/// The cluster that a group or a heterogeneous TidbCluster belongs to; empty for any other object.
+std::string joined_cluster(const doc::Tree& object);
+
+/// A copy of `object` whose metadata has only the new name and the old namespace.
+doc::Tree renamed(doc::Tree object, const std::string& name);
+
+/// `node` may be null, or anything but a mapping.
+void erase_keys(doc::Tree* node, std::initializer_list<std::string_view> keys);
 
 /// The object of `side` with the kind and name of `like`, or null.
 const doc::Tree* counterpart(const Documents& side, const doc::Tree& like);

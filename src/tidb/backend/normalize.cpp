@@ -12,6 +12,8 @@
 #include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/apply.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
+#include "ballast/tidb/model/names.hpp"
 #include "fields.hpp"
 #include "manifests.hpp"
 
@@ -140,14 +142,6 @@ void drop_zeros(Tree& table) {
   });
 }
 
-void default_base_image(std::string_view component, Tree& block) {
-  if (block.find("baseImage") != nullptr) return;
-  const std::string_view image = component == "pdms"   ? "pd"
-                                 : component == "pump" ? "tidb-binlog"
-                                                       : component;
-  block.set("baseImage", Tree::string(fmt::format("pingcap/{}", image)));
-}
-
 /// `baseImage` has a default and overrides `image`. Operators before 1.1 had neither that default
 /// nor spec.version, so a manifest without any version is only defaulted if it is for a live
 /// object.
@@ -156,8 +150,9 @@ void normalize_block(std::string_view component, Tree& block, bool is_released, 
     for (Tree& item : block.items()) normalize_block(component, item, is_released, has_version);
   }
   if (!block.is_map()) return;
-  if (is_released && (has_version || block.find("version") != nullptr))
-    default_base_image(component, block);
+  if (is_released && (has_version || block.find("version") != nullptr) &&
+      block.find("baseImage") == nullptr)
+    block.set("baseImage", Tree::string(default_image(row_at_key(component)->component)));
   normalize_config(component, block);
   if (Tree* extra = block.find("extra")) normalize_block(component, *extra, false, false);
 }
@@ -177,8 +172,7 @@ void normalize_tidb_cluster(Tree& object, const Tree* other, bool is_released) {
   std::string ns = text_at(object, {"metadata", "namespace"});
   if (ns.empty() && other != nullptr) ns = text_at(*other, {"metadata", "namespace"});
   for (auto& [key, value] : object.find("spec")->entries()) {
-    if (is_listed("pd pdms pump ticdc tidb tiflash tikv tiproxy", key))
-      normalize_block(key, value, is_released, has_version);
+    if (row_at_key(key) != nullptr) normalize_block(key, value, is_released, has_version);
     if (Tree* config = value.find("config"); config != nullptr && key == "tiproxy" && has_zeros)
       drop_zeros(*config);
     if (is_listed("pds tidbs tikvs", key))

@@ -3,10 +3,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
-
 #include "ballast/core/shell.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/kube/write.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
 #include "edits.hpp"
@@ -57,8 +55,7 @@ class ObjectStager {
       put(scaled_to_zero(object, ""), "scale-in-" + name);
       state_.objects.erase(state_.objects.begin() +
                            (counterpart(state_, object) - state_.objects.data()));
-      std::string kind = text_of(object.find("kind"));
-      std::ranges::transform(kind, kind.begin(), [](unsigned char c) { return std::tolower(c); });
+      const std::string kind = lower_case(kind_of_object(object));
       const std::string ns = text_at(object, {"metadata", "namespace"});
       record("delete-" + name).command =
           fmt::format("kubectl {}delete {} {}", ns.empty() ? "" : "-n " + shell_word(ns) + " ",

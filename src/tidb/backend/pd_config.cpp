@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/pd_config.hpp"
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 
@@ -35,8 +36,7 @@ void read_line(std::string_view line, Replication& result) {
   if (equals == std::string_view::npos) return;
   const std::string_view key = trimmed(line.substr(0, equals));
   std::string_view value = line.substr(equals + 1);
-  if (const std::size_t hash = value.find('#'); hash != std::string_view::npos)
-    value = value.substr(0, hash);
+  value = value.substr(0, value.find('#'));
   if (key == "max-replicas" || key == "replication.max-replicas")
     result.max_replicas = parse_number<std::int64_t>(trimmed(value));
   if (key == "location-labels" || key == "replication.location-labels") {
@@ -48,9 +48,7 @@ void read_line(std::string_view line, Replication& result) {
 
 std::vector<std::string> label_list(const Tree& node) {
   if (!node.is_list()) return labels_in(node.text());
-  std::vector<std::string> result;
-  for (const Tree& item : node.items()) result.push_back(item.text());
-  return result;
+  return mapped(node.items(), &Tree::text);
 }
 
 Replication read_replication(const Tree& config) {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What PD knows, as pd-ctl prints it and as the operator writes it into a status.
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/kube/write.hpp"
 #include "ballast/tidb/backend/live_dump.hpp"
 
 #include <fmt/format.h>
-
-#include <algorithm>
 
 namespace ballast::tidb {
 
@@ -27,12 +26,17 @@ bool is_out_of_date(const Live& live, Component c) {
 }
 
 Tree labels_of(const Store& store) {
-  Tree labels = Tree::list();
   auto all = store.labels;
   if (store.tiflash) all["engine"] = "tiflash";
-  for (const auto& [key, value] : all)
-    labels.items().push_back(Tree::map({{"key", text(key)}, {"value", text(value)}}));
-  return labels;
+  return doc::to_list(all, [](const auto& label) {
+    return Tree::map({{"key", text(label.first)}, {"value", text(label.second)}});
+  });
+}
+
+Tree member_of(const Member& member) {
+  Tree one = Tree::map({{"name", text(member.name)}});
+  if (member.id != 0) one.set("member_id", id_node(member.id));
+  return one;
 }
 
 Tree store_of(const Store& store, const std::string& ns) {
@@ -149,13 +153,7 @@ std::optional<Tree> pd_stores_of(const Live& live) {
 
 std::optional<Tree> pd_members_of(const Live& live) {
   if (!live.members_known || is_out_of_date(live, Component::Pd)) return std::nullopt;
-  Tree members = Tree::list();
-  for (const Member& member : live.members) {
-    Tree one = Tree::map({{"name", text(member.name)}});
-    if (member.id != 0) one.set("member_id", id_node(member.id));
-    members.items().push_back(std::move(one));
-  }
-  Tree document = Tree::map({{"members", std::move(members)}});
+  Tree document = Tree::map({{"members", doc::to_list(live.members, member_of)}});
   if (!live.leader.empty()) document.set("leader", leader_of(live));
   return document;
 }
@@ -163,14 +161,11 @@ std::optional<Tree> pd_members_of(const Live& live) {
 std::optional<Tree> pd_health_of(const Live& live) {
   if (!live.members_known || live.members.empty() || is_out_of_date(live, Component::Pd))
     return std::nullopt;
-  Tree list = Tree::list();
-  for (const Member& member : live.members) {
-    Tree one = Tree::map({{"name", text(member.name)}});
-    if (member.id != 0) one.set("member_id", id_node(member.id));
+  return doc::to_list(live.members, [](const Member& member) {
+    Tree one = member_of(member);
     one.set("health", Tree::boolean(member.healthy));
-    list.items().push_back(std::move(one));
-  }
-  return list;
+    return one;
+  });
 }
 
 std::optional<Tree> pd_config_of(const Live& live) {
@@ -196,9 +191,7 @@ Tree status_of(const Live& live) {
     if (live.synced_of(c)) one.set("synced", Tree::boolean(*live.synced_of(c)));
     if (Tree failures = failures_of(live, c); !failures.entries().empty())
       one.set(row.is_store() ? "failureStores" : "failureMembers", std::move(failures));
-    if (!row.list_key.empty() && status.find(row.list_key) == nullptr)
-      status.set(row.list_key, Tree::map());
-    (row.list_key.empty() ? status : *status.find(row.list_key)).set(row.name, std::move(one));
+    (row.list_key.empty() ? status : map_at(status, row.list_key)).set(row.name, std::move(one));
   }
   return status;
 }

@@ -127,11 +127,8 @@ class PdReader {
 
   void store(const Tree& item) {
     const Tree* inner = item.find("store");
-    const auto id = id_of(inner == nullptr ? nullptr : inner->find("id"));
-    if (inner == nullptr || !id) {
-      errors_.add("E015", "stores", "a store has no id", item.place());
-      return;
-    }
+    const auto id = id_of(item.at({"store", "id"}));
+    if (!id) return errors_.add("E015", "stores", "a store has no id", item.place());
     Store store;
     store.id = *id;
     const std::string address = text_of(inner->find("address"));
@@ -155,8 +152,7 @@ class PdReader {
   static void labels(const Tree& inner, Store& store) {
     for (const Tree& label : items_of(inner.find("labels")))
       store.labels[text_of(label.find("key"))] = text_of(label.find("value"));
-    const auto engine = store.labels.find("engine");
-    store.tiflash = engine != store.labels.end() && engine->second == "tiflash";
+    store.tiflash = lookup(store.labels, "engine") == "tiflash";
   }
 
   void status(const Tree& item, Store& store) {
@@ -185,13 +181,11 @@ class PdReader {
     const std::string name = text_of(item.find("name"));
     const auto id = known_id(item.find("member_id"), "members.member_id", errors_);
     if (name.empty()) return nameless(item, id);
-    auto old = std::ranges::find(data_.members, name, &Member::name);
-    if (old == data_.members.end()) {
-      Member fresh;
-      fresh.name = name;
-      fresh.id = id.value_or(0);
-      data_.members.push_back(std::move(fresh));
-      old = std::prev(data_.members.end());
+    Member* old = find_by(data_.members, name, &Member::name);
+    if (old == nullptr) {
+      old = &data_.members.emplace_back();
+      old->name = name;
+      old->id = id.value_or(0);
     } else if (id && old->id != 0 && old->id != *id) {
       errors_.add("E015", "members",
                   fmt::format("member {} is given twice, with different ids", quoted(name)),
@@ -202,10 +196,8 @@ class PdReader {
 
   /// PD lists a member from the moment it is added, and names it once it has started.
   void nameless(const Tree& item, std::optional<std::uint64_t> id) {
-    if (!id) {
-      errors_.add("E015", "members", "a member has neither a name nor an id", item.place());
-      return;
-    }
+    if (!id)
+      return errors_.add("E015", "members", "a member has neither a name nor an id", item.place());
     const std::string subject = fmt::format("member {}", *id);
     if (contains(data_.remarks, subject, &Remark::subject)) return;
     std::string host;

@@ -8,7 +8,9 @@
 
 #include <fmt/format.h>
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
+#include "manifests.hpp"
 #include <algorithm>
 #include <map>
 
@@ -80,14 +82,14 @@ class Resolver {
   }
 
   bool refers_to_main(const Tree& object) const {
-    return text_of(object.at({"spec", "cluster", "name"})) == result_.name && !result_.name.empty();
+    return joined_cluster(object) == result_.name && !result_.name.empty();
   }
 
   const Tree* choose() {
     std::vector<const Tree*> mains;
     for (const Tree& object : side_.objects) {
       if (!is_asked_for(object)) continue;
-      const std::string of = text_of(object.at({"spec", "cluster", "name"}));
+      const std::string of = joined_cluster(object);
       const bool found = std::ranges::any_of(side_.objects, [&](const Tree& other) {
         return !of.empty() && &other != &object && metadata(other, "name") == of;
       });
@@ -110,8 +112,7 @@ class Resolver {
   }
 
   std::string name_hint(const std::string& name) const {
-    std::vector<std::string> names;
-    for (const Tree& object : side_.objects) names.push_back(metadata(object, "name"));
+    const auto names = mapped(side_.objects, object_name_of);
     return did_you_mean(name, std::vector<std::string_view>(names.begin(), names.end()));
   }
 
@@ -120,10 +121,9 @@ class Resolver {
     std::string text = "no TidbCluster";
     if (!name.empty()) text += fmt::format(" is called {}", quoted(name));
     if (!options_.ns.empty()) text += fmt::format(" in namespace {}", quoted(options_.ns));
-    const auto part = std::ranges::find_if(
-        side_.objects, [&](const Tree& object) { return metadata(object, "name") == name; });
-    if (part == side_.objects.end()) return text + name_hint(name);
-    const std::string whole = text_of(part->at({"spec", "cluster", "name"}));
+    const Tree* part = find_by(side_.objects, name, object_name_of);
+    if (part == nullptr) return text + name_hint(name);
+    const std::string whole = joined_cluster(*part);
     return whole.empty() ? text
                          : fmt::format("{} is part of the cluster {}; give that name", quoted(name),
                                        quoted(whole));
@@ -203,14 +203,8 @@ class Resolver {
     const Tree* extra = node.find("extra");
     if (extra == nullptr || extra->is_null()) return;
     const std::string where = path + ".extra";
-    if (!extra->is_list()) {
-      errors_.add("E011", where, "must be a list", extra->place());
-      return;
-    }
-    for (const char* key : {"mysqlNodePort", "statusNodePort", "loadBalancerIP"}) {
-      if (Tree* service = base.find("service"); service != nullptr && service->is_map())
-        service->erase(key);
-    }
+    if (!extra->is_list()) return errors_.add("E011", where, "must be a list", extra->place());
+    erase_keys(base.find("service"), {"mysqlNodePort", "statusNodePort", "loadBalancerIP"});
     for (std::size_t i = 0; i < extra->items().size(); ++i) {
       extra_set(c, base, extra->items()[i], fmt::format("{}[{}]", where, i));
     }
@@ -266,10 +260,7 @@ class Resolver {
                   more.place());
       return;
     }
-    if (!more.is_list()) {
-      errors_.add("E011", path, "must be a list", more.place());
-      return;
-    }
+    if (!more.is_list()) return errors_.add("E011", path, "must be a list", more.place());
     if (result_.form == Form::Single) result_.form = Form::Merged;
     for (std::size_t i = 0; i < more.items().size(); ++i) {
       const Tree& item = more.items()[i];
@@ -301,40 +292,30 @@ class Resolver {
 
   std::optional<std::string> checked_name(const Tree& item, const std::string& path,
                                           bool may_be_default) {
-    if (!item.is_map()) {
-      errors_.add("E011", path, "must be a mapping", item.place());
-      return std::nullopt;
-    }
     const Tree* node = item.find("name");
+    const auto reject = [&](const char* code, std::string message) {
+      errors_.add(code, path, std::move(message), (node == nullptr ? item : *node).place());
+      return std::nullopt;
+    };
+    if (!item.is_map()) return reject("E011", "must be a mapping");
     if (node == nullptr || node->is_null()) {
       operators::add_missing(errors_, {"E002", path, "name is missing", ""}, item, "name");
       return std::nullopt;
     }
     const std::string name = text_of(node);
-    if (name == kDefaultSet && !may_be_default) {
-      errors_.add("E003", path, "the name \"default\" is reserved for the component's main set",
-                  node->place());
-      return std::nullopt;
-    }
+    if (name == kDefaultSet && !may_be_default)
+      return reject("E003", "the name \"default\" is reserved for the component's main set");
     if (!is_dns_label(name)) {
-      errors_.add(
-          "E004", path,
+      return reject(
+          "E004",
           fmt::format("{} is not a valid name (lower case letters, digits and \"-\", at most 63)",
-                      quoted(name)),
-          node->place());
-      return std::nullopt;
+                      quoted(name)));
     }
-    if (name == "peer") {
-      errors_.add("E006", path, "the name \"peer\" is reserved", node->place());
-      return std::nullopt;
-    }
+    if (name == "peer") return reject("E006", "the name \"peer\" is reserved");
     const auto [other, is_new] = names_.emplace(name, path);
-    if (!is_new) {
-      errors_.add("E001", path,
-                  fmt::format("name {} is already used by {}", quoted(name), other->second),
-                  node->place());
-      return std::nullopt;
-    }
+    if (!is_new)
+      return reject("E001",
+                    fmt::format("name {} is already used by {}", quoted(name), other->second));
     return name;
   }
 

@@ -8,7 +8,6 @@
 #include "set_reader.hpp"
 
 #include <algorithm>
-#include <array>
 #include <vector>
 
 namespace ballast::tidb {
@@ -95,16 +94,12 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
   overlay_container(*container, own);
   // Kubernetes copies a pod's limits to the requests that it lacks.
   const auto amounts = [](const SetSpec& spec, const char* key) {
-    const auto found = spec.pod_template.find(key);
-    return found == spec.pod_template.end() ? std::string() : found->second;
+    return lookup(spec.pod_template, key);
   };
   if (amounts(wished, "requests").empty() && amounts(own, "requests") == amounts(own, "limits"))
     own.pod_template.erase("requests");
   std::vector<std::string> shown{"image"};
-  if (container->find("resources") != nullptr) {
-    shown.emplace_back("requests");
-    shown.emplace_back("limits");
-  }
+  if (container->find("resources") != nullptr) shown = {"image", "requests", "limits"};
   // A group names its version, and an image only where it has a tag of its own.
   if (running.pod_template.contains("version")) {
     own.pod_template["version"] = own.version;

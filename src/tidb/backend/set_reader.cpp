@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "set_reader.hpp"
 
+#include "ballast/core/words.hpp"
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
@@ -11,9 +12,6 @@
 #include "pod_placement.hpp"
 
 #include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
 
 namespace ballast::tidb {
 
@@ -91,10 +89,7 @@ class SetReader {
 
   void replicas() {
     const Tree* node = find("replicas");
-    if (node == nullptr) {
-      missing("replicas");
-      return;
-    }
+    if (node == nullptr) return missing("replicas");
     const auto number = node->as_int();
     if (number && *number >= 0 && *number <= kMostReplicas) {
       set_.replicas = *number;
@@ -168,8 +163,9 @@ class SetReader {
 
   void show(const std::string& field, const Tree& value) { show_field(set_, field, &value); }
 
-  void put(const std::string& field, std::string value) {
-    if (!value.empty()) set_.pod_template[field] = std::move(value);
+  void put(const std::string& field, std::string value, KeyUse use = KeyUse::Template) {
+    if (!value.empty())
+      (use == KeyUse::Config ? set_.config : set_.pod_template)[field] = std::move(value);
   }
 
   void keys() {
@@ -183,15 +179,11 @@ class SetReader {
       if (*use != KeyUse::Template && *use != KeyUse::Config) continue;
       const Field* field = find_field(Scope::Component, key, name_of(set_.component));
       // The fields of an object are read with their inheritance, in inherited().
-      if (context_.values || field == nullptr)
-        pod_value(key, *use, value, field != nullptr && FieldValue{field, value}.is_default());
+      if (!context_.values && field != nullptr) continue;
+      show(key, value);
+      if (field == nullptr || !FieldValue{field, value}.is_default())
+        put(key, canonical(value), *use);
     }
-  }
-
-  void pod_value(const std::string& key, KeyUse use, const Tree& value, bool is_default) {
-    show(key, value);
-    if (std::string text = canonical(value); !is_default && !text.empty())
-      (use == KeyUse::Config ? set_.config : set_.pod_template)[key] = std::move(text);
   }
 
   void unknown(const std::string& key, const Tree& value) {
@@ -232,8 +224,7 @@ class SetReader {
       for (const auto& [key, value] :
            (use == KeyUse::Config ? inputs.config : inputs.pod_template).entries()) {
         if (key != "config") show(key, value);
-        if (std::string text = canonical(value); !text.empty())
-          (use == KeyUse::Config ? set_.config : set_.pod_template)[key] = std::move(text);
+        put(key, canonical(value), use);
       }
     }
     if (!context_.values) service(service_inputs(name_of(set_.component), element_, spec));

@@ -5,6 +5,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "ballast/tidb/model/live.hpp"
 #include "groups_reader.hpp"
 #include "set_reader.hpp"
 
@@ -118,17 +119,12 @@ class SpecReader {
   void annotations(const Tree& object) {
     const Tree* node = object.at({"metadata", "annotations"});
     const auto all = kube::read_texts(node);
-    const auto on = [&](const std::string& key) {
-      const auto found = all.find(key);
-      return found != all.end() && found->second == "true";
-    };
+    const auto on = [&](const std::string& key) { return lookup(all, key) == "true"; };
     spec_.force_upgrade = on("tidb.pingcap.com/force-upgrade");
     spec_.check_pd_quorum = on("tidb.pingcap.com/pd-check-quorum-before-upgrade");
     spec_.check_stores_up = on("tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade");
     spec_.auto_recovery = on("app.kubernetes.io/auto-failure-recovery");
-    if (const auto key = all.find("pingcap.com/ha-topology-key"); key != all.end()) {
-      spec_.topology_key = key->second;
-    }
+    spec_.topology_key = lookup(all, "pingcap.com/ha-topology-key", spec_.topology_key);
     for (const Component c : kAllComponents) {
       const std::string_view seconds = row_of(c).min_ready_annotation;
       if (const Tree* value = node == nullptr || seconds.empty() ? nullptr : node->find(seconds)) {
@@ -143,10 +139,9 @@ class SpecReader {
   void delete_slots(Component c, const std::string& key, const Tree& value) {
     const std::string path = fmt::format("metadata.annotations[{}]", key);
     const auto slots = read_slots(value);
-    if (!slots) {
-      errors_.add("E018", path, "delete-slots is not a list of whole numbers", value.place());
-      return;
-    }
+    if (!slots)
+      return errors_.add("E018", path, "delete-slots is not a list of whole numbers",
+                         value.place());
     spec_.slots_given = spec_.slots_given || !slots->empty();
     if (!options_.advanced_statefulset) return;
     for (SetSpec& set : spec_.of(c)) {
@@ -173,12 +168,9 @@ class SpecReader {
   void same_names() {
     std::map<std::string, std::string> statefulsets;
     std::map<std::string, std::string> config_maps;
-    for (const Component c : kAllComponents) {
-      for (const SetSpec& set : spec_.of(c)) {
-        claim(statefulsets, set, set.statefulset, "StatefulSets");
-        if (set.config_map != set.statefulset)
-          claim(config_maps, set, set.config_map, "ConfigMaps");
-      }
+    for (const SetSpec& set : all_sets(spec_)) {
+      claim(statefulsets, set, set.statefulset, "StatefulSets");
+      if (set.config_map != set.statefulset) claim(config_maps, set, set.config_map, "ConfigMaps");
     }
   }
 

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "ballast/tidb/backend/blocks.hpp"
-#include <algorithm>
+#include "manifests.hpp"
 #include <map>
 #include <set>
 
@@ -84,8 +84,7 @@ class Stager {
     std::vector<SetKey> keys;
     for (const RawCluster* side : {&wished_, &now_}) {
       for (const RawSet& set : side->sets) {
-        const SetKey key{set.component, set.name};
-        if (set.component == c && !contains(keys, key)) keys.push_back(key);
+        if (set.component == c) append_once(keys, {c, set.name});
       }
     }
     return keys;
@@ -101,16 +100,18 @@ class Stager {
     return element;
   }
 
+  static Tree named(const SetKey& key, const Tree& fields) {
+    Tree item = Tree::map({{"name", Tree::string(key.second)}});
+    for (const auto& [name, value] : fields.entries()) item.set(name, value);
+    return item;
+  }
+
   Tree list_of(Component c) const {
     Tree list = Tree::list();
     for (const SetKey& key : keys_of(c)) {
       const Tree* element = at_stage(key);
       if (element == nullptr) continue;
-      Tree item = Tree::map();
-      item.set("name", Tree::string(key.second));
-      const Tree versioned = with_version(*element, key);
-      for (const auto& [name, value] : versioned.entries()) item.set(name, value);
-      list.items().push_back(std::move(item));
+      list.items().push_back(named(key, with_version(*element, key)));
     }
     return list;
   }
@@ -121,19 +122,12 @@ class Stager {
     if (element == nullptr) return {};
     Tree base = with_version(*element, first);
     Tree inherited = base;
-    for (const char* key : {"mysqlNodePort", "statusNodePort", "loadBalancerIP"}) {
-      if (Tree* service = inherited.find("service"); service != nullptr && service->is_map())
-        service->erase(key);
-    }
+    erase_keys(inherited.find("service"), {"mysqlNodePort", "statusNodePort", "loadBalancerIP"});
     Tree extra = Tree::list();
     for (const SetKey& key : keys_of(c)) {
       const Tree* own = at_stage(key);
       if (key == first || own == nullptr) continue;
-      Tree item = Tree::map();
-      item.set("name", Tree::string(key.second));
-      const Tree difference = overlay(inherited, with_version(*own, key));
-      for (const auto& [name, value] : difference.entries()) item.set(name, value);
-      extra.items().push_back(std::move(item));
+      extra.items().push_back(named(key, overlay(inherited, with_version(*own, key))));
     }
     if (!extra.items().empty()) base.set("extra", std::move(extra));
     return base;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "ballast/core/find.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
@@ -58,15 +58,12 @@ Tree released_block(Tree block, std::string_view component, const std::string& p
 }
 
 Tree& part_named(const std::string& name, const Tree& base, Conversion& result) {
-  const auto known = std::ranges::find(result.objects, name, object_name_of);
-  if (known != result.objects.end()) return *known;
-  Tree part = base;
-  Tree metadata = Tree::map({{"name", Tree::string(name)}});
-  if (const Tree* ns = base.at({"metadata", "namespace"})) metadata.set("namespace", *ns);
-  part.set("metadata", std::move(metadata));
+  if (Tree* known = find_by(result.objects, name, object_name_of)) return *known;
+  Tree part = renamed(base, name);
   Tree& spec = *part.find("spec");
   std::erase_if(spec.entries(), [](const Tree::Entry& entry) {
-    return is_listed("discovery pdms pump ticdc tiflash tiproxy", entry.first);
+    const ComponentRow* row = row_at_key(entry.first);
+    return entry.first == "discovery" || (row != nullptr && row->is_optional);
   });
   spec.set("cluster", Tree::map({{"name", Tree::string(object_name_of(base))}}));
   return result.objects.emplace_back(std::move(part));

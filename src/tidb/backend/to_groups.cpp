@@ -6,6 +6,7 @@
 
 #include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/write.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
 #include "edits.hpp"
@@ -225,9 +226,10 @@ Conversion to_groups(const Documents& side, const SpecOptions& options, Diagnost
   for (const Tree& object : all.objects) {
     for (const auto& [key, block] : object.find("spec")->entries()) {
       const Field* field = find_field(Scope::TidbCluster, key);
-      if (is_listed("pd pump ticdc tidb tiflash tikv tiproxy", key) && block.is_map()) {
+      const ComponentRow* row = row_at_key(key);
+      if (row != nullptr && row->list_key.empty() && block.is_map()) {
         add_group(key, block, object, result, errors);
-      } else if (key == "pdms") {
+      } else if (row != nullptr && !row->list_key.empty()) {
         for (const Tree& service : block.items())
           add_group(text_of(service.find("name")), service, object, result, errors);
       } else if (!is_listed("cluster configUpdateStrategy paused version", key) &&

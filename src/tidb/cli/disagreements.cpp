@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 
 namespace ballast::tidb {
@@ -15,10 +14,8 @@ namespace {
 class Finder {
  public:
   explicit Finder(const Input& input) : input_(input) {
-    for (const Component c : kAllComponents) {
-      for (const LiveSet& set : input.live.of(c)) {
-        for (const LivePod& pod : set.pods) pods_.insert(pod.name);
-      }
+    for (const LiveSet& set : all_sets(input.live)) {
+      for (const LivePod& pod : set.pods) pods_.insert(pod.name);
     }
   }
 
@@ -36,11 +33,8 @@ class Finder {
  private:
   template <class... Parts>
   void say(const char* code, fmt::format_string<Parts...> text, Parts&&... parts) {
-    report::Finding finding;
-    finding.severity = report::Severity::Warning;
-    finding.code = code;
-    finding.text = fmt::format(text, std::forward<Parts>(parts)...);
-    findings_.push_back(std::move(finding));
+    findings_.push_back(
+        {report::Severity::Warning, code, fmt::format(text, std::forward<Parts>(parts)...)});
   }
 
   void sets(Component c) {
@@ -116,12 +110,10 @@ class Finder {
 
   void claims() {
     std::set<std::string> used;
-    for (const Component c : kAllComponents) {
-      for (const LiveSet& set : input_.live.of(c)) {
-        for (const LivePod& pod : set.pods) {
-          for (const std::string& claim_template : set.spec.claim_templates)
-            used.insert(claim_name(claim_template, pod.name));
-        }
+    for (const LiveSet& set : all_sets(input_.live)) {
+      for (const LivePod& pod : set.pods) {
+        for (const std::string& claim_template : set.spec.claim_templates)
+          used.insert(claim_name(claim_template, pod.name));
       }
     }
     for (const Claim& claim : input_.live.claims) {

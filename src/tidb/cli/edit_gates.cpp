@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cctype>
 #include <map>
 #include <span>
@@ -24,10 +23,10 @@ bool is_index(const std::string& key) {
 }
 
 std::string jq_get(std::span<const std::string> path) {
-  std::vector<std::string> parts;
-  for (const std::string& key : path)
-    parts.push_back(is_index(key) ? key.substr(1, key.size() - 2) : plan::jq_text(key));
-  return fmt::format("getpath([{}])", join(parts, ", "));
+  const auto part = [](const std::string& key) {
+    return is_index(key) ? key.substr(1, key.size() - 2) : plan::jq_text(key);
+  };
+  return fmt::format("getpath([{}])", joined(path, ", ", part));
 }
 
 /// Operator v1 rewrites the object, so a configuration or a quantity may be spelled differently
@@ -62,10 +61,9 @@ std::string regex_literal(std::string_view text) {
   return result;
 }
 
-std::string resource_of(std::string kind) {
+std::string resource_of(std::string_view kind) {
   const std::string_view group = kind == "TidbCluster" ? "pingcap.com" : "core.pingcap.com";
-  std::ranges::transform(kind, kind.begin(), [](unsigned char c) { return std::tolower(c); });
-  return fmt::format("{}s.{}", kind, group);
+  return fmt::format("{}s.{}", lower_case(kind), group);
 }
 
 }  // namespace

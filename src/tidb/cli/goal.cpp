@@ -30,18 +30,16 @@ struct VersionMove {
 /// From the specs and not from the steps, so a blocked upgrade is named too.
 std::vector<VersionMove> version_moves(const Input& input) {
   std::vector<VersionMove> moves;
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : input.live.of(c)) {
-      const SetSpec* desired = input.desired.find(c, set.name);
-      if (desired == nullptr) continue;
-      const std::string from = version_in(set.spec);
-      const std::string to = version_in(*desired);
-      if (from.empty() || to.empty() || from == to) continue;
-      auto move = std::ranges::find_if(
-          moves, [&](const VersionMove& known) { return known.from == from && known.to == to; });
-      if (move == moves.end()) move = moves.insert(moves.end(), {from, to, {}});
-      if (!contains(move->components, name_of(c))) move->components.emplace_back(name_of(c));
-    }
+  for (const LiveSet& set : all_sets(input.live)) {
+    const SetSpec* desired = input.desired.find(set.component, set.name);
+    if (desired == nullptr) continue;
+    const std::string from = version_in(set.spec);
+    const std::string to = version_in(*desired);
+    if (from.empty() || to.empty() || from == to) continue;
+    auto move = std::ranges::find_if(
+        moves, [&](const VersionMove& known) { return known.from == from && known.to == to; });
+    if (move == moves.end()) move = moves.insert(moves.end(), {from, to, {}});
+    append_once(move->components, std::string(name_of(set.component)));
   }
   return moves;
 }
@@ -93,11 +91,9 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
   std::string changes = plan::changes_in_short(fields);
   changes = sizes + (sizes.empty() || changes.empty() ? "" : "; ") + changes;
   if (!moves.empty()) {
-    std::vector<std::string> parts;
-    parts.reserve(moves.size());
-    for (const VersionMove& move : moves)
-      parts.push_back(
-          fmt::format("from {} to {} ({})", move.from, move.to, join(move.components, ", ")));
+    const auto parts = mapped(moves, [](const VersionMove& move) {
+      return fmt::format("from {} to {} ({})", move.from, move.to, join(move.components, ", "));
+    });
     return fmt::format("{} {} {}.{}",
                        has_warning_code(outcome, "W-DOWNGRADE") ? "Downgrade" : "Upgrade", cluster,
                        listed(parts, 2), changes.empty() ? "" : " Also: " + changes + ".");

@@ -5,6 +5,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
@@ -22,12 +23,7 @@ namespace {
 
 constexpr std::size_t kMostNames = 4;  // in one line
 
-std::string names_of(std::vector<std::string> names) {
-  const std::size_t all = names.size();
-  if (all > kMostNames) names.resize(kMostNames);
-  return join(names, ", ") +
-         (all > kMostNames ? fmt::format(" and {} more", all - kMostNames) : "");
-}
+std::string names_of(const std::vector<std::string>& names) { return listed(names, kMostNames); }
 
 /// Whether something is wished that the operator, or this planner, does nothing about.
 bool is_short_of_wish(const Outcome& outcome) {
@@ -115,9 +111,8 @@ class Ailments {
 
   /// More stores away than the copies of a region survive.
   void lost_copies() {
-    const auto counts = [](const Store& store) { return !store.tiflash && !store.peer; };
     const auto away = std::ranges::count_if(input_.live.stores, [&](const Store& store) {
-      return counts(store) &&
+      return !store.tiflash && !store.peer &&
              (store.state == StoreState::Down || store.state == StoreState::Disconnected);
     });
     const std::int64_t survived = (input_.max_replicas - 1) / 2;
@@ -186,30 +181,17 @@ class Ailments {
 Counts count(const Outcome& outcome) {
   Counts counts;
   for (const Line& step : outcome.steps) {
-    switch (step.action) {
-      case Action::CreateStatefulSet:
-        ++counts.created;
-        counts.added += step.count;
-        break;
-      case Action::ScaleOut:
-        counts.added += step.replicas_after - step.replicas_before;
-        break;
-      case Action::ScaleIn:
-        ++counts.removed;
-        break;
-      case Action::RestartPod:
-        ++counts.restarted;
-        break;
-      case Action::DeleteStatefulSet:
-        ++counts.deleted;
-        counts.removed += step.count;
-        break;
-      case Action::Blocked:
-        ++counts.blocked;
-        break;
-      default:
-        break;
+    if (step.action == Action::CreateStatefulSet) {
+      ++counts.created;
+      counts.added += step.count;
+    } else if (step.action == Action::DeleteStatefulSet) {
+      ++counts.deleted;
+      counts.removed += step.count;
     }
+    if (step.action == Action::ScaleOut) counts.added += step.replicas_after - step.replicas_before;
+    if (step.action == Action::ScaleIn) ++counts.removed;
+    if (step.action == Action::RestartPod) ++counts.restarted;
+    if (step.action == Action::Blocked) ++counts.blocked;
     if (!is_step(step)) continue;
     ++counts.steps;
     counts.bytes += step.bytes.value_or(0);
@@ -224,8 +206,7 @@ std::vector<std::string> never_reached(const Outcome& outcome) {
                                                       "W-STORAGE-SHRINK"};
   std::vector<std::string> sets;
   for (const plan::Warning& warning : outcome.warnings) {
-    const bool is_meant = contains(kCodes, warning.code);
-    if (is_meant && !contains(sets, warning.subject.name)) sets.push_back(warning.subject.name);
+    if (contains(kCodes, warning.code)) append_once(sets, warning.subject.name);
   }
   return sets;
 }

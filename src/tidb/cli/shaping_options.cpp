@@ -26,12 +26,10 @@ Value shaping_options(const Settings& settings) {
   if (plan.set_order) options.set("scale_order", "set-order");
   if (plan.ramp) options.set("create_mode", "ramp");
   if (!plan.auto_failover) options.set("auto_failover", false);
-  set_seconds(options, "pd_failover_period", plan.failover_period_s[0],
-              normal.failover_period_s[0]);
-  set_seconds(options, "tikv_failover_period", plan.failover_period_s[1],
-              normal.failover_period_s[1]);
-  set_seconds(options, "tidb_failover_period", plan.failover_period_s[2],
-              normal.failover_period_s[2]);
+  for (const Component c : kComponents) {
+    set_seconds(options, fmt::format("{}_failover_period", name_of(c)),
+                plan.failover_period_s[index_of(c)], normal.failover_period_s[index_of(c)]);
+  }
   set_seconds(options, "stuck_after", plan.stuck_after_s, normal.stuck_after_s);
   if (settings.load.max_replicas) options.set("max_replicas", *settings.load.max_replicas);
   record(options, "features", std::vector<std::string>(plan.features.begin(), plan.features.end()));

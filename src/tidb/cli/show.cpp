@@ -2,8 +2,9 @@
 #include "show.hpp"
 
 #include "ballast/core/decimal.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/utf8.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/table.hpp"
+#include "ballast/core/units.hpp"
 #include "ballast/tidb/cli/to_plan.hpp"
 #include "disagreements.hpp"
 #include "show_tables.hpp"
@@ -35,15 +36,10 @@ std::string header_of(std::string_view column) {
   return header;
 }
 
-std::string size(std::int64_t bytes) {
-  const auto mib = static_cast<double>(bytes) / 1048576.0;
-  return mib >= 1024 ? fixed(mib / 1024, 1) + " GiB" : fixed(mib, 1) + " MiB";
-}
-
 std::string cell(std::string_view column, const Value& value) {
   if (const bool* holds = value.get<bool>()) return *holds ? "yes" : "no";
   if (const auto* whole = value.get<std::int64_t>())
-    return column.ends_with("_bytes") ? size(*whole) : fmt::format("{}", *whole);
+    return column.ends_with("_bytes") ? size_text(*whole) : fmt::format("{}", *whole);
   const auto* words = value.get<std::string>();
   return words == nullptr ? "-" : *words;
 }
@@ -56,8 +52,7 @@ std::vector<std::vector<std::string>> lines_of(const report::DataTable& table) {
     const std::string& column = table.columns[i];
     const bool goes_on = merge != nullptr;
     if (!goes_on) {
-      const auto starts = std::ranges::find(kMerges, column, &Merge::first);
-      merge = starts == kMerges.end() ? nullptr : &*starts;
+      merge = find_by(kMerges, column, &Merge::first);
       lines[0].push_back(merge == nullptr ? header_of(column) : std::string(merge->header));
     }
     for (std::size_t row = 0; row < table.rows.size(); ++row) {
@@ -71,27 +66,9 @@ std::vector<std::vector<std::string>> lines_of(const report::DataTable& table) {
     }
     if (merge != nullptr && column == merge->last) merge = nullptr;
   }
-  for (std::vector<std::string>& line : lines) {
-    for (std::string& word : line) {
-      if (word == "- -> -") word = "-";
-    }
-  }
+  for (std::vector<std::string>& line : lines)
+    std::ranges::replace(line, std::string("- -> -"), "-");
   return lines;
-}
-
-std::string rendered(const report::DataTable& table) {
-  const auto lines = lines_of(table);
-  std::vector<std::size_t> widths(lines.front().size());
-  for (const auto& line : lines) {
-    for (std::size_t i = 0; i < line.size(); ++i)
-      widths[i] = std::max(widths[i], utf8_length(line[i]));
-  }
-  std::string text;
-  for (const auto& line : lines) {
-    for (std::size_t i = 0; i < line.size(); ++i)
-      text += i + 1 == line.size() ? line[i] + "\n" : pad_right(line[i], widths[i]) + "  ";
-  }
-  return text;
 }
 
 std::string namespace_of_cluster(const Input& input) {
@@ -122,7 +99,7 @@ std::string show_text(const Input& input) {
       fmt::format("Cluster {}{}, profile {}\n", input.desired.name,
                   ns.empty() ? "" : ", namespace " + ns, name_of(input.options.profile));
   for (const report::DataTable& table : document.tables) {
-    if (!table.rows.empty()) text += "\n" + rendered(table);
+    if (!table.rows.empty()) text += "\n" + aligned_columns(lines_of(table));
   }
   if (document.findings.empty()) return text + "\nNo problems were found.\n";
   text += "\nProblems:\n";

@@ -16,7 +16,6 @@ namespace {
 using report::DataTable;
 
 Value text(const std::string& value) { return value.empty() ? Value() : Value(value); }
-Value number(const std::optional<std::int64_t>& value) { return value ? Value(*value) : Value(); }
 Value id(std::uint64_t value) { return value == 0 ? Value() : Value(fmt::format("{}", value)); }
 Value time(const std::optional<Time>& value) {
   return value ? Value(kube::format_time(*value)) : Value();
@@ -29,7 +28,7 @@ std::int64_t records(const Input& input, const LiveSet& live) {
 }
 
 /// Sets in order: those of the specification, then those that only run.
-std::vector<std::pair<Component, std::string>> all_sets(const Input& input) {
+std::vector<std::pair<Component, std::string>> listed_sets(const Input& input) {
   std::vector<std::pair<Component, std::string>> sets;
   for (const Component c : kAllComponents) {
     for (const SetSpec& set : input.desired.of(c)) sets.emplace_back(c, set.name);
@@ -55,20 +54,20 @@ DataTable sets_table(const Input& input) {
       {"component", "set", "statefulset", "wished", "target", "running", "ready", "updated",
        "partition", "current_revision", "update_revision", "image", "configmap"},
       {}};
-  for (const auto& [c, name] : all_sets(input)) {
+  for (const auto& [c, name] : listed_sets(input)) {
     const SetSpec* spec = input.desired.find(c, name);
     const LiveSet* live = input.live.find(c, name);
     const SetSpec& known = spec != nullptr ? *spec : live->spec;
     const std::int64_t wished = spec == nullptr ? 0 : spec->replicas;
     const bool counts = spec != nullptr && live != nullptr;
-    Value ready = live == nullptr ? Value(0) : number(live->ready_replicas);
+    Value ready = live == nullptr ? Value(0) : value_or_null(live->ready_replicas);
     if (live != nullptr && input.live.pods_known)
       ready = std::ranges::count_if(live->pods, &LivePod::ready);
     const LiveSet none;
     const LiveSet& running = live == nullptr ? none : *live;
     table.rows.push_back({name_of(c), name, known.statefulset, wished,
                           wished + (counts ? records(input, running) : 0), running.replicas, ready,
-                          number(running.updated_replicas), number(running.partition),
+                          value_or_null(running.updated_replicas), value_or_null(running.partition),
                           text(running.current_revision), text(running.update_revision),
                           text(live == nullptr ? known.image : live->spec.image),
                           text(known.config_map)});
@@ -94,9 +93,7 @@ std::int64_t pods_of(const Input& input, const SetSpec& set) {
 
 std::int64_t pods_of(const Input& input, Component c) {
   if (!input.live.exists) return total_replicas(input.desired.of(c));
-  std::int64_t total = 0;
-  for (const LiveSet& live : input.live.of(c)) total += static_cast<std::int64_t>(live.pods.size());
-  return total;
+  return sum_of(input.live.of(c), [](const LiveSet& live) { return std::ssize(live.pods); });
 }
 
 /// The services of one set that has its own, as a TidbCluster beside another one or a group has.
@@ -143,18 +140,16 @@ DataTable pods_table(const Input& input, const ZoneFinder& zones) {
       "pods",
       {"pod", "set", "ordinal", "node", "zone", "ready", "revision", "claim", "since", "reason"},
       {}};
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : input.live.of(c)) {
-      for (const LivePod& pod : set.pods) {
-        const bool revision_known = !pod.revision.empty() || !set.update_revision.empty();
-        const bool has_claim = !set.spec.claim_templates.empty();
-        table.rows.push_back(
-            {pod.name, set.name, pod.ordinal, text(pod.node),
-             text(zones.of_pod(pod.name, set.spec)), pod.ready_known ? Value(pod.ready) : Value(),
-             revision_known ? Value(pod.updated ? "new" : "old") : Value(),
-             has_claim ? Value(claim_name(set.spec.claim_templates.front(), pod.name)) : Value(),
-             time(pod.ready ? pod.created : pod.not_ready_since), text(pod.waiting_reason)});
-      }
+  for (const LiveSet& set : all_sets(input.live)) {
+    for (const LivePod& pod : set.pods) {
+      const bool revision_known = !pod.revision.empty() || !set.update_revision.empty();
+      const bool has_claim = !set.spec.claim_templates.empty();
+      table.rows.push_back(
+          {pod.name, set.name, pod.ordinal, text(pod.node), text(zones.of_pod(pod.name, set.spec)),
+           pod.ready_known ? Value(pod.ready) : Value(),
+           revision_known ? Value(pod.updated ? "new" : "old") : Value(),
+           has_claim ? Value(claim_name(set.spec.claim_templates.front(), pod.name)) : Value(),
+           time(pod.ready ? pod.created : pod.not_ready_since), text(pod.waiting_reason)});
     }
   }
   return table;
@@ -170,8 +165,9 @@ DataTable stores_table(const Input& input, const ZoneFinder& zones) {
     table.rows.push_back(
         {id(store.id), text(store.pod),
          store.tiflash ? Value("tiflash") : set_of(input, Component::Tikv, store.pod),
-         name_of(store.state), time(store.since), number(store.leaders), number(store.regions),
-         number(store.used_bytes), number(store.capacity_bytes), text(zones.of_store(store))});
+         name_of(store.state), time(store.since), value_or_null(store.leaders),
+         value_or_null(store.regions), value_or_null(store.used_bytes),
+         value_or_null(store.capacity_bytes), text(zones.of_store(store))});
   }
   return table;
 }
@@ -192,17 +188,16 @@ DataTable failures_table(const Input& input) {
   DataTable table{"failures",
                   {"component", "pod", "record", "created", "member_deleted", "used", "maximum"},
                   {}};
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : input.live.of(c)) {
-      const SetSpec* spec = input.desired.find(c, set.name);
-      for (const Failure& failure : set.failures) {
-        const char* kind = row_of(c).is_member() ? "member" : "store";
-        table.rows.push_back(
-            {name_of(c), failure.pod,
-             failure.id == 0 ? Value() : Value(fmt::format("{} {}", kind, failure.id)),
-             time(failure.created), row_of(c).is_member() ? Value(failure.member_deleted) : Value(),
-             set.failures.size(), spec == nullptr ? set.spec.max_failover : spec->max_failover});
-      }
+  for (const LiveSet& set : all_sets(input.live)) {
+    const Component c = set.component;
+    const SetSpec* spec = input.desired.find(c, set.name);
+    for (const Failure& failure : set.failures) {
+      const char* kind = row_of(c).is_member() ? "member" : "store";
+      table.rows.push_back(
+          {name_of(c), failure.pod,
+           failure.id == 0 ? Value() : Value(fmt::format("{} {}", kind, failure.id)),
+           time(failure.created), row_of(c).is_member() ? Value(failure.member_deleted) : Value(),
+           set.failures.size(), spec == nullptr ? set.spec.max_failover : spec->max_failover});
     }
   }
   return table;

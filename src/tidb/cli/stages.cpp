@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "stages.hpp"
 
-#include "ballast/core/contains.hpp"
 #include "ballast/tidb/backend/stages.hpp"
 #include "ballast/tidb/cli/write_state.hpp"
-
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <functional>
@@ -23,9 +20,8 @@ std::vector<std::pair<Component, std::string>> order_of(const Outcome& outcome) 
                        step.action == Action::DeleteService ||
                        step.action == Action::FailoverMark ||
                        step.action == Action::FailoverReplace;
-    if (!step.component || step.set.empty() || aside) continue;
-    const std::pair key{*step.component, step.set};
-    if (!contains(order, key)) order.push_back(key);
+    if (step.component && !step.set.empty() && !aside)
+      append_once(order, {*step.component, step.set});
   }
   // Groups of a component proceed together, so the plan may list a shrinking one first.
   const auto shrinks = [&](const std::pair<Component, std::string>& key) {

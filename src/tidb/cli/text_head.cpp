@@ -1,22 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "text_head.hpp"
+#include "ballast/core/find.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 namespace ballast::tidb {
-
-namespace {
-
-bool has_command_by_hand(const plan::Step& step) {
-  return std::ranges::any_of(step.commands, [](const plan::Command& command) {
-    return command.use == plan::CommandUse::Hand;
-  });
-}
-
-}  // namespace
 
 std::string text_head(const std::vector<SetSummary>& sets, const plan::Plan& plan) {
   PerComponent<std::string> lines;
@@ -30,6 +20,9 @@ std::string text_head(const std::vector<SetSummary>& sets, const plan::Plan& pla
     const std::string& line = lines[index_of(c)];
     if (!line.empty()) text += fmt::format("{:4}  {}\n", name_of(c), line);
   }
+  const auto has_command_by_hand = [](const plan::Step& step) {
+    return contains(step.commands, plan::CommandUse::Hand, &plan::Command::use);
+  };
   if (std::ranges::any_of(plan.steps, has_command_by_hand)) {
     text +=
         "The operator reverts direct edits of StatefulSets. To control the pace, use --stages.\n";

@@ -6,16 +6,12 @@
 #include "ballast/plan/estimate.hpp"
 #include "headline.hpp"
 
-#include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/operators/plan/event.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "plan_gates.hpp"
 
 #include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
 
 namespace ballast::tidb {
 
@@ -106,13 +102,12 @@ Value sets_value(const Outcome& outcome, bool wished) {
 /// What runs: pods with their set and node, stores with their pod and capacity.
 Value objects_value(const Live& live) {
   Value pods = Value::map();
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : live.of(c)) {
-      for (const LivePod& pod : set.pods) {
-        Value figures = Value::map().set("set", fmt::format("{}/{}", name_of(c), set.name));
-        if (!pod.node.empty()) figures.set("node", pod.node);
-        pods.set(pod.name, std::move(figures));
-      }
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) {
+      Value figures =
+          Value::map().set("set", fmt::format("{}/{}", name_of(set.component), set.name));
+      if (!pod.node.empty()) figures.set("node", pod.node);
+      pods.set(pod.name, std::move(figures));
     }
   }
   Value stores = Value::map();
@@ -167,11 +162,8 @@ void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
 /// A plan without steps must not say "No changes" if the desired state differs.
 void flag_edits(const std::vector<Edit>& edits, plan::Plan& plan) {
   const auto paths_of = [&](Edit::Kind kind) {
-    std::vector<std::string> paths;
-    for (const Edit& edit : edits) {
-      if (edit.kind == kind) paths.push_back(visible(edit.path));
-    }
-    return join(paths, ", ");
+    const auto is_meant = [&](const Edit& edit) { return edit.kind == kind; };
+    return joined(filtered(edits, is_meant, &Edit::path), ", ", visible);
   };
   const std::string in_place = paths_of(Edit::Kind::InPlace);
   const std::string ignored = paths_of(Edit::Kind::Ignored);

@@ -7,13 +7,11 @@
 #include "ballast/tidb/backend/live_dump.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
 
-#include <fmt/format.h>
-
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
 #include <algorithm>
-#include <cctype>
 
 namespace ballast::tidb {
 
@@ -154,8 +152,7 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
                                  const Documents& desired) {
   std::vector<Tree> objects;
   for (const Tree& object : desired.objects) {
-    std::string kind = text_of(object.find("kind"));
-    std::ranges::transform(kind, kind.begin(), [](unsigned char c) { return std::tolower(c); });
+    const std::string kind = lower_case(text_of(object.find("kind")));
     // The Cluster, and the groups that are not simulated, are taken to be as desired.
     if (!component_named(kind.substr(0, kind.rfind("group"))))
       objects.push_back(manifest_of(object));
@@ -231,9 +228,7 @@ Tree without_lists(Tree object) {
 }
 
 std::string yaml_of(const std::vector<Tree>& objects) {
-  std::string text;
-  for (const Tree& object : objects) text += (text.empty() ? "" : "---\n") + doc::emit_yaml(object);
-  return text;
+  return joined(objects, "---\n", [](const Tree& object) { return doc::emit_yaml(object); });
 }
 
 }  // namespace
@@ -252,9 +247,7 @@ tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input
                          yaml_of(form == Form::Groups ? running_groups(input, current, desired)
                                                       : running_parts(input, current, desired)));
     }
-    std::vector<Tree> manifests(desired.objects.size());
-    std::ranges::transform(desired.objects, manifests.begin(), manifest_of);
-    files.emplace_back("desired.yaml", yaml_of(manifests));
+    files.emplace_back("desired.yaml", yaml_of(mapped(desired.objects, manifest_of)));
   } else {
     const SpecOptions options = selection_of(request);
     const Tree wish = list_form(desired, options, errors);

@@ -8,6 +8,9 @@
 
 namespace ballast::tidb {
 
+/// The first component whose block is at this key of a spec, or null.
+const ComponentRow* row_at_key(std::string_view key);
+
 /// Null if the spec has no such block.
 const doc::Tree* find_block(const doc::Tree& spec, Component component);
 

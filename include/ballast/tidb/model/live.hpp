@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "ballast/core/collect.hpp"
 #include "ballast/kube/objects.hpp"
 #include "ballast/kube/scheduling_state.hpp"
 #include "ballast/tidb/model/spec.hpp"
@@ -238,6 +239,15 @@ struct Live {
   std::int64_t up_stores() const;
   std::int64_t healthy_members() const;
 };
+
+/// The sets of all components of a Live or a ClusterSpec, in the order of the component table.
+template <class Cluster>
+auto all_sets(Cluster& cluster) {
+  std::vector<decltype(std::ref(cluster.of(Component{}).front()))> sets;
+  for (const Component c : kAllComponents)
+    sets.insert(sets.end(), cluster.of(c).begin(), cluster.of(c).end());
+  return sets;
+}
 
 /// Pod name without its ordinal, and the ordinal; nothing where there is none.
 std::optional<std::pair<std::string, std::int64_t>> split_pod_name(std::string_view pod);

@@ -6,7 +6,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <utility>
 
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"

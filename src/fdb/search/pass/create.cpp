@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/reserved_ids.hpp"
 #include "ballast/fdb/model/templates.hpp"

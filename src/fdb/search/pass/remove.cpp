@@ -9,7 +9,6 @@
 #include <set>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Which groups go when a class shrinks.
-#include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 #include <utility>
 

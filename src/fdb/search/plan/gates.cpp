@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"

@@ -2,7 +2,6 @@
 // One step of the trace as a step of the plan.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 
 #include "ballast/core/contains.hpp"

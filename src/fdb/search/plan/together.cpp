@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
-#include <tuple>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/search/check/second_opinion.hpp"

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Each remedy is planned again, alone, on top of the user's edit; the first that is not blocked
 // wins, and alternatives that are not blocked either stand beside it.
-#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 

@@ -7,7 +7,6 @@
 #include <set>
 #include <unordered_map>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 

@@ -2,7 +2,6 @@
 // Which pods were made from another spec than the wished one. The operator compares hashes that
 // cannot be computed here, so a pod that was given is asked itself, as far as it can tell.
 #include <algorithm>
-#include <functional>
 #include <optional>
 #include <string_view>
 

@@ -2,7 +2,6 @@
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 #include <unordered_map>
 

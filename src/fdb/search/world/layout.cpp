@@ -4,8 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-
 #include "ballast/fdb/search/world/world.hpp"
 
 namespace ballast::fdb {

@@ -2,7 +2,6 @@
 // What the world does between two passes, at its best.
 #include <algorithm>
 #include <optional>
-#include <utility>
 
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
 #include "ballast/fdb/search/world/exclusions.hpp"

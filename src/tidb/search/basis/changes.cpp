@@ -20,8 +20,7 @@ constexpr std::size_t kMostLines = 2000;
 using Lines = std::vector<std::string>;
 
 Lines lines_of(const std::string& text) {
-  Lines lines;
-  for (const std::string_view line : split(text, '\n')) lines.emplace_back(line);
+  Lines lines = mapped(split(text, '\n'), [](std::string_view line) { return std::string(line); });
   while (!lines.empty() && lines.back().empty()) lines.pop_back();
   return lines;
 }
@@ -122,10 +121,7 @@ std::vector<plan::Change> changes_of(const SetSpec& now, const SetSpec& wished, 
     if (is_text) {
       diff_lines(path, lines_of(from.value_or("")), lines_of(to.value_or("")), changes);
     } else {
-      const auto side = [](const std::optional<std::string>& shown) {
-        return shown ? Value(*shown) : Value();
-      };
-      changes.push_back({path, side(from), side(to)});
+      changes.push_back({path, value_or_null(from), value_or_null(to)});
     }
   };
   const auto at = [](const Fields& shown, const std::string& path) -> std::optional<std::string> {

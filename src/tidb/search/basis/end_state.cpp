@@ -42,8 +42,7 @@ void add_assumptions(const Input& input, Outcome& outcome) {
 void warn_totals(const Input& input, Outcome& outcome) {
   for (const ComponentRow& row : kComponentTable) {
     const std::int64_t pods = total_replicas(input.desired.of(row.component));
-    std::int64_t now = 0;
-    for (const LiveSet& set : input.live.of(row.component)) now += set.replicas;
+    const std::int64_t now = sum_of(input.live.of(row.component), &LiveSet::replicas);
     if (!input.desired.given_of(row.component) || now == pods) continue;
     const auto warn = [&](const char* code, std::string text) {
       add_warning(outcome, code, std::string(row.name), std::move(text));
@@ -62,18 +61,16 @@ void warn_totals(const Input& input, Outcome& outcome) {
 }
 
 void warn_downgrades(const Input& input, Outcome& outcome) {
-  for (const Component c : kAllComponents) {
-    for (const SetSpec& spec : input.desired.of(c)) {
-      const LiveSet* live = input.live.find(c, spec.name);
-      if (live == nullptr || live->pods.empty()) continue;
-      const auto from = parse_version(live->spec.version);
-      const auto to = parse_version(spec.version);
-      if (!from || !to || *to >= *from) continue;
-      add_warning(outcome, "W-DOWNGRADE", live->statefulset,
-                  fmt::format("{} -> {} is a downgrade, which TiDB does not support. The older "
-                              "version may not start on the newer data",
-                              live->spec.version, spec.version));
-    }
+  for (const SetSpec& spec : all_sets(input.desired)) {
+    const LiveSet* live = input.live.find(spec.component, spec.name);
+    if (live == nullptr || live->pods.empty()) continue;
+    const auto from = parse_version(live->spec.version);
+    const auto to = parse_version(spec.version);
+    if (!from || !to || *to >= *from) continue;
+    add_warning(outcome, "W-DOWNGRADE", live->statefulset,
+                fmt::format("{} -> {} is a downgrade, which TiDB does not support. The older "
+                            "version may not start on the newer data",
+                            live->spec.version, spec.version));
   }
 }
 

@@ -47,8 +47,7 @@ std::string pdctl(const Input& input, std::string_view rest) {
   const std::string_view certificates =
       url.starts_with("https:") ? " --cacert ca.crt --cert tls.crt --key tls.key" : "";
   const bool is_plain = std::ranges::all_of(url, [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view("-./:").find(static_cast<char>(c)) != std::string_view::npos;
+    return std::isalnum(c) != 0 || contains(std::string_view("-./:"), c);
   });
   return fmt::format("pd-ctl -u {}{} {}", is_plain ? url : shell_quoted(url), certificates, rest);
 }

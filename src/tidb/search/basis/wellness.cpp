@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/basis/wellness.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 
 #include <fmt/format.h>
 
@@ -58,8 +59,7 @@ void regain_majority(Live& live) {
     member->healthy = true;
     member->since.reset();
     for (LiveSet& set : live.of(Component::Pd)) {
-      const auto pod = std::ranges::find(set.pods, member->name, &LivePod::name);
-      if (pod != set.pods.end()) make_pod_well(*pod);
+      if (LivePod* pod = find_by(set.pods, member->name, &LivePod::name)) make_pod_well(*pod);
     }
   }
 }

@@ -11,8 +11,7 @@
 namespace ballast::tidb {
 
 bool PdRules::may_force() const {
-  std::int64_t replicas = 0;
-  for (const LiveSet& set : live_.of(component_)) replicas += set.replicas;
+  const std::int64_t replicas = sum_of(live_.of(component_), &LiveSet::replicas);
   return input_.desired.force_upgrade ||
          (replicas < 2 && std::ranges::none_of(live_.members, &Member::peer));
 }

@@ -131,7 +131,7 @@ bool ComponentRules::is_failover_limit_reached(const SetSpec& spec, const std::s
   const std::int64_t used = failover_pods(spec.name);
   if (used < spec.max_failover) return false;
   std::vector<std::string>& pods = unreplaced_[spec.name];
-  if (!contains(pods, pod)) pods.push_back(pod);
+  append_once(pods, pod);
   std::erase_if(journal_.warnings, [&](const plan::Warning& w) {
     return w.code == "W-FAILOVER-LIMIT" && w.subject.name == spec.statefulset;
   });

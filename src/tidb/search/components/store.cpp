@@ -135,9 +135,8 @@ std::vector<Failure> StoreRules::remaining_failures(const SetSpec& spec,
   if ((spec.recover_failover || is_recovery_requested(spec)) &&
       are_desired_pods_healthy(spec, live))
     return {};
-  std::vector<Failure> remaining = live.failures;
-  std::erase_if(remaining, [&](const Failure& failure) { return !is_desired_pod(failure.pod); });
-  return remaining;
+  return filtered(live.failures,
+                  [&](const Failure& failure) { return is_desired_pod(failure.pod); });
 }
 
 void StoreRules::remove_instance(const InstanceRef& instance, Line& step) {

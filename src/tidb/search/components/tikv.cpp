@@ -13,6 +13,14 @@ std::unique_ptr<ComponentRules> tikv_rules(Simulation& simulation) {
   return std::make_unique<TikvRules>(simulation);
 }
 
+namespace {
+
+std::string enough_stores(std::int64_t replicas) {
+  return fmt::format("at least {0} Up stores must remain, because max-replicas is {0}", replicas);
+}
+
+}  // namespace
+
 bool TikvRules::is_single_store() const {
   return pod_count() < 2 && std::ranges::none_of(live_.stores, &Store::peer);
 }
@@ -61,18 +69,14 @@ bool TikvRules::check_max_replicas(const LiveSet& live, const LivePod& pod) {
     // Operator v1.0 has no such check. It deletes the store, which never becomes Tombstone.
     return journal_.reject(
         at(live.name, pod.name),
-        {"U-TIKV-MAXREPLICAS",
-         fmt::format("at least {} Up stores must remain, because max-replicas is {}", replicas,
-                     replicas),
+        {"U-TIKV-MAXREPLICAS", enough_stores(replicas),
          fmt::format(
              "with {}, the Regions of {} have nowhere to go, so its store never becomes Tombstone",
              counted(up, "Up store"), pod.name)});
   }
   return journal_.block(
       at(live.name, pod.name),
-      {"B-TIKV-MAXREPLICAS",
-       fmt::format("at least {} Up stores must remain, because max-replicas is {}", replicas,
-                   replicas),
+      {"B-TIKV-MAXREPLICAS", enough_stores(replicas),
        fmt::format("with {} for {} replicas per Region, the Regions of {} have nowhere to go. "
                    "Lower max-replicas first, or stay at {} pods",
                    counted(up, "Up store"), replicas, pod.name, live.pods.size())});
@@ -202,9 +206,7 @@ bool TikvRules::may_remove_instance(const InstanceRef& instance) {
   const std::int64_t replicas = input_.max_replicas;
   return journal_.reject(
       at(instance.group.name, instance.pod),
-      {"U-TIKV-MAXREPLICAS",
-       fmt::format("at least {} Up stores must remain, because max-replicas is {}", replicas,
-                   replicas),
+      {"U-TIKV-MAXREPLICAS", enough_stores(replicas),
        fmt::format("with {} for {} replicas per Region, its Regions have nowhere to go",
                    counted(up, "Up store"), replicas)});
 }

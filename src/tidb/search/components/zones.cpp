@@ -13,15 +13,11 @@ namespace {
 using ZoneCounts = std::map<std::string, std::int64_t>;
 
 std::string counts_text(const ZoneCounts& counts) {
-  std::vector<std::string> numbers;
-  for (const auto& [zone, count] : counts) numbers.push_back(fmt::format("{}", count));
-  return join(numbers, "/");
+  return joined(counts, "/", &ZoneCounts::value_type::second);
 }
 
 std::string zones_text(const ZoneCounts& counts) {
-  std::vector<std::string> names;
-  for (const auto& [zone, count] : counts) names.push_back(zone);
-  return join(names, "/");
+  return joined(counts, "/", &ZoneCounts::value_type::first);
 }
 
 std::int64_t occupied(const ZoneCounts& counts) {
@@ -49,8 +45,7 @@ std::string slots_advice(const Input& input, const std::map<std::string, std::st
   const LiveSet* live = input.live.find(Component::Tikv, kDefaultSet);
   const SetSpec* spec = input.desired.find(Component::Tikv, kDefaultSet);
   if (live == nullptr || spec == nullptr || removals == 0 || spec->replicas == 0) return "";
-  std::vector<LivePod> pods = live->pods;
-  std::erase_if(pods, [&](const LivePod& pod) { return !zone_of.contains(pod.name); });
+  auto pods = filtered(live->pods, [&](const LivePod& pod) { return zone_of.contains(pod.name); });
   std::set<std::int64_t> slots;
   while (slots.size() < removals && !pods.empty()) {
     const auto best = std::ranges::max_element(pods, {}, [&](const LivePod& pod) {

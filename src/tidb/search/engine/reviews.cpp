@@ -37,9 +37,8 @@ class ComponentReview : public ComponentView {
       const std::vector<std::int64_t> pods = ordinals(target(spec.name), spec.slots);
       const std::int64_t highest = pods.empty() ? -1 : pods.back();
       const LiveSet* live = initial(spec.name);
-      std::vector<std::int64_t> unused = spec.slots;
-      std::erase_if(unused, [&](std::int64_t slot) {
-        return slot <= highest || (live != nullptr && live->pod(slot) != nullptr);
+      const auto unused = filtered(spec.slots, [&](std::int64_t slot) {
+        return slot > highest && (live == nullptr || live->pod(slot) == nullptr);
       });
       if (unused.empty()) continue;
       journal_.warn(

@@ -72,14 +72,12 @@ Capacity::Capacity(const Input& input)
       if (pod->name_space == namespace_) given.emplace(pod->name, pod.get());
     }
   }
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : input.live.of(c)) {
-      for (const LivePod& pod : set.pods) {
-        const auto found = given.find(pod.name);
-        scheduler_.add_running(
-            shared(running_pod(set, pod, found == given.end() ? nullptr : found->second)));
-        if (pod.scheduled && scheduler_.node_of(pod.name) == nullptr) has_unplaced_pods_ = true;
-      }
+  for (const LiveSet& set : all_sets(input.live)) {
+    for (const LivePod& pod : set.pods) {
+      const auto found = given.find(pod.name);
+      scheduler_.add_running(
+          shared(running_pod(set, pod, found == given.end() ? nullptr : found->second)));
+      if (pod.scheduled && scheduler_.node_of(pod.name) == nullptr) has_unplaced_pods_ = true;
     }
   }
 }
@@ -148,9 +146,8 @@ std::optional<Capacity::Refusal> Capacity::add(const SetSpec& set,
                                                const std::vector<std::string>& pods,
                                                std::int64_t total, std::vector<Placed>& placed) {
   if (!active_) return std::nullopt;
-  std::vector<kube::PodPointer> added;
-  added.reserve(pods.size());
-  for (const std::string& name : pods) added.push_back(shared(pod_of(set, name)));
+  const auto added =
+      mapped(pods, [&](const std::string& name) { return shared(pod_of(set, name)); });
   const auto bindings = scheduler_.schedule(added, policy_for(set, total));
   if (!bindings) return Refusal{bindings.error().pod, bindings.error().reason};
   for (const kube::Binding& one : *bindings) placed.push_back({one.pod, one.node, one.volume});

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <map>
 #include <memory>
-#include <set>
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/model/names.hpp"
 
 namespace ballast::tidb {
@@ -44,15 +44,13 @@ void add_other_pods(const Live& live, const kube::SchedulingState& given,
   std::multimap<std::string_view, kube::PodPointer> details;
   for (const kube::PodPointer& pod : given.pods) details.emplace(pod->name, pod);
   // A cluster of the same name in another namespace has pods of the same names.
-  for (const Component c : kAllComponents) {
-    for (const LiveSet& set : live.of(c)) {
-      for (const LivePod& pod : set.pods) {
-        const auto [first, last] = details.equal_range(pod.name);
-        const auto own = std::find_if(first, last, [&](const auto& entry) {
-          return live.ns.empty() || entry.second->name_space == live.ns;
-        });
-        if (own != last) details.erase(own);
-      }
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) {
+      const auto [first, last] = details.equal_range(pod.name);
+      const auto own = std::find_if(first, last, [&](const auto& entry) {
+        return live.ns.empty() || entry.second->name_space == live.ns;
+      });
+      if (own != last) details.erase(own);
     }
   }
   for (const OtherPod& pod : live.other_pods) {
@@ -128,8 +126,8 @@ kube::PodRules pod_rules(const SetSpec& set, const std::string& name_space,
     kube::ClaimRequest claim{name, std::nullopt, set.storage_bytes.value_or(0)};
     if (!set.storage_class.empty()) claim.storage_class = set.storage_class;
     claim.access_modes = {"ReadWriteOnce"};
-    const auto other = std::ranges::find(set.placement.claims, name, &kube::ClaimRequest::name);
-    if (other != set.placement.claims.end()) claim = *other;
+    if (const auto* other = find_by(set.placement.claims, name, &kube::ClaimRequest::name))
+      claim = *other;
     claim.name = claim_name(name, pod);
     rules.claims.push_back(std::move(claim));
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/placement/zone.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 
-#include <algorithm>
 #include <array>
 
 namespace ballast::tidb {
@@ -22,9 +22,7 @@ ZoneFinder::ZoneFinder(const Input& input, const Capacity& capacity)
   labels_ = input.live.location_labels;
   if (labels_.empty() && input.current) labels_ = input.current->location_labels;
   if (labels_.empty()) labels_ = input.desired.location_labels;
-  for (const std::string& label : labels_) {
-    if (is_zone_key(label) && label_key_.empty()) label_key_ = label;
-  }
+  if (const std::string* label = find_where(labels_, is_zone_key)) label_key_ = *label;
   if (!label_key_.empty()) keys_.push_back(label_key_);
   for (const std::string_view key : kZoneKeys) keys_.emplace_back(key);
 }
@@ -33,21 +31,16 @@ std::string ZoneFinder::of_node(const std::string& name) const {
   const Machine* node = capacity_.node(name);
   if (node == nullptr) return "";
   for (const std::string& key : keys_) {
-    const auto label = node->labels.find(key);
-    if (label != node->labels.end()) return label->second;
+    if (node->labels.contains(key)) return node->labels.at(key);
   }
   return "";
 }
 
 std::string ZoneFinder::of_store(const Store& store) const {
-  if (!label_key_.empty()) {
-    const auto label = store.labels.find(label_key_);
-    if (label != store.labels.end()) return label->second;
-  }
+  if (!label_key_.empty() && store.labels.contains(label_key_)) return store.labels.at(label_key_);
   for (const LiveSet& set : input_.live.of(Component::Tikv)) {
-    for (const LivePod& pod : set.pods) {
-      if (pod.name == store.pod) return of_node(pod.node);
-    }
+    if (const LivePod* pod = find_by(set.pods, store.pod, &LivePod::name))
+      return of_node(pod->node);
   }
   return "";
 }

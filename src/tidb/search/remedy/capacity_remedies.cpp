@@ -18,19 +18,6 @@ namespace {
 constexpr std::int64_t kMostNodes = 64;  // how far is searched; it is never told
 constexpr std::int64_t kMostReplicas = 200;
 
-/// The largest number of replicas below the wished one that finds room; at least one.
-std::optional<std::int64_t> fitting_replicas(const Input& input, const SetSpec& spec) {
-  const LiveSet* live = input.live.find(spec.component, spec.name);
-  const std::int64_t least = std::max<std::int64_t>(1, live == nullptr ? 1 : live->replicas);
-  for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostReplicas; --n) {
-    Input tried = input;
-    wished_set(tried, spec.component, spec.name)->replicas = n;
-    const Outcome outcome = plan_steps(tried);
-    if (outcome.first_block() == nullptr) return n;
-  }
-  return std::nullopt;
-}
-
 /// What is lost with `n` pods of the set in place of the wished ones.
 Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
   const std::int64_t total = total_replicas(input.desired.of(spec.component)) - spec.replicas + n;
@@ -43,19 +30,23 @@ Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
   return {Loss::Wish, counted(spec.replicas - n, "pod") + " fewer than desired"};
 }
 
+/// The largest number of replicas below the wished one that finds room; at least one.
 void fewer_pods(Candidates& into, const Input& input, const SetSpec& spec) {
   const LiveSet* live = input.live.find(spec.component, spec.name);
-  if (live != nullptr && spec.replicas <= live->replicas) return;
-  const auto n = fitting_replicas(input, spec);
-  if (!n) return;
-  into.add(
-      fmt::format("use {} of {}, which {}", counted(*n, "replica"), spec.name,
-                  of_count(*n, "fits", "fit")),
-      price_of_fewer(input, spec, *n),
-      {fmt::format("{}={}", set_key(input.desired, spec.component, spec.name, "replicas"), *n)}, {},
-      [c = spec.component, set = spec.name, n = *n](Input& tried) {
-        wished_set(tried, c, set)->replicas = n;
-      });
+  const std::int64_t least = std::max<std::int64_t>(1, live == nullptr ? 1 : live->replicas);
+  for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostReplicas; --n) {
+    const auto apply = [c = spec.component, set = spec.name, n](Input& tried) {
+      wished_set(tried, c, set)->replicas = n;
+    };
+    if (!block_after(input, apply).empty()) continue;
+    into.add(
+        fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.name,
+                    of_count(n, "fits", "fit")),
+        price_of_fewer(input, spec, n),
+        {fmt::format("{}={}", set_key(input.desired, spec.component, spec.name, "replicas"), n)},
+        {}, apply);
+    return;
+  }
 }
 
 std::string entry(const std::string& indent, const SetSpec& spec, std::int64_t replicas,
@@ -160,11 +151,7 @@ void add_nodes(Input& input, const SetSpec& spec, std::int64_t count) {
 /// The fewest nodes that help; none do where a pod is tied to its node by its volume.
 void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
   const auto helps = [&](std::int64_t count) {
-    Input tried = input;
-    add_nodes(tried, spec, count);
-    const Outcome outcome = plan_steps(tried);
-    const Line* stuck = outcome.first_block();
-    return stuck == nullptr || stuck->code != "U-CAPACITY";
+    return block_after(input, [&](Input& tried) { add_nodes(tried, spec, count); }) != "U-CAPACITY";
   };
   if (!helps(kMostNodes)) return;
   std::int64_t missing = 1;
@@ -189,10 +176,8 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
 
 /// Nodes that are kept free of pods: the first that helps alone, else all of them.
 void uncordoned(Candidates& into, const Input& input) {
-  std::vector<std::string> cordoned;
-  for (const Machine& node : input.live.nodes) {
-    if (node.unschedulable && node.ready) cordoned.push_back(node.name);
-  }
+  const auto is_cordoned = [](const Machine& node) { return node.unschedulable && node.ready; };
+  std::vector<std::string> cordoned = filtered(input.live.nodes, is_cordoned, &Machine::name);
   const auto apply = [](const std::vector<std::string>& names) {
     return [names](Input& tried) {
       for (Machine& node : tried.live.nodes) {
@@ -202,17 +187,12 @@ void uncordoned(Candidates& into, const Input& input) {
   };
   if (cordoned.empty()) return;
   for (const std::string& name : cordoned) {
-    Input tried = input;
-    apply({name})(tried);
-    const Outcome outcome = plan_steps(tried);
-    const Line* stuck = outcome.first_block();
-    if (stuck != nullptr && stuck->code == "U-CAPACITY") continue;
+    if (block_after(input, apply({name})) == "U-CAPACITY") continue;
     cordoned = {name};
     break;
   }
-  std::vector<std::string> commands;
-  commands.reserve(cordoned.size());
-  for (const std::string& name : cordoned) commands.push_back("kubectl uncordon " + name);
+  auto commands =
+      mapped(cordoned, [](const std::string& name) { return "kubectl uncordon " + name; });
   into.add(fmt::format("uncordon {}, if the maintenance of {} has finished", join(cordoned, ", "),
                        of_count(cordoned.size(), "it", "them")),
            {Loss::Effort, ""}, {}, std::move(commands), apply(cordoned));

@@ -49,19 +49,16 @@ bool template_is_the_cause(const Input& input, Component c) {
 void no_quorum(Candidates& into, const Input& input, const Line& block) {
   const bool template_helps =
       template_is_the_cause(input, component_of(block)) && !input.desired.force_upgrade;
-  const auto bring_back = [&] {
-    into.add(fmt::format("{}bring back {}", template_helps ? "" : "no edit can fix this; ",
-                         join(sick_members(input), ", ")),
-             {Loss::None, ""}, {}, {}, heal_members);
-  };
-  const auto force = [&] {
+
+  into.add(fmt::format("{}bring back {}", template_helps ? "" : "no edit can fix this; ",
+                       join(sick_members(input), ", ")),
+           {Loss::None, ""}, {}, {}, heal_members);
+  if (template_helps) {
     into.add("if the template is the cause, correct it and set the force-upgrade annotation",
              {Loss::Service, "all PD pods of the set may restart at once"}, {},
              {annotate(input, std::string(kForce))},
              [](Input& changed) { changed.desired.force_upgrade = true; });
-  };
-  bring_back();
-  if (template_helps) force();
+  }
   into.add("if their data is lost, rebuild PD with pd-recover",
            {Loss::Service, "PD is unavailable meanwhile, and its settings are reset"}, {}, {},
            heal_members);

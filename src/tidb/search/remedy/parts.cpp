@@ -4,9 +4,9 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
 #include "ballast/tidb/components/table.hpp"
 #include "ballast/tidb/search/remedy/remedies.hpp"
+#include "ballast/tidb/search/steps/plan_steps.hpp"
 
 #include <fmt/format.h>
 
@@ -32,16 +32,19 @@ SetSpec* wished_set(Input& input, Component c, const std::string& set) {
   return find_by(input.desired.of(c), set, &SetSpec::name);
 }
 
+std::string block_after(const Input& input, const std::function<void(Input&)>& apply) {
+  Input tried = input;
+  apply(tried);
+  const Outcome outcome = plan_steps(tried);
+  return outcome.first_block() == nullptr ? "" : outcome.first_block()->code;
+}
+
 std::string annotate(const Input& input, const std::string& what) {
   return kubectl(input, fmt::format("annotate tc {} {} --overwrite", input.desired.name, what));
 }
 
 std::vector<std::string> sick_members(const Input& input) {
-  std::vector<std::string> sick;
-  for (const Member& member : input.live.members) {
-    if (!member.healthy) sick.push_back(member.name);
-  }
-  return sick;
+  return filtered(input.live.members, std::not_fn(&Member::healthy), &Member::name);
 }
 
 void heal_members(Input& input) {
@@ -109,11 +112,8 @@ void add_slots_of(Candidates& into, const Input& input, const Line& block,
   const Component c = component_of(block);
   const SetSpec* spec = input.desired.find(c, block.set);
   if (spec == nullptr || slots == spec->slots) return;
-  std::vector<std::string> texts;
-  texts.reserve(slots.size());
-  for (const std::int64_t slot : slots) texts.push_back(fmt::format("{}", slot));
   const std::string annotation =
-      fmt::format("{}.tidb.pingcap.com/delete-slots='[{}]'", name_of(c), join(texts, ","));
+      fmt::format("{}.tidb.pingcap.com/delete-slots='[{}]'", name_of(c), joined(slots, ","));
   into.add(
       fmt::format("{}: annotation {} with replicas {}{}", why, annotation, spec->replicas,
                   input.options.advanced_statefulset() ? "" : " (feature AdvancedStatefulSet)"),

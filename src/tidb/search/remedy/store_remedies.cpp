@@ -13,13 +13,6 @@ namespace ballast::tidb {
 
 namespace {
 
-/// Whether the plan of a changed copy gets through.
-bool gets_through(const Input& input, const std::function<void(Input&)>& apply) {
-  Input tried = input;
-  apply(tried);
-  return plan_steps(tried).first_block() == nullptr;
-}
-
 /// The smallest set beside the others that lets the scale-in through; as many pods as there are,
 /// where none does.
 void more_stores(Candidates& into, const Input& input, const Line& block) {
@@ -31,7 +24,7 @@ void more_stores(Candidates& into, const Input& input, const Line& block) {
   for (std::int64_t n = 1; n <= live->replicas; ++n) {
     const SetSpec beside = set_beside(input, spec, n);
     const auto apply = [c, beside](Input& tried) { tried.desired.of(c).push_back(beside); };
-    if (n < live->replicas && !gets_through(input, apply)) continue;
+    if (n < live->replicas && !block_after(input, apply).empty()) continue;
     into.add(fmt::format("first add stores in a new set, {}, with {}", beside.name,
                          counted(n, "replica")),
              {Loss::Effort, "an additional set and its volumes"}, set_first_extra(input, beside),
@@ -44,7 +37,7 @@ void more_stores(Candidates& into, const Input& input, const Line& block) {
 void fewer_copies(Candidates& into, const Input& input) {
   for (std::int64_t copies = input.max_replicas - 1; copies >= 2; --copies) {
     const auto apply = [copies](Input& tried) { tried.max_replicas = copies; };
-    if (!gets_through(input, apply)) continue;
+    if (!block_after(input, apply).empty()) continue;
     const std::int64_t lost = (copies - 1) / 2;
     into.add(fmt::format("lower max-replicas to {}", copies),
              {Loss::Redundancy,

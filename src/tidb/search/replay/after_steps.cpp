@@ -19,9 +19,7 @@ class Applier {
  public:
   explicit Applier(const Input& input)
       : result_(input), live_(result_.live), edit_(live_, input.options.profile != Profile::V2) {
-    for (const Component c : kAllComponents) {
-      for (LiveSet& set : live_.of(c)) edit_.name_all(set);
-    }
+    for (LiveSet& set : all_sets(live_)) edit_.name_all(set);
   }
 
   void apply(const Line& step) {
@@ -31,20 +29,10 @@ class Applier {
     if (row_of(*step.component).is_optional) changed_.insert(*step.component);
     LiveSet* set = live_.find(*step.component, step.set);
     const SetSpec* wished = result_.desired.find(*step.component, step.set);
-    switch (step.action) {
-      case Action::CreateStatefulSet:
-        if (wished != nullptr) create(*wished, step);
-        return;
-      case Action::UpdateService:
-        services(step);
-        return;
-      case Action::Wait:
-        wait(step, set);
-        return;
-      default:
-        if (set != nullptr) change(*set, wished, step);
-        return;
-    }
+    if (step.action == Action::CreateStatefulSet && wished != nullptr) return create(*wished, step);
+    if (step.action == Action::UpdateService) return services(step);
+    if (step.action == Action::Wait) return wait(step, set);
+    if (set != nullptr) change(*set, wished, step);
   }
 
   Input take() {
@@ -62,54 +50,32 @@ class Applier {
   bool is_v2() const { return result_.options.profile == Profile::V2; }
 
   void change(LiveSet& set, const SetSpec* wished, const Line& step) {
-    switch (step.action) {
-      case Action::DeleteStatefulSet:
-        remove_set(set, step);
-        return;
-      case Action::ScaleOut:
-        if (wished != nullptr) out(set, *wished, step);
-        return;
-      case Action::ScaleIn:
-        in(set, step);
-        return;
-      case Action::MarkInstance:
-        if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->marked = true;
-        return;
-      case Action::UpdateTemplate:
-        if (wished != nullptr) update(set, *wished, step);
-        return;
-      case Action::UpdateConfigMap:
-        if (wished != nullptr) set.spec.config = wished->config;
-        return;
-      case Action::RestartPod:
-        restart(set, step);
-        return;
-      case Action::FailoverMark:
-        mark(set, step);
-        return;
-      case Action::FailoverReplace:
-        replace(set, step);
-        return;
-      case Action::FailoverClear:
-        std::erase_if(set.failures,
-                      [&](const Failure& failure) { return contains(step.dropped, failure.pod); });
-        return;
-      case Action::ExpandVolume:
-        if (wished != nullptr) expand(set, *wished, step);
-        return;
-      default:
-        return;
+    const Action action = step.action;
+    if (action == Action::DeleteStatefulSet) return remove_set(set, step);
+    if (action == Action::ScaleIn) return in(set, step);
+    if (action == Action::RestartPod) return restart(set, step);
+    if (action == Action::FailoverMark) return mark(set, step);
+    if (action == Action::FailoverReplace) return replace(set, step);
+    if (action == Action::MarkInstance) {
+      if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->marked = true;
     }
+    if (action == Action::FailoverClear) {
+      std::erase_if(set.failures,
+                    [&](const Failure& failure) { return contains(step.dropped, failure.pod); });
+    }
+    if (wished == nullptr) return;
+    if (action == Action::ScaleOut) out(set, *wished, step);
+    if (action == Action::UpdateTemplate) update(set, *wished, step);
+    if (action == Action::UpdateConfigMap) set.spec.config = wished->config;
+    if (action == Action::ExpandVolume) expand(set, *wished, step);
   }
 
   void services(const Line& step) {
     if (!result_.current) return;
-    for (const Component c : kAllComponents) {
-      for (SetSpec& set : result_.current->of(c)) {
-        const SetSpec* wished = result_.desired.find(c, set.name);
-        const bool concerned = c == step.component && (step.set.empty() || step.set == set.name);
-        if (wished != nullptr && concerned) set.service = wished->service;
-      }
+    for (SetSpec& set : result_.current->of(*step.component)) {
+      const SetSpec* wished = result_.desired.find(*step.component, set.name);
+      if (wished != nullptr && (step.set.empty() || step.set == set.name))
+        set.service = wished->service;
     }
     if (row_of(*step.component).is_member()) result_.current->services = result_.desired.services;
   }
@@ -276,12 +242,8 @@ class Applier {
   }
 
   void wait(const Line& step, LiveSet* set) {
-    if (step.component) {
-      std::string& phase = live_.phase_of(*step.component);
-      if (step.reason_code == "SUSPENDED") phase = "Normal";
-      auto& synced = live_.synced_of(*step.component);
-      if (synced) synced = true;
-    }
+    if (step.reason_code == "SUSPENDED") live_.phase_of(*step.component) = "Normal";
+    if (auto& synced = live_.synced_of(*step.component)) synced = true;
     if (result_.options.assume_healthy) {
       for (Member& member : live_.members) member.healthy = true;
       for (Store& store : live_.stores) {
@@ -290,8 +252,8 @@ class Applier {
       }
     }
     if (set == nullptr) return;
-    const auto pod = std::ranges::find(set->pods, step.object, &LivePod::name);
-    if (pod == set->pods.end()) return;
+    LivePod* pod = find_by(set->pods, step.object, &LivePod::name);
+    if (pod == nullptr) return;
     if (step.reason_code == "EVICTION_ASKED") {
       pod->asked_eviction.clear();
       std::erase(live_.asked_evictions, pod->name);
@@ -310,12 +272,11 @@ class Applier {
   }
 
   void mark(LiveSet& set, const Line& step) {
-    Failure failure;
+    Failure& failure = set.failures.emplace_back();
     failure.pod = step.object;
     const Member* member = live_.member_of(step.object);
     failure.id = member != nullptr ? member->id : step.store;
     failure.created = result_.options.now;
-    set.failures.push_back(std::move(failure));
     if (row_of(set.component).holds_regions() && live_.failover_uid.empty())
       live_.failover_uid = "planned";
   }
@@ -325,8 +286,7 @@ class Applier {
       if (failure.pod == step.object) failure.member_deleted = true;
     }
     if (live_.leader == step.object) live_.leader.clear();
-    const auto pod = std::ranges::find(set.pods, step.object, &LivePod::name);
-    if (pod != set.pods.end()) edit_.make_well(set, *pod);
+    if (LivePod* pod = find_by(set.pods, step.object, &LivePod::name)) edit_.make_well(set, *pod);
     if (Member* member = live_.member_of(step.object)) {
       member->healthy = true;
       member->since.reset();

@@ -18,10 +18,7 @@ LiveEdit::LiveEdit(Live& live, bool named) : live_(live), named_(named) {
 LivePod LiveEdit::fresh(const LiveSet& set, const std::string& name, std::int64_t ordinal) {
   LivePod pod;
   pod.name = name;
-  const auto is_taken = [&](const std::string& other) {
-    return contains(set.pods, other, &LivePod::name);
-  };
-  while (!named_ && (pod.name.ends_with('?') || is_taken(pod.name)))
+  while (!named_ && (pod.name.ends_with('?') || contains(set.pods, pod.name, &LivePod::name)))
     pod.name = fmt::format("{}-n{:05}", set.statefulset, ++names_);
   pod.ordinal = ordinal;
   pod.revision = set.update_revision;
@@ -35,10 +32,8 @@ void LiveEdit::name_all(LiveSet& set) {
     if (!pod.name.ends_with('?')) continue;
     const std::string unknown = pod.name;
     pod.name = fresh(set, unknown, 0).name;
-    const auto store = std::ranges::find(live_.stores, unknown, &Store::pod);
-    if (store != live_.stores.end()) store->pod = pod.name;
-    const auto member = std::ranges::find(live_.members, unknown, &Member::name);
-    if (member != live_.members.end()) member->name = pod.name;
+    if (Store* store = find_by(live_.stores, unknown, &Store::pod)) store->pod = pod.name;
+    if (Member* member = live_.member_of(unknown)) member->name = pod.name;
   }
 }
 
@@ -48,10 +43,9 @@ void LiveEdit::join(Component component, const std::string& pod) {
     if (live_.stores_known) store.id = next_store_++;
   }
   if (row_of(component).is_member() && live_.member_of(pod) == nullptr) {
-    Member member;
+    Member& member = live_.members.emplace_back();
     member.name = pod;
     if (live_.members_known) member.id = next_member_++;
-    live_.members.push_back(std::move(member));
     std::ranges::sort(live_.members, {}, &Member::name);
   }
 }
@@ -89,13 +83,12 @@ void LiveEdit::mark_claim(const std::string& name, const std::string& pod) {
 }
 
 LivePod* LiveEdit::instance(LiveSet& set, const std::string& name, bool leaves) {
-  const auto named = std::ranges::find(set.pods, name, &LivePod::name);
-  if (named != set.pods.end()) return &*named;
-  if (!name.ends_with('?')) return nullptr;
-  const auto pick = [&](auto&& fits) { return find_where(set.pods, fits); };
-  if (!leaves) return pick([](const LivePod& p) { return !p.updated && !p.marked; });
-  if (LivePod* pod = pick([](const LivePod& p) { return p.marked; })) return pod;
-  return pick([](const LivePod&) { return true; });
+  if (LivePod* named = find_by(set.pods, name, &LivePod::name)) return named;
+  if (!name.ends_with('?') || set.pods.empty()) return nullptr;
+  if (!leaves)
+    return find_where(set.pods, [](const LivePod& p) { return !p.updated && !p.marked; });
+  LivePod* marked = find_by(set.pods, true, &LivePod::marked);
+  return marked != nullptr ? marked : &set.pods.front();
 }
 
 void LiveEdit::finish_rolling(LiveSet& set) {

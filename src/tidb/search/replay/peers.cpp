@@ -81,25 +81,13 @@ void Peers::apply(const Line& step) {
   }
   if (!step.component) return;
   Side& side = of(*step.component);
-  switch (step.action) {
-    case Action::CreateStatefulSet:
-      return create(*step.component, step);
-    case Action::ScaleOut:
-      return side.add(step.object, true);
-    case Action::RestartPod:
-      return side.restart(step.object);
-    case Action::ScaleIn:
-      return side.remove(step.object);
-    case Action::FailoverReplace:
-      side.remove(step.object);
-      side.comes = step.object;
-      return;
-    case Action::DeleteStatefulSet:
-      if (step.count > 0) side.empty();
-      return;
-    default:
-      return;
-  }
+  if (step.action == Action::CreateStatefulSet) create(*step.component, step);
+  if (step.action == Action::ScaleOut) side.add(step.object, true);
+  if (step.action == Action::RestartPod) side.restart(step.object);
+  if (step.action == Action::ScaleIn || step.action == Action::FailoverReplace)
+    side.remove(step.object);
+  if (step.action == Action::FailoverReplace) side.comes = step.object;
+  if (step.action == Action::DeleteStatefulSet && step.count > 0) side.empty();
 }
 
 void Peers::create(Component c, const Line& step) {

@@ -28,17 +28,15 @@ bool restarts_by_hand(const SetSpec* spec, const LiveSet* live) {
 class SetRules final : public Rules {
  public:
   SetRules(const Input& input, const Outcome& outcome) : Rules(input, outcome) {
-    for (const Component c : kAllComponents) {
-      for (const LiveSet& live : input.live.of(c)) {
-        SetState& state = sets_[{c, live.name}];
-        state.statefulset = live.statefulset;
-        for (const LivePod& pod : live.pods) {
-          state.pods.insert(pod.ordinal);
-          if (pod.updated) state.updated.insert(pod.ordinal);
-        }
-        for (const Failure& failure : live.failures)
-          state.records += adds_pod(failure, c, input.options.profile) ? 1 : 0;
+    for (const LiveSet& live : all_sets(input.live)) {
+      SetState& state = sets_[{live.component, live.name}];
+      state.statefulset = live.statefulset;
+      for (const LivePod& pod : live.pods) {
+        state.pods.insert(pod.ordinal);
+        if (pod.updated) state.updated.insert(pod.ordinal);
       }
+      for (const Failure& failure : live.failures)
+        state.records += adds_pod(failure, live.component, input.options.profile) ? 1 : 0;
     }
     for (const Member& member : input.live.members) members_[member.name] = member.healthy;
     for (const Store& store : input.live.stores) {
@@ -53,40 +51,26 @@ class SetRules final : public Rules {
   void take(const Line& step) override {
     if (!step.component || step.set.empty()) return;
     const std::pair key{*step.component, step.set};
-    switch (step.action) {
-      case Action::CreateStatefulSet:
-        create(key, step);
-        break;
-      case Action::DeleteStatefulSet:
-        remove_set(key, step);
-        break;
-      case Action::ScaleOut:
-        out(key, step);
-        break;
-      case Action::ScaleIn:
-        in(key, step);
-        break;
-      case Action::UpdateTemplate:
-        update(key, step);
-        break;
-      case Action::RestartPod:
-        restart(key, step);
-        break;
-      case Action::FailoverMark:
-        mark(key);
-        break;
-      case Action::FailoverReplace:
-        replace(key, step);
-        break;
-      case Action::FailoverClear:
-        clear(key, step);
-        break;
-      case Action::Wait:
-        well(step.object);
-        break;
-      default:
-        break;
-    }
+    const Action action = step.action;
+    if (action == Action::CreateStatefulSet) return create(key, step);
+    if (action == Action::RestartPod) return restart(key, step);
+    if (action == Action::FailoverMark) return mark(key);
+    if (action == Action::FailoverReplace) return replace(key, step);
+    if (action == Action::FailoverClear) return clear(key, step);
+    if (action == Action::Wait) return well(step.object);
+    if (action != Action::DeleteStatefulSet && action != Action::ScaleOut &&
+        action != Action::ScaleIn && action != Action::UpdateTemplate)
+      return;
+    if (!sets_.contains(key)) return breaks("the set does not exist");
+    SetState& state = sets_[key];
+    const SetSpec* spec = input_.desired.find(key.first, key.second);
+    if (action == Action::DeleteStatefulSet) return remove_set(key, spec, step);
+    if (action == Action::UpdateTemplate) return update(key, state, spec, step);
+    if (action == Action::ScaleOut && spec == nullptr)
+      return breaks("a set that is not desired grows");
+    if (step.replicas_before != std::ssize(state.pods))
+      return breaks("the replica counts do not match");
+    return action == Action::ScaleOut ? out(key, state, spec, step) : in(key, state, spec, step);
   }
 
   using Key = std::pair<Component, std::string>;
@@ -99,14 +83,6 @@ class SetRules final : public Rules {
   void join(const Key& key, const std::string& pod) {
     if (is_member(key.first)) members_[pod] = true;
     if (holds_regions(key.first)) up_[pod] = true;
-  }
-
-  /// None is a breach: null then.
-  SetState* existing(const Key& key) {
-    const auto found = sets_.find(key);
-    if (found != sets_.end()) return &found->second;
-    breaks("the set does not exist");
-    return nullptr;
   }
 
   void create(const Key& key, const Line& step) {
@@ -125,23 +101,13 @@ class SetRules final : public Rules {
     if (step.object != state.statefulset) breaks("it has another name");
   }
 
-  void remove_set(const Key& key, const Line& step) {
-    const SetState* const set = existing(key);
-    if (set == nullptr) return;
-    const SetSpec* spec = input_.desired.find(key.first, key.second);
+  void remove_set(const Key& key, const SetSpec* spec, const Line& step) {
     const bool suspended = spec != nullptr && spec->suspended && step.reason_code == "SUSPENDED";
-    if (!set->pods.empty() && !suspended) return breaks("the set still has pods");
+    if (!sets_[key].pods.empty() && !suspended) return breaks("the set still has pods");
     sets_.erase(key);
   }
 
-  void out(const Key& key, const Line& step) {
-    SetState* const set = existing(key);
-    if (set == nullptr) return;
-    SetState& state = *set;
-    const SetSpec* spec = input_.desired.find(key.first, key.second);
-    if (spec == nullptr) return breaks("a set that is not desired grows");
-    if (step.replicas_before != static_cast<std::int64_t>(state.pods.size()))
-      return breaks("the replica counts do not match");
+  void out(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
     const bool rolls = v16() && state.updated != state.pods;
     if (!state.pods.insert(step.ordinal).second) return breaks("the pod already exists");
     for (const std::int64_t o : ordinals(spec->replicas + state.records, spec->slots)) {
@@ -155,18 +121,12 @@ class SetRules final : public Rules {
     join(key, step.object);
   }
 
-  void in(const Key& key, const Line& step) {
-    SetState* const set = existing(key);
-    if (set == nullptr) return;
-    SetState& state = *set;
-    if (step.replicas_before != static_cast<std::int64_t>(state.pods.size()))
-      return breaks("the replica counts do not match");
+  void in(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
     if (!state.pods.contains(step.ordinal)) return breaks("the pod does not exist");
     if (is_member(key.first) && !step.forced) leave_pd(step.object);
     if (holds_regions(key.first)) leave_tikv(step.object);
     state.pods.erase(step.ordinal);
     state.updated.erase(step.ordinal);
-    const SetSpec* spec = input_.desired.find(key.first, key.second);
     if (spec == nullptr) return;
     const auto stay = ordinals(spec->replicas + state.records, spec->slots);
     if (std::ranges::binary_search(stay, step.ordinal)) return breaks("a desired pod is removed");
@@ -193,19 +153,16 @@ class SetRules final : public Rules {
     if (store != up_.end()) up_.erase(store);
   }
 
-  void update(const Key& key, const Line& step) {
-    SetState* const set = existing(key);
-    if (set == nullptr) return;
-    set->updated.clear();
-    set->template_sent = true;
-    const SetSpec* spec = input_.desired.find(key.first, key.second);
+  void update(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
+    state.updated.clear();
+    state.template_sent = true;
     const LiveSet* live = input_.live.find(key.first, key.second);
-    for (const std::int64_t ordinal : set->pods) {
+    for (const std::int64_t ordinal : state.pods) {
       const LivePod* pod = live == nullptr ? nullptr : live->pod(ordinal);
-      if (pod != nullptr && pod->has_wished) set->updated.insert(ordinal);
+      if (pod != nullptr && pod->has_wished) state.updated.insert(ordinal);
     }
     if (!step.forced && !restarts_by_hand(spec, live)) return;
-    set->updated = set->pods;
+    state.updated = state.pods;
     if (step.forced) {
       for (auto& [name, is_well] : members_) is_well = true;
     }

@@ -36,9 +36,7 @@ bool ComponentView::wants_suspension() const {
 }
 
 std::int64_t ComponentView::pod_count() const {
-  std::int64_t pods = 0;
-  for (const LiveSet& set : live_.of(component_)) pods += std::ssize(set.pods);
-  return pods;
+  return sum_of(live_.of(component_), [](const LiveSet& set) { return std::ssize(set.pods); });
 }
 
 std::int64_t ComponentView::failover_pods(std::string_view set) const {
@@ -58,9 +56,8 @@ std::vector<std::int64_t> ComponentView::additions(std::string_view set) const {
   const SetSpec* spec = desired(set);
   const LiveSet* live = running(set);
   if (spec == nullptr || live == nullptr) return {};
-  std::vector<std::int64_t> result = ordinals(target(set), spec->slots);
-  std::erase_if(result, [&](std::int64_t ordinal) { return live->pod(ordinal) != nullptr; });
-  return result;
+  return filtered(ordinals(target(set), spec->slots),
+                  [&](std::int64_t ordinal) { return live->pod(ordinal) == nullptr; });
 }
 
 std::vector<std::int64_t> ComponentView::removals(std::string_view set) const {

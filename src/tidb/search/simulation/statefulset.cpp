@@ -7,16 +7,13 @@
 namespace ballast::tidb {
 
 std::int64_t StatefulSetControl::total_target() const {
-  std::int64_t total = 0;
-  for (const SetSpec& spec : sets()) total += target(spec.name);
-  return total;
+  return sum_of(sets(), [&](const SetSpec& spec) { return target(spec.name); });
 }
 
 std::optional<std::vector<Capacity::Placed>> StatefulSetControl::schedule(
     const SetSpec& spec, const std::vector<std::int64_t>& ordinals) const {
-  std::vector<std::string> pods;
-  pods.reserve(ordinals.size());
-  for (const std::int64_t ordinal : ordinals) pods.push_back(pod_name(spec.statefulset, ordinal));
+  const auto pods =
+      mapped(ordinals, [&](std::int64_t ordinal) { return pod_name(spec.statefulset, ordinal); });
   std::vector<Capacity::Placed> placed;
   const auto refusal = simulation_.capacity.add(spec, pods, total_target(), placed);
   if (refusal && !journal_.reject(at(spec.name, refusal->pod),

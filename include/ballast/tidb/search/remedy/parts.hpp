@@ -29,6 +29,8 @@ class Candidates {
 
 Component component_of(const Line& block);
 SetSpec* wished_set(Input& input, Component c, const std::string& set);
+/// The code of the first block in the plan for a changed copy of the input; empty if there is none.
+std::string block_after(const Input& input, const std::function<void(Input&)>& apply);
 /// "kubectl -n NS annotate tc NAME WHAT --overwrite".
 std::string annotate(const Input& input, const std::string& what);
 
