@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <span>
 
-#include "analysis_report.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/kube/object.hpp"
+#include "present.hpp"
 
 namespace ballast::fdb {
 namespace {

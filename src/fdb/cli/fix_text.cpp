@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
-#include "analysis_report.hpp"
+#include "present.hpp"
 
 namespace ballast::fdb {
 namespace {

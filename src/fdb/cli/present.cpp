@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "analysis_report.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"

@@ -9,11 +9,14 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/fdb/backend/load.hpp"
 #include "ballast/fdb/cli/settings.hpp"
+#include "ballast/fdb/search/ask/analysis.hpp"
+#include "ballast/fdb/search/ask/fix_addresses.hpp"
 #include "ballast/fdb/search/plan/planner.hpp"
 #include "ballast/fdb/search/plan/together.hpp"
 #include "ballast/fdb/search/step/trace_step.hpp"
 #include "ballast/operators/cli/system.hpp"
 #include "ballast/plan/plan.hpp"
+#include "ballast/report/document.hpp"
 
 namespace ballast::fdb {
 
@@ -53,5 +56,18 @@ Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Str
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                                cli::Streams& streams);
 Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
+
+// The answers of `hfdb analyze` and `hfdb fix-addresses`, for people and for machines.
+
+/// One screen; ends in a newline.
+std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster);
+/// Tables of classes, exclusions and terminating resources; what is not well as findings.
+report::Document analysis_document(const Analysis& analysis, const Cluster& cluster);
+
+/// Both connection strings, where each coordinator is now, and the steps.
+std::string fixed_addresses_to_text(const FixedAddresses& fixed);
+/// The steps as a script that stops at the first that fails.
+std::string fixed_addresses_to_shell(const FixedAddresses& fixed);
+report::Document fixed_addresses_document(const FixedAddresses& fixed);
 
 }  // namespace ballast::fdb

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "group_instances.hpp"
-
-#include "member_names.hpp"
-#include "running_template.hpp"
+#include "live_builder.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "groups_reader.hpp"
 
 #include "ballast/core/words.hpp"
 #include "ballast/operators/input/missing.hpp"
@@ -8,7 +7,7 @@
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "field_reader.hpp"
 #include "fields.hpp"
-#include "pod_placement.hpp"
+#include "set_reader.hpp"
 
 #include <fmt/format.h>
 

@@ -2,10 +2,6 @@
 #include "live_builder.hpp"
 
 #include "ballast/core/find.hpp"
-#include "group_instances.hpp"
-#include "member_names.hpp"
-#include "running_template.hpp"
-#include "set_status.hpp"
 
 #include <fmt/format.h>
 

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "ballast/tidb/backend/pd_dump.hpp"
 #include "ballast/tidb/model/live.hpp"
 #include "ballast/tidb/model/names.hpp"
 #include "ballast/tidb/model/spec.hpp"
 #include "kube_dump.hpp"
 #include "status_reader.hpp"
-
-#include <string>
 
 namespace ballast::tidb {
 
@@ -30,5 +31,39 @@ Live build_live(const LiveSources& sources);
 
 /// The default set's name style that the running StatefulSets show; plain where they show none.
 DefaultName running_style(const KubeData& kube, const std::string& cluster);
+
+/// Instances of a group of operator v2, whose `replicas` say how many there are. kubectl's pods
+/// win; else the names come from PD, where it knows exactly that many; else each is called
+/// "GROUP-COMPONENT-??????". Sorted by name; `ordinal` is the index.
+std::vector<LivePod> group_instances(const LiveSources& sources, const LiveSet& group);
+
+/// Whether a pod is an instance of the group: its name, a hyphen and six letters or digits.
+bool is_instance_of(std::string_view group, std::string_view pod);
+
+// PD's names for members and stores are not always the names of their pods.
+
+/// Operator v2 names a member after its instance, GROUP-SUFFIX, which runs in the pod
+/// GROUP-COMPONENT-SUFFIX. Any other name is returned as it is.
+std::string pod_of_instance(const LiveSet& group, const std::string& instance);
+
+/// Renames each member, and the leader, to its pod. With clusterDomain or acrossK8s, PD knows
+/// members by their host names. A member or store in another namespace or Kubernetes cluster keeps
+/// its host name and becomes a peer, even if one of our pods has the same name.
+void match_to_pods(const ClusterSpec& spec, Live& live);
+
+/// Lays what a StatefulSet shows over a specification: image, requests, limits, node selector,
+/// affinity, tolerations, scheduler, claim templates. Shortened dumps leave parts out; what is not
+/// shown stays as specified.
+void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec);
+
+/// Whether a pod of an older revision was made from the wished template, as far as the pod shows
+/// it: image, requests and limits. False where `running` and `wished` differ in something else,
+/// which a pod does not show.
+bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& wished);
+
+/// What the operator wrote about one set: matched by name or revision, else by position where the
+/// lists are equally long, else not at all (nullptr, with a remark where there is a list).
+const SetStatus* status_of(const ComponentStatus& status, const std::vector<SetSpec>& listed,
+                           const LiveSet& set, std::vector<Remark>& remarks);
 
 }  // namespace ballast::tidb

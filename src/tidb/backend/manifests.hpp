@@ -3,11 +3,13 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "ballast/core/result.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
+#include "ballast/tidb/backend/stages.hpp"
 
 namespace ballast::tidb {
 
@@ -45,5 +47,10 @@ Documents normalized(const Documents& side, const Documents& other);
 /// into a component's TOML text.
 Status set_in_spec(doc::Tree& spec, const std::vector<std::string>& keys,
                    const std::string& assignment);
+
+/// make_stages for a cluster that consists of several objects. `main` is the cluster's name.
+std::vector<Stage> object_stages(const Documents& current, const Documents& desired,
+                                 const std::string& main,
+                                 const std::vector<std::pair<Component, std::string>>& order);
 
 }  // namespace ballast::tidb

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "member_names.hpp"
 
 #include <algorithm>
 #include <set>
@@ -7,7 +6,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
-#include "group_instances.hpp"
+#include "live_builder.hpp"
 
 namespace ballast::tidb {
 

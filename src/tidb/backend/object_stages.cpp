@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "object_stages.hpp"
 
 #include <fmt/format.h>
 

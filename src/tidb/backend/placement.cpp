@@ -11,7 +11,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/kube/write.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
-#include "pod_placement.hpp"
+#include "set_reader.hpp"
 
 namespace ballast::tidb {
 namespace {

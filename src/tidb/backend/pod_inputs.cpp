@@ -5,7 +5,7 @@
 
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
-#include "pod_placement.hpp"
+#include "set_reader.hpp"
 
 namespace ballast::tidb {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "running_template.hpp"
+#include "live_builder.hpp"
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"

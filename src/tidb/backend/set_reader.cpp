@@ -9,7 +9,6 @@
 #include "field_reader.hpp"
 #include "fields.hpp"
 #include "pod_inputs.hpp"
-#include "pod_placement.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "set_status.hpp"
+#include "live_builder.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,6 @@
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "ballast/tidb/model/live.hpp"
-#include "groups_reader.hpp"
 #include "set_reader.hpp"
 
 #include <fmt/format.h>

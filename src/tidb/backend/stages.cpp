@@ -4,7 +4,6 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
-#include "object_stages.hpp"
 
 #include <fmt/format.h>
 

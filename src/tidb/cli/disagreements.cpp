@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "disagreements.hpp"
+#include "parts.hpp"
 
 #include "ballast/core/strings.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "edit_gates.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "goal.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "headline.hpp"
-
-#include "goal.hpp"
+#include "parts.hpp"
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"

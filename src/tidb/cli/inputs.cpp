@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "inputs.hpp"
+#include "parts.hpp"
 
 #include "ballast/core/input.hpp"
 #include "ballast/doc/repeated_keys.hpp"

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What shows that the operator has made a step. Pods of groups (v2) get names that the operator
 // draws, so those are told by their number.
-#include "plan_gates.hpp"
 
 #include "ballast/core/shell.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/search/remedy/parts.hpp"
-#include "edit_gates.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 

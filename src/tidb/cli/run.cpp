@@ -13,13 +13,7 @@
 #include "ballast/tidb/search/answer/search.hpp"
 #include "ballast/tidb/search/replay/after_steps.hpp"
 #include "ballast/tidb/search/replay/replay.hpp"
-#include "convert.hpp"
-#include "headline.hpp"
-#include "inputs.hpp"
-#include "shaping_options.hpp"
-#include "show.hpp"
-#include "stages.hpp"
-#include "text_head.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "shaping_options.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "show.hpp"
+#include "parts.hpp"
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/tidb/cli/to_plan.hpp"
-#include "disagreements.hpp"
-#include "show_tables.hpp"
 
 #include <fmt/format.h>
 

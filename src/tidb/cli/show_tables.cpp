@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "show_tables.hpp"
+#include "parts.hpp"
 
 #include "ballast/core/find.hpp"
 #include "ballast/kube/object.hpp"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "text_head.hpp"
 #include "ballast/core/find.hpp"
+#include "parts.hpp"
 
 #include <fmt/format.h>
 

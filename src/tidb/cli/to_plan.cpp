@@ -4,12 +4,11 @@
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/plan/estimate.hpp"
-#include "headline.hpp"
+#include "parts.hpp"
 
 #include "ballast/core/visible.hpp"
 #include "ballast/operators/plan/event.hpp"
 #include "ballast/plan/unplanned.hpp"
-#include "plan_gates.hpp"
 
 #include <fmt/format.h>
 

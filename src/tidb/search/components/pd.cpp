@@ -4,7 +4,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
-#include "zones.hpp"
+#include "rules.hpp"
 #include <algorithm>
 #include <cassert>
 #include <set>

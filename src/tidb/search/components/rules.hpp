@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
-#include "../simulation/statefulset.hpp"
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -9,6 +8,9 @@
 #include <span>
 #include <string>
 #include <vector>
+
+#include "../simulation/simulation.hpp"
+#include "../simulation/statefulset.hpp"
 
 namespace ballast::tidb {
 
@@ -118,5 +120,13 @@ std::unique_ptr<ComponentRules> ticdc_rules(Simulation& simulation);
 std::unique_ptr<ComponentRules> tiproxy_rules(Simulation& simulation);
 std::unique_ptr<ComponentRules> pump_rules(Simulation& simulation);
 std::unique_ptr<ComponentRules> microservice_rules(Simulation& simulation, Component component);
+
+// Warnings about how PD members and TiKV stores are spread over zones.
+
+/// Warns if the loss of one zone would cost PD its quorum.
+void review_pd_zones(Simulation& simulation);
+
+/// Warns if a step empties a zone, or if the loss of one zone would cost Regions their quorum.
+void review_tikv_zones(Simulation& simulation);
 
 }  // namespace ballast::tidb

@@ -4,7 +4,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "zones.hpp"
+#include "rules.hpp"
 #include <algorithm>
 
 namespace ballast::tidb {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "zones.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/placement/zone.hpp"
+#include "rules.hpp"
 #include <algorithm>
 #include <map>
 #include <set>

@@ -5,7 +5,6 @@
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/engine/engine.hpp"
 #include "reconcilers.hpp"
-#include "reviews.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -2,12 +2,15 @@
 // The parts of operator v1 that act on one component. They have the operator's own names.
 #pragma once
 
-#include "../components/rules.hpp"
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "../components/rules.hpp"
 
 namespace ballast::tidb {
 
@@ -134,5 +137,12 @@ class Suspender {
 
   Simulation& simulation_;
 };
+
+// Warnings, notes and assumptions of a v1 plan that no single step gives rise to.
+
+void review_input(Simulation& simulation);
+
+/// Also fills in the summary. `rules` are in reconcile order.
+void review_outcome(Simulation& simulation, std::span<const std::unique_ptr<ComponentRules>> rules);
 
 }  // namespace ballast::tidb

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "reviews.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
+#include "reconcilers.hpp"
 #include <algorithm>
 #include <set>
 
