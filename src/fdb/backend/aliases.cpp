@@ -31,7 +31,7 @@ constexpr auto kRenames = std::to_array<Rename>({
 });
 
 /// Removes `key` from `map`, which may be absent, and returns its value.
-std::optional<Tree> take(Tree* map, std::string_view key) {
+std::optional<Tree> take_key(Tree* map, std::string_view key) {
   if (map == nullptr || map->find(key) == nullptr) return std::nullopt;
   Tree value = std::move(*map->find(key));
   map->erase(key);
@@ -53,7 +53,7 @@ void note_alias(const ReadContext& context, std::string_view from, std::string_v
 }
 
 void rename(Tree& spec, const Rename& alias, const ReadContext& context) {
-  auto value = take(&spec, alias.from);
+  auto value = take_key(&spec, alias.from);
   if (!value) return;
   if (set_default(spec, alias.to, std::move(*value))) {
     note_alias(context, alias.from, fmt::format("spec.{}", alias.to));
@@ -65,27 +65,27 @@ void rename(Tree& spec, const Rename& alias, const ReadContext& context) {
 
 void resolve_options(Tree& spec, const ReadContext& context) {
   for (const std::string key : {"distributionConfig", "DistributionConfig", "Distribution"}) {
-    auto value = take(spec.find("faultDomain"), key);
+    auto value = take_key(spec.find("faultDomain"), key);
     if (!value) continue;
     set_default(spec, "faultDomain.distribution", std::move(*value));
     note_alias(context, "faultDomain." + key, "spec.faultDomain.distribution");
   }
-  if (const auto old = take(&spec, "updatePodsByReplacement")) {
+  if (const auto old = take_key(&spec, "updatePodsByReplacement")) {
     set_default(spec, "automationOptions.podUpdateStrategy",
                 Tree::string(is_true(&*old) ? "Replace" : "Delete", old->place()));
     note_alias(context, "updatePodsByReplacement", "spec.automationOptions.podUpdateStrategy");
   }
-  if (const auto old = take(spec.find("automationOptions"), "deletePods")) {
+  if (const auto old = take_key(spec.find("automationOptions"), "deletePods")) {
     if (old->as_bool() == false)
       set_default(spec, "automationOptions.deletionMode", Tree::string("None", old->place()));
     note_alias(context, "automationOptions.deletePods", "spec.automationOptions.deletionMode");
   }
   if (!value_at(spec, {"services"}).is_map()) return;
-  auto services = take(&spec, "services");
+  auto services = take_key(&spec, "services");
   Tree& routing = map_at(spec, "routing");
   for (const Rename& alias :
        {Rename{"headless", "headlessService"}, {"publicIPSource", "publicIPSource"}}) {
-    auto value = take(&*services, alias.from);
+    auto value = take_key(&*services, alias.from);
     if (!value) continue;
     set_default(routing, alias.to, std::move(*value));
     note_alias(context, fmt::format("services.{}", alias.from),
@@ -94,7 +94,7 @@ void resolve_options(Tree& spec, const ReadContext& context) {
 }
 
 void move_pod_part(Tree& spec, std::string_view key, const ReadContext& context) {
-  auto value = take(&spec, key);
+  auto value = take_key(&spec, key);
   if (!value) return;
   Tree& pod = map_at(map_at(map_at(spec, "processes"), "general"), "podTemplate");
   note_alias(context, key, "spec.processes.general.podTemplate");
@@ -116,7 +116,7 @@ void resolve_processes(Tree& spec, const ReadContext& context) {
   rename(spec, {"volumeClaim", "processes.general.volumeClaimTemplate"}, context);
   for (const Rename& alias :
        {Rename{"volumeSize", "resources.requests.storage"}, {"storageClass", "storageClassName"}}) {
-    auto value = take(&spec, alias.from);
+    auto value = take_key(&spec, alias.from);
     if (!value) continue;
     set_default(spec, fmt::format("processes.general.volumeClaimTemplate.spec.{}", alias.to),
                 std::move(*value));
@@ -128,7 +128,7 @@ void resolve_processes(Tree& spec, const ReadContext& context) {
     move_pod_part(spec, key, context);
   if (!value_at(spec, {"processes"}).is_map()) return;
   for (auto& [name, settings] : spec.find("processes")->entries()) {
-    auto value = take(&settings, "volumeClaim");
+    auto value = take_key(&settings, "volumeClaim");
     if (!value) continue;
     set_default(settings, "volumeClaimTemplate", std::move(*value));
     note_alias(context, "processes." + name + ".volumeClaim", "volumeClaimTemplate");
@@ -156,7 +156,7 @@ void resolve_aliases(doc::Tree& object, const ReadContext& context) {
   // Adding `status` invalidates `spec`.
   for (const std::string key :
        {"runningVersion", "connectionString", "configured", "pendingRemovals"}) {
-    auto value = take(object.find("spec"), key);
+    auto value = take_key(object.find("spec"), key);
     if (!value) continue;
     if (key == "pendingRemovals") {
       map_at(object, "status").set("pendingRemovalsByPod", std::move(*value));
