@@ -113,6 +113,8 @@ bool is_alarm(FactKind kind) { return kind == FactKind::Unprotected || kind == F
 
 std::string_view command_word(plan::System system, plan::CommandUse use) {
   if (use != plan::CommandUse::Hand) return to_string(use);
+  // TiDB Operator calls APIs, and restarts a pod by lowering a partition.
+  if (system == plan::System::Tidb) return "equivalent to";
   return plan::has_operator(system) ? "the operator runs" : "run";
 }
 

@@ -14,6 +14,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/plan/changed_fields.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/report/cause_words.hpp"
 #include "ballast/report/short_names.hpp"
 #include "ballast/report/words.hpp"
 #include "sentences.hpp"
@@ -125,28 +126,16 @@ class Summariser {
     Groups groups;
     std::vector<plan::Blocked> shown;
     for (const plan::Blocked& blocked : plan_.blocked) {
-      plan::Blocked cause{
-          blocked.step, blocked.code, blocked.text, blocked.subject, {}, {}, {}, {}, {}};
-      // The headline names the cluster, unless the plan has several.
-      if (cause.subject.kind == "cluster" && plan_.cluster.find("objects") == nullptr)
-        cause.subject = {};
       // One outage stops several reconcilers, and each of them reports it.
       const auto is_same = [&](const plan::Blocked& other) {
         return other.text == blocked.text && other.subject == blocked.subject &&
                other.required == blocked.required && other.observed == blocked.observed;
       };
       if (std::ranges::any_of(shown, is_same)) continue;
-      Remark remark{"Cause", blocked_text(cause), {}, Safety::Blocked};
-      if (plan_.system == plan::System::Fdb) {
-        remark.text = with_code(plan_, remark.text, blocked.code);
-        shown.push_back(blocked);
-      }
-      // The causes of Ganeti plans state these values themselves.
-      const bool has_values = plan_.system != plan::System::Ganeti;
-      if (has_values && !blocked.required.is_null())
-        remark.lines.push_back({"Required: " + value_text(blocked.required)});
-      if (has_values && !blocked.observed.is_null())
-        remark.lines.push_back({"Found: " + value_text(blocked.observed)});
+      if (plan_.system == plan::System::Fdb) shown.push_back(blocked);
+      Remark remark{"Cause", cause_text(plan_, blocked), {}, Safety::Blocked};
+      for (std::string& line : cause_values(plan_, blocked))
+        remark.lines.push_back({std::move(line)});
       if (!blocked.cycle.empty()) remark.lines.push_back({deadlock_text(blocked)});
       add_remedies(blocked, remark.lines);
       groups.add(blocked.code, std::move(remark));

@@ -63,8 +63,6 @@ bool is_unassessed(std::string_view code) {
 
 void weigh_warnings(const plan::Plan& plan, Evidence& found) {
   const std::string unassessed = "a part of the change is not modelled, so its safety is unknown";
-  if (const std::size_t dangers = dangers_of(plan).size(); dangers > 0)
-    found.unsafe.push_back("see " + counted(dangers, "danger") + " below");
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.subject.kind == plan::kUnplannedKind || is_unassessed(warning.code))
       add_clause(found.cautions, unassessed);
@@ -221,10 +219,16 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
   const auto warnings =
       std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
   std::vector<std::string> sentences;
-  if (!found.unsafe.empty()) {
+  const std::size_t dangers = dangers_of(plan).size();
+  if (!found.unsafe.empty() || dangers > 0) {
     verdict.safety = Safety::Unsafe;
-    sentences.push_back("Not safe: " + join(found.unsafe, "; ") + ".");
+    sentences.push_back(found.unsafe.empty() ? "Not safe."
+                                             : "Not safe: " + join(found.unsafe, "; ") + ".");
   }
+  // Scripts written for earlier releases search the text for "danger:".
+  if (dangers == 1) sentences.emplace_back("There is one danger: see below.");
+  if (dangers > 1)
+    sentences.push_back(fmt::format("There is more than one danger: see all {} below.", dangers));
   if (!found.cautions.empty()) {
     verdict.safety = std::max(verdict.safety, Safety::Caution);
     sentences.push_back("Caution: " + join(found.cautions, "; ") + ".");

@@ -48,6 +48,9 @@ constexpr auto kKeyLabels = std::to_array<KeyLabel>({
     {"no_more_room", "what limits the capacity"},
     {"was_so_before", "existing problem"},
     {"ended_by", "limited by"},
+    {"is_well", "healthy"},
+    {"loses_mirror", "loses its secondary"},
+    {"stuck", "cannot run anywhere"},
 });
 
 void append_part(std::string& text, const std::string& part) {

@@ -48,6 +48,11 @@ const Frame& frame() {
   return kFrame;
 }
 
+/// --explain starts with its conclusion, unless -v asks for everything.
+bool has_preamble(const HbalSettings& settings) {
+  return !settings.tool.explained_instance || settings.output.verbosity > 1;
+}
+
 /// Steps 3 to 9 of the run: what is said about the whole cluster. An exit status where the run ends
 /// here.
 OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& settings,
@@ -65,8 +70,10 @@ OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& set
         [&] { return empty_plan(settings); }, output));
   }
   if (verbose) output.note(split_instances_text(snapshot));
-  output.say(fmt::format("Loaded {} nodes, {} instances\n", cluster.nodes.size(),
-                         cluster.instances.size()));
+  if (has_preamble(settings)) {
+    output.say(fmt::format("Loaded {} nodes, {} instances\n", cluster.nodes.size(),
+                           cluster.instances.size()));
+  }
   if (verbose && !cluster.common_suffix.empty()) {
     output.say(
         fmt::format("Note: Stripping common suffix of '{}' from names\n", cluster.common_suffix));
@@ -140,22 +147,25 @@ Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
 Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
                    const HbalSettings& settings, const SearchWish& wish, Output& output) {
   const ganeti::Cluster& cluster = snapshot.cluster;
-  output.say(fmt::format("Group size {} nodes, {} instances\nSelected node group: {}\n",
-                         part.nodes.size(), part.instances.size(), cluster[part.group].name));
-  output.say(health_text(snapshot, part, settings));
   const std::string broken =
       breach_lines("Rules that are broken:\n", cluster, snapshot.state, part);
-  output.say(broken);
+  if (has_preamble(settings)) {
+    output.say(fmt::format("Group size {} nodes, {} instances\nSelected node group: {}\n",
+                           part.nodes.size(), part.instances.size(), cluster[part.group].name));
+    output.say(health_text(snapshot, part, settings) + broken);
+  }
   if (auto listed =
           print_listings(cluster, snapshot.state, part, settings.output, "Initial", output);
       !listed) {
     return listed.error();
   }
   const InitialScore initial(snapshot, part);
-  output.say(initial.text(settings.output.verbosity));
+  if (has_preamble(settings)) output.say(initial.text(settings.output.verbosity));
   if (settings.tool.explained_instance) {
     const auto explained = explain_instance(snapshot, part, settings, output);
-    return explained ? ballast::cli::kDone : explained.error();
+    if (!explained) return explained.error();
+    if (!has_preamble(settings) && !broken.empty()) output.say("\n" + broken);
+    return ballast::cli::kDone;
   }
   if (!wish.has_other_aim() && broken.empty() && initial.is_good_enough(settings.balance)) {
     output.say(initial.nothing_to_do(settings.balance));

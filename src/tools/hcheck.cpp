@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/health/cluster_documents.hpp"
 #include "ballast/ganeti/cli/health/doctor_report.hpp"
@@ -98,7 +99,7 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
         examine({snapshot.cluster, snapshot.state, run.parts(), settings.balance, plan});
     output.say(ganeti::cli::doctor_text(findings));
     answer.document.findings = findings;
-    answer.page.no_findings = "Nothing.";
+    answer.page.no_findings = "No problems found.";
   }
   return run.status();
 }
@@ -113,28 +114,51 @@ const std::string* whole_question(const std::vector<std::string>& losses) {
   return found == losses.end() ? nullptr : &*found;
 }
 
-Exit answer_each(const Snapshot& snapshot, report::Document& document, Output& output) {
-  const auto each = ganeti::cli::what_if_each(document, snapshot.cluster, snapshot.state);
-  output.say(each.text);
+/// Prints the text of a what-if. Its conclusion becomes the headline of the other formats.
+void say_what_if(const std::string& text, const HcheckSettings& settings, Answer& answer,
+                 Output& output) {
+  output.say(text);
+  if (settings.tool.doctor) return;
+  std::vector<std::string> lines;
+  // A line that ends with a colon is continued by the next one.
+  for (std::string_view line : split(text, '\n')) {
+    line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+    lines.emplace_back(line);
+    if (!line.ends_with(':')) break;
+  }
+  answer.page.headline = join(lines, " ");
+}
+
+Exit answer_each(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
+                 Output& output) {
+  const auto each = ganeti::cli::what_if_each(answer.document, snapshot.cluster, snapshot.state);
+  say_what_if(each.text, settings, answer, output);
   return each.is_anything_down ? ballast::cli::kFailed : ballast::cli::kDone;
 }
 
 Exit answer_spare(const std::string& question, const Snapshot& snapshot,
-                  const HcheckSettings& settings, report::Document& document, Output& output) {
+                  const HcheckSettings& settings, Answer& answer, Output& output) {
+  report::Document& document = answer.document;
   const auto count = ganeti::cli::asked_to_leave(question);
   const auto spare = count ? ganeti::cli::what_if_leave(document, snapshot.cluster, snapshot.state,
                                                         *count, settings.balance)
                            : ganeti::cli::what_if_most(document, snapshot.cluster, snapshot.state);
-  output.say(spare.text);
+  // The result of "most" has a line for each group, so no single line is its conclusion.
+  if (count || snapshot.cluster.groups.size() == 1) {
+    say_what_if(spare.text, settings, answer, output);
+  } else {
+    output.say(spare.text);
+  }
   return spare.is_short ? ballast::cli::kFailed : ballast::cli::kDone;
 }
 
-Exit answer_what_if(const Snapshot& snapshot, const Loss& loss, report::Document& document,
-                    Output& output) {
-  const WhatIf answer = what_if(snapshot.cluster, snapshot.state, loss);
-  output.say(ganeti::cli::what_if_text(snapshot.cluster, snapshot.state, loss, answer));
-  ganeti::cli::add_what_if(document, snapshot.cluster, snapshot.state, loss, answer);
-  return ganeti::cli::is_anything_down(answer) ? ballast::cli::kFailed : ballast::cli::kDone;
+Exit answer_what_if(const Snapshot& snapshot, const Loss& loss, const HcheckSettings& settings,
+                    Answer& answer, Output& output) {
+  const WhatIf outcome = what_if(snapshot.cluster, snapshot.state, loss);
+  say_what_if(ganeti::cli::what_if_text(snapshot.cluster, snapshot.state, loss, outcome), settings,
+              answer, output);
+  ganeti::cli::add_what_if(answer.document, snapshot.cluster, snapshot.state, loss, outcome);
+  return ganeti::cli::is_anything_down(outcome) ? ballast::cli::kFailed : ballast::cli::kDone;
 }
 
 /// Nothing was found that somebody should look at.
@@ -175,10 +199,10 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
     status = std::max(status, ganeti::cli::answer_tier(snapshot, settings, *question, output));
   } else if (question != nullptr) {
     status = std::max(status, *question == "each"
-                                  ? answer_each(snapshot, document, output)
-                                  : answer_spare(*question, snapshot, settings, document, output));
+                                  ? answer_each(snapshot, settings, answer, output)
+                                  : answer_spare(*question, snapshot, settings, answer, output));
   } else if (!losses.empty()) {
-    status = std::max(status, answer_what_if(snapshot, *loss, document, output));
+    status = std::max(status, answer_what_if(snapshot, *loss, settings, answer, output));
   }
   if (const auto delivered = ganeti::cli::deliver_document(
           document, [&] { return answer.page; }, settings.output, output);

@@ -29,16 +29,22 @@ std::string figure_words(std::string_view key, const Value& value) {
   return big_figure_text(is_of_bytes(key), value);
 }
 
+std::string card_label(std::string_view key, const Value& value) {
+  const bool is_count = key == "nodes" || key == "instances" || key == "groups" || key == "steps";
+  return key_words(is_count && value == Value(1) ? key.substr(0, key.size() - 1) : key);
+}
+
 std::string_view tone_of(const Document& document) {
   const auto has = [&](Severity severity) {
     return std::ranges::find(document.findings, severity, &Finding::severity) !=
            document.findings.end();
   };
   std::optional<bool> passes;
-  for (const std::string_view key : {"healthy", "is_healthy", "holds"}) {
+  for (const std::string_view key : {"healthy", "is_healthy", "is_well", "is_n1_happy", "holds"}) {
     const Value* value = document.summary.find(key);
     if (const auto* flag = value == nullptr ? nullptr : value->get<bool>()) passes = *flag;
   }
+  if (const Value* invalid = document.summary.find("not_valid")) passes = *invalid == Value(0);
   if (has(Severity::Error) || !passes.value_or(true)) return "unsafe";
   if (has(Severity::Warning)) return "caution";
   return passes ? "safe" : "neutral";
@@ -86,7 +92,7 @@ class DocumentPrinter {
     for (const auto& [key, value] : *summary) {
       if (value.is_map() || value.get<ValueList>() != nullptr) continue;
       out_ += fmt::format("<li><b>{}</b>{}</li>\n", html_text(figure_words(key, value)),
-                          html_text(key_words(key)));
+                          html_text(card_label(key, value)));
     }
     out_ += "</ul>\n";
   }
@@ -139,7 +145,7 @@ class DocumentPrinter {
   [[nodiscard]] Box box_of(const Finding& finding) const {
     const std::string word = severity_word(finding.severity);
     std::string text =
-        fmt::format(R"(<b>{}</b> {} <span class="where">{}</span>)", word,
+        fmt::format(R"(<b>{}</b> {} <span class="where">[{}]</span>)", word,
                     html_text(page_.names.shorten(finding.text)), html_text(finding.code));
     if (!finding.action.empty()) text += advice_html(finding.action);
     return {finding.severity == Severity::Error ? "danger" : word, finding.code, std::move(text)};

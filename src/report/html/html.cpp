@@ -3,6 +3,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/report/render.hpp"
 
+#include "ballast/report/cause_words.hpp"
 #include "ballast/report/facts.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
@@ -17,6 +18,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 namespace ballast::report {
 namespace {
@@ -151,8 +153,10 @@ class HtmlPrinter {
     if (plan_.blocked.empty()) return;
     std::vector<Box> boxes;
     for (const plan::Blocked& blocked : plan_.blocked) {
-      std::string text = html_text(page_.names.shorten(blocked_text(blocked)));
-      for (const std::string& line : blocked_lines(blocked)) {
+      std::string text = html_text(page_.names.shorten(cause_text(plan_, blocked)));
+      std::vector<std::string> lines = cause_values(plan_, blocked);
+      std::ranges::move(blocked_lines(blocked), std::back_inserter(lines));
+      for (const std::string& line : lines) {
         // Settings and commands are the indented lines.
         text += line.starts_with("  ") ? "<pre>" + html_text(line.substr(2)) + "</pre>"
                                        : "<div>" + html_text(line) + "</div>";
@@ -164,6 +168,7 @@ class HtmlPrinter {
 
   void print_navigation(bool has_map) {
     out_ += R"(<div class="find"><nav aria-label="parts of the page">)";
+    if (!other_warnings_of(plan_).empty()) out_ += "<a href=\"#warnings\">Warnings</a> ";
     if (has_map) out_ += "<a href=\"#map\">Nodes</a> ";
     if (plan_.steps.size() > 1) out_ += "<a href=\"#timeline\">Timeline</a> ";
     if (plan_.before.is_map() || plan_.after.is_map())
@@ -178,12 +183,12 @@ class HtmlPrinter {
     out_ += "<h2 id=\"figures\">Before and after</h2>\n";
     const std::string histograms = html_histograms(page_);
     const std::string charts = html_charts(page_);
-    if (!histograms.empty()) {
+    if (!histograms.empty() && plan_.before != plan_.after) {
       out_ +=
           "<p class=\"faint keys\" aria-hidden=\"true\"><i class=\"was\"></i>before &nbsp; <i "
-          "class=\"is\"></i>after</p>\n" +
-          histograms;
+          "class=\"is\"></i>after</p>\n";
     }
+    out_ += histograms;
     out_ += charts.empty() ? std::string("<p>The counts and sizes stay the same.</p>\n") : charts;
   }
 

@@ -133,7 +133,11 @@ Histogram histogram_of(const FigureSection& section) {
   return histogram;
 }
 
-std::string histogram_svg(const FigureSection& section) {
+bool has_changes(const FigureSection* section) {
+  return std::ranges::any_of(section->rows, &FigureRow::is_changed);
+}
+
+std::string histogram_svg(const FigureSection& section, bool shows_before) {
   constexpr int kHeight = 60;
   const Histogram histogram = histogram_of(section);
   const auto most = std::max<std::int64_t>(
@@ -149,8 +153,8 @@ std::string histogram_svg(const FigureSection& section) {
       bars += fmt::format(R"(<rect class="{}" x="{}" y="{:.1f}" width="8" height="{:.1f}"/>)", look,
                           x + shift, kHeight - height, height);
     };
-    bar(histogram.before[i], 2, "was");
-    bar(histogram.after[i], 10, "is");
+    if (shows_before) bar(histogram.before[i], 2, "was");
+    bar(histogram.after[i], shows_before ? 10 : 6, "is");
     const std::string tenth =
         i == 10 ? std::string("above 100 %") : fmt::format("{} to {} %", i * 10, i * 10 + 10);
     if (histogram.before[i] + histogram.after[i] > 0) {
@@ -176,10 +180,12 @@ std::string html_map(const PageView& page) {
   for (std::size_t i = 0; i < gauges.size(); ++i) {
     text += radio("gauge", fmt::format("gauge{}", i), gauges[i]->title, i == 0);
   }
-  text += "<span class=\"gap\"></span>";
-  text += radio("side", "side-both", "before | after", true);
-  text += radio("side", "side-before", "before", false);
-  text += radio("side", "side-after", "after", false);
+  if (std::ranges::any_of(gauges, has_changes)) {
+    text += "<span class=\"gap\"></span>";
+    text += radio("side", "side-both", "before | after", true);
+    text += radio("side", "side-before", "before", false);
+    text += radio("side", "side-after", "after", false);
+  }
   text += colour_key();
   for (std::size_t i = 0; i < gauges.size(); ++i) text += map_of(page, *gauges[i], i);
   text += "</div>\n";
@@ -190,7 +196,8 @@ std::string html_histograms(const PageView& page) {
   const std::vector<const FigureSection*> gauges = gauges_of(page);
   if (gauges.empty()) return "";
   std::string text = "<h3>Nodes by utilisation</h3>\n<div class=\"figures\">\n";
-  for (const FigureSection* section : gauges) text += histogram_svg(*section);
+  const bool shows_before = std::ranges::any_of(gauges, has_changes);
+  for (const FigureSection* section : gauges) text += histogram_svg(*section, shows_before);
   return text + "</div>\n";
 }
 

@@ -56,11 +56,16 @@ std::string html_overview(const PageView& page) {
   if (std::string groups = reboot_groups_table(page); !groups.empty()) return groups;
   std::string text = "<h2 id=\"overview\">Overview</h2>\n" + settings_list(page.plan);
   text += "<dl class=\"outline\">\n";
-  for (const OutlineItem& item : outline_of(page.plan).items) {
+  const Outline outline = outline_of(page.plan);
+  for (const OutlineItem& item : outline.items) {
     text += fmt::format("<dt><a href=\"#s{}\">{}</a></dt><dd>{}</dd>\n", item.first, item.range(),
                         html_text(in_larger_units(page.names.shorten(item.text))));
   }
-  return text + "</dl>\n";
+  text += "</dl>\n";
+  if (outline.bookkeeping + outline.waits == 0) return text;
+  return text +
+         "<p class=\"faint\">The missing numbers are bookkeeping steps or waits. <a "
+         "href=\"#steps\">Steps</a> lists them all.</p>\n";
 }
 
 }  // namespace ballast::report

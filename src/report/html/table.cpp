@@ -113,13 +113,21 @@ HtmlTable::HtmlTable(std::vector<std::string> headings, std::vector<bool> is_tex
     : headings_(std::move(headings)), is_text_(std::move(is_text)) {}
 
 void HtmlTable::add(const std::vector<std::string>& cells, std::string_view look) {
+  constexpr std::size_t kFewColumns = 7;
+  constexpr std::size_t kShortCell = 14;
   rows_ += look.empty() ? std::string("<tr>") : fmt::format("<tr class=\"{}\">", look);
   for (std::size_t i = 0; i < cells.size(); ++i) {
     if (i == 0) {
       rows_ += fmt::format("<th scope=\"row\">{}</th>", cells[i]);
     } else {
-      rows_ += fmt::format("<td{} data-h=\"{}\">{}</td>", is_text_[i] ? " class=\"t\"" : "",
-                           html_text(headings_[i]), cells[i]);
+      // A column of sentences would otherwise squeeze the names and sizes beside it.
+      const bool is_short = cells.size() <= kFewColumns && cells[i].size() <= kShortCell &&
+                            cells[i].find_first_of(" -") != std::string::npos;
+      const std::string_view classes = is_text_[i]
+                                           ? (is_short ? " class=\"t short\"" : " class=\"t\"")
+                                           : (is_short ? " class=\"short\"" : "");
+      rows_ +=
+          fmt::format("<td{} data-h=\"{}\">{}</td>", classes, html_text(headings_[i]), cells[i]);
     }
   }
   rows_ += "</tr>\n";

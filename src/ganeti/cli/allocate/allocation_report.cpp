@@ -181,6 +181,9 @@ std::string room_text(const Cluster& cluster, const MadeRoom& room) {
 }
 
 std::string fitting_line(const Instance& instance, std::int64_t fitting, std::size_t candidates) {
+  if (candidates == 0)
+    return fmt::format("Instance {} fits nowhere, because no node is a candidate.\n",
+                       instance.name);
   return fmt::format("Instance {} fits on {} of {}.\n", instance.name, fitting,
                      counted(candidates, "candidate"));
 }

@@ -65,18 +65,21 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
                        const std::string& kind, const std::string& name, const std::string& text,
                        const std::vector<InstanceAtPlace>& all, Output& output) {
   output.say(text);
+  if (settings.output.format == ballast::cli::PlanFormat::Brief) output.document(text);
   report::Document document = started_document(snapshot, settings);
   document.summary.set(kind, name).set("instances", all.size());
   document.tables.push_back(
       {"instances", place_columns(), place_rows(snapshot.cluster, snapshot.state, all)});
   const auto page = [&] {
     report::DocumentPage told;
-    told.headline = kind == "node" ? "What keeps " + name + " from being drained"
+    told.headline = kind == "node" ? text.substr(0, text.find('\n'))
                                    : "What prevents a better balance of group " + name;
     told.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
     return told;
   };
-  return deliver_document(document, page, settings.output, output);
+  OutputSettings how = settings.output;
+  if (how.format == ballast::cli::PlanFormat::Brief) how.format = ballast::cli::PlanFormat::Text;
+  return deliver_document(document, page, how, output);
 }
 
 /// None: the text names no node and no group.
@@ -119,8 +122,9 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
                                            : explanation_summary(snapshot.cluster, explanation));
   OutputSettings how = settings.output;
-  if (output.json()) {
-    output.document(document(snapshot.cluster, explanation));
+  if (output.json() || how.format == ballast::cli::PlanFormat::Brief) {
+    output.document(output.json() ? document(snapshot.cluster, explanation)
+                                  : explanation_summary(snapshot.cluster, explanation));
     how.format = ballast::cli::PlanFormat::Text;
   }
   return deliver_document(

@@ -29,9 +29,10 @@ Finding forbidden_finding(const Cluster& cluster, const Explanation& explanation
   Finding finding;
   finding.severity = report::Severity::Warning;
   finding.code = "best-forbidden-move";
-  finding.text = fmt::format("{}{}: {}", moves_text(cluster, best.move, best.after),
-                             best.score ? ", score " + fixed(*best.score, 8) : "",
-                             verdict(explanation, *explanation.best_forbidden));
+  finding.text =
+      fmt::format("the best forbidden move is {}{}: {}", moves_text(cluster, best.move, best.after),
+                  best.score ? ", with score " + fixed(*best.score, 2) : "",
+                  verdict(explanation, *explanation.best_forbidden));
   finding.subject.set("instance", cluster[explanation.instance].name);
   if (explanation.change) {
     finding.action = explanation.change->text;

@@ -2,6 +2,7 @@
 #include "ballast/ganeti/cli/health/page.hpp"
 
 #include "ballast/core/decimal.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/health/health.hpp"
@@ -9,29 +10,52 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
 namespace ballast::ganeti::cli {
 namespace {
 
-/// "Nodes not N+1 happy: 2, ..." of the counts that are not 0.
+struct ProblemWords {
+  std::string_view noun;
+  std::string_view one;
+  std::string_view many;
+};
+
+/// In the order of HealthCheck. The fourth check counts offline nodes, whatever htools calls it.
+constexpr std::array<ProblemWords, kHealthChecks> kProblemWords{{
+    {"node", "fails N+1", "fail N+1"},
+    {"node", "has an exclusion tag conflict", "have exclusion tag conflicts"},
+    {"instance", "runs on an offline node", "run on offline nodes"},
+    {"node", "is offline", "are offline"},
+    {"node", "cannot be evacuated", "cannot be evacuated"},
+}};
+
+/// "2 nodes fail N+1, ..." of the counts that are not 0.
 std::string counts_text(std::span<const GroupHealth> groups, std::size_t broken_rules) {
-  std::string text = broken_rules == 0 ? "" : fmt::format("Broken rules: {}", broken_rules);
+  std::vector<std::string> parts;
+  if (broken_rules > 0) {
+    parts.push_back(fmt::format("{} {} broken", counted(broken_rules, "rule"),
+                                of_count(broken_rules, "is", "are")));
+  }
   const std::vector<std::int64_t> totals = total_counts(groups);
   for (std::size_t i = 0; i < totals.size(); ++i) {
     if (totals[i] == 0) continue;
-    text += fmt::format("{}{}: {}", text.empty() ? "" : ", ",
-                        words_of(static_cast<HealthCheck>(i)).label, totals[i]);
+    const ProblemWords& words = kProblemWords.at(i);
+    parts.push_back(fmt::format("{} {}", counted(totals[i], words.noun),
+                                of_count(totals[i], words.one, words.many)));
   }
-  return text;
+  return join(parts, ", ");
 }
 
 std::string headline_of(const HealthRun& run) {
   if (!run.needs_rebalancing()) return "No problems found";
   const std::string now = counts_text(run.initial(), run.broken(Stage::Initial).size());
-  std::string text = now.empty() ? "The cluster needs rebalancing" : now;
+  std::string text =
+      now.empty() ? "The cluster needs rebalancing." : "The cluster is not healthy. " + now + ".";
   if (!run.rebalancing()) return text;
   const std::string left = counts_text(run.final(), run.broken(Stage::Final).size());
-  return text + (left.empty() ? "; rebalancing would fix these problems"
-                              : "; rebalancing would leave: " + left);
+  return text +
+         (left.empty() ? " Rebalancing would fix this." : " After rebalancing, " + left + ".");
 }
 
 }  // namespace

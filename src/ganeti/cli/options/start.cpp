@@ -22,8 +22,8 @@ void hint_at_detached_value(const std::vector<ballast::cli::Option>& options,
           words[i - 1] == "--" + option.name || words[i - 1] == std::string{'-', option.letter};
       if (!precedes || option.takes != ballast::cli::Takes::OptionalValue) continue;
       if (option.is_reference && !streams.is_err_a_terminal()) continue;
-      streams.err(fmt::format("{0}: the value of --{1} must be attached: --{1}={2}\n", tool,
-                              option.name, argument));
+      streams.err(fmt::format("{0}: the value of {1} must be attached: {1}{2}{3}\n", tool,
+                              words[i - 1], words[i - 1].starts_with("--") ? "=" : "", argument));
     }
   }
 }

@@ -69,6 +69,8 @@ OrExit<Snapshot> read_source(const Settings& settings, Output& output) {
   if (source.text_file) return read_text_file(*source.text_file, settings.load, output);
   if (source.allocator_file)
     return read_request_source(*source.allocator_file, settings.load, output);
+  output.hint(
+      "give the cluster with -L on the master, with -m ADDRESS or with -t FILE; see --help");
   return tl::unexpected(fail_on_loading(Error{"No backend selected! Exiting.", {}}, output));
 }
 

@@ -68,14 +68,14 @@ std::string group_explanation_text(const Cluster& cluster, const State& state, c
   std::string text =
       fmt::format("Group {} has {} on {}. The score is {} now.\n", cluster[part.group].name,
                   counted(part.instances.size(), "instance"), counted(part.nodes.size(), "node"),
-                  fixed(full_score(cluster, state, part.nodes), 8));
+                  fixed(full_score(cluster, state, part.nodes), 4));
   if (all.empty())
     return text + "No forbidden move would lower the score more than the allowed moves do.\n";
   text += "These forbidden moves would lower the score most:\n";
   for (const InstanceAtPlace& one : all) {
     text += fmt::format("  {} ({}): {}, score {}\n", cluster[one.instance].name,
                         place_aliases(cluster, state[one.instance]),
-                        move_text(cluster, *one.forbidden), fixed(*one.forbidden->score, 8)) +
+                        move_text(cluster, *one.forbidden), fixed(*one.forbidden->score, 4)) +
             rules_lines(*one.forbidden);
   }
   return text;

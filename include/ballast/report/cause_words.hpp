@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Why a plan is blocked, as the summary and the HTML report say it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ballast/plan/plan.hpp"
+
+namespace ballast::report {
+
+/// One statement, without the required and the observed value.
+std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked);
+
+/// "Required: ..." and "Found: ...", unless the statement has these values.
+std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocked& blocked);
+
+}  // namespace ballast::report
