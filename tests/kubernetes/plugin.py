@@ -159,6 +159,23 @@ def test_errors(server, directory):
     assert not list(temporary.iterdir()), "temporary files were left behind"
 
 
+def test_messages_name_no_planner_input(server, _directory):
+    """The user gave neither the temporary files nor the options that name them."""
+    orders = ["kubectl-ballast", "plan", "fdb/orders", "-n", NAMESPACE, "--no-exec"]
+    done = server.run(*orders, "--set", "processes.general.customParameters=[no_value]")
+    expect_one_line(done, "kubectl-ballast: the desired object: F010 spec.processes.general.customParameters")
+    done = server.run(*orders, "--set", "processCounts.storage=4")
+    assert done.returncode == 0 and "Not checked" in done.stdout and "--status" not in done.stdout, done.stdout + done.stderr
+
+
+def test_manifest_without_a_namespace(server, _directory):
+    """The cluster runs in another namespace than the context's, so the plan would create a second one."""
+    done = server.run("kubectl-ballast", "plan", "-f", "-", "--no-exec", "--no-nodes", text=GROWN)
+    assert done.stdout.startswith("Create shop") and "add -n NAMESPACE" in done.stderr, done.stdout + done.stderr
+    done = server.run("kubectl-ballast", "plan", "-f", "-", "--no-exec", "-n", NAMESPACE, text=GROWN)
+    assert done.returncode == 0 and not done.stderr, done.stderr
+
+
 def check(server, directory, options):
     databases.start(server)
     problems = []

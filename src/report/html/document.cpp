@@ -91,7 +91,8 @@ class DocumentPrinter {
     out_ += "<ul class=\"cards\" aria-label=\"summary\">\n";
     for (const auto& [key, value] : *summary) {
       if (value.is_map() || value.get<ValueList>() != nullptr) continue;
-      out_ += fmt::format("<li><b>{}</b>{}</li>\n", html_text(figure_words(key, value)),
+      out_ += fmt::format("<li><b>{}</b>{}</li>\n",
+                          html_text(page_.names.shorten(figure_words(key, value))),
                           html_text(card_label(key, value)));
     }
     out_ += "</ul>\n";

@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""What a person sees first: the size and the first lines of plans, explanations, comments and --help.
+
+Usage: readability.py --bin DIR
+"""
+import argparse
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+OFFICE, TIERS = ROOT / "data/ganeti/office.data", ROOT / "data/ganeti/two-tiers.data"
+DENSITY = ROOT / "data/fdb/density"
+FDB = ["--current", DENSITY / "cluster.yaml", "--kube", DENSITY / "pods.json", "--status", DENSITY / "status.json"]
+TIDB = ["--current", ROOT / "data/tidb/shop/cluster.yaml"]
+BRIEF = ["--format", "brief"]
+COLUMNS = 100
+
+# A command, what its first line must say, and the assessment that must start one of its first five lines.
+PLANS = [
+    (["hbal", "-t", TIERS, *BRIEF], "Move 5 instances", "Safe"),
+    (["hbal", "-t", TIERS, "-O", "rack2-b", "-E", *BRIEF], "is not fully evacuated", "Blocked"),
+    (["hbal", "-t", OFFICE, "--repair", *BRIEF], "Move 4 instances", "Safe"),
+    (["hcheck", "-t", TIERS, "--what-if", "tier=search2:drbd8/vg-hdd", *BRIEF], "Move 1 instance to drbd8/vg-hdd", "Caution"),
+    (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked"),
+    (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "Safe"),
+    (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
+    (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "Safe"),
+    (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "Safe"),
+    (["htidb", "plan", *TIDB, "--set", "tikv.replicas=2"], "tikv pods 3 -> 2", "Blocked"),
+]
+EXPLANATIONS = [
+    (["hbal", "-t", TIERS, "--explain", "db-orders"], "can move: 4 of 17 moves are allowed"),
+    (["hbal", "-t", TIERS, "--explain", "images"], "cannot move"),
+    (["hbal", "-t", TIERS, "--explain", "node=rack2-b"], "3 of 4 instances can leave it"),
+    (["hcheck", "-t", TIERS, "--what-if", "each"], "4 of 6 nodes can fail"),
+]
+HELPS = ["hail", "hbal", "hcheck", "hfdb", "hinfo", "hplan", "hroller", "hscan", "hspace", "hsqueeze", "htidb", "kubectl-ballast"]
+
+
+class Checks:
+    def __init__(self, bin_folder):
+        self.bin, self.problems = bin_folder, []
+
+    def output(self, tool, *words):
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("BALLAST_")} | {"BALLAST_CONFIG": ""}
+        done = subprocess.run([self.bin / tool, *words], capture_output=True, text=True, env=environment, check=False)
+        if done.returncode not in (0, 1, 3) or not done.stdout:
+            raise SystemExit(f"{tool} {words}: status {done.returncode}: {done.stderr}")
+        return done.stdout
+
+    def expect(self, is_right, problem, text):
+        if not is_right:
+            self.problems.append(f"{problem}:\n{text[:3000]}")
+
+    def expect_narrow(self, name, text):
+        wide = [line for line in text.splitlines() if len(line) > COLUMNS]
+        self.expect(not wide, f"{name} is wider than {COLUMNS} columns", "\n".join(wide))
+
+    def upgrade_of_16_pods(self, folder):
+        self.output("hfdb", "plan", *FDB, "--set", "processCounts.stateless=9", "--write-state", folder)
+        text = self.output("hfdb", "plan", "--current", folder / "cluster.yaml", "--kube", folder / "kube.json", "--status", folder / "status.json",
+                           "--set", "version=7.4.1")
+        self.expect("on 16 pods" in text, "the upgrade does not have 16 pods", text)
+        self.expect(len(text.splitlines()) <= 40, "the upgrade is longer than 40 lines", text)
+        self.expect_narrow("the upgrade", text)
+        self.expect("the missing numbers are" in text, "the gaps in the step numbers are not explained", text)
+
+    def verdicts(self):
+        for command, goal, assessment in PLANS:
+            text = self.output(*command)
+            lines = text.splitlines()[:5]
+            self.expect(goal in lines[0], f"the first line does not say {goal!r}", text)
+            self.expect(any(re.match(assessment + "[:,.]", line) for line in lines), f"the first five lines do not say {assessment!r}", text)
+
+    def conclusions(self):
+        for command, conclusion in EXPLANATIONS:
+            for form in ([], BRIEF):
+                text = self.output(*command, *form)
+                self.expect(conclusion in text.splitlines()[0], f"the first line does not say {conclusion!r}", text)
+
+    def comment_on_a_huge_plan(self, folder):
+        small, large = folder / "small.json", folder / "large.json"
+        small.write_text(self.output("hbal", "-t", TIERS, "--json"))
+        large.write_bytes(subprocess.check_output([sys.executable, ROOT / "tests/browser/make_large.py", small, "100", "300"]))
+        whole = self.output("hplan", "show", "--markdown", large)
+        self.expect(len(whole) > 65_536, "the large plan fits a comment even without --summary", whole)
+        comment = self.output("hplan", "show", "--markdown", "--summary", large)
+        self.expect(len(comment) < 60_000 and comment.startswith("### "), "the comment is too long or has no verdict", comment)
+
+    def helps(self):
+        for tool in HELPS:
+            text = self.output(tool, "--help")
+            self.expect_narrow(f"{tool} --help", text)
+            headings = re.findall(r"^([A-Z][^\n]*):$", text, re.MULTILINE)
+            self.expect(len(headings) >= 3 and headings[-1] == "Examples", f"{tool} --help is not grouped or does not end with examples", text)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", required=True, type=pathlib.Path, help="directory of the tools")
+    checks = Checks(parser.parse_args().bin.resolve())
+    with tempfile.TemporaryDirectory() as scratch:
+        checks.upgrade_of_16_pods(pathlib.Path(scratch) / "state")
+        checks.comment_on_a_huge_plan(pathlib.Path(scratch))
+    checks.verdicts()
+    checks.conclusions()
+    checks.helps()
+    print("\n\n".join(checks.problems) or "All plans, explanations and help texts start as they should.")
+    return 1 if checks.problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
