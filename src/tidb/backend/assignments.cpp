@@ -8,11 +8,11 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/doc/edit.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/model/names.hpp"
+#include "config_text.hpp"
 #include "fields.hpp"
 #include "manifests.hpp"
 
@@ -211,17 +211,14 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
   const std::string value = assignment.substr(equals);
   if (side.kind == Documents::Kind::Values) {
     if (Status valid = check_values_path(path_keys(path)); !valid) return valid;
-    return doc::set_path(side.values, with_names(path) + value);
+    return set_through_config(side.values, with_names(path) + value);
   }
   const auto object = target_object(side, object_name, path);
   if (!object) return tl::unexpected(object.error());
   cut_prefix(path, "spec");
   if (Status valid = check_object_path(kind_of_object(**object), path_keys(path)); !valid)
     return valid;
-  Tree& spec = *(*object)->find("spec");
-  if (side.kind == Documents::Kind::Cluster)
-    return set_in_spec(spec, path_keys(path), with_names(path) + value);
-  return doc::set_path(spec, with_names(path) + value);
+  return set_through_config(*(*object)->find("spec"), with_names(path) + value);
 }
 
 }  // namespace

@@ -43,11 +43,6 @@ void apply_manifests(const Documents& current, Documents& desired, Diagnostics& 
 /// copies text as it is.
 Documents normalized(const Documents& side, const Documents& other);
 
-/// Applies PATH=VALUE to the spec of a TidbCluster. `keys` are those of the path, which may lead
-/// into a component's TOML text.
-Status set_in_spec(doc::Tree& spec, const std::vector<std::string>& keys,
-                   const std::string& assignment);
-
 /// make_stages for a cluster that consists of several objects. `main` is the cluster's name.
 std::vector<Stage> object_stages(const Documents& current, const Documents& desired,
                                  const std::string& main,

@@ -8,7 +8,6 @@
 #include <cmath>
 
 #include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
 #include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/apply.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -191,23 +190,6 @@ bool is_proposal(const Documents& side) {
              (is_listed("pd tidb tikv", entry.first) && entry.second.is_list());
     });
   });
-}
-
-Status set_in_spec(Tree& spec, const std::vector<std::string>& keys,
-                   const std::string& assignment) {
-  const auto config_of = [&]() -> Tree* {
-    Tree* block = keys.size() < 3 || keys[1] != "config" ? nullptr : spec.find(keys[0]);
-    Tree* config = block == nullptr ? nullptr : block->find("config");
-    if (config == nullptr || keys[0] != "tiflash") return config;
-    return keys.size() > 3 ? config->find(keys[2]) : nullptr;
-  };
-  const bool stays_mapping = keys[0] == "pump" || !entries_of(config_of()).empty();
-  parse_config(config_of());
-  if (Status done = doc::set_path(spec, assignment); !done) return done;
-  // In a mapping, the operator silently drops every key that its older Go types lack.
-  if (Tree* config = config_of(); config != nullptr && config->is_map() && !stays_mapping)
-    *config = Tree::string(doc::emit_toml(*config), config->place());
-  return {};
 }
 
 Documents normalized(const Documents& side, const Documents& other) {

@@ -213,7 +213,12 @@ Conversion to_groups(const Documents& side, const SpecOptions& options, Diagnost
   Documents written;
   written.kind = Documents::Kind::Cluster;
   written.objects = std::move(clusters.objects);
-  const Documents all = normalized(written, written);
+  Documents all = normalized(written, written);
+  // Normalizing drops a setting that operator v1 adds to TiDB by itself, but v2 does not add it.
+  for (std::size_t i = 0; i < all.objects.size(); ++i) {
+    if (const Tree* config = written.objects[i].at({"spec", "tidb", "config"}))
+      all.objects[i].find("spec")->find("tidb")->set("config", *config);
+  }
 
   const Tree& main = all.objects.front();
   Tree cluster = kube::object(kV2Version, "Cluster", object_name_of(main),
