@@ -96,6 +96,11 @@ class ResourceReader {
       get({"services"}, "A-NO-SERVICES", "the services match the spec", keep_related);
     if (capture_.kind->owner == Operator::TidbV1)
       get({"statefulsets.apps"}, "A-NO-STATEFULSETS", "no rollout is in progress", keep_related);
+    // Only the instances say which TSO pod is the primary. The plan names that assumption itself.
+    if (std::ranges::any_of(capture_.current, [](const doc::Tree& object) {
+          return text_at(object, {"kind"}) == "TSOGroup";
+        }))
+      get({"tsos.core.pingcap.com"}, "", "", keep_related);
     return get({"pods"}, "A-NO-PODS", "all pods are running, ready and up to date",
                [&](doc::Tree pod) {
                  const bool is_own = is_related(pod);

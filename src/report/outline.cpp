@@ -60,6 +60,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"scale-out", "Add"},
     {"scale-in", "Remove"},
     {"restart-pod", "Restart"},
+    {"stop-pods", "Stop all pods of"},
+    {"start-pods", "Start all pods of"},
     {"failover-mark", "Record", " as failed"},
     {"failover-replace", "Replace the failed"},
     {"failover-clear", "Clear the failover records of"},

@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import sys
+import tomllib
 import unittest
 
 import yaml
@@ -77,7 +78,7 @@ class NoChangeIsHidden(Case):
 
     def test_edits_of_groups(self):
         for assignment, pods in [("kv.template.metadata.annotations.at=noon", 4), ("kv.spec.template.spec.image=mirror/tikv", 4),
-                                 ("kv.template.spec.overlay.pod.metadata.labels.a=b", 0), ("kv.template.spec.preStop.image=x", 0)]:
+                                 ("kv.template.spec.overlay.pod.metadata.labels.a=b", 0), ("kv.template.spec.preStop.image=x", 4)]:
             with self.subTest(assignment):
                 plan = self.plan(assignment, current=groups())
                 self.assertEqual((plan["result"], len(subjects(plan, "restart-pod"))), ("changes", pods))
@@ -274,6 +275,79 @@ class WatchScripts(Case):
     def test_every_step_of_a_group_has_a_condition(self):
         plan = self.plan("kv.template.spec.resources.cpu=2", "kv.replicas=3", "sql.template.spec.resources.cpu=1", current=groups())
         self.assertEqual([step["action"] for step in plan["steps"] if not step.get("done_when") and step["action"] != "mark-instance"], [])
+
+
+class Groups(Case):
+    def test_a_group_with_stores_is_drained_before_it_is_deleted(self):
+        files = {"current": [*groups(), group("TiKVGroup", "old", 3)], "desired": groups()}
+        plan = self.plan(words=["--stages=stages"], **files)
+        self.assertEqual((plan["steps"], [block["code"] for block in plan["blocked"]]), ([], ["B-DELETE-WITH-STORES"]))
+        self.assertIn("scale it to 0", plan["blocked"][0]["remedies"][0]["text"])
+        state, actions = files["current"], []
+        for path in sorted((self.htidb.directory / "stages").iterdir()):
+            stage = yaml.safe_load(path.read_text())["items"]
+            actions.append([step["action"] for step in self.plan(current=state, desired=stage)["steps"]])
+            state = stage
+        self.assertEqual(actions, [["scale-in"] * 3, ["delete-statefulset"]])
+
+    def test_changes_wait_for_the_end_of_a_suspension(self):
+        suspended = edited(groups(), [0, "spec", "suspendAction"], {"suspendCompute": True})
+        self.assertEqual(self.plan(current=suspended)["result"], "no_change")
+        waiting = self.plan("kv.replicas=5", current=suspended)
+        self.assertEqual((waiting["steps"], len(waiting["deferred"])), ([], 1))
+        self.assertNotEqual(waiting["result"], "no_change")
+        resumed = self.plan("kv.replicas=5", "shop.suspendAction=null", current=suspended)
+        self.assertEqual([(step["phase"], step["action"]) for step in resumed["steps"]], [(1, "start-pods")] * 3 + [(2, "scale-out")])
+
+    def test_the_remedy_for_an_overlay_without_spec(self):
+        spread = [{"type": "EvenlySpread", "evenlySpread": {"topologies": [{"topology": {"zone": zone}} for zone in "ab"]}}]
+        current = edited(groups(), [3, "spec", "schedulePolicies"], spread)
+        edit = "sql.template.spec.overlay.pod.metadata.labels.a=b"
+        block = self.plan(edit, current=current)["blocked"][0]
+        self.assertEqual(block["code"], "B-INSTANCE-SYNC")
+        self.assertEqual(self.plan(edit, *block["remedies"][0]["set"], current=current)["blocked"], [])
+
+
+class SetInsideConfig(Case):
+    """Operator v1 drops the keys of a mapping that its Go types lack, and v2 accepts only text."""
+
+    TEXT = "# Keep it.\n[raft-engine]\nenable = true\nratio = 1.0\n"
+    EXPECTED = {"raft-engine": {"enable": True, "ratio": 1.0}, "log": {"level": "warn"}}
+
+    def cases(self):
+        storage = [{"resources": {"requests": {"storage": "1Gi"}}}]
+        yield "clusters", [edited(tidb_cluster(), "spec.tikv.config", self.TEXT)], "tikv.config", [0, "spec", "tikv", "config"]
+        mapping = edited(tidb_cluster(), "spec.tikv.config", tomllib.loads(self.TEXT))
+        yield "clusters", [mapping], "tikv.config", [0, "spec", "tikv", "config"]
+        yield "clusters", [tidb_cluster(), edited(part(), "spec.tikv.config", self.TEXT)], "big.tikv.config", [1, "spec", "tikv", "config"]
+        tiflash = tidb_cluster(tiflash={"replicas": 1, "storageClaims": storage, "config": {"proxy": self.TEXT}})
+        yield "clusters", [tiflash], "tiflash.config.proxy", [0, "spec", "tiflash", "config", "proxy"]
+        services = edited(tidb_cluster(pdms=[{"name": "tso", "replicas": 1, "config": self.TEXT}]), "spec.pd.mode", "ms")
+        yield "clusters", [services], "pdms[tso].config", [0, "spec", "pdms", 0, "config"]
+        path = [2, "spec", "template", "spec", "config"]
+        yield "groups", edited(groups(), path, self.TEXT), "kv.template.spec.config", path
+
+    def test_written_manifests_keep_every_setting_as_text(self):
+        for number, (form, current, prefix, path) in enumerate(self.cases()):
+            with self.subTest(prefix, number=number):
+                assignment = f"--set={prefix}.log.level=warn"
+                self.htidb.plan(assignment, f"--stages=stages-{number}", f"--write-state=state-{number}", current=current)
+                last_stage = yaml.safe_load(max((self.htidb.directory / f"stages-{number}").iterdir()).read_text())
+                for value in (self.htidb.convert(form, assignment, current=current), last_stage.get("items", [last_stage]),
+                              list(yaml.safe_load_all((self.htidb.directory / f"state-{number}/desired.yaml").read_text()))):
+                    for key in path:
+                        value = value[key]
+                    self.assertIsInstance(value, str)
+                    self.assertEqual(tomllib.loads(value), self.EXPECTED)
+
+    def test_other_configurations_stay_as_they_are_written(self):
+        current = edited(tidb_cluster(), "spec.tikv.config", self.TEXT)
+        spec = self.htidb.convert("clusters", "--set=tidb.config.log.level=warn", current=current)[0]["spec"]
+        self.assertEqual((spec["tikv"]["config"], spec["pd"]["config"]), (self.TEXT, {}))
+
+    def test_groups_keep_the_setting_that_v1_would_add(self):
+        converted = self.htidb.convert("groups", "--set=tidb.config.log.file.max-backups=3", current=tidb_cluster())
+        self.assertIn("max-backups = 3", converted[-1]["spec"]["template"]["spec"]["config"])
 
 
 if __name__ == "__main__":

@@ -52,6 +52,10 @@ std::vector<Edit> cluster_edits(const Documents& current, const Documents& desir
 /// For a Cluster and its groups.
 std::vector<Edit> group_edits(const Documents& current, const Documents& desired);
 
+/// A group cannot move to another cluster. This reverts such edits in `desired`, so that it can be
+/// read, and returns them as rejected.
+std::vector<Edit> undo_group_moves(const Documents& current, Documents& desired);
+
 /// Some changed values of each object, by which a script can tell that the edit was applied. Empty
 /// for the forms that no released operator accepts.
 std::vector<AppliedValue> applied_values(const Documents& current, const Documents& desired);

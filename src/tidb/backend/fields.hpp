@@ -85,7 +85,4 @@ struct FieldValue {
 std::vector<FieldValue> pod_fields(std::string_view component, const doc::Tree& block,
                                    const doc::Tree& spec);
 
-/// A v2 `spec.template.spec` without the parts that the operator updates in a running pod.
-doc::Tree without_reloadable(std::string_view component, doc::Tree template_spec);
-
 }  // namespace ballast::tidb

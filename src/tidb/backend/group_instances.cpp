@@ -26,6 +26,14 @@ std::vector<LivePod> shown_by_kubectl(const LiveSources& sources, const LiveSet&
     LivePod& pod = pods.back();
     pod.updated = group.update_revision.empty() || pod.revision.empty() ||
                   pod.revision == group.update_revision;
+    pod.is_primary = std::ranges::any_of(sources.kube.primaries, [&](const std::string& instance) {
+      return pod_of_instance(group, instance) == pod.name;
+    });
+    // A dump without selectors and volumes is abridged, because every real pod mounts its
+    // ConfigMap.
+    if (const doc::Tree* selector = kube.spec.find("nodeSelector");
+        selector != nullptr || kube.spec.find("volumes") != nullptr)
+      pod.node_selector = kube::read_texts(selector);
     const SetSpec* wished = sources.desired->find(group.component, group.name);
     pod.has_wished =
         !pod.updated && wished != nullptr && shows_template_of(kube, group.spec, *wished);

@@ -7,6 +7,7 @@
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "field_reader.hpp"
 #include "fields.hpp"
+#include "group_template.hpp"
 #include "set_reader.hpp"
 
 #include <fmt/format.h>
@@ -23,17 +24,6 @@ using doc::Tree;
 
 constexpr std::size_t kLongestGroup = 40;
 constexpr std::int64_t kMostWeight = 1'000'000;
-
-struct RestartingGate {
-  std::string_view name;
-  std::string_view component;
-};
-
-/// The feature gates that change the pods of a component.
-constexpr auto kRestartingGates =
-    std::to_array<RestartingGate>({{"DisablePDDefaultReadinessProbe", "pd"},
-                                   {"UsePDReadyAPI", "pd"},
-                                   {"SessionTokenSigning", "tidb"}});
 
 class GroupsReader {
  public:
@@ -55,6 +45,7 @@ class GroupsReader {
       spec_.other_components[fmt::format("{} {}", kind, text_of(object.at({"metadata", "name"})))] =
           canonical(*object.find("spec"));
     }
+    inherit_pd_port(spec_);
     return std::move(spec_);
   }
 
@@ -112,9 +103,10 @@ class GroupsReader {
     replicas(spec, set);
     image(spec, set);
     resources(spec, set);
+    set.group.emplace();
     volumes(spec, set);
     pods(spec, set);
-    restarting_fields(spec, set);
+    read_group_template(spec, cluster_ == nullptr ? Tree() : *cluster_, set);
     if (row_of(c).is_member()) set.bootstrapped = is_true(spec.find("bootstrapped"));
     if (row_of(c).surges) set.max_surge = surge(spec);
     if (const Tree* ready = spec.find("minReadySeconds")) {
@@ -218,6 +210,7 @@ class GroupsReader {
           fmt::format("{}.spec.template.spec.volumes[{}].storage", set.path, name);
       const auto bytes = quantity_units(volume.find("storage"), path, errors_);
       set.claim_templates.push_back(name);
+      if (bytes) set.group->volume_bytes[name] = *bytes;
       if (name == "data") {
         set.storage_bytes = bytes;
         set.storage_class = text_of(volume.find("storageClassName"));
@@ -236,42 +229,6 @@ class GroupsReader {
         operators::add_missing(errors_, std::move(missing), *volumes, "data");
       }
     }
-  }
-
-  void restarting_fields(const Tree& spec, SetSpec& set) const {
-    const auto put = [&](const std::string& key, const Tree& value) {
-      const Field* field = find_field(Scope::GroupTemplate, key, name_of(set.component));
-      const bool is_config = field != nullptr && field->effect == Effect::Config;
-      std::string text = canonical(value);
-      if (text.empty()) return;
-      (is_config ? set.config : set.pod_template)[key] = std::move(text);
-      flatten(value, key, set.shown);
-    };
-    if (const Tree* metadata = spec.at({"template", "metadata"})) put("metadata", *metadata);
-    if (const Tree* pod = spec.at({"template", "spec"})) {
-      const Tree fixed = without_reloadable(name_of(set.component), *pod);
-      for (const auto& [key, value] : fixed.entries()) {
-        if (is_listed("config image resources updateStrategy version", key)) continue;
-        if (key != "volumes" || !is_plain_data_volume(value)) put(key, value);
-      }
-    }
-    const Tree* gates = cluster_ == nullptr ? nullptr : cluster_->at({"spec", "featureGates"});
-    if (gates == nullptr) return;
-    for (const Tree& gate : gates->items()) {
-      const std::string name = text_of(gate.find("name"));
-      const auto* const row = std::ranges::find(kRestartingGates, name, &RestartingGate::name);
-      if (row != kRestartingGates.end() && row->component == name_of(set.component))
-        set.pod_template["featureGates." + name] = "on";
-    }
-  }
-
-  /// The usual single volume adds nothing to the template, with or without its explicit mount.
-  static bool is_plain_data_volume(const Tree& volumes) {
-    if (volumes.items().size() != 1 || text_of(volumes.items()[0].find("name")) != "data")
-      return false;
-    const Tree* mounts = volumes.items()[0].find("mounts");
-    return mounts == nullptr ||
-           *mounts == Tree::list({Tree::map({{"type", Tree::string("data")}})});
   }
 
   void pods(const Tree& spec, SetSpec& set) {

@@ -47,6 +47,8 @@ class KubeReader {
     if (kind == "StatefulSet") stateful_set(object);
     if (kind == "Pod") pod(object);
     if (kind == "PersistentVolumeClaim") claim(object);
+    if (kind == "TSO" && is_true(object.at({"status", "isDefaultPrimary"})))
+      data_.primaries.push_back(text_at(object, {"metadata", "name"}));
     return !kind.empty();
   }
 

@@ -56,6 +56,7 @@ struct KubeData {
   std::vector<KubeStatefulSet> sets;
   std::vector<KubePod> pods;
   std::vector<KubeClaim> claims;
+  std::vector<std::string> primaries;  ///< the TSO instances of operator v2 that are primary
   bool has_pods = false;
   Time newest = 0;
   kube::SchedulingState scheduling;

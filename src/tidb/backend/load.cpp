@@ -98,6 +98,7 @@ class Loader {
     result_.desired_documents = std::move(desired);
     current_ = normalized(result_.current_documents, result_.desired_documents);
     desired_ = normalized(result_.desired_documents, result_.current_documents);
+    group_moves_ = undo_group_moves(current_, desired_);
     SpecOptions& options = options_ = selection_of(request_);
     options.advanced_statefulset = request_.advanced_statefulset;
     result_.style = {request_.default_name.value_or(DefaultName::Plain), request_.config_map};
@@ -172,6 +173,7 @@ class Loader {
     std::vector<Edit> edits = is_groups ? group_edits(current_, desired_)
                                         : cluster_edits(current_, desired_, options_, result_.live);
     keep_dropped_components(edits);
+    edits.insert(edits.begin(), group_moves_.begin(), group_moves_.end());
     result_.desired.edits = std::move(edits);
     result_.desired.edits_known = true;
     result_.desired.applied = applied_values(current_, desired_);
@@ -327,6 +329,7 @@ class Loader {
   Loaded result_;
   LiveSources sources_;
   SpecOptions options_;
+  std::vector<Edit> group_moves_;
   // The normalized copies of the two sides, from which the specifications are read.
   Documents current_;
   Documents desired_;

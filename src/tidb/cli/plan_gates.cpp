@@ -52,6 +52,11 @@ class GateWriter {
       case Action::CreateStatefulSet:
         return step.phase > 0 ? group_is_ready(step, step.count)
                               : Gates{kube_.set_has_ready(step.object, step.count)};
+      case Action::StopPods:
+        return {plan::json_gate(fmt::format("group {} has no pods", step.set), get_group_pods(step),
+                                ".items | length == 0")};
+      case Action::StartPods:
+        return group_is_ready(step, step.count);
       case Action::UpdateTemplate:
         return template_changed(step);
       case Action::ScaleOut:

@@ -58,7 +58,9 @@ std::int64_t total_replicas(const std::vector<SetSpec>& sets) {
 
 std::vector<std::string> restart_fields(const SetSpec& now, const SetSpec& wished) {
   std::vector<std::string> fields = differing(now.pod_template, wished.pod_template);
-  if (now.config_rollout != wished.config_rollout) {
+  if (now.group && wished.group && now.group->can_modify_gates)
+    std::ranges::move(differing(now.group->gates, wished.group->gates), std::back_inserter(fields));
+  if (!wished.group && now.config_rollout != wished.config_rollout) {
     fields.emplace_back("configUpdateStrategy");
   } else if (wished.config_rollout) {
     for (std::string& field : differing(now.config, wished.config))
@@ -69,6 +71,11 @@ std::vector<std::string> restart_fields(const SetSpec& now, const SetSpec& wishe
     fields.emplace_back("dataSubDir");
   std::ranges::sort(fields);
   return fields;
+}
+
+bool is_reloaded(const SetSpec& now, const SetSpec& desired) {
+  return now.group && desired.group && now.group->reloadable != desired.group->reloadable &&
+         restart_fields(now, desired).empty();
 }
 
 }  // namespace ballast::tidb

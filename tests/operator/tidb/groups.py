@@ -1,88 +1,185 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Plans of htidb for groups against what the updater of TiDB Operator v2.0.0 was seen to do, scenario by scenario.
+"""Compares htidb's plans for groups with recordings of TiDB Operator v2.0.0. recordings.py describes the files.
 
-The scenarios (recorded_v2/*.jsonl, one a line) hold one group as htidb reads it, an edit, and the actions of the operator pass by
-pass. Equal means: the same instances are added, restarted, marked and removed in each phase of the plan as in the pass of the
-operator in that place, without order among themselves. Names of new instances are random on both sides."""
+A plan matches if all of this holds:
+
+- In each group, each phase adds, restarts, marks and removes the same instances as the operator's corresponding reconcile. New instances
+  have random names, so they are only counted.
+- A group waits for other components exactly if it did in the recording, and it starts after those components on both sides.
+- The same Services, ConfigMaps and volumes change. If the operator updates instances in place, the plan has a step or a note for that.
+- The plan blocks exactly the groups that the operator did not finish, or the whole edit if the API server rejected it.
+
+No difference is excused. htidb does not plan SchedulerGroup, so a plan for it must say "Incomplete plan", and it is counted separately."""
 import argparse
-import json
-import pathlib
-import subprocess
+import collections
 import sys
-import tempfile
 
-HERE = pathlib.Path(__file__).resolve().parent
-OPERATOR = {"scale-out": "out", "update": "restart", "offline": "in", "delete": "in", "defer-delete": "mark", "cancel-offline": "cancel"}
+import recordings
+
+OPERATOR = {"scale-out": "out", "cancel-offline": "out", "offline": "in", "delete": "in", "defer-delete": "mark"}
 PLAN = {"scale-out": "out", "restart-pod": "restart", "scale-in": "in", "mark-instance": "mark"}
+EFFECTS = {"update-configmap": "config-update", "update-service": "service-update", "expand-volume": "claim-resize"}
+TITLES = {"PD": "pd", "TSO": "tso", "Scheduling": "scheduling", "TiFlash": "tiflash", "TiKV": "tikv"}
+Move = collections.namedtuple("Move", "group time what instance")
 
 
-def name_in(record, name):
-    """The random part of an instance's name; "new" where the scenario does not begin with it."""
-    last = name.rsplit("-", 1)[-1]
-    known = {item["metadata"]["name"].rsplit("-", 1)[-1] for item in record["kube"]["items"]}
-    return last if last in known else "new"
+def group_of(action):
+    return f"{action['component']}/{action['group']}"
 
 
-def passes_of(record):
-    """What the operator did, pass by pass. A store goes offline first and is deleted later: it is removed once."""
-    offline = set()
-    for one in record["passes"]:
-        actions = []
-        for action in one["actions"]:
-            if action["do"] == "delete" and action["name"] in offline:
-                continue
-            if action["do"] == "offline":
-                offline.add(action["name"])
-            actions.append((OPERATOR[action["do"]], name_in(record, action["name"])))
-        if actions:
-            yield sorted(actions)
+def suffix(name):
+    return name.rsplit("-", 1)[-1]
 
 
-def phases_of(record, plan):
-    phases = {}
+def suspends(objects):
+    return any(one["spec"].get("suspendAction", {}).get("suspendCompute") for one in objects)
+
+
+def operator_moves(record):
+    """An update is a restart if the operator then deletes the pod. In a group that never finishes, only completed moves count."""
+    actions = [action | {"n": one["n"]} for one in record["passes"] for action in one["actions"]]
+    if "component" in record:
+        actions = [action | {"component": record["component"], "group": action["name"].rsplit("-", 1)[0]} for action in actions]
+    did = {(action["do"], action.get("name")) for action in actions}
+    removed, updated_at = set(), {}
+    for action in actions:
+        group, do, name, time = group_of(action), action["do"], action.get("name"), action["n"]
+        is_stuck = record.get("objects") and group in record["end"]["unfinished"]
+        if do == "update" and record.get("objects"):
+            updated_at[name] = time
+        elif do == "update" or do == "pod-delete" and name in updated_at:
+            yield Move(group, updated_at.pop(name, time), "restart", name)
+        elif do == "pod-delete" and name not in removed:
+            yield Move(group, time, "stop", "all")
+        elif do == "pod-create" and suspends(record["current"]) and time == 1 and ("scale-out", name) not in did:
+            yield Move(group, time, "start", "all")
+        elif do in OPERATOR and name not in removed:
+            if not is_stuck or do == "defer-delete" or ("pod-create" if OPERATOR[do] == "out" else "pod-delete", name) in did:
+                yield Move(group, time, OPERATOR[do], name)
+            if OPERATOR[do] == "in":
+                removed.add(name)
+
+
+def plan_moves(plan):
+    whole_group = {"create-statefulset": ("out", "new"), "stop-pods": ("stop", "all"), "start-pods": ("start", "all")}
     for step in plan["steps"]:
-        if step["tidb"]["component"] == record["component"] and step["action"] in PLAN:
-            phases.setdefault(step["phase"], []).append((PLAN[step["action"]], name_in(record, step["subject"]["name"])))
-    return [sorted(phases[phase]) for phase in sorted(phases)]
+        group, action = step["subject"]["group"], step["action"]
+        if action in PLAN:
+            yield Move(group, step["phase"], PLAN[action], step["subject"]["name"])
+        elif action in whole_group:
+            yield from [Move(group, step["phase"], *whole_group[action])] * int(step["detail"].split()[-1])
 
 
-def documents(folder, name, value):
-    path = pathlib.Path(folder) / f"{name}.json"
-    texts = [json.dumps(one) for one in value] if name in ("current", "desired") else [json.dumps(value)]
-    path.write_text("---\n" + "\n---\n".join(texts) + "\n" if len(texts) > 1 else texts[0], encoding="utf-8")
-    return str(path)
+def by_group(record, moves):
+    """For each group, a list with the sorted moves of each reconcile or phase."""
+    known = {suffix(item["metadata"]["name"]) for item in record["kube"]["items"]} | {"all"}
+    groups = collections.defaultdict(lambda: collections.defaultdict(list))
+    for move in moves:
+        groups[move.group][move.time].append((move.what, suffix(move.instance) if suffix(move.instance) in known else "new"))
+    return {group: [sorted(times[time]) for time in sorted(times)] for group, times in groups.items()}
 
 
-def plan_of(program, record):
-    with tempfile.TemporaryDirectory() as folder:
-        words = [str(program), "plan", "--profile", "v2", "--now", record["now"], "--allow-unsafe", "--stuck-after", "30s", "--json"]
-        for name in ("current", "desired", "kube"):
-            words += [f"--{name}", documents(folder, name, record[name])]
-        for name, value in record["pd"].items():
-            words += ["--pd", documents(folder, name, value)]
-        run = subprocess.run(words, capture_output=True, text=True, check=False)
-    return json.loads(run.stdout) if run.returncode in (0, 3) else {"error": run.stdout + run.stderr}
+def order_difference(record, plan, theirs, ours):
+    waits = {step["subject"]["group"]: step["waits_for"][0]["text"].replace(",", "").split()
+             for step in plan["steps"] if step["action"] == "update-template" and step.get("waits_for")}
+    for group in {move.group for move in theirs}:
+        first = min(one["n"] for one in record["passes"] for action in one["actions"]
+                    if group_of(action) == group and action["do"] in ("update", *OPERATOR, "pod-delete", "pod-create"))
+        if (first > 1) != (group in waits):
+            return f"{group}: only the {'operator' if first > 1 else 'plan'} waits for other components"
+        awaited = {TITLES[word] for word in waits.get(group, []) if word in TITLES}
+        for side, moves in (("operator", theirs), ("plan", ours)):
+            start = min(move.time for move in moves if move.group == group)
+            if any(move.time >= start for move in moves if move.group.split("/")[0] in awaited):
+                return f"{group}: the {side} does not wait for {sorted(awaited)}"
+    return None
+
+
+def effect_difference(record, plan, moves):
+    """A restart includes the new ConfigMap of its pod. A blocked group stops in the middle of its effects."""
+    restarted = {move.instance for move in moves if move.what == "restart"}
+    actions = [action for action in recordings.actions(record) if group_of(action) not in record["end"]["unfinished"]]
+    steps = {(step["subject"]["group"], EFFECTS[step["action"]]) for step in plan["steps"]
+             if step["action"] in EFFECTS and step["subject"]["group"] not in record["end"]["unfinished"]}
+    for group, effect in sorted(steps - {(group_of(action), action["do"]) for action in actions}):
+        return f"{group}: only the plan has {effect}"
+    notes = [note["subject"]["name"] for note in plan["warnings"] if note["code"] in ("N-IN-PLACE", "W-NOT-PLANNED")]
+    for action in actions:
+        group, do = group_of(action), action["do"]
+        own = [path for path in notes if path.lower().startswith(group.replace("/", "group/") + ".")]
+        new_pd_address = any(path.startswith("PDGroup/") and path.endswith("ports.client") for path in notes)
+        inherits = new_pd_address or action["component"] == "tidb" and any(path.endswith(".bootstrapSQL") for path in notes)
+        is_explained = {
+            "service-update": False,
+            "claim-resize": any(path.endswith(".storage") for path in own),
+            "claim-class": any(path.endswith(".volumeAttributesClassName") for path in own),
+            "config-update": action.get("name") in restarted or inherits,
+            "pod-update": own or inherits,
+            "update": action.get("name") in restarted or own or group in dict(steps) or any(path.startswith("Cluster/") for path in notes),
+        }
+        if not is_explained.get(do, True) and (group, do) not in steps:
+            return f"{group}: only the operator has {do}"
+    if record["kind"] == "field" and notes and not recordings.actions(record) and not is_incomplete(plan):
+        return f"the plan says that {notes[0]} applies in place, but the operator does nothing"
+    return None
+
+
+def is_incomplete(plan):
+    return plan["headline"].startswith("Incomplete plan")
+
+
+def says_no_changes(record, plan):
+    is_quiet = plan["result"] == "no_change" or plan["headline"].startswith("No changes")
+    return is_quiet and bool(recordings.actions(record) or record.get("rejected"))
+
+
+def difference(record, plan):
+    if "error" in plan:
+        return plan["error"]
+    rejects = any(block["code"] == "B-IMMUTABLE" for block in plan["blocked"])
+    if rejects or record.get("rejected"):
+        return None if rejects and record.get("rejected") and not plan["steps"] else f"API server: {record.get('rejected', 'accepted')}"
+    theirs, ours = list(operator_moves(record)), list(plan_moves(plan))
+    if "component" in record:  # Only one group's updater was recorded.
+        ours = [move for move in ours if move.group.startswith(record["component"] + "/")]
+    operator, planned = by_group(record, theirs), by_group(record, ours)
+    for group in sorted(operator.keys() | planned.keys()):
+        if operator.get(group) != planned.get(group):
+            return f"{group}:\n    operator {operator.get(group)}\n    plan     {planned.get(group)}"
+    if not record.get("objects"):
+        return None
+    if "while_paused" in record and (record["while_paused"] or all(one["code"] != "W-PAUSED" for one in plan["warnings"])):
+        return "the pause is not planned as it was recorded"
+    blocked = sorted({block["subject"]["group"] for block in plan["blocked"]})
+    if blocked != record["end"]["unfinished"] and not suspends(record["desired"]):
+        return f"the plan blocks {blocked}, but the operator does not finish {record['end']['unfinished']}"
+    return order_difference(record, plan, theirs, ours) or effect_difference(record, plan, theirs)
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", required=True, help="folder of htidb")
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--bin", required=True, help="the directory of htidb")
+    parser.add_argument("--seed", action="append", help="only the scenarios with this seed")
     parser.add_argument("files", nargs="*")
-    args = parser.parse_args()
-    total = different = 0
-    for path in args.files or sorted(HERE.glob("recorded_v2/*.jsonl")):
-        for line in pathlib.Path(path).read_text(encoding="utf-8").splitlines():
-            record = json.loads(line)
-            plan = plan_of(pathlib.Path(args.bin) / "htidb", record)
-            operator = list(passes_of(record))
-            ours = phases_of(record, plan) if "steps" in plan else plan
-            total += 1
-            if ours != operator:
-                different += 1
-                print(f"seed {record['seed']} ({record['component']}):\n  operator {operator}\n  plan     {ours}")
-    print(f"{total} groups, {different} different")
-    return 1 if different or not total else 0
+    options = parser.parse_args()
+    counts = collections.Counter()
+    for record, plan in recordings.planned(options.bin, recordings.read(options.files or recordings.files_in("recorded_v2"), options.seed)):
+        problem = difference(record, plan)
+        is_planned = "error" not in plan
+        if is_planned and says_no_changes(record, plan):
+            counts["false"] += 1
+            problem = f'"No changes", but {problem}'
+        counts["incomplete"] += is_planned and is_incomplete(plan)
+        if problem and is_planned and is_incomplete(plan) and record.get("field", "").startswith("SchedulerGroup."):
+            counts["not planned"] += 1
+            continue
+        counts["different" if problem else "same"] += 1
+        if problem:
+            print(f"{recordings.title(record)}: {problem}")
+    print(f"{counts['same']} same, {counts['different']} different, {counts['not planned']} of SchedulerGroup; "
+          f"{counts['false']} with a false \"No changes\", {counts['incomplete']} with \"Incomplete plan\"")
+    return 1 if counts["different"] or not counts["same"] else 0
 
 
 if __name__ == "__main__":

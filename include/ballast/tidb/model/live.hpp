@@ -116,6 +116,9 @@ struct LivePod {
   std::int64_t cpu_milli = 0;
   std::int64_t memory_bytes = 0;
   bool requests_known = false;
+  bool is_primary = false;  // v2 TSO
+  /// v2: it includes the topology of the instance. None if the pod's spec is not known.
+  std::optional<std::map<std::string, std::string>> node_selector{};
 };
 
 /// A running StatefulSet.

@@ -67,6 +67,22 @@ struct Topology {
   std::int64_t weight = 1;  // at least 1
 };
 
+/// What operator v2 derives from a group besides the fields that restart its pods.
+struct GroupTraits {
+  Fields reloadable;  ///< a change gives the group a new revision, but restarts no pod
+  Fields gates;       ///< the enabled feature gates that affect the pods of the component
+  /// What the pod spec takes from other objects. A change restarts no pod, but the operator can no
+  /// longer update the running ones.
+  Fields inherited;
+  /// A changed gate restarts the pods only if they already run with FeatureModification.
+  bool can_modify_gates = false;
+  /// No instance has the template's metadata.name, so a group that surges does so for any revision.
+  bool has_template_name = false;
+  /// Operator v2.0.0 crashes on such an overlay when an instance has a topology.
+  bool overlay_lacks_spec = false;
+  std::map<std::string, std::int64_t> volume_bytes;  ///< by the name of the volume
+};
+
 /// One StatefulSet of a component (one group under profile v2), as it is wished.
 struct SetSpec {
   Component component{};
@@ -104,6 +120,7 @@ struct SetSpec {
   std::int64_t max_surge = 0;                // v2
   std::vector<Topology> spread;              // v2: topologies of EvenlySpread, in order
   bool bootstrapped = false;                 // v2 PD group: joins an existing cluster
+  std::optional<GroupTraits> group{};        // v2
 };
 
 /// A warning, note or assumption that the reading of the files gave rise to.
@@ -203,5 +220,8 @@ std::int64_t total_replicas(const std::vector<SetSpec>& sets);
 /// Whether a change of the set restarts its pods: template, config with rollout, or the rollout
 /// itself.
 std::vector<std::string> restart_fields(const SetSpec& now, const SetSpec& wished);
+
+/// Whether the change gives a group a new revision that the operator applies without restarts.
+bool is_reloaded(const SetSpec& now, const SetSpec& desired);
 
 }  // namespace ballast::tidb

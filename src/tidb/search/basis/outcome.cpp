@@ -42,6 +42,8 @@ constexpr auto kActions = std::to_array<ActionRow>({
     {"expand-volume", "claim"},
     {"blocked", "pod"},
     {"deferred", "pod"},
+    {"stop-pods", "group"},
+    {"start-pods", "group"},
 });
 
 }  // namespace

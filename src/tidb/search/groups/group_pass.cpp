@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // One pass of the operator over a group: everything that it does before it waits.
 #include "ballast/tidb/search/basis/wellness.hpp"
+#include "group_failures.hpp"
 #include "group_updater.hpp"
 #include <algorithm>
 #include <cassert>
@@ -21,10 +22,13 @@ GroupUpdater::GroupUpdater(Simulation& simulation, ComponentRules& rules, const 
   group_.live = live;
   if (live == nullptr) return;
   if (spec != nullptr) group_.fields = restart_fields(live->spec, *spec);
+  const bool reloads = spec != nullptr && is_reloaded(live->spec, *spec);
   for (const LivePod& pod : live->pods) {
     Instance instance{pod, fmt::format("{}#{}", pod.name, group_.instances.size() + 1),
                       std::nullopt};
     if (!group_.fields.empty()) instance.pod.updated = pod.has_wished;
+    instance.reloads = reloads && pod.updated;
+    if (reloads) instance.pod.updated = false;
     // An instance whose store is gone is deleted at the end, like a marked one.
     const Store* store = input_.live.store_of(component_, pod.name);
     instance.marked = pod.marked || (store != nullptr && store->state == StoreState::Tombstone);
@@ -53,11 +57,16 @@ bool GroupUpdater::take_turn() {
 /// Writes the objects that change once, before the first instance moves.
 bool GroupUpdater::begin() {
   if (group_.live == nullptr) {
+    if (const auto violation = creation_failure(group_); violation && group_.target() > 0)
+      return give_up(group_.spec().statefulset, *violation);
     if (!placer().place(group_.target())) return false;
     create();
     return true;
   }
-  if (group_.desired == nullptr) return true;
+  if (group_.desired == nullptr) {
+    const auto violation = deletion_failure(group_);
+    return !violation || give_up(group_.live->statefulset, *violation);
+  }
   if (!group_.fields.empty()) {
     std::vector<std::string> pods;
     for (const Instance& instance : group_.instances) pods.push_back(instance.pod.name);
@@ -90,7 +99,10 @@ bool GroupUpdater::pass() {
 
 bool GroupUpdater::run_pass() {
   settle();
-  group_.surges = row_.surges && counts_of(group_).outdated > 0;
+  const bool always_surges = group_.spec().group && group_.spec().group->has_template_name;
+  group_.surges = row_.surges && std::ranges::any_of(group_.instances, [&](const Instance& one) {
+                    return !one.pod.updated && (always_surges || !one.reloads);
+                  });
   if (wait_until_available()) return true;
   const std::size_t first = journal_.steps.size();
   for (;;) {
@@ -98,6 +110,7 @@ bool GroupUpdater::run_pass() {
     if (move == Move::Wait) return wait_for_broken(first);
     if (move == Move::Finish) return finish(first);
     if (!take(move)) return false;
+    if (group_.stuck) return true;
     const bool removes = move == Move::RemoveUpdated || move == Move::MarkOutdated;
     if (removes && took_available_ && over_maximum_ && is_short_after_removal(counts_of(group_)))
       return wait_for_broken(first);
@@ -118,6 +131,7 @@ void GroupUpdater::settle() {
   const bool has_waited = std::exchange(group_.paused, false) ||
                           std::ranges::any_of(group_.instances, &Instance::fresh);
   for (Instance& instance : group_.instances) {
+    instance.just_marked = false;
     LivePod& pod = instance.pod;
     const bool has_started =
         has_waited && stuck_because(pod, pod.not_ready_since, input_.options).empty();
@@ -195,6 +209,13 @@ bool GroupUpdater::finish(std::size_t first) {
   if (group_.desired == nullptr)
     emit(Action::DeleteStatefulSet, on(group_.live->statefulset), "SET_REMOVED",
          "the group is no longer desired and has no instances; its Services are deleted too");
+  return true;
+}
+
+/// Records a block that concerns only this group.
+bool GroupUpdater::give_up(std::string object, Violation violation) {
+  journal_.block(on(std::move(object)), std::move(violation));
+  group_.stuck = group_.done = true;
   return true;
 }
 

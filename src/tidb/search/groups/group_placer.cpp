@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "group_placer.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/tidb/search/placement/group_spread.hpp"
 
 #include <fmt/format.h>
@@ -9,17 +10,27 @@
 
 namespace ballast::tidb {
 
-/// None where its node is not known, or is of no topology.
+/// The operator writes the topology into the pod's node selector. If that is not known, the node
+/// stands in for it.
 std::optional<std::size_t> GroupPlacer::topology_of(const Instance& instance) const {
-  if (instance.topology) return instance.topology;
-  const Machine* node = simulation_.capacity.node(instance.pod.node);
+  if (instance.topology || !was_spread(instance)) return instance.topology;
+  Machine pinned;
+  if (instance.pod.node_selector) pinned.labels = *instance.pod.node_selector;
+  const Machine* node =
+      instance.pod.node_selector ? &pinned : simulation_.capacity.node(instance.pod.node);
   return node == nullptr ? std::nullopt : tidb::topology_of(group_.spec().spread, *node);
 }
 
-std::vector<std::int64_t> GroupPlacer::spread_of() const {
+/// An instance keeps the topology that it was created with, or the lack of one.
+bool GroupPlacer::was_spread(const Instance& instance) const {
+  return instance.pod.node_selector || group_.live == nullptr || !group_.live->spec.spread.empty();
+}
+
+std::vector<std::int64_t> GroupPlacer::spread_of(bool only_updated) const {
   std::vector<std::int64_t> counts(group_.spec().spread.size(), 0);
   for (const Instance& instance : group_.instances) {
-    if (const auto at = topology_of(instance)) ++counts[*at];
+    const auto at = topology_of(instance);
+    if (at && (instance.pod.updated || !only_updated)) ++counts[*at];
   }
   return counts;
 }
@@ -27,19 +38,27 @@ std::vector<std::int64_t> GroupPlacer::spread_of() const {
 bool GroupPlacer::is_spread_known() const {
   return !group_.spec().spread.empty() &&
          std::ranges::all_of(group_.instances, [&](const Instance& instance) {
-           return instance.topology || simulation_.capacity.node(instance.pod.node) != nullptr;
+           return instance.topology || instance.pod.node_selector || !was_spread(instance) ||
+                  simulation_.capacity.node(instance.pod.node) != nullptr;
          });
 }
 
-/// The operator looks at topologies where the group is spread by them, at whom to remove, and
-/// (TiDB) at whom to update.
+/// The operator removes instances from the fullest topology. In a group that surges, it also
+/// updates them in the topology that has the fewest updated ones.
 std::size_t GroupPlacer::weakest_of(bool updated, bool leaves) const {
+  const std::vector<Topology>& spread = group_.spec().spread;
   std::vector<std::size_t> preferred;
   if (leaves && is_spread_known()) {
-    std::vector<std::int64_t> weights;
-    for (const Topology& topology : group_.spec().spread) weights.push_back(topology.weight);
+    std::vector<std::int64_t> weights(spread.size());
+    std::ranges::transform(spread, weights.begin(), &Topology::weight);
     preferred =
         fullest(group_, weights, [&](const Instance& instance) { return topology_of(instance); });
+  } else if (row_.surges && is_spread_known()) {
+    const std::vector<std::size_t> lacking = least_filled(spread, spread_of(true));
+    for (std::size_t i = 0; i < group_.instances.size(); ++i) {
+      const auto at = topology_of(group_.instances[i]);
+      if (at && contains(lacking, *at)) preferred.push_back(i);
+    }
   }
   return weakest(group_, updated, live_.leader, preferred);
 }
@@ -67,12 +86,20 @@ bool GroupPlacer::place(std::int64_t count) {
 bool GroupPlacer::place_by_weight(std::int64_t count) {
   const std::vector<Topology>& spread = group_.spec().spread;
   std::vector<std::int64_t> counts = spread_of();
-  for (const std::size_t turn : group_.turns) ++counts[turn];
+  std::vector<std::int64_t> updated = spread_of(true);
+  for (const std::size_t turn : group_.turns) {
+    ++counts[turn];
+    ++updated[turn];
+  }
   std::vector<Capacity::Placed> placed;
   std::vector<std::size_t> turns;
   for (std::int64_t i = 1; i <= count; ++i) {
-    turns.push_back(emptiest(spread, counts));
+    // The updated instances break a tie.
+    const std::vector<std::size_t> tied = least_filled(spread, counts);
+    const auto both = std::ranges::find_first_of(tied, least_filled(spread, updated));
+    turns.push_back(both == tied.end() ? emptiest(spread, counts) : *both);
     ++counts[turns.back()];
+    ++updated[turns.back()];
     SetSpec pinned = group_.spec();
     for (const auto& [key, value] : spread[turns.back()].labels)
       pinned.placement.node_selector[key] = value;

@@ -16,13 +16,14 @@ class GroupPlacer : public ComponentView {
   bool place(std::int64_t count);
   [[nodiscard]] std::size_t weakest_of(bool updated, bool leaves) const;
   /// The number of instances in each topology.
-  [[nodiscard]] std::vector<std::int64_t> spread_of() const;
+  [[nodiscard]] std::vector<std::int64_t> spread_of(bool only_updated = false) const;
 
  private:
   bool place_by_weight(std::int64_t count);
   bool reject(std::string required, const Capacity::Refusal& refusal);
   std::string next_key();
   [[nodiscard]] std::optional<std::size_t> topology_of(const Instance& instance) const;
+  [[nodiscard]] bool was_spread(const Instance& instance) const;
   [[nodiscard]] bool is_spread_known() const;
 
   GroupState& group_;

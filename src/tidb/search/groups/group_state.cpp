@@ -70,6 +70,7 @@ std::size_t weakest(const GroupState& group, bool updated, const std::string& le
   const auto pod = [&](std::size_t i) -> const LivePod& { return group.instances[i].pod; };
   prefer(left, [&](std::size_t i) { return contains(preferred, i); });
   if (!leader.empty()) prefer(left, [&](std::size_t i) { return pod(i).name != leader; });
+  prefer(left, [&](std::size_t i) { return !pod(i).is_primary; });
   prefer(left, [&](std::size_t i) { return !pod(i).running; });
   prefer(left, [&](std::size_t i) { return !pod(i).ready || group.instances[i].fresh; });
   constexpr auto kNone = std::numeric_limits<std::uint64_t>::max();
@@ -85,7 +86,7 @@ std::vector<std::size_t> fullest(
   std::vector<std::vector<std::size_t>> of(weights.size());
   std::vector<std::size_t> elsewhere;
   for (std::size_t i = 0; i < group.instances.size(); ++i) {
-    if (!counts(group.instances[i])) continue;
+    if (group.instances[i].just_marked) continue;
     const auto at = topology_of(group.instances[i]);
     (at ? of[*at] : elsewhere).push_back(i);
   }

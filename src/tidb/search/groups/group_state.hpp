@@ -21,6 +21,9 @@ struct Instance {
   bool marked = false;   // to be deleted once the roll-out is done; counts no more
   bool offline = false;  // its store is on its way out; counts no more
   bool fresh = false;    // created or updated in the pass that goes on: not available yet
+  bool just_marked =
+      false;             // in the pass that goes on; later passes count it in its topology again
+  bool reloads = false;  // it is outdated, but its update needs no restart
 };
 
 /// One group while the plan goes on.
@@ -35,8 +38,10 @@ struct GroupState {
   std::int64_t keys = 0;                 // how many keys new instances have used
   int start = 1;                         // phase in which its turn comes
   bool begun = false;                    // its objects or its new template are written
+  bool follows_others = false;           // its version change waits for steps of other components
   bool done = false;
   bool gated = false;   // its turn never comes
+  bool stuck = false;   // the operator never finishes with it; the other groups continue
   bool paused = false;  // the last pass ended for want of available instances
   bool waited = false;  // for instances that were Ready only since a moment
   bool surges = false;  // the rollout adds an instance instead of making one unavailable
@@ -82,7 +87,7 @@ Move next_move(const GroupCounts& counts);
 bool is_short_after_removal(const GroupCounts& counts);
 
 /// Index of the instance that is taken first among the updated or the outdated ones that count: of
-/// the strongest preference first, an instance of a `preferred` index, (PD) not leader, not
+/// the strongest preference first, an instance of a `preferred` index, (PD, TSO) not leader, not
 /// running, not Ready, of the lowest priority; first by name. Precondition: there is one.
 std::size_t weakest(const GroupState& group, bool updated, const std::string& leader,
                     const std::vector<std::size_t>& preferred);

@@ -3,6 +3,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/search/basis/changes.hpp"
 #include "ballast/tidb/search/placement/group_spread.hpp"
+#include "group_failures.hpp"
 #include "group_updater.hpp"
 #include <algorithm>
 #include <cassert>
@@ -78,7 +79,7 @@ void GroupUpdater::update_template() {
                     fmt::format("fields {}", join(group_.fields, ",")));
   step.changes = template_changes(group_.live->spec, group_.spec(), Form::Groups);
   step.commands = {kubectl(CommandUse::Watch, "get {}group {}", row_.name, group_.spec().name)};
-  if (group_.start == 1) return;
+  if (!group_.follows_others) return;
   std::vector<std::string> titles;
   for (const ComponentRow& other : kComponentTable) {
     const bool is_named =
@@ -94,11 +95,42 @@ void GroupUpdater::update_template() {
   step.waits = {wait_for(subject + " at the new version, healthy and up to date")};
 }
 
+void GroupUpdater::update_services() {
+  if (group_.live == nullptr || group_.desired == nullptr || group_.desired->suspended) return;
+  const std::vector<std::string> ports =
+      differing(group_.live->spec.service, group_.spec().service);
+  if (ports.empty()) return;
+  emit(Action::UpdateService,
+       on(group_.spec().statefulset + (row_.group_has_client_service ? "" : "-peer")),
+       "SERVICE_CHANGED", "the Services of the group get the new ports before its pods do",
+       fmt::format("ports {}", join(ports, ",")));
+}
+
+void GroupUpdater::follow_suspension() {
+  if (group_.desired == nullptr) return;
+  const bool was_suspended = group_.live != nullptr && group_.live->spec.suspended;
+  const bool stops = group_.desired->suspended;
+  if (stops != was_suspended && !group_.instances.empty()) {
+    Line& step = emit(stops ? Action::StopPods : Action::StartPods, on(group_.spec().statefulset),
+                      stops ? "SUSPENDED" : "RESUMED",
+                      stops ? "suspendCompute deletes all pods at once, and keeps the PVCs"
+                            : "the cluster is resumed, so every instance gets a pod again",
+                      fmt::format("pods {}", group_.existing()));
+    step.count = group_.existing();
+    step.waits = {wait_for(stops ? "the pods are gone" : "the pods are Ready")};
+    step.commands = {watch("?")};
+    group_.start = 2;
+  }
+  if (!stops) return;
+  group_.done = true;
+  if (!has_work()) return;
+  journal_.defer(on("-"), "W-SUSPEND");
+  journal_.steps.back().reason = "the changes to this group apply when the cluster is resumed";
+}
+
 void GroupUpdater::update_config() {
   const SetSpec& before = group_.live->spec;
-  if (group_.desired->config_rollout || before.config_rollout ||
-      before.config == group_.desired->config)
-    return;
+  if (group_.desired->config_rollout || before.config == group_.desired->config) return;
   emit(Action::UpdateConfigMap, on(group_.spec().statefulset), "TEMPLATE_CHANGED",
        "config is reloaded without a restart")
       .changes = config_changes(before, *group_.desired, Form::Groups);
@@ -113,9 +145,10 @@ void GroupUpdater::expand() {
   if (after < before) {
     return journal_.warn(
         "W-STORAGE-SHRINK", group_.spec().statefulset,
-        fmt::format("volumes cannot shrink, so the change {} has no effect. Instead, add a group "
-                    "with the desired storage and scale the old one to 0",
-                    change));
+        fmt::format(
+            "volumes cannot shrink, so the change {} is never applied. Instead, add a group "
+            "with the desired storage and scale the old one to 0",
+            change));
   }
   for (const Instance& instance : group_.instances) {
     const std::string claim = claim_name("data", instance.pod.name);
@@ -143,6 +176,8 @@ bool GroupUpdater::add() {
     live_.store_of(component_, step.object)->state = StoreState::Up;
     return true;
   }
+  if (const auto violation = creation_failure(group_))
+    return give_up(group_.spec().statefulset + "-??????", *violation);
   if (group_.placed.empty() && group_.turns.empty() && !placer().place(1)) return false;
   const GroupCounts counts = counts_of(group_);
   const bool surges = counts.outdated > 0 && counts.actual() >= group_.target();
@@ -171,7 +206,7 @@ bool GroupUpdater::mark(std::size_t index) {
   Instance& instance = group_.instances[index];
   if (!rules_.may_remove_instance(refer_to(instance))) return false;
   took_available_ = instance.pod.running;
-  instance.marked = true;
+  instance.marked = instance.just_marked = true;
   Line& step =
       emit(Action::MarkInstance, on(instance.pod.name),
            group_.live->replicas <= group_.target() ? "TEMPLATE_CHANGED" : "REPLICAS_LOWERED",
@@ -211,6 +246,14 @@ bool GroupUpdater::remove(std::size_t index) {
 
 bool GroupUpdater::update(bool broken) {
   Instance& instance = group_.instances[placer().weakest_of(false, false)];
+  if (const auto violation = update_failure(group_, instance))
+    return give_up(instance.pod.name, *violation);
+  if (instance.reloads) {
+    // The pod stays as it is, so this does not repair an unhealthy one.
+    instance.pod.updated = true;
+    instance.fresh = instance.pod.ready;
+    return true;
+  }
   Line step =
       make_step(Action::RestartPod, on(instance.pod.name),
                 group_.fields.empty() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",

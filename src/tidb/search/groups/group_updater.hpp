@@ -25,6 +25,11 @@ class GroupUpdater : public ComponentView {
   [[nodiscard]] bool has_work() const;
   /// Runs passes until one of them has a step or the group is done.
   bool take_turn();
+  /// The Services follow the template at once, even if the instances must wait.
+  void update_services();
+  /// Stops or starts all pods if the cluster is suspended or resumed. The other changes to a
+  /// suspended group are deferred.
+  void follow_suspension();
 
  private:
   // The passes, in group_pass.cpp.
@@ -37,6 +42,7 @@ class GroupUpdater : public ComponentView {
   bool wait_for_broken(std::size_t first);
   bool finish(std::size_t first);
   void warn_about_removals(std::size_t first);
+  bool give_up(std::string object, Violation violation);
 
   // The steps, in group_steps.cpp.
   void create();

@@ -3,6 +3,7 @@
 // version changes.
 #include "ballast/tidb/search/groups/groups.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
 #include "group_updater.hpp"
@@ -12,6 +13,10 @@
 
 namespace ballast::tidb {
 namespace {
+
+/// After these blocks, the operator continues with the other groups.
+constexpr auto kBlocksOfOneGroup =
+    std::to_array<std::string_view>({"B-DELETE-WITH-STORES", "B-GATE", "B-INSTANCE-SYNC"});
 
 class GroupPlanner {
  public:
@@ -27,6 +32,7 @@ class GroupPlanner {
                              [](Component c) { return row_of(c).group_upgrades_after.size(); });
     for (const Component c : order) reconcile(c);
     sort_by_pass();
+    review_steps();
     warn_totals(input_, journal_);
     warn_downgrades(input_, journal_);
     return simulation_.finish();
@@ -60,6 +66,26 @@ class GroupPlanner {
     add_assumptions(input_, journal_);
   }
 
+  void review_steps() {
+    if (contains(journal_.steps, Action::StopPods, &Line::action)) {
+      journal_.warn("W-SUSPEND", input_.desired.name,
+                    "suspendCompute deletes every pod of the cluster and keeps the volumes. The "
+                    "database is unavailable until you resume it");
+    }
+    const auto depends_on_primary = [&](const Line& step) {
+      if (step.action != Action::RestartPod && step.action != Action::ScaleIn) return false;
+      const LiveSet* group = input_.live.find(*step.component, step.set);
+      return name_of(*step.component) == "tso" && input_.live.pods_known && group != nullptr &&
+             group->pods.size() > 1 && std::ranges::none_of(group->pods, &LivePod::is_primary);
+    };
+    if (std::ranges::any_of(journal_.steps, depends_on_primary)) {
+      journal_.assumptions.push_back(
+          {"A-TSO-PRIMARY",
+           "any TSO instance may be the primary, which the operator takes last (to name it, give "
+           "--kube the output of kubectl get tsos -o json)"});
+    }
+  }
+
   /// Groups start together. If the existing ones keep too few stores, their scale-in can only
   /// finish once the new groups are up, so those are listed first.
   std::vector<const SetSpec*> in_start_order(const ComponentRules& rules) const {
@@ -82,14 +108,20 @@ class GroupPlanner {
       groups.emplace_back(simulation_, rules, spec, rules.initial(spec->name));
     for (const std::string& name : rules.removed_sets())
       groups.emplace_back(simulation_, rules, nullptr, rules.initial(name));
-    const Line* block = journal_.block_in(rules.row().group_upgrades_after);
+    const Line* block = find_where(journal_.steps, [&](const Line& line) {
+      return line.action == Action::Blocked && !contains(kBlocksOfOneGroup, line.code) &&
+             rules.row().group_upgrades_after.contains(*line.component);
+    });
+    journal_.pass = 1;
     const std::string stop_code = block == nullptr ? "" : block->code;
     for (GroupUpdater& group : groups) {
       GroupState& state = group.state();
       journal_.summary.push_back(
           {c, state.spec().name, state.live == nullptr ? 0 : state.live->replicas, state.target()});
       if (stop_code.empty()) {
-        wait_for_predecessors(state);
+        group.follow_suspension();
+        group.update_services();
+        if (!state.done) wait_for_predecessors(state);
       } else if (group.has_work()) {
         journal_.defer({c, state.spec().name}, stop_code);
       }
@@ -109,8 +141,9 @@ class GroupPlanner {
     if (input_.desired.no_constraints || !contains(group.fields, "version")) return;
     const ComponentSet predecessors = row_of(group.component).group_upgrades_after;
     for (const Line& step : journal_.steps) {
-      if (is_step(step) && predecessors.contains(*step.component))
-        group.start = std::max(group.start, step.phase + 1);
+      if (!is_step(step) || !predecessors.contains(*step.component)) continue;
+      group.start = std::max(group.start, step.phase + 1);
+      group.follows_others = true;
     }
     const auto desired = parse_version(group.desired->version);
     for (const Component c : kAllComponents) {
@@ -119,13 +152,17 @@ class GroupPlanner {
         const GroupState& other = updater.state();
         const SetSpec& reached = other.gated ? other.live->spec : other.spec();
         const auto version = parse_version(reached.version);
-        if (other.desired == nullptr || !version || version >= desired) continue;
+        const bool is_older = other.desired != nullptr && version && version < desired;
+        if (!is_older && !other.gated && !other.stuck) continue;
         journal_.block(
             {group.component, group.spec().name},
             {"B-GATE",
-             fmt::format("{}/{} must be at {} or newer first", name_of(c), other.desired->name,
-                         group.desired->version),
-             fmt::format("it {} at {}", other.gated ? "stays" : "is specified", reached.version)});
+             fmt::format(
+                 "{}/{} must be {} first", name_of(c), other.spec().name,
+                 is_older ? fmt::format("at {} or newer", group.desired->version) : "up to date"),
+             is_older ? fmt::format("it {} at {}", other.gated ? "stays" : "is specified",
+                                    reached.version)
+                      : "it is blocked"});
         group.gated = group.done = true;
         return;
       }

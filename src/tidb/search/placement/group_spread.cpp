@@ -24,13 +24,28 @@ std::optional<std::size_t> topology_of(const std::vector<Topology>& spread, cons
   return static_cast<std::size_t>(found - spread.begin());
 }
 
-std::size_t emptiest(const std::vector<Topology>& spread, const std::vector<std::int64_t>& counts) {
-  std::size_t best = 0;
-  for (std::size_t i = 1; i < spread.size(); ++i) {
-    // (count + 1) / weight, without division
-    if ((counts[i] + 1) * spread[best].weight < (counts[best] + 1) * spread[i].weight) best = i;
+std::vector<std::size_t> least_filled(const std::vector<Topology>& spread,
+                                      const std::vector<std::int64_t>& counts) {
+  std::int64_t total = 0;
+  std::int64_t weight = 0;
+  for (std::size_t i = 0; i < spread.size(); ++i) {
+    total += counts[i];
+    weight += spread[i].weight;
   }
-  return best;
+  std::vector<std::size_t> result;
+  std::int64_t most = 0;
+  for (std::size_t i = 0; i < spread.size(); ++i) {
+    const std::int64_t count = counts[i] == 0 ? -std::ssize(spread) : counts[i];
+    const std::int64_t below = spread[i].weight * total - count * weight;
+    if (below > most) result.clear();
+    if (below >= most) result.push_back(i);
+    most = std::max(most, below);
+  }
+  return result;
+}
+
+std::size_t emptiest(const std::vector<Topology>& spread, const std::vector<std::int64_t>& counts) {
+  return spread.empty() ? 0 : least_filled(spread, counts).front();
 }
 
 std::string counts_text(const std::vector<Topology>& spread,

@@ -15,7 +15,7 @@ std::string set_key(const ClusterSpec& spec, Component component, const std::str
                     const std::string& key) {
   if (spec.form == Form::Groups) {
     const auto has_name = [&](Component c) { return spec.find(c, set) != nullptr; };
-    if (std::ranges::count_if(kComponents, has_name) <= 1) return fmt::format("{}.{}", set, key);
+    if (std::ranges::count_if(kAllComponents, has_name) <= 1) return fmt::format("{}.{}", set, key);
     return fmt::format("{}/{}.{}", row_of(component).group_kind, set, key);
   }
   if (spec.form == Form::List) return fmt::format("{}[{}].{}", name_of(component), set, key);

@@ -193,11 +193,52 @@ void in_the_way(Candidates& into, const Input& input, const Line& block) {
            });
 }
 
+void drain_before_deletion(Candidates& into, const Input& input, const Line& block) {
+  SetSpec empty = input.live.find(component_of(block), block.set)->spec;
+  empty.replicas = 0;
+  into.add(fmt::format("keep {} and scale it to 0, wait until its pods are gone, and only then "
+                       "delete it; --stages writes this order",
+                       block.set),
+           {Loss::Effort, "a second edit"}, {}, {},
+           [empty](Input& changed) { changed.desired.of(empty.component).push_back(empty); });
+}
+
+void repair_template(Candidates& into, const Input& input, const Line& block) {
+  const Component c = component_of(block);
+  const SetSpec& desired = *input.desired.find(c, block.set);
+  if (desired.group->overlay_lacks_spec) {
+    into.add(
+        "give overlay.pod a spec", {},
+        {set_key(input.desired, c, block.set, "template.spec.overlay.pod.spec={containers: []}")},
+        {}, [c, set = block.set](Input& changed) {
+          wished_set(changed, c, set)->group->overlay_lacks_spec = false;
+        });
+  }
+  const LiveSet* live = input.live.find(c, block.set);
+  if (live == nullptr || !live->spec.group) return;
+  if (live->spec.group->volume_bytes != desired.group->volume_bytes) {
+    into.add("keep the sizes of the volumes; for smaller ones, add a group and scale this one to 0",
+             {}, {}, {}, [was = live->spec](Input& changed) {
+               SetSpec& spec = *wished_set(changed, was.component, was.name);
+               spec.group->volume_bytes = was.group->volume_bytes;
+               spec.storage_bytes = was.storage_bytes;
+             });
+  }
+  if (live->spec.group->gates != desired.group->gates) {
+    into.add("enable only FeatureModification first, and the other gates when all groups have it",
+             {Loss::Effort, "a second edit"}, {}, {}, [c, set = block.set](Input& changed) {
+               changed.live.find(c, set)->spec.group->can_modify_gates = true;
+             });
+  }
+}
+
 }  // namespace
 
 void rollout_remedies(Candidates& into, const Input& input, const Line& block) {
   const std::string& code = block.code;
   if (code == "B-UPGRADED-NOT-WELL") not_well(into, input, block);
+  if (code == "B-DELETE-WITH-STORES") drain_before_deletion(into, input, block);
+  if (code == "B-INSTANCE-SYNC") repair_template(into, input, block);
   if (code == "U-DATA-SUBDIR") data_sub_dir(into, input, block);
   if (code == "B-GATE" || code == "B-COMPONENT-DOWN") in_the_way(into, input, block);
 }

@@ -21,6 +21,7 @@ struct Tally {
   std::set<std::string> broken;   // not running at the start
   std::set<std::string> leaving;  // marked or offline, by name
   bool changes = false;           // its template
+  bool reloads = false;           // its instances are updated in place, which has no steps
   bool told = false;
 };
 
@@ -32,6 +33,7 @@ class GroupRules final : public Rules {
         Tally& group = groups_[{c, live.name}];
         const SetSpec* spec = input.desired.find(c, live.name);
         group.changes = spec != nullptr && !restart_fields(live.spec, *spec).empty();
+        group.reloads = spec != nullptr && is_reloaded(live.spec, *spec);
         for (const LivePod& pod : live.pods) {
           const Store* store = input.live.store_of(c, pod.name);
           const bool offline = store != nullptr && store->state == StoreState::Offline;
@@ -113,7 +115,7 @@ class GroupRules final : public Rules {
     const std::int64_t total = group.updated + group.outdated;
     const std::int64_t surge =
         row_of(key.first).surges ? std::max<std::int64_t>(1, spec->max_surge) : 0;
-    if (total + 1 > spec->replicas + std::min(surge, group.outdated))
+    if (total + 1 > spec->replicas + std::min(surge, group.reloads ? total : group.outdated))
       return breaks("there are more instances than desired plus the surge");
     if (group.changes && !group.told) return breaks("the new template is not written yet");
     ++group.updated;
@@ -125,8 +127,9 @@ class GroupRules final : public Rules {
   }
 
   void mark(Tally& group, const Line& step) {
-    if (group.outdated == 0) return breaks("nothing outdated is left to mark");
-    --group.outdated;
+    std::int64_t& outdated = group.reloads && group.outdated == 0 ? group.updated : group.outdated;
+    if (outdated == 0) return breaks("nothing outdated is left to mark");
+    --outdated;
     ++group.marked;
     group.leaving.insert(step.object);
   }

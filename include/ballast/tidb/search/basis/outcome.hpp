@@ -37,7 +37,9 @@ enum class Action : std::uint8_t {
   FailoverClear,
   ExpandVolume,
   Blocked,
-  Deferred
+  Deferred,
+  StopPods,  // v2: the cluster is suspended
+  StartPods  // v2: the cluster is resumed
 };
 std::string_view name_of(Action action);
 /// The kind of object that the action changes, such as "pod".

@@ -23,6 +23,9 @@ std::optional<std::size_t> topology_of(const std::vector<Topology>& spread, cons
 /// Where the next instance goes, given how many each topology holds; of equals the first.
 /// Precondition: there is a topology; `counts` is as long as `spread`.
 std::size_t emptiest(const std::vector<Topology>& spread, const std::vector<std::int64_t>& counts);
+/// All topologies that are furthest below their share by weight. Empty ones come before all others.
+std::vector<std::size_t> least_filled(const std::vector<Topology>& spread,
+                                      const std::vector<std::int64_t>& counts);
 
 /// "az-1 3, az-2 2".
 std::string counts_text(const std::vector<Topology>& spread,
