@@ -277,6 +277,14 @@ class WatchScripts(Case):
         self.assertEqual([step["action"] for step in plan["steps"] if not step.get("done_when") and step["action"] != "mark-instance"], [])
 
 
+class Suspension(Case):
+    def test_it_stops_only_the_pods_of_its_own_tidb_cluster(self):
+        for name in ("shop", "big"):
+            plan = self.plan(f"{name}.tikv.suspendAction.suspendStatefulSet=true", current=[tidb_cluster(), part()])
+            self.assertEqual(subjects(plan, "delete-statefulset"), [f"{name}-tikv"])
+            self.assertTrue(plan["headline"].startswith("Incomplete plan"))
+
+
 class Groups(Case):
     def test_a_group_with_stores_is_drained_before_it_is_deleted(self):
         files = {"current": [*groups(), group("TiKVGroup", "old", 3)], "desired": groups()}

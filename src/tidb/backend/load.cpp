@@ -168,11 +168,26 @@ class Loader {
     }
   }
 
+  /// The simulation stops reconciling a component as soon as one of its sets is suspended.
+  void flag_partial_suspension(std::vector<Edit>& edits) const {
+    for (const Component c : kAllComponents) {
+      const std::vector<SetSpec>& sets = result_.desired.of(c);
+      if (!contains(sets, true, &SetSpec::suspended) || !contains(sets, false, &SetSpec::suspended))
+        continue;
+      edits.push_back({Edit::Kind::Unplanned, "W-NOT-PLANNED",
+                       fmt::format("{}.suspendAction", name_of(c)),
+                       fmt::format("only some sets of {} are suspended, so the plan may lack steps "
+                                   "of the other sets and of later components",
+                                   name_of(c))});
+    }
+  }
+
   void find_edits() {
     const bool is_groups = desired_.kind == Documents::Kind::Groups;
     std::vector<Edit> edits = is_groups ? group_edits(current_, desired_)
                                         : cluster_edits(current_, desired_, options_, result_.live);
     keep_dropped_components(edits);
+    flag_partial_suspension(edits);
     edits.insert(edits.begin(), group_moves_.begin(), group_moves_.end());
     result_.desired.edits = std::move(edits);
     result_.desired.edits_known = true;

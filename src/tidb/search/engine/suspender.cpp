@@ -13,8 +13,9 @@ bool is_changing(const std::string& phase) { return phase == "Upgrade" || phase 
 
 /// Whether the component still runs and is to be suspended.
 bool Suspender::is_pending(const ComponentRow& row) const {
-  return ComponentView(simulation_, row.component).wants_suspension() &&
-         !simulation_.live.of(row.component).empty();
+  return std::ranges::any_of(simulation_.input.desired.of(row.component), [&](const SetSpec& set) {
+    return set.suspended && simulation_.live.find(row.component, set.name) != nullptr;
+  });
 }
 
 bool Suspender::is_delayed(Component component) const {
@@ -56,7 +57,7 @@ void Suspender::suspend(const ComponentRow& row) {
   const std::string& phase = simulation_.live.phase_of(row.component);
   for (const SetSpec& spec : control.sets()) {
     const LiveSet* live = control.running(spec.name);
-    if (live == nullptr) continue;
+    if (live == nullptr || !spec.suspended) continue;
     const Target target{row.component, spec.name, live->statefulset};
     const bool has_steps = std::ranges::any_of(journal.steps, [&](const Line& step) {
       return step.component == row.component && step.set == spec.name;

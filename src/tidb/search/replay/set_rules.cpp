@@ -202,8 +202,9 @@ class SetRules final : public Rules {
     for (const Component c : kAllComponents) {
       if (!input_.desired.given_of(c)) continue;
       if (std::ranges::any_of(input_.desired.of(c), &SetSpec::suspended)) {
-        const bool left =
-            std::ranges::any_of(sets_, [&](const auto& set) { return set.first.first == c; });
+        const bool left = std::ranges::any_of(input_.desired.of(c), [&](const SetSpec& spec) {
+          return spec.suspended && sets_.contains({c, spec.name});
+        });
         if (left) return fmt::format("{} should be suspended but still runs", name_of(c));
         continue;
       }
