@@ -19,7 +19,7 @@ import time
 
 from server import HERE, SHARED, Server
 
-STAGES = ["manifests", "plugin", "scripts", "placement"]
+STAGES = ["manifests", "plugin", "scripts", "proposals", "placement"]
 
 
 def run_stages(options, directory):

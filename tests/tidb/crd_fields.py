@@ -8,12 +8,14 @@
 - With --mutations N: N random combinations of edits give no internal error, and their written state can be read back.
 """
 import argparse
+import collections
 import copy
 import gzip
 import json
 import os
 import pathlib
 import random
+import shutil
 import sys
 import tomllib
 
@@ -194,35 +196,63 @@ def check_conversions(htidb, schemas):
                 yield from (f"{name} to {target}: {text}" for text in violations(one, schemas[one["kind"]], one["kind"]))
 
 
-def check_mutations(htidb, schemas, count, seed):
-    by_base = {}
+def mutation_bases(schemas):
+    """Clusters with the edits that apply to each: one for each component, one of each version with all of them, and a heterogeneous one."""
+    whole_v1 = tidb_cluster(**{key: block for key, block in COMPONENTS.items() if block is not None})
+    whole_v1["spec"]["pd"]["mode"] = "ms"
+    whole_v1["spec"]["pdms"] = [{"name": "tso", "replicas": 2}]
+    kinds = sorted(kind for kind in schemas if kind.endswith("Group"))
+    whole_v2 = groups() + [group(kind, kind.lower(), 2) for kind in kinds]
+    edits = {}
     for objects, path, value in field_edits(schemas):
-        by_base.setdefault(json.dumps(objects), []).append((path, value))
-    by_base[json.dumps([tidb_cluster(), part()])] = by_base[json.dumps([tidb_cluster()])]
-    bases = [base for base, edits in by_base.items() for _ in edits]
+        kind = objects[path[0]]["kind"]
+        edits.setdefault(json.dumps(objects), []).append((path, value))
+        if kind == "TidbCluster":
+            edits.setdefault(json.dumps([whole_v1]), []).append((path, value))
+        else:
+            index = 0 if kind == "Cluster" else len(groups()) + kinds.index(kind)
+            edits.setdefault(json.dumps(whole_v2), []).append(([index, *path[1:]], value))
+    edits[json.dumps([tidb_cluster(), part()])] = edits[json.dumps([tidb_cluster()])]
+    return edits
+
+
+def mutation(generator, base, edits):
+    current = desired = json.loads(base)
+    for path, value in generator.sample(edits, generator.randint(1, 4)):
+        desired = edited(desired, path, value)
+        if generator.random() < 0.2:
+            current = edited(current, path, value)
+    for one in desired:
+        for block in [one["spec"], *one["spec"].values(), *one["spec"].get("pdms", [])]:
+            if isinstance(block, dict) and "replicas" in block and generator.random() < 0.25:
+                block["replicas"] = generator.randint(0, 5)
+    if len(desired) > 1 and generator.random() < 0.15:
+        del desired[generator.randrange(1, len(desired))]
+    return (desired, current) if generator.random() < 0.3 else (current, desired)
+
+
+def check_mutations(htidb, schemas, count, seed):
+    edits = mutation_bases(schemas)
+    bases = [base for base in edits for _ in edits[base]]
+    state = htidb.directory / "state"
+    planned = collections.Counter()
     for number in range(seed, seed + count):
         generator = random.Random(number)
         base = generator.choice(bases)
-        current = desired = json.loads(base)
-        for path, value in generator.sample(by_base[base], generator.randint(1, 4)):
-            desired = edited(desired, path, value)
-            if generator.random() < 0.2:
-                current = edited(current, path, value)
-        for one in desired:
-            for block in [one["spec"], *one["spec"].values()]:
-                if isinstance(block, dict) and "replicas" in block and generator.random() < 0.25:
-                    block["replicas"] = generator.randint(0, 5)
-        if generator.random() < 0.3:
-            current, desired = desired, current
-        words = ["--allow-unsafe"] * generator.randint(0, 1)
-        state = f"state-{number}"
-        done = htidb.run("plan", "--format=brief", *words, "--write-state", state, f"--stop-after={generator.randint(0, 12)}",
-                         current=current, desired=desired)
-        if done.returncode in (0, 3):
-            done = htidb.run("plan", "--format=brief", *words, f"--current={state}/current.yaml", f"--desired={state}/desired.yaml",
-                             f"--kube={state}/kube.json")
-        if done.returncode not in (0, 3):
-            yield f"mutation {number}: {done.stderr}"
+        current, desired = mutation(generator, base, edits[base])
+        words = [f"--format={generator.choice(['brief', 'json', 'shell', 'text'])}"] + ["--allow-unsafe"] * generator.randint(0, 1)
+        shutil.rmtree(state, ignore_errors=True)
+        done = htidb.run("plan", *words, "--write-state", state, f"--stop-after={generator.randint(0, 12)}", current=current, desired=desired)
+        if done.returncode not in (0, 3) or "internal error" in done.stderr:
+            yield f"mutation {number}: status {done.returncode}: {done.stderr}"
+            continue
+        # Each file is named after the option that reads it.
+        done = htidb.run("plan", *words, *(f"--{path.stem.split('-')[0]}={path}" for path in sorted(state.iterdir())))
+        if done.returncode not in (0, 3) or "internal error" in done.stderr:
+            yield f"mutation {number}, reading its state: status {done.returncode}: {done.stderr}"
+            continue
+        planned["v1" if current[0]["kind"] == "TidbCluster" else "v2"] += 1
+    print(f"planned and read back: {planned['v1']} for v1, {planned['v2']} for v2")
 
 
 def main():
