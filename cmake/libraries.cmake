@@ -45,6 +45,15 @@ function(ballast_library name folder)
   endif()
 endfunction()
 
+# ballast_subdirectories(name folder SUBDIRECTORY...): the private files of a large library are grouped in these subdirectories.
+function(ballast_subdirectories name folder)
+  foreach(subdirectory IN LISTS ARGN)
+    file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/${subdirectory}/*.cpp")
+    set_property(GLOBAL APPEND PROPERTY BALLAST_SOURCES ${sources})
+    target_sources(ballast_${name} PRIVATE ${sources})
+  endforeach()
+endfunction()
+
 # ballast_bundle(NAME DEPS...): several rooms under one name, for those that use them all.
 function(ballast_bundle name)
   add_library(ballast_${name} INTERFACE)

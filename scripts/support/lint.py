@@ -20,6 +20,8 @@ from concurrent.futures import ThreadPoolExecutor
 BEFORE_CHECKS = "5d5f29b4"
 # Each file in these directories has its own main(), so they cannot share a translation unit.
 PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/bench")
+# The subdirectories of these libraries are part of them.
+WITH_SUBDIRECTORIES = ("src/ganeti/search/balance",)
 # At its default depth the analyzer takes hours, mostly inside the standard library.
 SHALLOW_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=5000"]
 
@@ -54,7 +56,8 @@ def unit_of(file: str) -> str:
     """Files of one library are linted together, because most of the time goes into the headers that they share."""
     if file.startswith(PROGRAMS):
         return file
-    return os.path.dirname(file.replace("include/ballast/", "src/", 1))
+    directory = os.path.dirname(file.replace("include/ballast/", "src/", 1))
+    return os.path.dirname(directory) if os.path.dirname(directory) in WITH_SUBDIRECTORIES else directory
 
 
 def tidy_unit(unit: str, files: list[str], build: pathlib.Path, flags: list[str]) -> bool:

@@ -11,6 +11,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 LIBRARY = re.compile(r"^ballast_library\((\w+)\s+([\w/]+)\s+([^)]*)\)", re.M)
 BUNDLE = re.compile(r"^ballast_bundle\((\w+)\s+([^)]*)\)", re.M)
+SUBDIRECTORIES = re.compile(r"^ballast_subdirectories\(\w+\s+([\w/]+)\s+([^)]*)\)", re.M)
 
 
 def read_table():
@@ -34,6 +35,8 @@ def read_table():
 
 
 ALLOWED, LINKED = read_table()
+# subdirectory -> the folder of the library that it belongs to
+OWNERS = {f"{folder}/{name}": folder for folder, names in SUBDIRECTORIES.findall((ROOT / "src/CMakeLists.txt").read_text()) for name in names.split()}
 
 # header of an outside library -> what a folder has to link itself to use it
 OUTSIDE = {"nlohmann/": "nlohmann_json::nlohmann_json", "yaml-cpp/": "yaml-cpp", "toml++/": "tomlplusplus::tomlplusplus", "curl/": "CURL::libcurl"}
@@ -46,10 +49,12 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
 
 def folder_of(header):
-    return pathlib.PurePosixPath(header).parent.as_posix()
+    directory = posixpath.dirname(posixpath.normpath(header)) or "."
+    return OWNERS.get(directory, directory)
 
 
 def problems_of(path, folder):
+    directory = path.parent.relative_to(ROOT).as_posix().removeprefix("src/").removeprefix("include/ballast/")
     for number, line in enumerate(path.read_text().splitlines(), 1):
         match = INCLUDE.match(line)
         if not match:
@@ -60,8 +65,10 @@ def problems_of(path, folder):
             used = folder_of(target.removeprefix("ballast/"))
             if used not in (folder, ".") and used not in ALLOWED[folder]:
                 yield f"{where}: {folder} may not include {used} ({target})"
+        elif '"' in line and folder_of(f"{directory}/{target}") == folder:
+            continue
         elif target.startswith("../"):  # a header that neighboring folders share but that is not installed
-            used = posixpath.dirname(posixpath.normpath(f"{folder}/{target}"))
+            used = folder_of(f"{directory}/{target}")
             if used not in ALLOWED[folder] or posixpath.dirname(used) != posixpath.dirname(folder):
                 yield f"{where}: {folder} may not include {used} ({target})"
         elif '"' in line and "/" in target:
@@ -94,7 +101,7 @@ def private_headers():
     private = set()
 
     def is_at_home(user, header):
-        return folder_of(user) == f"src/{folder_of(header).removeprefix('ballast/')}" or user.removeprefix("include/") in private
+        return folder_of(user.removeprefix("src/")) == folder_of(header).removeprefix("ballast/") or user.removeprefix("include/") in private
 
     count = -1
     while count != len(private):

@@ -8,6 +8,8 @@ import pathlib
 import re
 import sys
 
+from check_includes import folder_of
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OPENING = re.compile(r"^(?:inline )?namespace (?:([\w:]+) )?\{")
 CLOSING = re.compile(r"^\}  // namespace")
@@ -34,9 +36,9 @@ def is_member_or_lambda(name, code):
     return re.search(rf"::{name}\(|auto {name} =|^  +(?!return)[\w\[][\w:<>\[\]&* ]*[\w>&*] {name}\(", code, re.M)
 
 
-def captured_calls(folder):
+def captured_calls(sources):
     owners = {}
-    for path in sorted(folder.glob("*.cpp")):
+    for path in sources:
         code = NO_CODE.sub("", path.read_text())
         for name in sorted(owners.keys() & CALL.findall(code)):
             if not is_member_or_lambda(name, code):
@@ -46,8 +48,10 @@ def captured_calls(folder):
 
 def main():
     places = collections.defaultdict(list)
-    libraries = sorted({path.parent for path in (ROOT / "src").rglob("*.cpp")} - {ROOT / "src/tools"})
-    problems = [problem for folder in libraries for problem in captured_calls(folder)]
+    libraries = collections.defaultdict(list)
+    for path in sorted((ROOT / "src").rglob("*.cpp"), key=lambda path: (len(path.parts), path)):
+        libraries[folder_of(path.relative_to(ROOT / "src").as_posix())].append(path)
+    problems = [problem for folder, sources in libraries.items() if folder != "tools" for problem in captured_calls(sources)]
     for top in ("include/ballast", "src"):
         for path in sorted((ROOT / top).rglob("*.[ch]pp")):
             if path.name.startswith(path.parent.name + "_"):

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/balance/balance.hpp"
 
-#include "fast_finder.hpp"
+#include "finder/fast_finder.hpp"
 
 namespace ballast::ganeti {
 

@@ -5,12 +5,12 @@
 #include <cmath>
 #include <map>
 
+#include "arrays/fast_sources.hpp"
+#include "arrays/fast_support.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/score/root_bounds.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
-#include "fast_sources.hpp"
-#include "fast_support.hpp"
 
 namespace ballast::ganeti {
 

@@ -5,8 +5,8 @@
 
 #include <map>
 
-#include "fast_sources.hpp"
-#include "fast_support.hpp"
+#include "arrays/fast_sources.hpp"
+#include "arrays/fast_support.hpp"
 
 namespace ballast::ganeti {
 

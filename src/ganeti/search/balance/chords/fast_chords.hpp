@@ -6,8 +6,8 @@
 #include <array>
 #include <utility>
 
+#include "../arrays/fast_kernels.hpp"
 #include "ballast/ganeti/search/balance/fast_arrays.hpp"
-#include "fast_kernels.hpp"
 
 namespace ballast::ganeti::fast {
 

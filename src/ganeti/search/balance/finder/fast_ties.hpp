@@ -12,8 +12,8 @@
 #include <span>
 #include <vector>
 
+#include "../arrays/fast_sources.hpp"
 #include "ballast/ganeti/score/tied_totals.hpp"
-#include "fast_sources.hpp"
 
 namespace ballast::ganeti::fast {
 

@@ -6,12 +6,12 @@
 #include <atomic>
 #include <memory>
 
+#include "../cache/gain_cache.hpp"
+#include "../chords/fast_bounds.hpp"
+#include "../plain.hpp"
 #include "ballast/ganeti/score/root_bounds.hpp"
 #include "ballast/ganeti/score/tied_totals.hpp"
-#include "fast_bounds.hpp"
 #include "fast_ties.hpp"
-#include "gain_cache.hpp"
-#include "plain.hpp"
 #include "screen_choice.hpp"
 
 namespace ballast::ganeti::fast {

@@ -15,10 +15,10 @@
 
 #include <span>
 
+#include "../arrays/fast_sources.hpp"
+#include "../team.hpp"
 #include "ballast/ganeti/search/balance/fast_arrays.hpp"
 #include "fast_chords.hpp"
-#include "fast_sources.hpp"
-#include "team.hpp"
 
 namespace ballast::ganeti::fast {
 

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <limits>
 
+#include "../arrays/fast_support.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/score/node_values.hpp"
-#include "fast_support.hpp"
 
 namespace ballast::ganeti::fast {
 

@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "fast_sources.hpp"
+#include "../arrays/fast_sources.hpp"
 #include "gain_channel.hpp"
 
 namespace ballast::ganeti::fast::gains {

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <limits>
 
-#include "fast_sources.hpp"
+#include "../arrays/fast_sources.hpp"
 
 namespace ballast::ganeti::fast::gains {
 

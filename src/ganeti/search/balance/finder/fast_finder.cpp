@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fast_finder.hpp"
 
+#include "../arrays/fast_support.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/rules/prices.hpp"
-#include "fast_support.hpp"
 #include <algorithm>
 #include <cmath>
 #include <limits>
