@@ -20,7 +20,7 @@ Path path_of(const plan::Flaw& flaw) {
 
 }  // namespace
 
-std::string plan_to_json(const plan::Plan& plan) { return value_to_json(plan_to_value(plan)); }
+std::string plan_to_json(const plan::Plan& plan) { return sealed_json(plan) + "\n"; }
 
 Result<ReadPlan> plan_from_json(std::string_view text, const std::string& file) {
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {

@@ -36,6 +36,12 @@ class Writer {
       required(key, fields);
     }
   }
+  /// Leaves the list of steps empty, because as a tree it takes several times the size of its text.
+  void required(std::string_view key, const std::vector<plan::Step>& steps) {
+    map_.emplace_back(std::string(key), Value::list());
+    steps_ = {key, steps.size(), [this, &steps](std::size_t i) { return written(steps[i]); }};
+  }
+  [[nodiscard]] const LazyList& steps() const { return steps_; }
   ValueMap take() { return std::move(map_); }
 
  private:
@@ -68,32 +74,28 @@ class Writer {
   }
 
   ValueMap map_;
+  LazyList steps_;
 };
 
 }  // namespace
 
 std::string seal_of(const Value& document) {
   const auto* map = document.get<ValueMap>();
-  if (map == nullptr) return "";
-  ValueMap unsealed;
-  unsealed.reserve(map->size());
-  std::ranges::copy_if(*map, std::back_inserter(unsealed),
-                       [](const auto& entry) { return entry.first != "seal"; });
-  return sha256_hex(json_canonical(Value(std::move(unsealed))));
+  return map == nullptr ? "" : sha256_hex(json_canonical(*map, "seal"));
 }
 
-Value plan_to_value(const plan::Plan& plan) {
+std::string sealed_json(const plan::Plan& plan) {
   Writer writer;
   writer.required("kind", std::string("plan"));
   writer.required("format", std::string(kPlanFormat));
   writer.required("version", kPlanVersion);
   describe(writer, plan);
   ValueMap map = writer.take();
-  std::string seal = seal_of(Value(map));
+  std::string seal = sha256_hex(json_canonical(map, "seal", writer.steps()));
   const auto fingerprint = std::ranges::find(map, "fingerprint", &ValueMap::value_type::first);
   map.emplace(fingerprint == map.end() ? fingerprint : fingerprint + 1, "seal",
               Value(std::move(seal)));
-  return {std::move(map)};
+  return json_indented(Value(std::move(map)), writer.steps());
 }
 
 }  // namespace ballast::report

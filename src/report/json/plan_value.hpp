@@ -12,8 +12,8 @@
 
 namespace ballast::report {
 
-/// The document of a plan, seal included.
-Value plan_to_value(const plan::Plan& plan);
+/// The JSON text of a plan, seal included, without a final newline.
+std::string sealed_json(const plan::Plan& plan);
 
 /// SHA-256 of the document's canonical text without the key "seal".
 std::string seal_of(const Value& document);

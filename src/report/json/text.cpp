@@ -12,6 +12,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <numeric>
 
 namespace ballast::report {
 namespace {
@@ -39,6 +40,16 @@ std::string double_literal(double value) {
   return digits;
 }
 
+using Entries = std::vector<const ValueMap::value_type*>;
+
+Entries entries_of(const ValueMap& map, bool sorts_keys) {
+  Entries entries;
+  entries.reserve(map.size());
+  for (const auto& entry : map) entries.push_back(&entry);
+  if (sorts_keys) std::ranges::stable_sort(entries, {}, &ValueMap::value_type::first);
+  return entries;
+}
+
 void write_value(JsonWriter& json, const Value& value, bool sorts_keys) {
   if (value.is_null()) {
     json.literal("null");
@@ -54,28 +65,49 @@ void write_value(JsonWriter& json, const Value& value, bool sorts_keys) {
   } else if (const auto* list = value.get<ValueList>()) {
     json.array(*list, [&](const Value& item) { write_value(json, item, sorts_keys); });
   } else if (const auto* map = value.get<ValueMap>()) {
-    std::vector<const ValueMap::value_type*> entries;
-    entries.reserve(map->size());
-    for (const auto& entry : *map) entries.push_back(&entry);
-    if (sorts_keys) std::ranges::stable_sort(entries, {}, &ValueMap::value_type::first);
-    json.object(entries, [&](const auto* entry) {
+    json.object(entries_of(*map, sorts_keys), [&](const auto* entry) {
       json.key(entry->first);
       write_value(json, entry->second, sorts_keys);
     });
   }
 }
 
+void write_root(JsonWriter& json, const Entries& entries, const LazyList& lazy, bool sorts_keys) {
+  std::vector<std::size_t> indices(lazy.size);
+  std::iota(indices.begin(), indices.end(), std::size_t{0});
+  json.object(entries, [&](const auto* entry) {
+    json.key(entry->first);
+    if (lazy.size > 0 && entry->first == lazy.key) {
+      json.array(indices, [&](std::size_t i) { write_value(json, lazy.item(i), sorts_keys); });
+    } else {
+      write_value(json, entry->second, sorts_keys);
+    }
+  });
+}
+
 }  // namespace
 
-std::string json_indented(const Value& value) {
+std::string json_indented(const Value& value, const LazyList& lazy) {
   JsonWriter json(JsonWriter::Layout::Indented, quote_string);
-  write_value(json, value, /*sorts_keys=*/false);
+  if (const auto* root = value.get<ValueMap>()) {
+    write_root(json, entries_of(*root, /*sorts_keys=*/false), lazy, /*sorts_keys=*/false);
+  } else {
+    write_value(json, value, /*sorts_keys=*/false);
+  }
   return json.take();
 }
 
 std::string json_canonical(const Value& value) {
   JsonWriter json(JsonWriter::Layout::OneLine, quote_string);
   write_value(json, value, /*sorts_keys=*/true);
+  return json.take();
+}
+
+std::string json_canonical(const ValueMap& root, std::string_view skipped, const LazyList& lazy) {
+  Entries entries = entries_of(root, /*sorts_keys=*/true);
+  std::erase_if(entries, [&](const auto* entry) { return entry->first == skipped; });
+  JsonWriter json(JsonWriter::Layout::OneLine, quote_string);
+  write_root(json, entries, lazy, /*sorts_keys=*/true);
   return json.take();
 }
 
