@@ -60,7 +60,7 @@ ballast_bundle(ganeti_backend ballast_ganeti_rules_file ballast_ganeti_text ball
 # The questions that planners answer: one folder a question, on kernel, balance and planning.
 ballast_library(ganeti_kernel ganeti/search/kernel ballast_ganeti_score)
 ballast_library(ganeti_balance ganeti/search/balance ballast_ganeti_score Threads::Threads)
-ballast_subdirectories(ganeti_balance ganeti/search/balance arrays cache chords finder short_way)
+ballast_subdirectories(ganeti_balance ganeti/search/balance arrays cache chords evacuation finder short_way)
 ballast_library(ganeti_planning ganeti/search/planning ballast_ganeti_balance ballast_ganeti_words ballast_plan)
 ballast_library(ganeti_redundancy ganeti/search/redundancy ballast_ganeti_kernel ballast_ganeti_balance)
 ballast_library(ganeti_allocate ganeti/search/allocate ballast_ganeti_redundancy ballast_ganeti_shown)
@@ -152,5 +152,6 @@ ballast_no_source_forgotten()
 # The inner loops: vectorised, and without the traps and errno that nothing here reads (a root is then one instruction for several
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
 ballast_hot_loops(ganeti/score/panel.cpp ganeti/score/column_deviations.cpp ganeti/search/balance/arrays/fast_kernels.cpp
-  ganeti/search/balance/cache/gain_kernels.cpp ganeti/search/allocate/pair_loops.cpp
+  ganeti/search/balance/cache/gain_kernels.cpp ganeti/search/balance/evacuation/column_kernels.cpp
+  ganeti/search/allocate/pair_loops.cpp ganeti/search/capacity/class_bounds.cpp
   ganeti/search/ends/end_state.cpp ganeti/score/sheet_each.cpp ganeti/search/capacity/failure_arrays.cpp)

@@ -16,6 +16,7 @@ SIZES = [40, 400]
 ROWS = {
     "hsqueeze": "--kind light",
     "hspace --disk-template plain --default-storage lvm-vg=hdd": "--kind mixed --storage",
+    "hspace --disk-template drbd --default-storage drbd8=hdd": "--kind mixed --storage",
     "hbal --together pair": "--kind paired",
     "hbal --only-storage drbd8/ssd": "--storage",
     "hbal --explain group": "",

@@ -19,6 +19,8 @@ import measured
 from bench_shapes import ROADEF, ROADEF_FILES, unpack_roadef
 
 FORMULAS = {"linear": 1, "variance": 6}  # LINEAR and RELATIVE_UTIL_VARIANCE; the package takes enums as numbers
+# The search uses no more moves than the greedy plan. Without prices it uses all of them, as Rebalancer may.
+HBAL_RUNS = {"hbal": [], "hbal with search": ["--search-steps=500000", "--move-price=0", "--data-price=0"]}
 ABSOLUTE_LIMIT = 1
 VCPU_RATIO = 4.0
 
@@ -80,13 +82,17 @@ def rebalance(cluster, formula, moves, seconds):
 def compare(name, path, args):
     hbal = [os.path.join(args.bin, "hbal"), "--threads", "1", "--ignore-dynu", "-t", str(path)]
     cluster = Cluster(path.read_text())
-    run = measured.least(hbal, args.limit)
-    if run is None:
-        sys.exit(f"bench: hbal did not finish on {name}")
-    steps = re.findall(r"^ *\d+\. (\S+) +\S+ +=> (\S+)", run.output.decode(), re.MULTILINE)
-    results = {"hbal": ({**cluster.start, **dict(steps)}, run.cpu)}
+    results = {}
+    for label, options in HBAL_RUNS.items():
+        run = measured.least([*hbal, *options], args.limit)
+        if run is None:
+            sys.exit(f"bench: hbal did not finish on {name}")
+        steps = re.findall(r"^ *\d+\. (\S+) +\S+ +=> (\S+)", run.output.decode(), re.MULTILINE)
+        results[label] = ({**cluster.start, **dict(steps)}, run.cpu)
+        if not options:
+            moves = len(steps)
     for label, formula in FORMULAS.items():
-        results[f"Rebalancer, {label}"] = rebalance(cluster, formula, len(steps), args.limit)
+        results[f"Rebalancer, {label}"] = rebalance(cluster, formula, moves, args.limit)
     for label, (placement, cpu) in results.items():
         path.write_text(cluster.text(placement))
         score = re.search(rb"Initial score: (\S+)", measured.run([*hbal, "-l", "0"]).output)[1]

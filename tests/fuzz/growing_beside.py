@@ -197,6 +197,26 @@ def _(n):
     return case("hbal -t @ --explain group", f=text([node(i) for i in range(n)], spread(n, "drbd")))
 
 
+@grows("asked: reboots as JSON", 12)
+def _(n):
+    return case("hroller -t @ --force --json", f=text([node(i) for i in range(n)], spread(n, "drbd")))
+
+
+def with_units(n):
+    units = "|3000000,4000000,drbd8,ssd;3000000,4000000,lvm-vg,ssd"
+    return text([node(i, more=units) for i in range(n)], [f"{line}|5000,drbd8,ssd" for line in spread(n, "drbd")])
+
+
+@grows("asked: balance one storage unit", 20)
+def _(n):
+    return case("hbal -t @ --only-storage drbd8/ssd", f=with_units(n))
+
+
+@grows("asked: capacity with storage units", 10)
+def _(n):
+    return case("hspace -t @ --disk-template drbd --default-storage drbd8=ssd --standard-alloc 10g,2g,4", f=with_units(n))
+
+
 @grows("asked: nodes that leave", 50)
 def _(n):
     return case("hcheck -t @ --what-if=leave=3", f=text([node(i) for i in range(n)], spread(n, "drbd")))

@@ -113,6 +113,13 @@ std::vector<RuleSpec> random_rules(Random& rnd) {
       rule.price = static_cast<double>(rnd.between(1, 300)) / 1000;
     rules.push_back(std::move(rule));
   }
+  if (rnd.chance(50)) {
+    RuleSpec& rule = rules.emplace_back();
+    rule.kind = RuleKind::ReserveMemory;
+    rule.name = "reserve";
+    rule.nodes = {"n*"};
+    rule.memory_mib = 512 * rnd.between(1, 24);
+  }
   return rules;
 }
 

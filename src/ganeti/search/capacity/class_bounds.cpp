@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 #include <limits>
 
+#include "ballast/core/wide_vectors.hpp"
 #include "ballast/ganeti/score/root_bounds.hpp"
 
 namespace ballast::ganeti::alloc {
@@ -19,26 +21,60 @@ struct ChangeRange {
   double largest = 0;  ///< magnitude of a new value
 };
 
-double growth_of(const Running::Aggregate& aggregate, const ColumnChange& change) {
-  const double by = change.after - change.before;
-  return growth(aggregate.count * (change.after * change.after - change.before * change.before),
-                2 * aggregate.sum, by, by * by);
+/// The columns are padded with zeros to a multiple of this.
+constexpr std::size_t kTableLanes = 4;
+
+std::size_t padded(std::size_t rows) {
+  return (rows + kTableLanes - 1) / kTableLanes * kTableLanes;
 }
 
-std::vector<ChangeRange> ranges_of(const Running& running, std::span<const BoundedClass> classes) {
-  std::vector<ChangeRange> ranges(running.aggregates().size());
-  for (const BoundedClass& one : classes) {
-    for (const ColumnChange& change : one.change->columns) {
-      ChangeRange& range = ranges[change.column];
-      const double by = growth_of(running.aggregates()[change.column], change);
-      range.least_growth = std::min(range.least_growth, by);
-      range.most_growth = std::max(range.most_growth, by);
-      range.most_lost = std::max(range.most_lost, change.before - change.after);
-      range.most_gained = std::max(range.most_gained, change.after - change.before);
-      range.largest = std::max(range.largest, std::abs(change.after));
+BALLAST_WIDE_VECTORS ChangeRange range_of(const Running::Aggregate& aggregate,
+                                          const ChangeTable::Column& column, std::size_t rows) {
+  ChangeRange range{0, 0, column.most_lost, column.most_gained, column.largest};
+  if (column.change.empty()) return range;
+  const double count = aggregate.count;
+  const double twice_sum = 2 * aggregate.sum;
+  // Compilers do not vectorize a minimum of doubles by themselves.
+  using Lanes = double __attribute__((vector_size(kTableLanes * sizeof(double))));
+  Lanes low{};
+  Lanes high{};
+  for (std::size_t first = 0; first < rows; first += kTableLanes) {
+    Lanes by;
+    Lanes square;
+    std::memcpy(&by, &column.change[first], sizeof by);
+    std::memcpy(&square, &column.change_of_square[first], sizeof square);
+    const Lanes x = (count * square - twice_sum * by) - by * by;
+    low = x < low ? x : low;
+    high = x > high ? x : high;
+  }
+  for (std::size_t l = 0; l < kTableLanes; ++l) {
+    range.least_growth = std::min<double>(range.least_growth, +low[l]);
+    range.most_growth = std::max<double>(range.most_growth, +high[l]);
+  }
+  return range;
+}
+
+BALLAST_WIDE_VECTORS std::vector<BoundedClass> linear_bounds(const Running& running,
+                                                             const ChangeTable& table,
+                                                             const std::vector<double>& slopes) {
+  const std::size_t rows = table.classes().size();
+  std::vector<double> sums(rows);
+  for (std::size_t c = 0; c < slopes.size(); ++c) {
+    const ChangeTable::Column& column = table.columns()[c];
+    const double slope = slopes[c];
+    if (column.change.empty()) continue;
+    const double count = running.aggregates()[c].count;
+    const double twice_sum = 2 * running.aggregates()[c].sum;
+    const bool is_deviation = ScoreColumns::is_deviation(c);
+    for (std::size_t row = 0; row < rows; ++row) {
+      const double by = column.change[row];
+      const double x = growth(count * column.change_of_square[row], twice_sum, by, by * by);
+      sums[row] += slope * (is_deviation ? x : by);
     }
   }
-  return ranges;
+  std::vector<BoundedClass> bounds(rows);
+  for (std::size_t row = 0; row < rows; ++row) bounds[row] = {table.classes()[row], sums[row]};
+  return bounds;
 }
 
 /// A column's term in the score changes by at least offset + slope * x, where x is the growth of a
@@ -68,43 +104,81 @@ Chord deviation_chord(Running::Aggregate aggregate, const ChangeRange& a, const 
 
 }  // namespace
 
-void set_bounds(const Running& running, std::span<BoundedClass> primaries,
-                std::span<BoundedClass> secondaries) {
+void ChangeTable::reset(std::size_t columns, std::size_t most_classes) {
+  columns_.assign(columns, {});
+  classes_.clear();
+  row_of_.resize(most_classes);
+}
+
+void ChangeTable::insert(ClassId id, const ColumnValues& before, const ColumnValues& after) {
+  const std::size_t row = row_of_[id] = classes_.size();
+  classes_.push_back(id);
+  for (std::size_t c = 0; c < columns_.size(); ++c) {
+    if (before[c] == after[c] || !ScoreColumns::counts(c, before[c], false)) continue;
+    Column& column = columns_[c];
+    column.change.resize(padded(row_of_.size()));
+    column.change_of_square.resize(column.change.size());
+    column.change[row] = after[c] - before[c];
+    column.change_of_square[row] = after[c] * after[c] - before[c] * before[c];
+    column.most_lost = std::max(column.most_lost, -column.change[row]);
+    column.most_gained = std::max(column.most_gained, column.change[row]);
+    column.largest = std::max(column.largest, std::abs(after[c]));
+  }
+}
+
+void ChangeTable::erase(ClassId id) {
+  const std::size_t row = row_of_[id];
+  if (row >= classes_.size() || classes_[row] != id) return;
+  const std::size_t last = classes_.size() - 1;
+  for (Column& column : columns_) {
+    if (column.change.empty()) continue;
+    for (std::vector<double>* values : {&column.change, &column.change_of_square}) {
+      (*values)[row] = (*values)[last];
+      (*values)[last] = 0;
+    }
+  }
+  classes_[row] = classes_[last];
+  row_of_[classes_[row]] = row;
+  classes_.pop_back();
+}
+
+ClassBounds bound_classes(const Running& running, const ChangeTable& primaries,
+                          const ChangeTable* secondaries) {
   constexpr double kRelativeMargin = 1e-12;
-  const std::vector<ChangeRange> first = ranges_of(running, primaries);
-  const std::vector<ChangeRange> second = ranges_of(running, secondaries);
   const Running::Estimate now = running.estimate();
   double constant = now.least() - kRelativeMargin * (std::abs(now.score) + 1);
-  std::vector<double> slopes(first.size());
+  std::vector<double> slopes(running.aggregates().size());
   for (std::size_t c = 0; c < slopes.size(); ++c) {
     const Running::Aggregate& aggregate = running.aggregates()[c];
+    const auto range_in = [&](const ChangeTable& table) {
+      return range_of(aggregate, table.columns()[c], table.classes().size());
+    };
     const double weight = running.columns().weight_of(c);
+    if (weight == 0) continue;
+    const ChangeRange first = range_in(primaries);
+    const ChangeRange second = secondaries == nullptr ? ChangeRange() : range_in(*secondaries);
     if (!ScoreColumns::is_deviation(c)) {
       slopes[c] = weight;
-      constant -= weight *
-                  (sum_error(aggregate) + kRelativeMargin * (first[c].largest + second[c].largest));
-    } else if (aggregate.count > 0 && weight != 0) {
-      const Chord chord = deviation_chord(aggregate, first[c], second[c]);
+      constant -=
+          weight * (sum_error(aggregate) + kRelativeMargin * (first.largest + second.largest));
+    } else if (aggregate.count > 0) {
+      const Chord chord = deviation_chord(aggregate, first, second);
       slopes[c] = weight * chord.slope;
       constant += weight * chord.offset;
     }
   }
-  bool is_finite = std::isfinite(constant);
-  for (const auto classes : {primaries, secondaries}) {
-    for (BoundedClass& one : classes) {
-      one.bound = 0;
-      for (const ColumnChange& change : one.change->columns) {
-        one.bound += slopes[change.column] *
-                     (change.is_deviation ? growth_of(running.aggregates()[change.column], change)
-                                          : change.after - change.before);
-      }
-      is_finite = is_finite && std::isfinite(one.bound);
-    }
-  }
-  for (BoundedClass& one : primaries)
+  ClassBounds bounds{linear_bounds(running, primaries, slopes), {}};
+  if (secondaries != nullptr) bounds.secondaries = linear_bounds(running, *secondaries, slopes);
+  const auto has_finite_bound = [](const BoundedClass& one) { return std::isfinite(one.bound); };
+  const bool is_finite = std::isfinite(constant) &&
+                         std::ranges::all_of(bounds.primaries, has_finite_bound) &&
+                         std::ranges::all_of(bounds.secondaries, has_finite_bound);
+  for (BoundedClass& one : bounds.primaries)
     one.bound = is_finite ? constant + one.bound : -std::numeric_limits<double>::infinity();
-  if (is_finite) return;
-  for (BoundedClass& one : secondaries) one.bound = 0;
+  if (!is_finite) {
+    for (BoundedClass& one : bounds.secondaries) one.bound = 0;
+  }
+  return bounds;
 }
 
 }  // namespace ballast::ganeti::alloc

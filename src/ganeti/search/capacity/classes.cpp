@@ -4,6 +4,7 @@
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
 #include <algorithm>
+#include <utility>
 
 namespace ballast::ganeti::alloc {
 namespace {
@@ -72,6 +73,14 @@ void CapacityClasses::leave(NodeId node) {
   std::erase(live_, old);
   by_signature_.erase(classes_[old].signature);
   unused_.push_back(old);
+  mark_stale(old);
+}
+
+void CapacityClasses::mark_stale(ClassId id) {
+  for (Role* role : {&primaries_, &secondaries_}) {
+    if (role->stale.size() > classes_.size()) role->is_filled = false;
+    if (role->is_filled) role->stale.push_back(id);
+  }
 }
 
 void CapacityClasses::update(NodeId node) {
@@ -96,6 +105,7 @@ void CapacityClasses::update(NodeId node) {
                     {},
                     {}};
     live_.push_back(id);
+    mark_stale(id);
   }
   class_of_[node.index()] = id;
   auto& members = classes_[id].members;
@@ -108,6 +118,7 @@ void CapacityClasses::update_all() {
 
 void CapacityClasses::set_wanted(const Wanted& wanted) {
   wanted_ = &wanted;
+  primaries_.is_filled = secondaries_.is_filled = false;
   for (const ClassId id : live_) {
     classes_[id].as_primary.reset();
     classes_[id].as_secondary.clear();
@@ -133,12 +144,6 @@ ClassChange CapacityClasses::change_of(const Class& one, bool is_primary, std::i
   if (!change.fits()) return change;
   change.before = one.values;
   change.after = columns_.values_of(node, scratch_);
-  change.columns.reserve(change.after.size());
-  for (std::size_t c = 0; c < change.after.size(); ++c) {
-    const double before = change.before[c];
-    if (before != change.after[c] && ScoreColumns::counts(c, before, false))
-      change.columns.push_back({c, ScoreColumns::is_deviation(c), before, change.after[c]});
-  }
   return change;
 }
 
@@ -154,5 +159,24 @@ const ClassChange& CapacityClasses::as_secondary(ClassId id, std::int64_t peer_m
   if (is_new) place->second = change_of(one, false, peer_mib);
   return place->second;
 }
+
+const ChangeTable& CapacityClasses::refreshed(Role& role, bool is_primary) {
+  if (!std::exchange(role.is_filled, true)) {
+    role.table.reset(columns_.size(), class_of_.size());
+    role.stale = live_;
+  }
+  for (const ClassId id : role.stale) {
+    role.table.erase(id);
+    if (classes_[id].members.empty()) continue;
+    const ClassChange& change = is_primary ? as_primary(id) : as_secondary(id, 0);
+    if (change.fits()) role.table.insert(id, change.before, change.after);
+  }
+  role.stale.clear();
+  return role.table;
+}
+
+const ChangeTable& CapacityClasses::primaries() { return refreshed(primaries_, true); }
+
+const ChangeTable& CapacityClasses::secondaries() { return refreshed(secondaries_, false); }
 
 }  // namespace ballast::ganeti::alloc

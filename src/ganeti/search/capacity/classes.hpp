@@ -10,28 +10,19 @@
 #include <vector>
 
 #include "ballast/ganeti/score/sheet.hpp"
+#include "class_bounds.hpp"
 #include "place.hpp"
 
 namespace ballast::ganeti::alloc {
 
-using ClassId = std::size_t;
-
 /// Everything of the node that decides what an instance without tags does to it.
 std::string node_signature(const Cluster& cluster, NodeId node, const NodeState& state);
-
-struct ColumnChange {
-  std::size_t column;
-  bool is_deviation;
-  double before;
-  double after;
-};
 
 /// A node of the class before and after the instance came, or why it cannot come.
 struct ClassChange {
   MaybeRefusal refusal;
   ColumnValues before;
   ColumnValues after;
-  std::vector<ColumnChange> columns;  ///< those that differ and count in the score
   [[nodiscard]] bool fits() const { return !refusal; }
 };
 
@@ -61,6 +52,10 @@ class CapacityClasses {
   const ClassChange& as_primary(ClassId id);
   /// On a node that already reserves `peer_mib` for the primary (0: nothing).
   const ClassChange& as_secondary(ClassId id, std::int64_t peer_mib);
+  /// as_primary() of all live classes.
+  const ChangeTable& primaries();
+  /// as_secondary() of all live classes, for a primary that they reserve nothing for.
+  const ChangeTable& secondaries();
 
  private:
   struct Class {
@@ -72,7 +67,15 @@ class CapacityClasses {
     std::optional<ClassChange> as_primary;
     std::map<std::int64_t, ClassChange> as_secondary;  ///< by the memory reserved for the primary
   };
+  /// A table, and the classes that have appeared or disappeared since it was last used.
+  struct Role {
+    ChangeTable table;
+    std::vector<ClassId> stale;
+    bool is_filled = false;
+  };
   void leave(NodeId node);
+  void mark_stale(ClassId id);
+  const ChangeTable& refreshed(Role& role, bool is_primary);
   [[nodiscard]] ClassChange change_of(const Class& one, bool is_primary, std::int64_t peer_mib);
 
   const Cluster& cluster_;
@@ -85,6 +88,8 @@ class CapacityClasses {
   std::vector<ClassId> live_;
   std::vector<ClassId> unused_;
   std::unordered_map<std::string, ClassId> by_signature_;
+  Role primaries_;
+  Role secondaries_;
   NodeState with_peer_;
   NodeState scratch_;
 };

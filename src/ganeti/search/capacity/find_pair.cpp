@@ -3,6 +3,7 @@
 // memory that the secondary already reserves for the primary.
 #include <algorithm>
 #include <cmath>
+#include <limits>
 #include <range/v3/view/cartesian_product.hpp>
 #include <range/v3/view/reverse.hpp>
 
@@ -24,6 +25,14 @@ bool is_reserve_decisive(const Running& sums, double score, const Node& node) {
          4 * weight * deviation_error(reserved, 0) + 1e-13 * std::abs(score);
 }
 
+/// Moves the two lowest bounds to the front. One would not do, as it may be the same node in both
+/// roles.
+std::span<const BoundedClass> most_promising(std::vector<BoundedClass>& classes) {
+  const auto end = classes.begin() + std::min<std::ptrdiff_t>(2, std::ssize(classes));
+  std::ranges::partial_sort(classes, end, {}, &BoundedClass::bound);
+  return {classes.begin(), end};
+}
+
 bool is_same_answer(const MaybeRefusal& a, const MaybeRefusal& b) {
   return a && b ? a->rule == b->rule : !a && !b;
 }
@@ -42,14 +51,19 @@ void CapacityFinder::offer_pairs(const Running& with_primary, ClassId primary, C
   using ranges::views::reverse;
   const auto pairs = ranges::views::cartesian_product(reverse(classes_.members(primary)),
                                                       reverse(classes_.members(secondary)));
+  const bool is_only_pair =
+      classes_.members(primary).size() * classes_.members(secondary).size() == 1;
   std::vector<std::int64_t> seen;
   for (const auto& [first, second] : pairs) {
     const std::int64_t peer_mib = peer_memory(state_[second], first);
     if (first == second || contains(seen, peer_mib)) continue;
-    seen.push_back(peer_mib);
     const ClassChange& change = classes_.as_secondary(secondary, peer_mib);
-    if (!change.fits()) continue;
-    Running both = with_primary;
+    if (!change.fits()) {
+      seen.push_back(peer_mib);
+      continue;
+    }
+    with_pair_ = with_primary;
+    Running& both = *with_pair_;
     both.update(change.before, change.after);
     both.add_to_sum(MetricId::Location, static_cast<double>(common_tags(primary, secondary)));
     const ScoredPair next{{first, second}, both.score()};
@@ -59,44 +73,60 @@ void CapacityFinder::offer_pairs(const Running& with_primary, ClassId primary, C
     if (peer_mib == 0 && !has_negative_memory_ &&
         is_reserve_decisive(both, next.score, cluster_[second]))
       return;
+    if (!is_only_pair) seen.push_back(peer_mib);
   }
 }
 
-// The bounds take a secondary to reserve nothing for the primary yet. If it does, the pair fits no
-// better and, in a cluster of enough nodes, scores no lower.
-std::optional<CapacityFinder::Pair> CapacityFinder::find_pair() {
-  std::vector<BoundedClass> primaries;
-  std::vector<BoundedClass> secondaries;
-  for (const ClassId id : classes_.live()) {
-    if (const ClassChange& change = classes_.as_primary(id); change.fits())
-      primaries.push_back({id, &change});
-  }
-  if (primaries.empty()) return std::nullopt;
-  for (const ClassId id : classes_.live()) {
-    if (const ClassChange& change = classes_.as_secondary(id, 0);
-        change.fits() || has_negative_memory_)
-      secondaries.push_back({id, &change});
-  }
-  if (secondaries.empty()) return std::nullopt;
-  const bool is_bounded =
-      !has_negative_memory_ && is_more_reserve_worse(running()[MetricId::ReservedMem].count);
-  if (is_bounded) set_bounds(running(), primaries, secondaries);
-  std::ranges::sort(primaries, {}, &BoundedClass::bound);
-  std::ranges::sort(secondaries, {}, &BoundedClass::bound);
-  std::optional<ScoredPair> best;
+void CapacityFinder::offer_classes(std::span<const BoundedClass> primaries,
+                                   std::span<const BoundedClass> secondaries,
+                                   std::optional<ScoredPair>& best) {
   const auto loses = [&](const BoundedClass& first, const BoundedClass& second) {
-    return is_bounded && best && first.bound + second.bound > best->score;
+    return best && first.bound + second.bound > best->score;
   };
+  Running with_primary = running();
   for (const BoundedClass& first : primaries) {
-    if (loses(first, secondaries.front())) break;
-    Running with_primary = running();
-    with_primary.update(first.change->before, first.change->after);
+    if (secondaries.empty() || loses(first, secondaries.front())) break;
+    const ClassChange& change = classes_.as_primary(first.id);
+    with_primary = running();
+    with_primary.update(change.before, change.after);
     for (const BoundedClass& second : secondaries) {
       if (loses(first, second)) break;
       if (classes_.group(second.id) == classes_.group(first.id))
         offer_pairs(with_primary, first.id, second.id, best);
     }
   }
+}
+
+// The bounds take a secondary to reserve nothing for the primary yet. If it does, the pair fits no
+// better and, in a cluster of enough nodes, scores no lower.
+std::optional<CapacityFinder::Pair> CapacityFinder::find_pair() {
+  if (classes_.primaries().classes().empty()) return std::nullopt;
+  ClassBounds bounds = bound_classes(running(), classes_.primaries(), &classes_.secondaries());
+  std::vector<BoundedClass>& primaries = bounds.primaries;
+  std::vector<BoundedClass>& secondaries = bounds.secondaries;
+  if (has_negative_memory_) {
+    secondaries.clear();
+    for (const ClassId id : classes_.live()) secondaries.push_back({id});
+  }
+  if (secondaries.empty()) return std::nullopt;
+  std::optional<ScoredPair> best;
+  if (has_negative_memory_ || !is_more_reserve_worse(running()[MetricId::ReservedMem].count)) {
+    for (BoundedClass& one : primaries) one.bound = -std::numeric_limits<double>::infinity();
+  } else {
+    // The best pair of a few promising classes rules out most others before they are sorted.
+    offer_classes(most_promising(primaries), most_promising(secondaries), best);
+  }
+  if (best) {
+    const double first = primaries.front().bound;
+    const double second = secondaries.front().bound;
+    std::erase_if(primaries,
+                  [&](const BoundedClass& one) { return one.bound + second > best->score; });
+    std::erase_if(secondaries,
+                  [&](const BoundedClass& one) { return first + one.bound > best->score; });
+  }
+  std::ranges::sort(primaries, {}, &BoundedClass::bound);
+  std::ranges::sort(secondaries, {}, &BoundedClass::bound);
+  offer_classes(primaries, secondaries, best);
   return best ? std::optional(best->pair) : std::nullopt;
 }
 

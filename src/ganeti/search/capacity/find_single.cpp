@@ -12,14 +12,13 @@
 namespace ballast::ganeti::alloc {
 
 std::vector<BoundedClass> CapacityFinder::screen_singles(const NodeFilter& filter) {
-  std::vector<BoundedClass> fitting;
-  fitting.reserve(classes_.live().size());
-  for (const ClassId id : classes_.live()) {
-    const ClassChange& change = classes_.as_primary(id);
-    if (change.fits() && (!filter || std::ranges::any_of(classes_.members(id), filter)))
-      fitting.push_back({id, &change});
+  std::vector<BoundedClass> fitting =
+      bound_classes(running(), classes_.primaries(), nullptr).primaries;
+  if (filter) {
+    std::erase_if(fitting, [&](const BoundedClass& one) {
+      return std::ranges::none_of(classes_.members(one.id), filter);
+    });
   }
-  if (fitting.size() > 1) set_bounds(running(), fitting, {});
   return fitting;
 }
 
@@ -41,7 +40,8 @@ std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
   for (BoundedClass& one : fitting) {
     if (one.bound > bound) continue;
     with = running();
-    with.update(one.change->before, one.change->after);
+    const ClassChange& change = classes_.as_primary(one.id);
+    with.update(change.before, change.after);
     const Running::Estimate estimate = with.estimate();
     if (!std::isfinite(estimate.score)) found_infinite_ = true;
     one.bound = estimate.least();

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "ballast/ganeti/search/redundancy/emptying_summary.hpp"
-#include "class_bounds.hpp"
+#include "classes.hpp"
 
 namespace ballast::ganeti::alloc {
 
@@ -45,6 +45,9 @@ class CapacityFinder {
     double score;
   };
   [[nodiscard]] std::optional<Pair> find_pair();
+  /// Offers the pairs of these classes whose bounds are not above `best`. Both are sorted by bound.
+  void offer_classes(std::span<const BoundedClass> primaries,
+                     std::span<const BoundedClass> secondaries, std::optional<ScoredPair>& best);
   /// Replaces `best` if a pair from these two classes is better. The sums include the primary.
   void offer_pairs(const Running& with_primary, ClassId primary, ClassId secondary,
                    std::optional<ScoredPair>& best);
@@ -68,7 +71,8 @@ class CapacityFinder {
   const State& state_;
   std::span<const CapacityCandidate> candidates_;
   ScoreSheet sheet_;
-  std::optional<Running> running_;  ///< of the present state; none: not asked for yet
+  std::optional<Running> running_;    ///< of the present state; none: not asked for yet
+  std::optional<Running> with_pair_;  ///< kept to reuse its memory
   CapacityClasses classes_;
   const Wanted* wanted_ = nullptr;
   bool is_pair_;

@@ -4,12 +4,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <range/v3/range/conversion.hpp>
 #include <range/v3/view/reverse.hpp>
-#include <range/v3/view/take.hpp>
 #include <string_view>
 
 #include "ballast/ganeti/moves/node_ops.hpp"
+#include "fit_proof.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -90,7 +89,6 @@ BalanceOptions until_nothing_improves() {
 }
 
 struct Attempt {
-  Cluster cluster;
   BalanceResult balance;
   std::optional<SqueezeObstacle> obstacle;  ///< none: it fits
 };
@@ -98,19 +96,22 @@ struct Attempt {
 class Squeezer {
  public:
   Squeezer(const Cluster& cluster, const State& state, const SqueezeOptions& options)
-      : cluster_(cluster), state_(state), options_(options) {}
+      : cluster_(cluster), state_(state), options_(options), proof_(cluster, state) {}
 
-  [[nodiscard]] Attempt attempt(bool offline, const std::vector<NodeId>& nodes,
-                                const Instance& instance) const {
-    Attempt result{cluster_, {}, std::nullopt};
-    for (const NodeId n : nodes) result.cluster.nodes[n.index()].is_offline = offline;
-    result.balance =
-        balance(result.cluster, state_, whole_part(result.cluster), until_nothing_improves());
-    result.obstacle = find_stranded(result.cluster, result.balance.state);
+  /// `switched` is the cluster with the nodes that are tried powered on or off.
+  [[nodiscard]] Attempt attempt(const Cluster& switched, const Instance& instance) const {
+    Attempt result{balance(switched, state_, whole_part(switched), until_nothing_improves()), {}};
+    result.obstacle = find_stranded(switched, result.balance.state);
     if (!result.obstacle)
-      result.obstacle = find_full_node(result.cluster, result.balance.state, instance,
-                                       options_.ignores_powered_off);
+      result.obstacle =
+          find_full_node(switched, result.balance.state, instance, options_.ignores_powered_off);
     return result;
+  }
+
+  /// If this is true, attempt() finds no obstacle.
+  [[nodiscard]] bool surely_fits(const Cluster& switched, const Instance& instance) const {
+    const auto worst = proof_.worst_end(switched);
+    return worst && !find_full_node(switched, *worst, instance, options_.ignores_powered_off);
   }
 
   [[nodiscard]] std::vector<NodeId> offline_candidates() const {
@@ -145,46 +146,52 @@ class Squeezer {
   const Cluster& cluster_;
   const State& state_;
   SqueezeOptions options_;
+  FitProof proof_;
 };
 
-void take(SqueezePlan& plan, std::vector<NodeId> nodes, Attempt attempt) {
-  plan.nodes = std::move(nodes);
+void take(SqueezePlan& plan, Attempt attempt) {
   plan.reference_would_die = attempt.balance.stop == BalanceStop::ReferenceWouldDie;
-  plan.cluster = std::move(attempt.cluster);
   plan.balance = std::move(attempt.balance);
 }
 
 /// The shortest prefix of the candidates that is enough, else all of them.
 void expand(SqueezePlan& plan, const Squeezer& squeezer, const Instance& minimum) {
   plan.action = SqueezeAction::Expand;
-  for (std::size_t count = 0;; ++count) {
-    auto nodes = plan.online_candidates | ranges::views::take(count) | ranges::to<std::vector>();
-    Attempt attempt = squeezer.attempt(false, nodes, minimum);
-    const bool is_last = count == plan.online_candidates.size();
-    if (attempt.obstacle && !is_last && attempt.balance.stop != BalanceStop::ReferenceWouldDie)
-      continue;
-    plan.is_enough = !attempt.obstacle;
-    plan.shortage = attempt.obstacle;
-    take(plan, std::move(nodes), std::move(attempt));
-    return;
+  Attempt attempt = squeezer.attempt(plan.cluster, minimum);
+  for (const NodeId candidate : plan.online_candidates) {
+    if (!attempt.obstacle || attempt.balance.stop == BalanceStop::ReferenceWouldDie) break;
+    plan.cluster.nodes[candidate.index()].is_offline = false;
+    plan.nodes.push_back(candidate);
+    attempt = squeezer.attempt(plan.cluster, minimum);
   }
+  plan.is_enough = !attempt.obstacle;
+  plan.shortage = attempt.obstacle;
+  take(plan, std::move(attempt));
 }
 
 /// Emptiest candidates first; one that does not fit is skipped.
 void squeeze(SqueezePlan& plan, const Squeezer& squeezer, const Instance& target) {
+  bool is_planned = true;  // whether plan.balance belongs to plan.nodes
   for (const NodeId candidate : plan.offline_candidates | ranges::views::reverse) {
-    std::vector<NodeId> nodes{candidate};
-    nodes.insert(nodes.end(), plan.nodes.begin(), plan.nodes.end());
-    Attempt attempt = squeezer.attempt(true, nodes, target);
-    const bool dies = attempt.balance.stop == BalanceStop::ReferenceWouldDie;
-    if (attempt.obstacle && !dies) {
-      plan.kept.emplace_back(candidate, *attempt.obstacle);
-      continue;
+    Node& node = plan.cluster.nodes[candidate.index()];
+    node.is_offline = true;
+    if (squeezer.surely_fits(plan.cluster, target)) {
+      is_planned = false;
+    } else {
+      Attempt attempt = squeezer.attempt(plan.cluster, target);
+      if (attempt.obstacle && attempt.balance.stop != BalanceStop::ReferenceWouldDie) {
+        node.is_offline = false;
+        plan.kept.emplace_back(candidate, *attempt.obstacle);
+        continue;
+      }
+      take(plan, std::move(attempt));
+      is_planned = true;
     }
     plan.action = SqueezeAction::Squeeze;
-    take(plan, std::move(nodes), std::move(attempt));
-    if (dies) return;
+    plan.nodes.insert(plan.nodes.begin(), candidate);
+    if (plan.reference_would_die) return;
   }
+  if (!is_planned) take(plan, squeezer.attempt(plan.cluster, target));
 }
 
 }  // namespace

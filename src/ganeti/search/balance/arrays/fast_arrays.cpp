@@ -191,6 +191,10 @@ void ArrayBuilder::update_room(NodeId id, std::size_t target) {
       room.spindles[target] = as_double(
           force ? state.free_spindles : std::min(state.free_spindles, state.forth_free_spindles));
     }
+    if (layout_.is_for_screens && cluster_[id].memory_reserve > 0) {
+      const double spare = arrays_.unallocated[target] - as_double(cluster_[id].memory_reserve);
+      room.memory[target] = std::min(limits.memory, std::max(0.0, spare));
+    }
     if (layout_.is_for_screens && cluster_[id].takes_nothing) room.disk[target] = -2 * kNoLimit;
     for (std::size_t u = 0; u < layout_.units.size(); ++u) {
       const StorageUnit* held = find_unit(cluster_[id], layout_.units[u]);

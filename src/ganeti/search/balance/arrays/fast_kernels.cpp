@@ -2,6 +2,7 @@
 #include "fast_kernels.hpp"
 
 #include <cmath>
+#include <cstring>
 
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/wide_vectors.hpp"
@@ -216,16 +217,23 @@ BALLAST_WIDE_VECTORS Extent extent_of(const double* values, std::size_t stride) 
 }
 
 BALLAST_WIDE_VECTORS double smallest(const double* values, std::size_t count) {
-  double low[kLanes];
-  for (std::size_t j = 0; j < kLanes; ++j) low[j] = kInfinity;
+  // Compilers do not vectorize a minimum of doubles by themselves.
+  using Four = double __attribute__((vector_size(4 * sizeof(double))));
+  Four low{kInfinity, kInfinity, kInfinity, kInfinity};
+  Four other = low;
   std::size_t t0 = 0;
-  for (; t0 + kLanes <= count; t0 += kLanes) {
-    for (std::size_t j = 0; j < kLanes; ++j)
-      low[j] = values[t0 + j] < low[j] ? values[t0 + j] : low[j];
+  for (; t0 + 8 <= count; t0 += 8) {
+    Four first;
+    Four second;
+    std::memcpy(&first, values + t0, sizeof first);
+    std::memcpy(&second, values + t0 + 4, sizeof second);
+    low = first < low ? first : low;
+    other = second < other ? second : other;
   }
+  low = other < low ? other : low;
   double result = kInfinity;
   for (; t0 < count; ++t0) result = values[t0] < result ? values[t0] : result;
-  for (std::size_t j = 0; j < kLanes; ++j) result = low[j] < result ? low[j] : result;
+  for (std::size_t j = 0; j < 4; ++j) result = low[j] < result ? low[j] : result;
   return result;
 }
 

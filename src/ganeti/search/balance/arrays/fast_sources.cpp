@@ -297,6 +297,11 @@ void SourceReader::read_possible(const Ends& ends, Source& source) const {
   takes_over = takes_over && fits_on_secondary(ends, relaxed, source.reserved_left);
   for (const MoveKind kind : {Failover, FailoverAndReplace, ReplacePrimary})
     rule_out(kind, takes_over);
+  // The memory reserve is checked after a move, so it does not hinder a stay in between.
+  const double reserve = as_double(cluster_[ends.placement.secondary].memory_reserve);
+  if (reserve > 0 && ends.amounts.memory > std::max(0.0, ends.secondary_room - reserve)) {
+    for (const MoveKind kind : {Failover, FailoverAndReplace}) rule_out(kind, false);
+  }
   if (source.possible[index_of(ReplacePrimary)] && !relaxed) {
     const double need = ends.amounts.reserved;
     const double room = ends.secondary_room;

@@ -57,8 +57,13 @@ bool Twins::are_alike(InstanceId a, InstanceId b) const {
 bool Twins::has_earlier_twin(InstanceId id) const {
   const InstanceId earlier = previous_[id.index()];
   if (!earlier.is_none() && cluster_[state_[earlier].primary].is_offline) return true;
-  return std::ranges::any_of(state_[state_[id].primary].forth_primaries, [&](InstanceId other) {
-    return other < id && state_[other] == state_[id] && are_alike(other, id);
+  const std::vector<InstanceId>& neighbours = state_[state_[id].primary].forth_primaries;
+  // Twins also share their secondary, which is too rare to look for among many nodes.
+  if (!state_[id].secondary.is_none() && 8 * neighbours.size() < layout_.targets.size())
+    return false;
+  return std::ranges::any_of(neighbours, [&](InstanceId other) {
+    return other < id && layout_.class_of[other.index()] == layout_.class_of[id.index()] &&
+           state_[other] == state_[id] && are_alike(other, id);
   });
 }
 

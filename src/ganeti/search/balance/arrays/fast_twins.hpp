@@ -15,6 +15,7 @@ class Twins {
 
   /// Whether an equal instance with a lower id is on the same nodes. Unmirrored instances on
   /// different offline nodes count too, because the score does not tell these nodes apart.
+  /// It may miss a twin, which only costs time.
   [[nodiscard]] bool has_earlier_twin(InstanceId id) const;
   /// The twin on an offline node that is searched once this one has left; none if there is none.
   [[nodiscard]] InstanceId next_evacuee(InstanceId id) const { return next_[id.index()]; }

@@ -31,6 +31,8 @@ constexpr std::size_t kManyEquals = 24;
 constexpr std::size_t kManyTargets = 500;
 /// Scoring this many moves costs about as much as learning a tie.
 constexpr std::size_t kEqualsPerTie = 48;
+/// Without exclusive storage most ties are small, and learning them would not pay off.
+constexpr std::size_t kEqualsPerSmallTie = 512;
 
 /// Instances: below, a thread costs more than it saves.
 constexpr std::size_t kLeastInstancesPerThread = 1500;
@@ -225,7 +227,8 @@ void FastFinder::lower_limit(double score) {
 
 void FastFinder::learn_tie(std::size_t index, std::size_t position, const MoveEffect& effect,
                            Scratch& scratch) {
-  if (++scratch.equal_secondaries % kEqualsPerTie != 0) return;
+  const std::size_t period = layout_.has_exclusive_storage ? kEqualsPerTie : kEqualsPerSmallTie;
+  if (++scratch.equal_secondaries % period != 0) return;
   if (!scratch.ties) {
     scratch.ties.emplace(SecondaryTies::Inputs{cluster_, state_, layout_, builder_.arrays(),
                                                reader_, sheet_, movable_, places_});
