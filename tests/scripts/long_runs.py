@@ -44,6 +44,23 @@ def time_limit_cuts_the_greedy_plan(tools, folder):
     assert any("incomplete" in note["text"] for note in cut["notes"])
 
 
+def time_limit_holds_on_a_large_cluster(tools, folder):
+    """The whole greedy plan has thousands of steps. After the limit, neither it nor the lower bound is continued."""
+    loads = folder / "loads"
+    path = cluster(folder, 1000, "--varied", "--loads", loads)
+    output = subprocess.check_output([tools / "hbal", "-t", path, "-U", loads, "--search=0.000000001"], text=True)
+    assert "Solution length=8\n" in output and "this plan is incomplete" in output, output
+    assert "within 8 steps" not in output, output
+
+
+def closed_pipe_stops_the_greedy_plan(tools, folder):
+    """With mixed exclusive storage the slow search is used, so the whole plan would take hours."""
+    path = cluster(folder, 300, "--exclusive")
+    path.write_text(path.read_text().replace("|48||Y|", "|48||N|", 1))
+    for options in ([], ["--json"]):
+        run_into_closed_pipe([tools / "hbal", "-t", path, *options])
+
+
 def closed_pipe_stops_a_search(tools, folder):
     run_into_closed_pipe([tools / "hbal", "-t", cluster(folder, 20), "--search-steps=1000000000000"])
 
@@ -78,8 +95,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     tools = parser.parse_args().bin.resolve()
-    for test in (time_limit_cuts_the_greedy_plan, closed_pipe_stops_a_search, closed_pipe_leaves_files_complete,
-                 verbose_names_the_slow_search, silent_work_shows_on_a_terminal):
+    for test in (time_limit_cuts_the_greedy_plan, time_limit_holds_on_a_large_cluster, closed_pipe_stops_the_greedy_plan,
+                 closed_pipe_stops_a_search, closed_pipe_leaves_files_complete, verbose_names_the_slow_search, silent_work_shows_on_a_terminal):
         with tempfile.TemporaryDirectory() as folder:
             test(tools, pathlib.Path(folder))
         print(f"{test.__name__}: passed", flush=True)

@@ -117,7 +117,11 @@ std::int64_t others_of_rule(const Cluster& cluster, RuleId id, NodeId node, bool
                             const NodeView& view) {
   const PlacementRule& rule = cluster.rules[id];
   const std::int64_t own = is_there ? 1 : 0;
-  if (rule.kind != RuleKind::Apart) return members_on(view(node), id) - own;
+  // Without a location, each node is a place of its own.
+  const auto& specs = cluster.rules.specs;
+  if (rule.kind != RuleKind::Apart ||
+      (rule.spec < specs.size() && specs[rule.spec].location.empty()))
+    return members_on(view(node), id) - own;
   const std::int32_t place = rule.domain[node.index()];
   if (place < 0) return 0;
   std::int64_t count = -own;

@@ -128,7 +128,8 @@ std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& 
 }
 
 FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
-                    const HbalSettings& settings, const SearchWish& wish, Output& output) {
+                    const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
+                    Output& output) {
   Progress progress(output, most_steps(part, settings.balance));
   const Window window = window_of(settings, wish);
   if (wish.is_wanted) {
@@ -139,8 +140,8 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     options.seen = [&](double score, std::int64_t trials) {
       progress.search(score, trials, wish.improve);
     };
-    ImproveResult improved = improve(snapshot.cluster, start, part, settings.balance, options,
-                                     started_clock(when_output_closes(settings)));
+    ImproveResult improved =
+        improve(snapshot.cluster, start, part, settings.balance, options, clock);
     fit_into(snapshot.cluster, start, part, settings.balance, window, improved.plan);
     improved.figures.score = improved.plan.score_after;
     improved.figures.breaches = price_of_breaches(snapshot.cluster, improved.plan.state);
@@ -214,6 +215,7 @@ FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const S
 /// Rules that are broken are mended first, whatever is held; the time for it is no longer there.
 FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
                  const HbalSettings& settings, const SearchWish& wish_as_given, Output& output) {
+  const Clock clock = started_clock(when_output_closes(settings));
   SearchWish wish = wish_as_given;
   const auto mend = [&](const HbalSettings& how) {
     return FoundPlan{mended_rules(snapshot, part, how), ""};
@@ -233,7 +235,7 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
     most = std::max<std::int64_t>(0, *most - used);
   }
   const Window window = window_of(settings, wish_as_given);
-  FoundPlan found = search_on(held, mended.state, part, rest, wish, output);
+  FoundPlan found = search_on(held, mended.state, part, rest, wish, clock, output);
   if (count > 0) {
     found.result.score_before = mended.score_before;
     found.result.steps.insert(found.result.steps.begin(), mended.steps.begin(), mended.steps.end());

@@ -98,12 +98,12 @@ class Climb {
     best_.best.value = -std::numeric_limits<double>::infinity();
   }
 
-  void climb(double softness) {
+  void climb(double softness, const std::function<bool()>& is_cancelled) {
     std::deque<Stride> steps;
     Vector x = frame_.into(best_.offsets);
     Seen here = look(x, softness);
     Vector slope = frame_.slope(here.slope);
-    for (int round = 0; round < kRounds; ++round) {
+    for (int round = 0; round < kRounds && !is_cancelled(); ++round) {
       Vector way = direction_of(slope, steps);
       double rise = inner_product(way, slope);
       if (!(rise > 0)) {
@@ -157,9 +157,12 @@ class Climb {
 
 }  // namespace
 
-Ascent ascend(const Dual& dual, Offsets offsets) {
+Ascent ascend(const Dual& dual, Offsets offsets, const std::function<bool()>& is_cancelled) {
   Climb climb(dual, std::move(offsets));
-  for (const double softness : kSoftness) climb.climb(softness);
+  for (const double softness : kSoftness) {
+    climb.climb(softness, is_cancelled);
+    if (is_cancelled()) break;
+  }
   return std::move(climb).take();
 }
 

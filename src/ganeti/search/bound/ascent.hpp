@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include <functional>
+
 #include "dual.hpp"
 
 namespace ballast::ganeti::bound {
@@ -12,6 +14,7 @@ struct Ascent {
   Seen best;
   int looks = 0;  ///< that it took
 };
-Ascent ascend(const Dual& dual, Offsets offsets);
+/// Any offsets give a valid bound, so the ascent may end early once `is_cancelled` returns true.
+Ascent ascend(const Dual& dual, Offsets offsets, const std::function<bool()>& is_cancelled);
 
 }  // namespace ballast::ganeti::bound

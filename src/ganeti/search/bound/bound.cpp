@@ -144,7 +144,9 @@ Bound least_possible_score(const Cluster& cluster, const State& state, const Par
   Bound least = least_spread(cluster, state, part, counts);
   const auto relaxation = bound::relaxation_of(cluster, state, part);
   if (relaxation && least.score < known) {
-    const Bound joined = least_joined(*relaxation, counts, {known, options.work, options.threads});
+    BoundOptions within = options;
+    within.known = known;
+    const Bound joined = least_joined(*relaxation, counts, within);
     if (joined.score > least.score) least = joined;
   }
   if (relaxation) least.fullest = bound::fullest_of(cluster, state, part, *relaxation);

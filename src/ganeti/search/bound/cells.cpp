@@ -54,11 +54,12 @@ class Cells {
         coarse_(coarsened(relaxation)),
         known_(within.known),
         work_left_(within.work),
+        is_cancelled_([&within] { return within.is_cancelled && within.is_cancelled(); }),
         launch_(within.threads > 1 ? std::launch::async | std::launch::deferred
                                    : std::launch::deferred) {}
 
   LeastRelaxed search() {
-    if (work_of(fine_) > work_left_) return {};  // one look is too much already
+    if (work_of(fine_) > work_left_ || is_cancelled_()) return {};  // one look is too much already
     Cell all;
     for (std::size_t side = 0; side <= kReserve; ++side) {
       const double weight = weight_of_side(fine_, side);
@@ -66,7 +67,7 @@ class Cells {
     }
     all.high[kReserveMean] = known_ / weight_of(MetricId::ReservedTotal) / fine_.node_count;
     keep(spent(bounded(all, Offsets(coarse_.relaxation.columns.size(), even(fine_)), 0)));
-    while (work_left_ > 0 && !open_.empty()) {
+    while (work_left_ > 0 && !open_.empty() && !is_cancelled_()) {
       const Bounded least = open_.top();
       const auto [side, error] = worst_side(least);
       open_.pop();
@@ -106,7 +107,7 @@ class Cells {
 
   /// A part of a cell is not below the whole.
   [[nodiscard]] Bounded bounded(const Cell& cell, const Offsets& from, double at_least) const {
-    Ascent ascent = ascend(Dual(coarse_.relaxation, cell), from);
+    Ascent ascent = ascend(Dual(coarse_.relaxation, cell), from, is_cancelled_);
     const std::int64_t work = ascent.looks * work_of(coarse_.relaxation) + work_of(fine_);
     Offsets offsets;
     for (const std::size_t column : coarse_.column_of) offsets.push_back(ascent.offsets[column]);
@@ -151,6 +152,7 @@ class Cells {
   Coarse coarse_;
   double known_;
   std::int64_t work_left_;
+  std::function<bool()> is_cancelled_;
   std::launch launch_;  ///< of the second part of a cell
   std::priority_queue<Bounded, std::vector<Bounded>, HigherScore> open_;
 };

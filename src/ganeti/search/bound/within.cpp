@@ -98,12 +98,14 @@ class LimitedDual {
       std::ranges::stable_sort(host.tenants, {}, [](const auto& one) { return one.first; });
   }
 
-  double best_of(std::int64_t work) {
+  double best_of(const BoundOptions& options) {
     const double usual = usual_move();
     if (movers_.empty() || !(usual > 0)) return 0;
-    const std::int64_t looks = std::min(kLooksWithin, work / kWorkOfMover / std::ssize(movers_));
+    const std::int64_t looks =
+        std::min(kLooksWithin, options.work / kWorkOfMover / std::ssize(movers_));
     double best = 0;
     for (std::int64_t k = 0; k < looks; ++k) {
+      if (options.is_cancelled && options.is_cancelled()) break;
       const double progress = static_cast<double>(k) / static_cast<double>(looks);
       softness_ = usual * kFirstSoftness * std::pow(kLastSoftness / kFirstSoftness, progress);
       best = std::max(best, look());
@@ -294,6 +296,11 @@ class LimitedDual {
 
 double least_score_within(const Cluster& cluster, const State& state, const Part& part,
                           const PlanLimits& limits, std::int64_t work) {
+  return least_score_within(cluster, state, part, limits, BoundOptions{.work = work});
+}
+
+double least_score_within(const Cluster& cluster, const State& state, const Part& part,
+                          const PlanLimits& limits, const BoundOptions& options) {
   constexpr double kRounding = 1e-7;  // of a sum over all instances
   const auto relaxation = bound::relaxation_of(cluster, state, part);
   const auto is_odd = [&](InstanceId id) {
@@ -303,7 +310,7 @@ double least_score_within(const Cluster& cluster, const State& state, const Part
   };
   if (!relaxation || std::ranges::any_of(part.instances, is_odd)) return 0;
   const double least =
-      bound::LimitedDual(cluster, state, part, relaxation->weight, limits).best_of(work);
+      bound::LimitedDual(cluster, state, part, relaxation->weight, limits).best_of(options);
   return std::max(0.0, least - kRounding * (1 + least));
 }
 

@@ -49,13 +49,18 @@ double bound_seconds(const ImproveOptions& wish) {
                   static_cast<double>(wish.bound_work) / kBoundWorkPerSecond);
 }
 
-/// The bound is limited by work and not by the clock, so it gets less if the search has overrun.
-std::int64_t bound_work_of(const ImproveOptions& wish, double now) {
-  constexpr double kGrace = 1.05;
-  if (wish.trials > 0) return wish.bound_work;
-  const double left = std::clamp(kGrace * wish.seconds - now, 0.0, bound_seconds(wish));
-  return std::min(wish.bound_work,
-                  static_cast<std::int64_t>(std::min(left * kBoundWorkPerSecond, 1e15)));
+/// With a time limit, the bound gets the work that fits into the rest of it. It also watches the
+/// clock, because the machine may be slower or busy.
+BoundOptions bound_options_of(const ImproveOptions& wish, int threads, const Clock& clock) {
+  constexpr double kGrace = 1.03;
+  BoundOptions options{.work = wish.bound_work, .threads = threads};
+  if (wish.trials > 0) return options;
+  const double end = kGrace * wish.seconds;
+  const double left = std::clamp(end - clock(), 0.0, bound_seconds(wish));
+  options.work =
+      std::min(options.work, static_cast<std::int64_t>(std::min(left * kBoundWorkPerSecond, 1e15)));
+  options.is_cancelled = [&clock, end] { return clock() >= end; };
+  return options;
 }
 
 /// The greedy plan, or as much of it as the time limit allows.
@@ -75,16 +80,14 @@ void plan_greedily(const Cluster& cluster, const State& state, const Part& part,
   });
 }
 
-void prove(const Cluster& cluster, const State& state, const Part& part, int threads,
-           std::int64_t work, ImproveResult& result) {
-  const double reached = std::min(result.figures.score, result.plain.score);
+void prove(const Cluster& cluster, const State& state, const Part& part, BoundOptions options,
+           ImproveResult& result) {
+  options.known = std::min(result.figures.score, result.plain.score);
   side_by_side(
-      threads > 1,
+      options.threads > 1,
+      [&] { result.at_least = least_possible_score(cluster, state, part, options); },
       [&] {
-        result.at_least = least_possible_score(cluster, state, part, {reached, work, threads});
-      },
-      [&] {
-        result.at_least_within = least_score_within(cluster, state, part, result.limits, work);
+        result.at_least_within = least_score_within(cluster, state, part, result.limits, options);
       });
 }
 
@@ -165,7 +168,7 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
   }
   result.figures.weakest = weakest_moment(cluster, state, part, options, result.plan.steps);
   result.limits = {most.steps, most.mib};
-  prove(cluster, state, part, options.threads, bound_work_of(wish, clock()), result);
+  prove(cluster, state, part, bound_options_of(wish, options.threads, clock), result);
   return result;
 }
 

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <optional>
 
@@ -17,6 +18,8 @@ struct BoundOptions {
   std::int64_t work = 50'000'000;  ///< to be spent, a second has some 25 million; 0: reserve and
                                    ///< even numbers alone
   int threads = 1;                 ///< two are used; the bound is the same
+  /// Once this returns true, the best bound so far is returned. It is called from both threads.
+  std::function<bool()> is_cancelled{};
 };
 
 /// What keeps the score up.
@@ -67,5 +70,8 @@ struct PlanLimits {
 /// is known. `work` as in BoundOptions, of which at most some 1,000 an instance are taken.
 double least_score_within(const Cluster& cluster, const State& state, const Part& part,
                           const PlanLimits& limits, std::int64_t work);
+/// The same with the `work` and `is_cancelled` of the options.
+double least_score_within(const Cluster& cluster, const State& state, const Part& part,
+                          const PlanLimits& limits, const BoundOptions& options);
 
 }  // namespace ballast::ganeti

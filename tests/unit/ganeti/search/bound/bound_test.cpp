@@ -134,3 +134,23 @@ TEST_CASE("Storage units leave only what every node reserves in the mean") {
   // All three secondaries are as even as can be: each node reserves for one.
   CHECK(bound_of(test::load(text)) == doctest::Approx(0.25 * 3 * 4096 / 32768));
 }
+
+TEST_CASE("A cancelled bound stops at once and is still valid") {
+  test::ClusterText text = ring("16384");
+  text.instances += "large|8192|1024|4|running|Y|n0|n1|drbd|\n";
+  const Snapshot snapshot = test::load(text);
+  const Part part = parts_of(snapshot.cluster, snapshot.state).front();
+  int calls = 0;
+  const auto cancelled_after = [&](int allowed) {
+    calls = 0;
+    return BoundOptions{.is_cancelled = [&calls, allowed] { return ++calls > allowed; }};
+  };
+  const double whole = whole_bound_of(snapshot, cancelled_after(1'000'000)).score;
+  REQUIRE(calls > 20);
+  CHECK(whole_bound_of(snapshot, cancelled_after(0)).score == bound_of(snapshot));
+  CHECK(whole_bound_of(snapshot, cancelled_after(3)).score <= whole);
+  CHECK(calls < 10);
+  CHECK(least_score_within(snapshot.cluster, snapshot.state, part, {1, 8192}, cancelled_after(0)) ==
+        0);
+  CHECK(calls == 1);
+}
