@@ -4,6 +4,15 @@
 #include "ballast/report/words.hpp"
 
 namespace ballast::report {
+namespace {
+
+/// The text of a TiDB block is only its code, so the unmet requirement is the cause.
+bool states_requirement(const plan::Plan& plan, const plan::Blocked& blocked) {
+  return plan.system == plan::System::Tidb && blocked.required.is_string() &&
+         blocked.text.ends_with(": " + blocked.code);
+}
+
+}  // namespace
 
 std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   plan::Blocked cause{
@@ -11,6 +20,8 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   // The headline names the cluster, unless the plan has several.
   if (cause.subject.kind == "cluster" && plan.cluster.find("objects") == nullptr)
     cause.subject = {};
+  if (states_requirement(plan, blocked))
+    cause.text = value_text(blocked.required) + ": " + blocked.code;
   const std::string text = blocked_text(cause);
   const bool lacks_code = plan.system == plan::System::Fdb && !blocked.text.empty();
   return lacks_code ? coded_text(plan.system, {blocked.code, text}) : text;
@@ -19,9 +30,19 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
 std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocked& blocked) {
   std::vector<std::string> lines;
   if (plan.system == plan::System::Ganeti) return lines;
-  if (!blocked.required.is_null()) lines.push_back("Required: " + value_text(blocked.required));
+  const bool is_stated = states_requirement(plan, blocked);
+  if (!blocked.required.is_null() && !is_stated)
+    lines.push_back("Required: " + value_text(blocked.required));
   if (!blocked.observed.is_null()) lines.push_back("Found: " + value_text(blocked.observed));
+  if (is_stated && blocked.code.starts_with("U-"))
+    lines.emplace_back(
+        "The operator would go ahead, but that is unsafe. --allow-unsafe shows its steps.");
   return lines;
+}
+
+std::string remedy_text(const plan::Remedy& remedy) {
+  const bool falls_short = remedy.text.find(" blocked by ") != std::string::npos;
+  return (falls_short ? "Not enough by itself: " : "Fix: ") + remedy.text;
 }
 
 }  // namespace ballast::report

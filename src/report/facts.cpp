@@ -2,6 +2,7 @@
 #include "ballast/report/facts.hpp"
 
 #include "ballast/core/shell.hpp"
+#include "ballast/report/cause_words.hpp"
 #include "ballast/report/figures.hpp"
 #include "ballast/report/words.hpp"
 #include "sentences.hpp"
@@ -122,7 +123,7 @@ std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {
   std::vector<std::string> lines;
   if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
   for (const plan::Remedy& remedy : blocked.remedies) {
-    lines.push_back("Fix: " + remedy.text);
+    lines.push_back(remedy_text(remedy));
     for (const std::string& assignment : remedy.set)
       lines.push_back("  --set " + shell_word(assignment));
     for (const std::string& command : remedy.commands) lines.push_back("  " + command);

@@ -26,8 +26,8 @@ namespace {
 /// shown, so a new one cannot be overlooked.
 constexpr auto kRoutineCodes = std::to_array<std::string_view>(
     {"random-ids", "long-wait", "auto-replace-default", "wave-peak", "optimistic-world",
-     "re-replication", "bytes-beside-steps", "replacement-queue", "TIME", "A-LEADER", "N-PROPOSAL",
-     "N-SET-ORDER", "GROUPS", "INSTANCES", "EMPTY"});
+     "re-replication", "replacement-queue", "TIME", "A-LEADER", "N-PROPOSAL", "N-SET-ORDER",
+     "GROUPS", "INSTANCES", "EMPTY"});
 
 std::string with_steps(std::string text, const std::vector<int>& steps) {
   if (steps.empty()) return text;
@@ -116,7 +116,7 @@ class Summariser {
 
   static void add_remedies(const plan::Blocked& blocked, std::vector<RemarkLine>& lines) {
     for (const plan::Remedy& remedy : blocked.remedies) {
-      lines.push_back({"Fix: " + remedy.text});
+      lines.push_back({remedy_text(remedy)});
       for (const std::string& set : remedy.set) lines.push_back({"--set " + shell_word(set), true});
       for (const std::string& command : remedy.commands) lines.push_back({command, true});
     }
@@ -136,7 +136,9 @@ class Summariser {
       Remark remark{"Cause", cause_text(plan_, blocked), {}, Safety::Blocked};
       for (std::string& line : cause_values(plan_, blocked))
         remark.lines.push_back({std::move(line)});
-      if (!blocked.cycle.empty()) remark.lines.push_back({deadlock_text(blocked)});
+      // TiDB's cause and fixes already say what its chain of waits says.
+      const bool is_explained = plan_.system == plan::System::Tidb && !blocked.remedies.empty();
+      if (!blocked.cycle.empty() && !is_explained) remark.lines.push_back({deadlock_text(blocked)});
       add_remedies(blocked, remark.lines);
       groups.add(blocked.code, std::move(remark));
     }

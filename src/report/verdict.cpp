@@ -40,6 +40,7 @@ std::string moment_of(const plan::Weakest& margin) {
   return margin.step ? fmt::format("at step {}", *margin.step) : "already";
 }
 
+constexpr std::string_view kLeavesFailingNode = "the plan leaves a node that fails N+1";
 constexpr std::string_view kEditedCode = "PLAN_EDITED";
 
 /// These are warnings and not dangers, but "Safe" would be the wrong word for their plans.
@@ -47,6 +48,8 @@ constexpr auto kCautionCodes = std::to_array<std::pair<std::string_view, std::st
     {kEditedCode, "the plan file was edited, so its safety is unknown"},
     {"not-checked", "some preconditions were not checked, because an input is missing"},
     {"fewer-copies", "the change lowers the number of replicas"},
+    {"W-PD-SMALL", "afterwards PD stops if one member fails"},
+    {"W-TIKV-BELOW-REPLICAS", "afterwards there are fewer TiKV stores than replicas of a Region"},
     {"W-DRAIN-NO-ROOM", "a removal may never finish"},
     {"W-CLASS-IGNORED", "the operator ignores a part of the change"},
     {"W-STORAGE-IGNORED", "the operator ignores a part of the change"},
@@ -90,7 +93,7 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
       if (exposure.is_stopped) stopped.insert(loss.name);
       if (loss.what == plan::exposure::kNPlusOne) {
         add_clause(found.cautions, loss.until_step ? "a node temporarily fails N+1"
-                                                   : "the plan leaves a node that fails N+1");
+                                                   : std::string(kLeavesFailingNode));
       }
       if (exposure.lacks_secondary) unmirrored.insert(loss.name);
     }
@@ -106,6 +109,21 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   found.side_effects.push_back(fmt::format("{} temporarily {} no synchronized DRBD secondary.",
                                            counted(unmirrored.size(), "instance"),
                                            of_count(unmirrored.size(), "has", "have")));
+}
+
+/// The verdict must not hide that a node fails N+1 only because it did so before.
+void weigh_existing_failures(const plan::Plan& plan, Evidence& found) {
+  const auto* nodes = plan.after.get<ValueMap>();
+  if (nodes == nullptr || !contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code)) return;
+  const auto failing = std::ranges::count_if(*nodes, [](const auto& node) {
+    const Value* passes = node.second.find("n_plus_one");
+    return passes != nullptr && *passes == Value(false);
+  });
+  if (failing == 0) return;
+  std::erase(found.cautions, std::string(kLeavesFailingNode));
+  found.cautions.push_back(fmt::format("{} {} N+1, and the plan does not fix that",
+                                       counted(std::int64_t{failing}, "node"),
+                                       of_count(failing, "fails", "fail")));
 }
 
 void weigh_fdb(const plan::Plan& plan, Evidence& found) {
@@ -138,6 +156,17 @@ bool restarts_tikv(const plan::Plan& plan) {
   });
 }
 
+/// Whether every set of the component ends with 0 replicas.
+bool ends_without(const plan::Plan& plan, const std::string& component) {
+  const auto* sets = plan.after.get<ValueMap>();
+  if (sets == nullptr || plan.system != plan::System::Tidb) return false;
+  return std::ranges::none_of(*sets, [&](const auto& set) {
+    const Value* replicas = set.second.find("replicas");
+    return set.first.starts_with(component + "/") && replicas != nullptr &&
+           number_in(*replicas) > 0;
+  });
+}
+
 /// TiDB, and planners of plain pods.
 void weigh_pods(const plan::Plan& plan, Evidence& found) {
   std::vector<std::string> stay_up;
@@ -156,6 +185,10 @@ void weigh_pods(const plan::Plan& plan, Evidence& found) {
     } else if (margin.where == "tikv" && required < 3 && restarts_tikv(plan)) {
       found.cautions.push_back(fmt::format("Regions with {} are unavailable while a store restarts",
                                            counted(required, "replica")));
+    } else if (left == 0 && margin.step && ends_without(plan, margin.where)) {
+      found.cautions.push_back(
+          fmt::format("no {} remains after step {}{}", member_noun(margin.where), *margin.step,
+                      margin.where == "tidb" ? ", so clients cannot connect" : ""));
     } else if (margin.where != "tikv" && left < required) {
       found.cautions.push_back(
           left == 0 ? fmt::format("no {} is up {}", member_noun(margin.where), when)
@@ -202,6 +235,7 @@ Evidence evidence_of(const plan::Plan& plan) {
     if (plan.system == plan::System::Tidb || plan.system == plan::System::Kubernetes)
       weigh_pods(plan, found);
   }
+  weigh_existing_failures(plan, found);
   weigh_warnings(plan, found);
   weigh_risks(plan, found);
   return found;
@@ -209,8 +243,14 @@ Evidence evidence_of(const plan::Plan& plan) {
 
 std::string blocked_sentence(const plan::Plan& plan) {
   if (plan.steps.empty()) return "Blocked: no step is possible. The cause is below.";
+  // A rolling reboot goes on around what cannot move.
+  if (plan.tool == "hroller") {
+    return fmt::format(
+        "Blocked in part: all steps can run, but {} cannot be moved away for the reboot.",
+        counted(plan.blocked.size(), "instance"));
+  }
   return fmt::format(
-      "Blocked: the plan ends after step {} without reaching its goal. The cause is below.",
+      "Blocked: the plan ends after step {} without reaching its goal (the cause is below).",
       plan.steps.size());
 }
 
@@ -218,6 +258,7 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
   const Evidence found = evidence_of(plan);
   const auto warnings =
       std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
+  const bool is_blocked = plan.result == plan::Outcome::Blocked || !plan.blocked.empty();
   std::vector<std::string> sentences;
   const std::size_t dangers = dangers_of(plan).size();
   if (!found.unsafe.empty() || dangers > 0) {
@@ -231,9 +272,11 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
     sentences.push_back(fmt::format("There is more than one danger: see all {} below.", dangers));
   if (!found.cautions.empty()) {
     verdict.safety = std::max(verdict.safety, Safety::Caution);
-    sentences.push_back("Caution: " + join(found.cautions, "; ") + ".");
+    // One verdict is enough, and the worst one comes first.
+    const bool is_worst = sentences.empty() && !is_blocked;
+    sentences.push_back((is_worst ? "Caution: " : "Also, ") + join(found.cautions, "; ") + ".");
   }
-  if (plan.result == plan::Outcome::Blocked || !plan.blocked.empty()) {
+  if (is_blocked) {
     verdict.safety = Safety::Blocked;
     sentences.insert(sentences.begin(), blocked_sentence(plan));
   } else if (sentences.empty() && !plan.steps.empty()) {
@@ -261,6 +304,9 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
     return {fmt::format("{} in {}", counted(plan.steps.size(), "step"),
                         counted(phases_of(plan).size(), phase_word(plan.system)))};
   }
+  // hfdb counts a process group as replaced once it is marked, which a block may prevent.
+  if (plan.system == plan::System::Fdb && !plan.blocked.empty())
+    return {counted(plan.steps.size(), "step") + " before the block"};
   // A replacement counts as added and as removed too.
   const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));
   const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {

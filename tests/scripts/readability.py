@@ -24,13 +24,16 @@ COLUMNS = 100
 PLANS = [
     (["hbal", "-t", TIERS, *BRIEF], "Move 5 instances", "Safe"),
     (["hbal", "-t", TIERS, "-O", "rack2-b", "-E", *BRIEF], "is not fully evacuated", "Blocked"),
+    (["hbal", "-t", TIERS, "-O", "rack1-a", "-E", *BRIEF], "Drain rack1-a.dc.example completely", "Safe"),
     (["hbal", "-t", OFFICE, "--repair", *BRIEF], "Move 4 instances", "Safe"),
     (["hcheck", "-t", TIERS, "--what-if", "tier=search2:drbd8/vg-hdd", *BRIEF], "Move 1 instance to drbd8/vg-hdd", "Caution"),
-    (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked"),
+    (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked in part"),
     (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "Safe"),
     (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
     (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "Safe"),
     (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "Safe"),
+    (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Caution: afterwards PD stops if one member fails"),
+    (["htidb", "plan", *TIDB, "--set", "tidb.replicas=0"], "tidb pods 2 -> 0", "Caution: no TiDB server remains after step 2"),
     (["htidb", "plan", *TIDB, "--set", "tikv.replicas=2"], "tikv pods 3 -> 2", "Blocked"),
 ]
 EXPLANATIONS = [

@@ -15,4 +15,7 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked);
 /// "Required: ..." and "Found: ...", unless the statement has these values.
 std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocked& blocked);
 
+/// "Fix: ...", unless the planner found that the plan is still blocked with it.
+std::string remedy_text(const plan::Remedy& remedy);
+
 }  // namespace ballast::report

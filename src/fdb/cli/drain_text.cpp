@@ -5,6 +5,7 @@
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/visible.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/cli/drain_report.hpp"
 
 namespace ballast::fdb {
@@ -32,19 +33,21 @@ std::string drain_to_text(const Drain& drain) {
                          {"class", Align::Left},
                          {"zone", Align::Left},
                          {"data", Align::Right},
-                         {"excluded", Align::Left},
-                         {"removed", Align::Left}},
+                         {"excluded_at", Align::Left},
+                         {"removed_at", Align::Left}},
                         rows};
   std::string text = without_trailing_blanks(table.render(" "));
-  for (const plan::CodedText& note : drain_notes(drain)) text += "  " + note.text + "\n";
+  for (const plan::CodedText& note : drain_notes(drain)) text += "Note: " + note.text + "\n";
   return text;
 }
 
 std::vector<plan::CodedText> drain_notes(const Drain& drain) {
   if (drain.weak_moments.empty()) {
-    return {{"fault-tolerance", fmt::format("the fault tolerance of {} is kept, because data moves "
-                                            "away before each pod is deleted",
-                                            drain.fault_tolerance)}};
+    return {
+        {"fault-tolerance",
+         fmt::format(
+             "the fault tolerance ({}) is kept, because data moves away before each pod is deleted",
+             counted(std::int64_t{drain.fault_tolerance}, "zone"))}};
   }
   std::vector<plan::CodedText> notes;
   for (const WeakMoment& moment : drain.weak_moments) {

@@ -195,6 +195,10 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
       opening.text += "  " + command + "\n";
       opening.notes.push_back({"drain-start", "To start the drain, run: " + command});
     }
+    if (!wanted.nodes.empty() || !wanted.node_labels.empty())
+      opening.text +=
+          "The nodes are free once these groups are removed. Uncordon them after the "
+          "maintenance.\n";
     opening.text += "\n";
     return opening;
   };

@@ -155,7 +155,8 @@ class Teller {
     const NodeState& state = node_state();
     const bool is_peer =
         !state.peers.empty() && static_cast<double>(state.peers.front().second) == refusal_.wanted;
-    if (!is_peer) return "this instance would start there";
+    if (!is_peer)
+      return "a failover would start this instance there, with any others of its primary node";
     const NodeId peer = state.peers.front().first;
     const Instance* largest = nullptr;
     std::size_t count = 0;
@@ -197,9 +198,10 @@ class Teller {
         return fmt::format("it needs {}{} MiB of memory, but only {} MiB is unallocated{}",
                            more_than(), wanted(), available(), where());
       case Rule::ForthcomingMemory:
-        return fmt::format(
-            "it needs {} MiB of memory, but only {} MiB is free{}, counting {} instances", wanted(),
-            available(), where(), has_forthcoming() ? "stopped and forthcoming" : "stopped");
+        return fmt::format("it needs {} MiB of memory, but {} is free{}, counting {} instances",
+                           wanted(),
+                           refusal_.available < 0 ? "none" : "only " + available() + " MiB",
+                           where(), has_forthcoming() ? "stopped and forthcoming" : "stopped");
       case Rule::SecondaryMemory:
         return fmt::format("a failover needs {}{} MiB of memory, but only {} MiB is unallocated{}",
                            more_than(), wanted(), available(), where());

@@ -39,10 +39,11 @@ std::vector<std::string> remark_items(const std::vector<Remark>& remarks) {
   std::vector<std::string> items;
   for (const Remark& remark : remarks) {
     items.push_back(fmt::format("- **{}:** {}\n", remark.label, escaped(clipped(remark.text))));
+    // The commands of a fix go below it.
     for (const RemarkLine& line : remark.lines) {
       const std::string text = clipped(line.text);
       const bool is_code = line.is_command && text.find('`') == std::string::npos;
-      items.push_back(is_code ? fmt::format("  - `{}`\n", text)
+      items.push_back(is_code ? fmt::format("    - `{}`\n", text)
                               : fmt::format("  - {}\n", escaped(text)));
     }
   }

@@ -75,6 +75,11 @@ class SummaryPrinter {
       paragraph(pad_left(item.range(), width + 2) + ". ", item.text, width + 4);
       if (!item.command.empty()) print_command(item.command, width + 4);
     }
+    const auto overlaps = [](const OutlineItem& a, const OutlineItem& b) {
+      return b.first < a.last;
+    };
+    if (std::ranges::adjacent_find(outline.items, overlaps) != outline.items.end())
+      paragraph("  ", "Ranges overlap because their steps alternate.", 2, Ink::Faint);
   }
 
   /// The command may list every process, so only its first line is printed.

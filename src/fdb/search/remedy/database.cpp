@@ -2,8 +2,11 @@
 // Ways out of what the database itself refuses, or the operators that share it.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
@@ -87,6 +90,25 @@ std::vector<RemedyEdit> tls_before_names(const RemedyContext& context) {
   return {std::move(edit)};
 }
 
+/// Only an exclusion makes the operator move a coordinator off a process group.
+std::vector<RemedyEdit> with_exclusion(const RemedyContext& context) {
+  const std::vector<std::string>& skipped = context.desired.groups_to_remove_without_exclusion;
+  const auto is_skipped = [&](const std::string& id) { return contains(skipped, id); };
+  if (std::ranges::none_of(context.dead_end.targets, is_skipped)) return {};
+  std::vector<std::string> all = context.desired.groups_to_remove;
+  for (const std::string& id : skipped) {
+    if (!contains(all, id)) all.push_back(id);
+  }
+  return {spec_edit("remove them with exclusion, which moves their data and the coordinators first",
+                    Loss::None, "",
+                    {"processGroupsToRemoveWithoutExclusion=null",
+                     fmt::format("processGroupsToRemove=[{}]", join(all, ","))},
+                    [all](ClusterSpec& spec) {
+                      spec.groups_to_remove = all;
+                      spec.groups_to_remove_without_exclusion.clear();
+                    })};
+}
+
 RemedyEdit rename_engine(const RemedyContext& context) {
   const std::string engine = reported_engine(context.desired.database.storage_engine,
                                              context.simulation.world.status.running_version);
@@ -129,7 +151,10 @@ std::vector<RemedyEdit> database_remedies(const RemedyContext& context) {
   if (gate == "no-address") return by_locality(context);
   if (gate == "wrong-address") return right_addresses(context);
   if (gate == "no-service") return {pods_before_services(context)};
-  if (gate == "coordinators") return tls_before_names(context);
+  if (gate == "coordinators") {
+    std::vector<RemedyEdit> edits = with_exclusion(context);
+    return edits.empty() ? tls_before_names(context) : edits;
+  }
   if (gate == "lock") return {unlock(context)};
   if (gate == "redundancy-mode") return {configure_by_hand(context)};
   return {};

@@ -113,6 +113,28 @@ void warn_of_lost_data(WarningList& list) {
            list.steps_of(Action::DeleteResources));
 }
 
+/// A block may come before the deletions. They follow as soon as it is resolved.
+void warn_of_blocked_loss(WarningList& list) {
+  if (list.simulation.ending != Ending::Blocked || !unemptied_removals(list).empty()) return;
+  std::set<std::string> zones;
+  std::vector<std::string> ids;
+  for (const std::string& id : list.desired.groups_to_remove_without_exclusion) {
+    const ProcessGroup* group = list.snapshot.find(id);
+    if (group == nullptr || !is_stateful(group->process_class) || group->excluded ||
+        group->processes.empty())
+      continue;
+    ids.push_back(id);
+    zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
+  }
+  const int tolerance = list.desired.redundancy().fault_tolerance;
+  if (static_cast<int>(zones.size()) <= tolerance) return;
+  list.add(
+      "data-loss", plan::Severity::Danger,
+      fmt::format("The spec removes {} in {} without exclusion, but the fault tolerance is {}. "
+                  "Once the block is resolved, data that has no replica elsewhere is lost.",
+                  fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance));
+}
+
 void warn_of_stopped_servers(WarningList& list) {
   const Buggify& buggify = list.desired.buggify;
   if (buggify.empty_monitor_conf) {
@@ -132,6 +154,7 @@ void warn_of_stopped_servers(WarningList& list) {
 void warn_of_destruction(WarningList& list) {
   warn_of_lost_classes(list);
   warn_of_lost_data(list);
+  warn_of_blocked_loss(list);
   warn_of_fewer_copies(list);
   warn_of_stopped_servers(list);
 }

@@ -122,9 +122,19 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalS
     plan.warnings.push_back(
         {std::string(code), plan::Severity::Warning, std::string(text), {}, {}});
   };
-  if (!health.bad.empty())
-    warn("NOT_N_PLUS_ONE",
-         fmt::format("These nodes fail N+1 before the first step: {}", names(health.bad)));
+  if (!health.bad.empty()) {
+    std::vector<NodeId> left = health.bad;
+    std::erase_if(left, [&](NodeId id) {
+      const Value* node = plan.after.find(snapshot.cluster[id].name);
+      const Value* passes = node == nullptr ? nullptr : node->find("n_plus_one");
+      return passes != nullptr && *passes == Value(true);
+    });
+    const std::string outcome = left.empty() ? "the plan fixes that"
+                                : left.size() == health.bad.size()
+                                    ? "the plan does not fix that"
+                                    : "the plan does not fix " + names(left);
+    warn("NOT_N_PLUS_ONE", fmt::format("N+1 fails now on {}; {}", names(health.bad), outcome));
+  }
   if (health.violating.empty()) return;
   warn("POLICY_VIOLATIONS", fmt::format("The cluster contains {} policy-violating nodes: {}",
                                         health.violating.size(), names(health.violating)));

@@ -3,6 +3,7 @@
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
@@ -127,7 +128,15 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
   const Cluster& cluster = snapshot_.cluster;
   plan.blocked = staying_instances(cluster, result_.state, part_, settings_.balance);
   if (plan.blocked.empty()) {
-    if (!plan.steps.empty()) plan.headline = "Evacuate the offline nodes. " + plan.headline;
+    std::vector<std::string> drained;
+    for (const NodeId id : part_.nodes) {
+      const NodeState& node = snapshot_.state[id];
+      if (cluster[id].is_offline && !(node.primaries.empty() && node.secondaries.empty()))
+        drained.push_back(cluster[id].name);
+    }
+    if (!plan.steps.empty() && !drained.empty())
+      plan.headline =
+          fmt::format("Drain {} completely. {}", ballast::listed(drained), plan.headline);
     return;
   }
   plan.result = plan::Outcome::Blocked;

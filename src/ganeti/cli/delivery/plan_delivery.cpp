@@ -13,6 +13,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace ballast::ganeti::cli {
 namespace {
 
@@ -61,6 +63,14 @@ OrExit<void> write_html(const std::string& page, const std::string& file, Output
 
 namespace {
 
+/// A plan without steps is no good news if nodes fail N+1, so cron must still send a mail.
+std::string unfixed_failures(const plan::Plan& plan, const Output& output) {
+  const auto found = std::ranges::find(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  return found == plan.warnings.end()
+             ? ""
+             : fmt::format("{}: warning: {}\n", output.role(), found->text);
+}
+
 /// What is written besides what is printed.
 OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Output& output) {
   if (how.report_file) {
@@ -86,17 +96,22 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
   const bool is_detailed = how.detailed_exit_code;
   bool has_steps = false;
   bool is_blocked = false;
+  std::string unfixed;
   if (how.report_file || how.plan_file || how.metrics_file || how.quiet_if_nothing ||
       !output.is_text() || is_detailed) {
     const auto plan = finish_plan(describe(), snapshot, part, settings, force, output);
     if (!plan) return plan.error();
     has_steps = !plan->steps.empty();
     is_blocked = plan->result == plan::Outcome::Blocked;
+    unfixed = unfixed_failures(*plan, output);
     if (const auto written = write_files(*plan, how, output); !written) return written.error();
     const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
     if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
   }
-  if (how.quiet_if_nothing && !has_steps && !is_blocked) output.forget();
+  if (how.quiet_if_nothing && !has_steps && !is_blocked) {
+    output.forget();
+    output.note(unfixed);
+  }
   if (!is_detailed) return ballast::cli::kDone;
   if (is_blocked) return ballast::cli::kBlocked;
   return has_steps ? ballast::cli::kHasChanges : ballast::cli::kDone;

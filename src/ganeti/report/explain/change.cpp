@@ -12,6 +12,7 @@
 #include "ballast/ganeti/model/tag_conflicts.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ballast/ganeti/words/names.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -213,8 +214,8 @@ std::optional<SingleChange> smallest_move(const Cluster& cluster, const State& s
   const auto way = make_way(cluster, state, part, options, wish);
   if (!way) return std::nullopt;
   const auto score = score_after(cluster, way->state, part, wish, options.ignore_soft_errors);
-  return SingleChange{fmt::format("move {} first: {}", cluster[way->other].alias,
-                                  moves_text(cluster, way->move, way->after)),
+  return SingleChange{fmt::format("move {} to {} first", cluster[way->other].alias,
+                                  place_aliases(cluster, way->after)),
                       commands_of(cluster, way->other, way->move, way->after),
                       1,
                       way->copied_mib,

@@ -25,9 +25,9 @@ void add_standing_obstacles(const Cluster& cluster, const Placement& placement,
     const bool is_on_one_node = mirroring_of(instance.disk_template) == Mirroring::None;
     list.push_back(
         is_on_one_node
-            ? fmt::format(
-                  "its disks are on one node only (disk template {}), so balancing cannot move it",
-                  disk_template)
+            ? fmt::format("its disks are on one node only (disk template {}), so balancing cannot "
+                          "move it; gnt-instance move can, but stops it",
+                          disk_template)
             : fmt::format("instances with disk template {} are not moved", disk_template));
   } else if (is_split) {
     list.push_back("its nodes belong to different groups");

@@ -39,6 +39,15 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
   std::string text =
       fmt::format("Node {} (group {}): {} of {} can leave it in one move.\n", cluster[node].name,
                   cluster[cluster[node].group].name, going, counted(all.size(), "instance"));
+  const auto is_forbidden = [](const InstanceAtPlace& one) {
+    return !can_go(one) && one.forbidden.has_value();
+  };
+  if (!cluster[node].is_offline && std::ranges::any_of(all, is_forbidden)) {
+    text += fmt::format(
+        "A drain ignores soft limits such as exclusion tags, so more may leave. Add -O {} to see "
+        "that.\n",
+        cluster[node].alias);
+  }
   // Those that stay are the answer to the question, so they come first.
   std::string leaving;
   for (const InstanceAtPlace& one : all) {

@@ -2,6 +2,7 @@
 #include "ballast/ganeti/report/explain/staying.hpp"
 
 #include "ballast/core/listed.hpp"
+#include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
@@ -78,6 +79,9 @@ class Teller {
       blocked.text += fmt::format(
           "its disks are only on that node (disk template {}), so balancing cannot move it",
           text_of(instance.disk_template));
+      blocked.remedies.push_back({"move it by hand, which stops it while its disks are copied",
+                                  {},
+                                  {"gnt-instance move -n NODE " + shell_word(instance.name)}});
     } else if (has_secondary(instance.disk_template) && state_[id].secondary.is_none()) {
       blocked.gate = "no_secondary";
       blocked.text += "it has no secondary node";

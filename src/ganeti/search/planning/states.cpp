@@ -71,9 +71,14 @@ class WatchedState final : public plan::ReplayState {
     const auto no = soft_refusal(cluster, state_.state(), resolved.instance, resolved.move);
     if (!no) return std::nullopt;
     const Instance& instance = cluster[resolved.instance];
+    // A move of several operations runs the instance on its secondary for a while.
+    const Value* primary = step.to.find("primary");
+    const bool is_passing = no->rule == Rule::ExclusionTag && primary != nullptr &&
+                            !no->node.is_none() && *primary != Value(cluster[no->node].name);
     return plan::Warning{"AGAINST_POLICY",
                          plan::Severity::Warning,
-                         fmt::format("moving {} exceeds a soft limit: {}", instance.name,
+                         fmt::format("moving {} {}exceeds a soft limit: {}", instance.name,
+                                     is_passing ? "temporarily " : "",
                                      refusal_text(cluster, state_.state(), instance, *no)),
                          {step.n},
                          {"instance", instance.name, ""}};

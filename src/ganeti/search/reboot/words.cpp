@@ -197,14 +197,13 @@ std::string reboot_headline(const plan::Plan& plan, std::size_t groups, std::siz
   const std::size_t moved = count(plan.totals.moved);
   std::string text =
       fmt::format("Reboot {} in {}", counted(nodes, "node"), counted(groups, "group"));
-  if (!plan.blocked.empty())
-    text += fmt::format("; {} cannot be moved", counted(plan.blocked.size(), "instance"));
   if (moved > 0) {
     text += fmt::format("; {} {} away and back", counted(moved, "instance"),
                         of_count(moved, "moves", "move"));
   }
   if (stopped > 0)
-    text += fmt::format("; {} {} shut down", stopped, of_count(stopped, "is", "are"));
+    text += fmt::format("; {} {} shut down", counted(stopped, "instance"),
+                        of_count(stopped, "is", "are"));
   return text + ".";
 }
 

@@ -14,7 +14,7 @@ class TidbRules final : public ComponentRules {
   explicit TidbRules(Simulation& simulation) : ComponentRules(simulation, Component::Tidb) {}
 
   bool before_remove(LiveSet& /*live*/, const LivePod& /*pod*/, Line& step) override {
-    step.risks.emplace_back("open connections to this pod are closed");
+    step.risks.emplace_back("open connections to each TiDB pod are closed when it stops");
     return true;
   }
 
@@ -39,7 +39,7 @@ class TidbRules final : public ComponentRules {
                     "this is the only TiDB pod, so SQL is unavailable while it restarts");
     if (!is_v16() && pod_count() > 1 && pod.healthy)
       step.substeps.emplace_back("ask it to resign DDL ownership, up to 3 tries");
-    step.risks.emplace_back("open connections to this pod are closed");
+    step.risks.emplace_back("open connections to each TiDB pod are closed when it stops");
     return ComponentRules::before_restart(spec, live, pod, step);
   }
 
