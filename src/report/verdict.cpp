@@ -48,8 +48,8 @@ constexpr auto kCautionCodes = std::to_array<std::pair<std::string_view, std::st
     {kEditedCode, "the plan file was edited, so its safety is unknown"},
     {"not-checked", "some preconditions were not checked, because an input is missing"},
     {"fewer-copies", "the change lowers the number of replicas"},
-    {"W-PD-SMALL", "afterwards PD stops if one member fails"},
-    {"W-TIKV-BELOW-REPLICAS", "afterwards there are fewer TiKV stores than replicas of a Region"},
+    {"W-PD-SMALL", "with so few members, PD stops if one fails"},
+    {"W-TIKV-BELOW-REPLICAS", "the spec has fewer TiKV stores than a Region has replicas"},
     {"W-DRAIN-NO-ROOM", "a removal may never finish"},
     {"W-CLASS-IGNORED", "the operator ignores a part of the change"},
     {"W-STORAGE-IGNORED", "the operator ignores a part of the change"},
@@ -114,7 +114,8 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
 /// The verdict must not hide that a node fails N+1 only because it did so before.
 void weigh_existing_failures(const plan::Plan& plan, Evidence& found) {
   const auto* nodes = plan.after.get<ValueMap>();
-  if (nodes == nullptr || !contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code)) return;
+  const auto warning = std::ranges::find(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  if (nodes == nullptr || warning == plan.warnings.end()) return;
   const auto failing = std::ranges::count_if(*nodes, [](const auto& node) {
     const Value* passes = node.second.find("n_plus_one");
     return passes != nullptr && *passes == Value(false);

@@ -33,7 +33,8 @@ bool adds_tidb_cluster(const ClusterSpec& spec) {
 
 std::string name_beside(const ClusterSpec& spec, Component component, const std::string& set) {
   std::string stem = set == kDefaultSet ? std::string(name_of(component)) : set;
-  if (set == kDefaultSet && adds_tidb_cluster(spec))  // "shop-tikv-2" would be the name of a pod.
+  // Without "-set", the name would be that of a pod, such as shop-tikv-2.
+  if (set == kDefaultSet && adds_tidb_cluster(spec))
     stem = fmt::format("{}-{}-set", spec.name, stem);
   for (int n = 2;; ++n) {
     std::string name = fmt::format("{}-{}", stem, n);

@@ -182,9 +182,9 @@ TEST_CASE("obstacles say why the balancer does not look at an instance") {
   const Explanation explanation = scene.of("p");
   CHECK(explanation.moves.empty());
   CHECK(explanation.obstacles ==
-        std::vector<std::string>{
-            "its disks are on one node only (disk template plain), so balancing cannot move it",
-            "auto_balance is off for it"});
+        std::vector<std::string>{"its disks are on one node only (disk template plain), so "
+                                 "balancing cannot move it; gnt-instance move can, but stops it",
+                                 "auto_balance is off for it"});
   CHECK(explanation_text(scene.snapshot.cluster, explanation).find("There is no move to try.") !=
         std::string::npos);
 }
