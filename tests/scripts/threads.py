@@ -15,10 +15,9 @@ CASES = [
     ("40 4600", "--threads=3 -l 12"),
     ("40 3100 --kind mixed --storage --racks 3", "--threads=2 -l 8"),
     ("40 3100 --varied --exclusive --loads loads", "--threads=2 -l 8 -U loads -O node1.example.com"),
-    ("12 60", "--threads=2 --search-steps=15000"),
-    ("12 60 --kind mixed --storage --racks 3", "--threads=2 --search-steps=15000"),
-    # Both threads read the clock, and the busy line of the terminal has a thread of its own.
-    ("12 60", "--threads=2 --search=5"),
+    ("12 120", "--threads=2 --search-steps=30000"),
+    # With a time limit, both threads read the clock. The progress line of the terminal has a thread of its own.
+    ("12 120 --kind mixed --storage --racks 3", "--threads=2 --search=20"),
 ]
 
 
