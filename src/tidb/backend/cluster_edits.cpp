@@ -220,10 +220,16 @@ class ClusterEdits {
           !is_met(field->condition, name, after, spec))
         edits_.ignored(where, field->note);
       if (key != "service") continue;
-      const std::string service = canonical(service_inputs(name, after, spec));
-      if ((service.empty() && name == "tidb") ||
-          service == canonical(service_inputs(name, before, old_spec)))
+      const Tree old_service = service_inputs(name, before, old_spec);
+      const Tree service = service_inputs(name, after, spec);
+      const std::vector<std::string> keys = changed_keys(old_service, service);
+      if (keys.empty() || (name == "tidb" && service.entries().empty()))
         edits_.ignored(where, "the operator leaves the Service as it is");
+      for (const std::string& inner : keys) {
+        if (inner.find('.') != std::string::npos && service.find(inner) == nullptr)
+          edits_.ignored(fmt::format("{}.{}", where, inner),
+                         "the operator removes no label or annotation from this Service");
+      }
     }
   }
 

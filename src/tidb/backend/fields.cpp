@@ -162,7 +162,7 @@ constexpr auto kComponentFields = std::to_array<Field>({
     {"enableNamedStatusPort", Effect::Restart, "tikv", "", "false"},
     {"initializer", Effect::Restart, "tiflash", kSidecarKeys},
     {"lifecycle", Effect::Restart, "tidb", "postStart preStop"},
-    {"livenessProbe", Effect::Restart, "discovery", kProbeKeys},
+    derived({"livenessProbe", Effect::Restart, "discovery", kProbeKeys}),
     conditional({"logTailer", Effect::Restart, "tikv tiflash", kSidecarKeys}, Condition::Sidecar,
                 kNeedsTailer),
     conditional({"mountClusterClientSecret", Effect::Restart, "pd tikv pdms", "", "false"},

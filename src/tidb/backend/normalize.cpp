@@ -56,6 +56,7 @@ constexpr std::string_view kPlainBooleans =
 bool is_zero_value(std::string_view key, const Tree& value) {
   // Fields that have their own reader keep a bad value, so that it is reported.
   if (value.as_string() == "") return !is_listed("baseImage cpu memory replicas storage", key);
+  if (key == "targetPort") return value.as_int() == 0;
   return value.as_bool() == false && is_listed(kPlainBooleans, key);
 }
 
@@ -172,8 +173,14 @@ void normalize_tidb_cluster(Tree& object, const Tree* other, bool is_released) {
   if (ns.empty() && other != nullptr) ns = text_at(*other, {"metadata", "namespace"});
   for (auto& [key, value] : object.find("spec")->entries()) {
     if (row_at_key(key) != nullptr) normalize_block(key, value, is_released, has_version);
-    if (Tree* config = value.find("config"); config != nullptr && key == "tiproxy" && has_zeros)
+    if (Tree* config = value.find("config"); config != nullptr && key == "tiproxy" && has_zeros) {
       drop_zeros(*config);
+      // Without the key, the zero values are not written, so even an empty mapping is a change.
+      const Tree& peer = value_at(or_null(other), {"spec", "tiproxy"});
+      if (config->is_map() && config->entries().empty() && peer.is_map() &&
+          value_at(peer, {"config"}).is_null())
+        config->set("defaults", Tree::string("explicit"));
+    }
     if (is_listed("pds tidbs tikvs", key))
       normalize_block(std::string_view(key).substr(0, key.size() - 1), value, false, false);
     if (key == "cluster" && value.is_map() && text_of(value.find("namespace")) == ns)

@@ -56,11 +56,12 @@ class InputBuilder {
         (field.effect == Effect::Config ? config() : pod()).set(field.name, one.value);
     }
     dns_policy();
-    readiness_probe();
+    probe("readinessProbe");
     helper();
     timezone();
     tls();
     if (is("discovery")) {
+      probe("livenessProbe");
       discovery();
     } else {
       start_script();
@@ -97,13 +98,13 @@ class InputBuilder {
       pod().erase("dnsPolicy");
   }
 
-  /// TiDB always has a probe. PD and TiKV get a TCP probe, whatever its type says.
-  void readiness_probe() {
-    Tree probe = value_at(block_, {"readinessProbe"});
+  /// TiDB always has a readiness probe. The others get a TCP probe, whatever its type says.
+  void probe(std::string_view key) {
+    Tree probe = value_at(block_, {key});
     if (!probe.is_map() || !is("discovery pd tidb tikv")) return;
     if (!is("tidb") || text_of(probe.find("type")) != "command") probe.erase("type");
-    if (is("pd tikv")) probe.set("type", Tree::string("tcp"));
-    put(pod(), "readinessProbe", probe);
+    if (!is("tidb")) probe.set("type", Tree::string("tcp"));
+    put(pod(), key, probe);
   }
 
   /// The helper image runs the log tailers and the sysctl init container. TiDB's slowLogTailer is
@@ -193,7 +194,9 @@ class InputBuilder {
           is("tiflash") && list.items().empty() ? Tree::string("-") : list);
     }
     const bool skips_dns = is("pd") && has("NoWaitDNS");
-    const bool waits_for_ip = is("pd pdms tikv") && has(kWaitForIp) && !skips_dns;
+    const bool is_api_server = is("pd") && runs_microservices(spec_);
+    const bool waits_for_ip =
+        is("pd pdms tikv") && (has(kWaitForIp) || is_api_server) && !skips_dns;
     Tree flags = Tree::map();
     put_flag(flags, "NoWaitDNS", skips_dns);
     put_flag(flags, kWaitForIp, waits_for_ip);
@@ -204,7 +207,7 @@ class InputBuilder {
       put(script(), "startTimeout", value_at(spec_, {"pd", "startTimeout"}), "30");
     if (is("pd pdms") && waits_for_ip)
       put(script(), "initWaitTime", value_at(spec_, {"pd", "initWaitTime"}), "0");
-    if (is("pd") && runs_microservices(spec_)) script().set("mode", Tree::string("ms"));
+    if (is_api_server) script().set("mode", Tree::string("ms"));
   }
 
   /// Some settings of TiCDC and Pump are arguments of the process, so the pods always restart for
@@ -286,10 +289,14 @@ Tree service_inputs(std::string_view component, const Tree& block, const Tree& s
             : is_listed("annotations labels loadBalancerIP portName type", key);
     const bool is_default =
         (key == "exposeStatus" && value.as_bool() == true) ||
+        (key == "portName" && value.text() == (is_tidb ? "mysql-client" : "client")) ||
         (key == "port" && value.as_int() == 4000) ||
         (key == "statusNodePort" && text_of(service.find("exposeStatus")) == "false");
-    // A Service keeps its cluster IP for life.
-    if (is_used && !is_default && key != "clusterIP") inputs.set(key, value);
+    if (!is_tidb && is_listed("annotations labels", key)) {
+      for (const auto& [name, text] : value.entries()) inputs.set(key + "." + name, text);
+    } else if (is_used && !is_default && key != "clusterIP") {  // The cluster IP is immutable.
+      inputs.set(key, value);
+    }
   }
   if (!is_tidb && text_of(inputs.find("type")) == "ClusterIP") inputs.erase("type");
   return inputs;

@@ -22,6 +22,8 @@ struct PodInputs {
 PodInputs pod_inputs(std::string_view component, const doc::Tree& block, const doc::Tree& spec);
 
 /// Empty for a Service with default settings. TiDB has a Service only if the result is not empty.
+/// The other components get one key for each label and annotation, because the operator merges
+/// those.
 doc::Tree service_inputs(std::string_view component, const doc::Tree& block, const doc::Tree& spec);
 
 /// Whether the rest of the spec lets a field with this condition take effect.

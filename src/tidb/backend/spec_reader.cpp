@@ -122,6 +122,8 @@ class SpecReader {
     spec_.force_upgrade = on("tidb.pingcap.com/force-upgrade");
     spec_.check_pd_quorum = on("tidb.pingcap.com/pd-check-quorum-before-upgrade");
     spec_.check_stores_up = on("tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade");
+    spec_.awaits_restore = is_true(object.at({"spec", "recoveryMode"})) &&
+                           !all.contains("tidb.pingcap.com/tikv-volumes-ready");
     spec_.auto_recovery = on("app.kubernetes.io/auto-failure-recovery");
     spec_.topology_key = lookup(all, "pingcap.com/ha-topology-key", spec_.topology_key);
     for (const Component c : kAllComponents) {

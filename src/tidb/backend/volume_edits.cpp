@@ -96,7 +96,8 @@ class VolumeEdits {
                   "the operator recreates the StatefulSet around the running pods, so only new "
                   "pods get this class");
     class_changed(before.attributes_class, after.attributes_class,
-                  "the operator sets this class on the existing PVCs");
+                  "the operator sets this class on the existing PVCs, and recreates the "
+                  "StatefulSet around the running pods");
   }
 
  private:

@@ -138,7 +138,7 @@ class Ailments {
 
   void pods() {
     std::vector<std::string> names;
-    for (const Component c : kComponents) {
+    for (const Component c : kAllComponents) {
       for (const LiveSet& set : input_.live.of(c)) {
         for (const LivePod& pod : set.pods) {
           if (!pod.ready || !pod.healthy) names.push_back(pod.name);

@@ -57,6 +57,7 @@ bool LiveSet::rolling() const {
 }
 
 bool LiveSet::gives_old_template() const {
+  if (!row_of(component).has_partition) return false;
   if (!current_revision.empty() && !update_revision.empty())
     return current_revision != update_revision;
   return std::ranges::any_of(pods, [](const LivePod& p) { return !p.updated; });

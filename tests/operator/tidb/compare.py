@@ -36,7 +36,14 @@ ENDS = {
     "tikv-not-available": ("B-COMPONENT-DOWN",),
     "pump-not-available": ("B-COMPONENT-DOWN",),
     "no-healthy-tidb": ("B-NO-HEALTHY-TIDB",),
+    "mount-without-volume": ("B-VOLUME-MOUNT",),
+    "recovery-mode": ("B-RECOVERY-MODE",),
+    "proxy-across-k8s": ("B-OPERATOR-ERROR",),
+    "proxy-crash": ("B-OPERATOR-ERROR",),
+    "pump-unreachable": ("B-OPERATOR-ERROR",),
 }
+# The operator reports these errors at the end of each reconcile, so they block nothing. The plan must warn with this text.
+LATE_ERRORS = {"volume-list": "the list of PVC templates", "claim-shrink": "cannot shrink"}
 
 
 def end_difference(record, plan, blocked):
@@ -45,6 +52,8 @@ def end_difference(record, plan, blocked):
         return f"end: the operator does not come to rest ({how}, {said})"
     codes = [b["code"] for b in blocked]
     stops = [code for code in codes if code not in ("B-PD-IN-USE", "B-GATE")]
+    if said in LATE_ERRORS and any(LATE_ERRORS[said] in warning["text"] for warning in plan["warnings"]):
+        said = ""
     if said not in ENDS:
         return f"end: the operator ends with '{said}', the plan with {codes}"
     if said == "":
@@ -120,13 +129,16 @@ def is_same_of_each(c, left, right):
     return parts(left) == parts(right)
 
 
-def rollout_order(record, sequence):
-    """Components in the order of their roll-outs. TiDB that is to have no pods gets its template whenever its pods go.
+def rollout_order(record, plan, sequence):
+    """Components in the order of their roll-outs. A TiDB or TiCDC set that is scaled to 0 gets its template at once.
 
-    TSO, Scheduling and TiProxy wait for no component and hold none back, so they have no place in the order."""
+    TSO, Scheduling and TiProxy wait for no component and hold none back, so they have no place in the order. Kubernetes rolls Pump
+    alone, so only its start has a place. While a store drains, that start depends on timing, and the plan must say so."""
+    is_racing = any(note["code"] == "N-PUMP-ORDER" for note in plan["notes"]) and any(e[1] == "store-delete" for e in sequence)
     order = []
     for c, verb, *_ in sequence:
-        if c in ("tso", "scheduling", "tiproxy") or c == "tidb" and record["desired"]["spec"]["tidb"]["replicas"] == 0:
+        is_emptied = c in ("tidb", "ticdc") and record["desired"]["spec"].get(c, {}).get("replicas") == 0
+        if c in ("tso", "scheduling", "tiproxy") or is_emptied or c == "pump" and (is_racing or c in order):
             continue
         if verb in ("template", "restart") and (not order or order[-1] != c):
             order.append(c)
@@ -246,8 +258,9 @@ class Case:
             return prefix_difference(record, operator, ours) or unsaid
         differences = (component_difference(record, c, operator, ours) for c in events.COMPONENTS)
         difference = next((d for d in differences if d), None) or end_difference(record, self.plan, self.blocked)
-        if difference is None and rollout_order(record, operator) != rollout_order(record, ours):
-            return f"order: roll-outs {rollout_order(record, operator)} against {rollout_order(record, ours)}"
+        orders = [rollout_order(record, self.plan, side) for side in (operator, ours)]
+        if difference is None and orders[0] != orders[1]:
+            return f"order: roll-outs {orders[0]} against {orders[1]}"
         return difference or self.object_difference()
 
     def object_difference(self):

@@ -14,13 +14,13 @@ NOTES = {
     "deployment-update": "discovery",
     "claim-resize": "storageSize storage",
     "claim-class": "volumeAttributesClassName",
-    "set-adopt": "storageSize storageClassName",
+    "set-adopt": "storage storageSize storageClassName volumeAttributesClassName",
     "strategy": "statefulSetUpdateStrategy",
     "service-update": "preferIPv6 server discovery",
     "pod-update": "overlay logTailer preStop slowLog",
 }
 # The note on these fields describes what the operator does at a later event.
-LATENT = {"enablePVReclaim", "enablePVCReplace", "pdAddresses"}
+LATENT = {"enablePVReclaim", "enablePVCReplace", "initializer", "pdAddresses"}
 
 
 def of_operator(record):
@@ -48,13 +48,16 @@ def explains(path, component, effect):
     return (not named or component in named) and any(word in NOTES.get(effect, "").split() for word in words)
 
 
+def is_bookkeeping(action):
+    """An update of a StatefulSet that only moves the partition without freeing a pod, or adds an empty list of delete slots."""
+    return action["do"] == "set-update" and action.keys() <= {"component", "do", "partition", "slots"} and action.get("slots", ["", "[]"]) == ["", "[]"]
+
+
 def says_no_changes(record, plan):
     """Whether the plan says "No changes" although the operator acts or the API server rejects the edit."""
     # A plan without steps for an unhealthy cluster lists under "later" what the operator does after a recovery.
     is_quiet = plan["result"] == "no_change" and not plan["later"] or plan["headline"].startswith("No changes")
-    # Replacing an absent delete-slots annotation by an empty list affects no pod.
-    actions = [a for a in recordings.actions(record) if a != {"component": a["component"], "do": "set-update", "slots": ["", "[]"]}]
-    return is_quiet and bool(actions or record.get("rejected"))
+    return is_quiet and bool(record.get("rejected") or not all(map(is_bookkeeping, recordings.actions(record))))
 
 
 def difference(record, plan, implied=frozenset()):

@@ -84,6 +84,8 @@ def one_event(sets, c, action):
         yield c, "restart", int(action["pod"].rsplit("-", 1)[1])
     elif verb == "set-adopt":
         sets[c].partition = action["partition"]
+        if "template" in action:
+            yield c, "template", action["partition"]
     elif verb == "set-delete":
         sets[c].replicas = 0
         yield c, verb, ""

@@ -60,7 +60,9 @@ def main():
     if not (args.files or args.seed or args.strict):
         problems += [f"known.py: no recording needs {entry.__name__}" for entry in known.KNOWN if entry.__name__ not in needed]
     print("\n".join(problems + [f"known: {name}: {count}" for name, count in sorted(needed.items())]))
-    print(f"{len(plans)} scenarios, {excused} with a known difference, {len(problems)} problems; mutants caught: {dict(caught)}")
+    incomplete = sum(plan.get("headline", "").startswith("Incomplete plan") for _, plan in plans)
+    print(f"{len(plans)} scenarios, {incomplete} with an incomplete plan, {excused} with a known difference, "
+          f"{len(problems)} problems; mutants caught: {dict(caught)}")
     return 1 if problems or not plans else 0
 
 

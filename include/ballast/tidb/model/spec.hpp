@@ -198,6 +198,8 @@ struct ClusterSpec {
   PerOptionalComponent<bool> optional_given{};
   PerOptionalComponent<std::int64_t> optional_min_ready_s{};
 
+  bool awaits_restore = false;  // recoveryMode is on, and the restore has not prepared the volumes
+
   const std::vector<SetSpec>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<SetSpec>& of(Component c) { return element_for(c, sets, optional_sets); }
   const bool& given_of(Component c) const { return element_for(c, given, optional_given); }

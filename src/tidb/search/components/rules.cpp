@@ -45,6 +45,12 @@ bool ComponentRules::before_restart(const SetSpec& /*spec*/, LiveSet& live, Live
   return true;
 }
 
+bool ComponentRules::await_deletion(const LiveSet& live) {
+  journal_.warn("W-ONDELETE", live.statefulset,
+                "updateStrategy OnDelete: the pods restart only when you delete them");
+  return true;
+}
+
 std::vector<Failure> ComponentRules::remaining_failures(const SetSpec& spec,
                                                         const LiveSet& live) const {
   const bool may_recover = !is_v16() || input_.options.auto_failover;

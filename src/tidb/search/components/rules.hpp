@@ -37,6 +37,9 @@ class ComponentRules : public StatefulSetControl {
   /// Whether the components that depend on this one can be reconciled.
   [[nodiscard]] virtual bool is_available() const;
 
+  /// Whether the operator changes this component before the earlier ones start their upgrades.
+  [[nodiscard]] virtual bool overtakes() const { return false; }
+
   // Operator v1: scaling.
   /// Runs before anything else, even if the spec has not changed.
   virtual bool before_sync() { return true; }
@@ -50,6 +53,9 @@ class ComponentRules : public StatefulSetControl {
     return true;
   }
 
+  /// Whether the operator must reach a pod in order to remove it.
+  [[nodiscard]] virtual bool calls_leaving_pod() const { return false; }
+
   // Operator v1: upgrades.
   /// Whether the operator releases the pods one by one through the partition.
   [[nodiscard]] virtual bool uses_partition() const { return row_.has_partition; }
@@ -60,6 +66,8 @@ class ComponentRules : public StatefulSetControl {
   }
   virtual bool before_upgrade(const SetSpec& /*spec*/, const LiveSet& /*live*/) { return true; }
   virtual bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step);
+  /// Runs if outdated pods are left for someone to delete.
+  virtual bool await_deletion(const LiveSet& live);
   /// Runs for a pod that was restarted before the snapshot was taken, once it is healthy.
   virtual void after_restart(const SetSpec& /*spec*/, LivePod& /*pod*/) {}
   /// The rollout ends without a restart of `pods`. `has_restarted` says whether it restarted any

@@ -11,15 +11,19 @@ class TicdcRules final : public ComponentRules {
  public:
   explicit TicdcRules(Simulation& simulation) : ComponentRules(simulation, Component::Ticdc) {}
 
-  bool before_remove(LiveSet& /*live*/, const LivePod& /*pod*/, Line& step) override {
-    drain_capture(step);
+  [[nodiscard]] bool calls_leaving_pod() const override { return true; }
+
+  bool before_remove(LiveSet& /*live*/, const LivePod& pod, Line& step) override {
+    drain_capture(pod, step);
     return true;
   }
 
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override {
+    // While the set scales to 0, Kubernetes restarts the pods without the operator.
+    if (spec.replicas == 0) return ComponentRules::before_restart(spec, live, pod, step);
     const LiveSet* before = initial(spec.name);
     if (before == nullptr || supports_drain(before->spec.version, spec.version)) {
-      drain_capture(step);
+      drain_capture(pod, step);
       if (&pod != &live.pods.front())
         step.substeps.emplace_back(
             "make the next lower capture resign ownership, so that an upgraded one takes over");
@@ -53,8 +57,12 @@ class TicdcRules final : public ComponentRules {
     return running >= parse_version("v6.3.0") && desired->front() < running->front() + 2;
   }
 
-  void drain_capture(Line& step) const {
-    if (pod_count() > 1) {
+  void drain_capture(const LivePod& pod, Line& step) const {
+    if (!pod.ready) {
+      step.substeps.emplace_back(
+          "wait for gracefulShutdownTimeout (default 10 min), because the capture does not "
+          "respond");
+    } else if (pod_count() > 1) {
       step.substeps.emplace_back(
           "resign ownership and drain the capture, for at most gracefulShutdownTimeout (default 10 "
           "min)");

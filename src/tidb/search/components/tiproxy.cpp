@@ -9,6 +9,21 @@ class TiproxyRules final : public ComponentRules {
  public:
   explicit TiproxyRules(Simulation& simulation) : ComponentRules(simulation, Component::Tiproxy) {}
 
+  bool before_sync() override {
+    return !input_.desired.across_k8s || sets().empty() ||
+           journal_.block(at(sets().front().get().name),
+                          {"B-OPERATOR-ERROR", "a cluster with TiProxy must not set acrossK8s",
+                           "the operator reports \"across k8s is not supported\""});
+  }
+
+  bool await_deletion(const LiveSet& live) override {
+    return journal_.block(
+        at(live.name, live.statefulset),
+        {"B-OPERATOR-ERROR", "TiProxy needs statefulSetUpdateStrategy RollingUpdate to upgrade",
+         "with OnDelete, operator v1.6.6 crashes in every reconcile until you delete the outdated "
+         "pods"});
+  }
+
   bool before_add(const LiveSet& live, Line& step) override {
     return require_synced(live.name, step.object);
   }

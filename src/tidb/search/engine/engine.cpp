@@ -35,6 +35,22 @@ class MemberManager : public Reconciler {
                             fmt::format("{} is not available", unavailable->name)});
   }
 
+  /// A later block ends every reconcile before this component, but `count` reconciles reach it
+  /// first.
+  void run_until_block(std::int64_t count) {
+    if (count == 0 || !is_in_spec() || live_.of(component_).empty()) return;
+    Scaler scaler(simulation_, rules_);
+    Upgrader upgrader(simulation_, rules_);
+    if (!upgrader.update_configs()) return;
+    for (const SetSpec& spec : sets()) {
+      if (running(spec.name) == nullptr) continue;
+      for (std::int64_t i = 0; i < count; ++i) {
+        if (!scaler.scale_once(spec)) return;
+      }
+    }
+    ObjectManager(simulation_, rules_).update_services();
+  }
+
  private:
   /// The operator shuts the PD microservices down only if the spec has none of them.
   [[nodiscard]] bool has_sibling() const {
@@ -68,7 +84,7 @@ class MemberManager : public Reconciler {
     ObjectManager objects(simulation_, rules_);
     Scaler scaler(simulation_, rules_);
     Failover failover(simulation_, rules_, scaler);
-    if (!rules_.before_sync()) return;
+    if (!check_recovery_mode() || !rules_.before_sync()) return;
     objects.create_services();
     if (!failover.recover() || (failover.precedes_scaling() && !failover.fail_over())) return;
     // Operator v1.0 upgrades before it scales. Later versions scale first.
@@ -82,6 +98,13 @@ class MemberManager : public Reconciler {
       if (!row_.holds_regions()) volumes.expand();
     }
     objects.update_services();
+  }
+
+  bool check_recovery_mode() {
+    return !row_.is_store() || !input_.desired.awaits_restore ||
+           journal_.block(at(""), {"B-RECOVERY-MODE",
+                                   "with recoveryMode, a restore must prepare the TiKV volumes",
+                                   "the annotation tikv-volumes-ready is missing"});
   }
 
   bool upgrade() {
@@ -99,6 +122,14 @@ const ComponentRow* unavailable_dependency(const AllRules& rules, const Componen
     if (other->wants_suspension() || !other->is_available()) return &other->row();
   }
   return nullptr;
+}
+
+/// The reconciles that get past the blocked component, because they finish a removal.
+std::int64_t completed_reconciles(const Journal& journal, const Line& block) {
+  if (block.code != "B-TIKV-MAXREPLICAS") return 0;
+  return std::ranges::count_if(journal.steps, [&](const Line& step) {
+    return step.component == block.component && step.action == Action::ScaleIn;
+  });
 }
 
 void create_discovery(Simulation& simulation) {
@@ -123,13 +154,19 @@ Outcome Engine::run() {
 
   review_input(simulation);
   if (!input_.live.exists) create_discovery(simulation);
-  for (const auto& one : rules) {
-    if (const Line* block = simulation.journal.fatal_block()) {
-      if (!one->wants_suspension()) one->defer_changes(std::string(block->code));
-      continue;
+  std::vector<ComponentRules*> order;
+  for (const auto& one : rules)
+    order.insert(one->overtakes() ? order.begin() : order.end(), one.get());
+  for (ComponentRules* one : order) {
+    MemberManager manager(simulation, *one);
+    const Line* block = simulation.journal.fatal_block();
+    if (block == nullptr) {
+      manager.run(unavailable_dependency(rules, one->row()));
+    } else if (!one->wants_suspension()) {
+      const std::string code = block->code;
+      manager.run_until_block(completed_reconciles(simulation.journal, *block));
+      one->defer_changes(code);
     }
-
-    MemberManager(simulation, *one).run(unavailable_dependency(rules, one->row()));
   }
   Suspender(simulation).suspend_all();
   review_outcome(simulation, rules);

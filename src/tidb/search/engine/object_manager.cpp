@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "reconcilers.hpp"
+#include <algorithm>
 
 namespace ballast::tidb {
 
@@ -71,8 +72,12 @@ void ObjectManager::update_services() {
     const SetSpec* before = current.find(component_, set);
     if (before == nullptr || desired(set) == nullptr) return false;
     // The operator does not delete a Service that the spec no longer has.
-    return before->service != desired(set)->service &&
-           !(is_optional && desired(set)->service.empty());
+    if (is_optional && desired(set)->service.empty()) return false;
+    // A key such as "labels.team" is merged into the Service, so its removal changes nothing.
+    return std::ranges::any_of(
+        differing(before->service, desired(set)->service), [&](const std::string& key) {
+          return key.find('.') == std::string::npos || desired(set)->service.contains(key);
+        });
   };
   const std::string client = client_service(input_.desired.name, component_);
   const bool is_chart = current.form == Form::Values || input_.desired.form == Form::Values;

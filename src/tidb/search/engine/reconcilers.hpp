@@ -51,12 +51,16 @@ class Upgrader : public Reconciler {
   /// Operator v1.6 decides whether a set is scaling by its replica count alone. If that is as
   /// desired, the new template goes out with whatever else the reconcile does.
   bool write_template_early(const std::string& set);
-  /// A set that is scaled to 0 is not upgraded, but nothing holds its template back either.
-  bool write_templates_of_empty_sets();
+  /// Nothing holds back the template of a set without a partition, or of one that is scaled to 0.
+  /// The operator writes it together with the first change of the replicas.
+  bool write_templates_before_scaling();
+  /// Kubernetes then restarts the pods of such a set while the operator scales it in.
+  bool restart_during_scale_in(const std::string& set);
+  bool update_configs();
 
  private:
-  [[nodiscard]] std::string_view busy_predecessor() const;
-  [[nodiscard]] bool is_manual(const SetSpec& spec, const LiveSet& live) const;
+  [[nodiscard]] std::optional<Violation> busy_predecessor() const;
+  [[nodiscard]] bool is_unpartitioned(const SetSpec& spec) const;
   bool update_config(const SetSpec& spec, LiveSet& live);
   bool update_template(const SetSpec& spec, LiveSet& live);
   bool roll_out(const SetSpec& spec, LiveSet& live);

@@ -51,7 +51,7 @@ std::optional<std::int64_t> Scaler::batch_of(const Line& step) {
 }
 
 bool Scaler::scale() {
-  if (!Upgrader(simulation_, rules_).write_templates_of_empty_sets()) return false;
+  if (!Upgrader(simulation_, rules_).write_templates_before_scaling()) return false;
   for (const SetSpec& spec : sets()) {
     if (running(spec.name) == nullptr && !create_set(spec)) return false;
     if (!scale_out(spec) || (input_.options.set_order && !scale_in(spec.name))) return false;
@@ -232,6 +232,8 @@ bool Scaler::scale_in(const std::string& set) {
       return false;
     // A forced upgrade may have removed the pod already.
     if (live.pod(removed[i]) != nullptr && !scale_in_pod(live, removed[i])) return false;
+    if ((i + 1) % size == 0 && !Upgrader(simulation_, rules_).restart_during_scale_in(set))
+      return false;
   }
   return true;
 }

@@ -8,13 +8,14 @@
 
 namespace ballast::tidb {
 
-/// The component that is still scaling or upgrading and so holds this upgrade back; empty if there
-/// is none.
-std::string_view Upgrader::busy_predecessor() const {
-  if (!is_v16()) return {};
+/// Why an earlier component holds this upgrade back, if one does.
+std::optional<Violation> Upgrader::busy_predecessor() const {
+  if (!is_v16()) return std::nullopt;
   for (const ComponentRow& other : kComponentTable) {
     if (!row_.upgrades_after.contains(other.component)) continue;
-    if (journal_.block_in({other.component}) != nullptr) return other.name;
+    Violation busy{"B-GATE", fmt::format("{} must finish scaling and upgrading first", other.name),
+                   fmt::format("{} is still busy", other.name)};
+    if (journal_.block_in({other.component}) != nullptr) return busy;
     // The status reports work that the plan cannot explain, so its end cannot be predicted.
     const auto phase = live_.other_phases.find(std::string(other.name));
     const bool is_busy = phase != live_.other_phases.end() &&
@@ -22,31 +23,47 @@ std::string_view Upgrader::busy_predecessor() const {
     const bool is_planned = std::ranges::any_of(journal_.steps, [&](const Line& step) {
       return step.component == other.component && is_step(step);
     });
-    if (is_busy && !is_planned) return other.name;
+    if (is_busy && !is_planned) return busy;
+    const ComponentView view(simulation_, other.component);
+    for (const SetSpec& spec : view.sets()) {
+      const LiveSet* live = view.running(spec.name);
+      if (live == nullptr || !view.is_manual(spec, *live) ||
+          std::ranges::all_of(live->pods, &LivePod::updated))
+        continue;
+      busy.observed = fmt::format(
+          "{} has updateStrategy OnDelete, so it upgrades only when you delete its pods",
+          live->statefulset);
+      return busy;
+    }
   }
-  return {};
+  return std::nullopt;
 }
 
-bool Upgrader::is_manual(const SetSpec& spec, const LiveSet& live) const {
-  return spec.on_delete || (!live.rolling_update && row_.has_partition);
+bool Upgrader::is_unpartitioned(const SetSpec& spec) const {
+  return is_v16() && (!row_.has_partition || (!row_.upgrades_when_empty && spec.replicas == 0));
+}
+
+bool Upgrader::update_configs() {
+  return std::ranges::all_of(sets(), [&](const SetSpec& spec) {
+    LiveSet* live = running(spec.name);
+    return live == nullptr || update_config(spec, *live);
+  });
 }
 
 bool Upgrader::upgrade() {
-  for (const SetSpec& spec : sets()) {
-    LiveSet* live = running(spec.name);
-    if (live != nullptr && !update_config(spec, *live)) return false;
-  }
-  const std::string_view busy = busy_predecessor();
+  if (!update_configs()) return false;
+  const std::optional<Violation> busy = busy_predecessor();
   for (const SetSpec& spec : sets()) {
     if (!needs_upgrade(spec)) continue;
-    if (!busy.empty()) {
-      // Only the upgrade waits. The rest of the component is still reconciled.
-      journal_.block(at(spec.name),
-                     {"B-GATE", fmt::format("{} must finish scaling and upgrading first", busy),
-                      fmt::format("{} is still busy", busy)});
-    } else if (!roll_out(spec, *running(spec.name))) {
-      return false;
+    LiveSet& live = *running(spec.name);
+    if (!busy) {
+      if (!roll_out(spec, live)) return false;
+      continue;
     }
+    if (row_.has_partition && !changes_pod_spec(spec.name) && !update_template(spec, live))
+      return false;
+    // Only the upgrade waits. The rest of the component is still reconciled.
+    journal_.block(at(spec.name), *busy);
   }
   return true;
 }
@@ -54,20 +71,33 @@ bool Upgrader::upgrade() {
 bool Upgrader::write_template_early(const std::string& set) {
   if (!is_v16() || changed_fields(set).empty()) return true;
   // The operator reconciles all components in each pass, so an earlier one is still changing.
-  if (!busy_predecessor().empty() || follows_earlier_change()) return true;
+  if (busy_predecessor() || follows_earlier_change()) return true;
   const SetSpec& spec = *desired(set);
   LiveSet& live = *running(set);
   return !rules_.can_upgrade_early(spec, live) ||
          (rules_.before_upgrade(spec, live) && update_template(spec, live));
 }
 
-bool Upgrader::write_templates_of_empty_sets() {
-  if (row_.upgrades_when_empty || !is_v16()) return true;
-  for (const SetSpec& spec : sets()) {
-    if (spec.replicas > 0 || changed_fields(spec.name).empty()) continue;
-    LiveSet& live = *running(spec.name);
-    if (!update_template(spec, live)) return false;
-    for (LivePod& pod : live.pods) pod.updated = pod.ordinal >= *live.partition;
+bool Upgrader::write_templates_before_scaling() {
+  return std::ranges::all_of(sets(), [&](const SetSpec& spec) {
+    LiveSet* live = running(spec.name);
+    if (live == nullptr || !is_unpartitioned(spec)) return true;
+    return (!row_.has_partition && busy_predecessor()) || update_template(spec, *live);
+  });
+}
+
+bool Upgrader::restart_during_scale_in(const std::string& set) {
+  const SetSpec* spec = desired(set);
+  LiveSet& live = *running(set);
+  if (spec == nullptr || !is_unpartitioned(*spec) || is_manual(*spec, live) ||
+      !changed_fields(set).empty())
+    return true;
+  const std::int64_t partition = row_.has_partition ? target(set) : 0;
+  for (auto pod = live.pods.rbegin(); pod != live.pods.rend() && pod->ordinal >= partition; ++pod) {
+    live.partition = partition;
+    if (!pod->updated && !restart(*spec, live, *pod)) return false;
+    // The next removal follows at once, unless it has to wait for the restarted pod.
+    if (!rules_.calls_leaving_pod()) break;
   }
   return true;
 }
@@ -123,6 +153,7 @@ bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
   if (is_v16() && !row_.holds_regions())
     std::tie(live.spec.storage_bytes, live.spec.storage_class) = storage;
   live.partition = partition;
+  if (is_v16()) live.rolling_update = !manual;
   live.update_revision = fmt::format("{}-planned", live.statefulset);
   for (LivePod& pod : live.pods) {
     pod.updated = pod.has_wished;
@@ -134,11 +165,7 @@ bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
 bool Upgrader::roll_out(const SetSpec& spec, LiveSet& live) {
   if (!rules_.before_upgrade(spec, live) || !update_template(spec, live)) return false;
   if (is_v16() && !live.rolling()) return rules_.end_rollout(live, live.pods, false);
-  if (is_manual(spec, live)) {
-    journal_.warn("W-ONDELETE", live.statefulset,
-                  "updateStrategy OnDelete: the pods restart only when you delete them");
-    return true;
-  }
+  if (is_manual(spec, live)) return rules_.await_deletion(live);
   // A rollback to the current revision ends with the last outdated pod. The operator does not check
   // the pods below it.
   const bool is_rollback =
@@ -168,13 +195,14 @@ bool Upgrader::roll_out(const SetSpec& spec, LiveSet& live) {
 bool Upgrader::restart(const SetSpec& spec, LiveSet& live, LivePod& pod) {
   assert(!pod.updated);
   const LiveSet* before = initial(spec.name);
+  const std::int64_t partition = is_unpartitioned(spec) ? live.partition.value_or(0) : pod.ordinal;
   Line step =
       make_step(Action::RestartPod, at(spec.name, pod.name),
                 before != nullptr && before->rolling() ? "ROLLING_CONTINUES" : "TEMPLATE_CHANGED",
                 "the pod runs the old template; pods restart one at a time, highest ordinal first",
-                row_.has_partition ? fmt::format("partition {}", pod.ordinal) : "-");
+                row_.has_partition ? fmt::format("partition {}", partition) : "-");
   step.ordinal = pod.ordinal;
-  step.partition = pod.ordinal;
+  step.partition = partition;
   if (!rules_.before_restart(spec, live, pod, step)) return false;
   step.commands.push_back(watch_pod(pod.name));
   step.commands.push_back(

@@ -108,7 +108,7 @@ class SetRules final : public Rules {
   }
 
   void out(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
-    const bool rolls = v16() && state.updated != state.pods;
+    const bool rolls = v16() && row_of(key.first).has_partition && state.updated != state.pods;
     if (!state.pods.insert(step.ordinal).second) return breaks("the pod already exists");
     for (const std::int64_t o : ordinals(spec->replicas + state.records, spec->slots)) {
       if (o < step.ordinal && !state.pods.contains(o))

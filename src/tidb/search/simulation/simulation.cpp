@@ -83,6 +83,18 @@ std::vector<std::string> ComponentView::changed_fields(std::string_view set) con
   return fields;
 }
 
+bool ComponentView::changes_pod_spec(std::string_view set) const {
+  return std::ranges::any_of(changed_fields(set), [](const std::string& field) {
+    return field != "annotations" && field != "labels";
+  });
+}
+
+bool ComponentView::is_manual(const SetSpec& spec, const LiveSet& live) const {
+  // Operator v1.6 writes the desired strategy together with a new template.
+  const bool keeps_strategy = !is_v16() || changed_fields(spec.name).empty();
+  return spec.on_delete || (!live.rolling_update && row_.has_partition && keeps_strategy);
+}
+
 bool ComponentView::needs_upgrade(const SetSpec& spec) const {
   const LiveSet* live = running(spec.name);
   if (live == nullptr || (spec.replicas == 0 && !row_.upgrades_when_empty)) return false;

@@ -66,6 +66,10 @@ class ComponentView {
   [[nodiscard]] std::vector<std::int64_t> removals(std::string_view set) const;
   /// The top-level fields whose change restarts the pods.
   [[nodiscard]] std::vector<std::string> changed_fields(std::string_view set) const;
+  /// The operator holds a changed pod spec back during other work, but not labels and annotations.
+  [[nodiscard]] bool changes_pod_spec(std::string_view set) const;
+  /// Whether the pods restart only when someone deletes them.
+  [[nodiscard]] bool is_manual(const SetSpec& spec, const LiveSet& live) const;
   [[nodiscard]] bool needs_upgrade(const SetSpec& spec) const;
   [[nodiscard]] bool has_changes(const SetSpec& spec) const;
   /// Whether a component that this one upgrades after has scaled or upgraded in this plan.
