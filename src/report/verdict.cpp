@@ -8,6 +8,7 @@
 #include <set>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
@@ -326,10 +327,12 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
 std::string effort_of(const plan::Plan& plan) {
   if (plan.steps.empty()) return "";
   const auto& bytes = plan.totals.bytes;
-  // htidb leaves out the bytes of a step if the size of its store was not given.
+  // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
+  // moves to new stores in the background.
   const bool is_partial =
       plan.system == plan::System::Tidb &&
-      std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; });
+      (contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
+       std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
   const bool has_bytes = bytes.value_or(0) > 0;
   const bool is_unknown = !has_bytes && plan.system != plan::System::Kubernetes &&
                           plan.system != plan::System::Ganeti && (!bytes || is_partial);

@@ -2,6 +2,7 @@
 #include "ballast/report/words.hpp"
 
 #include "ballast/core/decimal.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/document_words.hpp"
@@ -80,7 +81,8 @@ std::string bytes_text(const plan::Plan& plan) {
   if (!bytes) return "";
   const bool is_least =
       plan.system == plan::System::Tidb &&
-      std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; });
+      (contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
+       std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
   if (*bytes == 0) return is_least ? "" : "nothing to copy";
   return fmt::format("{}{} to copy", is_least ? "at least " : "", size_text(*bytes));
 }

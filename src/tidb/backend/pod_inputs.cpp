@@ -223,7 +223,7 @@ class InputBuilder {
         has_file = true;
       }
     }
-    put_flag(arguments, "file", has_file && is("ticdc"));
+    put_flag(pod(), "configMap", has_file && is("ticdc"));
     put(pod(), "config", arguments);
     if (!has_file && value_at(block_, {"config"}).is_map()) config().erase("config");
   }

@@ -250,6 +250,10 @@ class Case:
     def difference(self):
         """The first difference, or None."""
         record, operator, ours = self.record, self.operator, self.ours
+        if "paused" in record:
+            early = [a for sync in record["syncs"][:record["paused"]] for a in sync["actions"] if a["do"].startswith(("set-", "pod-"))]
+            if early or not any(warning["code"] == "W-PAUSED" for warning in self.plan["warnings"]):
+                return "the plan must say that its steps wait until the cluster is resumed, and the operator must wait"
         if circle_of_a_batch(record, self.plan):
             # The operator repeats its TiKV events forever, and the plan stops before them. PD comes earlier and must still agree.
             return component_difference(record, "pd", operator, ours)

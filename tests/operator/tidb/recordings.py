@@ -9,6 +9,7 @@ A file has one scenario per line, and may be compressed with xz. A scenario hold
   end                 whether the operator came to rest, and its last error
   objects             true if the actions also cover pod restarts, ConfigMaps, Services and volumes
   field, value        the one field that changed, in scenarios of the kind "field"
+  paused              for an edit that pauses the cluster, the number of syncs before it was resumed
   rejected            the API server's error, if it rejected the edit"""
 import concurrent.futures
 import json

@@ -155,20 +155,16 @@ void check_placement_rules(const Input& input, Outcome& outcome) {
   }
 }
 
-/// PD moves Regions to new stores for as long as the balance needs it, so the amount is unknown.
+/// No step waits for the rebalancing, so it is not part of the bytes of a step.
 void note_rebalancing(const Input& input, Outcome& outcome) {
-  bool rebalances = false;
-  for (Line& line : outcome.steps) {
-    const bool adds_store = line.action == Action::ScaleOut
-                                ? line.replicas_after > line.replicas_before
-                                : line.action == Action::CreateStatefulSet && line.count > 0;
-    if (!adds_store || !row_of(*line.component).is_store() || line.bytes != 0 ||
-        std::ranges::all_of(input.live.of(*line.component),
-                            [](const LiveSet& set) { return set.pods.empty(); }))
-      continue;
-    line.bytes.reset();
-    rebalances = true;
-  }
+  const bool rebalances = std::ranges::any_of(outcome.steps, [&](const Line& line) {
+    const bool adds_pods = line.action == Action::ScaleOut
+                               ? line.replicas_after > line.replicas_before
+                               : line.action == Action::CreateStatefulSet && line.count > 0;
+    return adds_pods && row_of(*line.component).is_store() &&
+           std::ranges::any_of(input.live.of(*line.component),
+                               [](const LiveSet& set) { return !set.pods.empty(); });
+  });
   if (rebalances) {
     outcome.notes.push_back({"N-REBALANCE",
                              "PD moves Regions to the new stores in the background, and the plan "

@@ -47,6 +47,7 @@ class MemberManager : public Reconciler {
       for (std::int64_t i = 0; i < count; ++i) {
         if (!scaler.scale_once(spec)) return;
       }
+      if (!upgrader.write_metadata(spec)) return;
     }
     ObjectManager(simulation_, rules_).update_services();
   }
@@ -124,11 +125,18 @@ const ComponentRow* unavailable_dependency(const AllRules& rules, const Componen
   return nullptr;
 }
 
-/// The reconciles that get past the blocked component, because they finish a removal.
+/// The number of reconciles that get past the blocked component before the operator runs into the
+/// block. Each of them scales the component, or does work that holds its new template back.
 std::int64_t completed_reconciles(const Journal& journal, const Line& block) {
-  if (block.code != "B-TIKV-MAXREPLICAS") return 0;
+  const bool is_in_template = block.code == "B-VOLUME-MOUNT";
+  if (!is_in_template && block.code != "B-TIKV-MAXREPLICAS") return 0;
   return std::ranges::count_if(journal.steps, [&](const Line& step) {
-    return step.component == block.component && step.action == Action::ScaleIn;
+    const bool scales = step.action == Action::ScaleIn || step.action == Action::ScaleOut;
+    if (step.component == block.component) return scales;
+    const bool upgrades =
+        step.action == Action::UpdateTemplate || step.action == Action::RestartPod;
+    return is_in_template && (scales || upgrades) &&
+           row_of(*block.component).upgrades_after.contains(*step.component);
   });
 }
 

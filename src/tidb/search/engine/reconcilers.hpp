@@ -57,6 +57,8 @@ class Upgrader : public Reconciler {
   /// Kubernetes then restarts the pods of such a set while the operator scales it in.
   bool restart_during_scale_in(const std::string& set);
   bool update_configs();
+  /// New labels and annotations reach the template even while the rest of it is held back.
+  bool write_metadata(const SetSpec& spec);
 
  private:
   [[nodiscard]] std::optional<Violation> busy_predecessor() const;

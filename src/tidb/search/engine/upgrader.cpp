@@ -60,12 +60,26 @@ bool Upgrader::upgrade() {
       if (!roll_out(spec, live)) return false;
       continue;
     }
-    if (row_.has_partition && !changes_pod_spec(spec.name) && !update_template(spec, live))
-      return false;
+    if (!write_metadata(spec)) return false;
     // Only the upgrade waits. The rest of the component is still reconciled.
     journal_.block(at(spec.name), *busy);
   }
   return true;
+}
+
+bool Upgrader::write_metadata(const SetSpec& spec) {
+  LiveSet& live = *running(spec.name);
+  if (!is_v16() || !row_.has_partition) return true;
+  SetSpec relabelled = live.spec;
+  relabelled.replicas = spec.replicas;
+  relabelled.on_delete = spec.on_delete;
+  relabelled.shown = spec.shown;
+  for (const char* field : {"annotations", "labels"}) {
+    relabelled.pod_template.erase(field);
+    if (const auto value = spec.pod_template.find(field); value != spec.pod_template.end())
+      relabelled.pod_template.insert(*value);
+  }
+  return update_template(relabelled, live);
 }
 
 bool Upgrader::write_template_early(const std::string& set) {
@@ -107,6 +121,8 @@ bool Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
   std::vector<std::string> fields = differing(live.spec.config, spec.config);
   if (live.spec.data_sub_dir != spec.data_sub_dir) fields.emplace_back("dataSubDir");
   if (live.spec.config_rollout || spec.config_rollout || fields.empty()) return true;
+  // The new template starts or stops to mount a ConfigMap, so there is none to update.
+  if (contains(changed_fields(spec.name), "configMap")) return true;
   if (!check_data_directory(spec, live)) return false;
   Line& step = emit(Action::UpdateConfigMap, at(spec.name, spec.config_map), "TEMPLATE_CHANGED",
                     fmt::format("{} changes in place", join(fields, ", ")));
@@ -123,7 +139,7 @@ bool Upgrader::update_config(const SetSpec& spec, LiveSet& live) {
 }
 
 bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
-  const std::vector<std::string> fields = changed_fields(spec.name);
+  const std::vector<std::string> fields = changed_fields(live.spec, spec);
   if (fields.empty()) return true;
   if (!check_template(spec, live)) return false;
   const bool manual = is_manual(spec, live);

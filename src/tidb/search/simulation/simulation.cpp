@@ -77,7 +77,12 @@ std::vector<std::string> ComponentView::changed_fields(std::string_view set) con
   const SetSpec* spec = desired(set);
   const LiveSet* live = running(set);
   if (spec == nullptr || live == nullptr) return {};
-  std::vector<std::string> fields = restart_fields(live->spec, *spec);
+  return changed_fields(live->spec, *spec);
+}
+
+std::vector<std::string> ComponentView::changed_fields(const SetSpec& before,
+                                                       const SetSpec& after) {
+  std::vector<std::string> fields = restart_fields(before, after);
   for (std::string& field : fields) field = field.substr(0, field.find('.'));
   fields.erase(std::unique(fields.begin(), fields.end()), fields.end());
   return fields;

@@ -66,6 +66,8 @@ class ComponentView {
   [[nodiscard]] std::vector<std::int64_t> removals(std::string_view set) const;
   /// The top-level fields whose change restarts the pods.
   [[nodiscard]] std::vector<std::string> changed_fields(std::string_view set) const;
+  [[nodiscard]] static std::vector<std::string> changed_fields(const SetSpec& before,
+                                                               const SetSpec& after);
   /// The operator holds a changed pod spec back during other work, but not labels and annotations.
   [[nodiscard]] bool changes_pod_spec(std::string_view set) const;
   /// Whether the pods restart only when someone deletes them.

@@ -31,7 +31,7 @@ bool StatefulSetControl::check_data_directory(const SetSpec& spec, const LiveSet
 
 bool StatefulSetControl::check_template(const SetSpec& spec, const LiveSet& live) const {
   if (!check_data_directory(spec, live)) return false;
-  const std::vector<std::string> fields = changed_fields(spec.name);
+  const std::vector<std::string> fields = changed_fields(live.spec, spec);
   const bool changes_mounts =
       contains(fields, "storageVolumes") || contains(fields, "storageClaims");
   for (const std::string& name : spec.claim_templates) {
