@@ -161,7 +161,7 @@ void note_rebalancing(const Input& input, Outcome& outcome) {
     const bool adds_pods = line.action == Action::ScaleOut
                                ? line.replicas_after > line.replicas_before
                                : line.action == Action::CreateStatefulSet && line.count > 0;
-    return adds_pods && row_of(*line.component).is_store() &&
+    return adds_pods && line.bytes == 0 && row_of(*line.component).is_store() &&
            std::ranges::any_of(input.live.of(*line.component),
                                [](const LiveSet& set) { return !set.pods.empty(); });
   });
