@@ -119,6 +119,20 @@ def starting_member_becomes_leader(case):
 KNOWN = (eviction_by_annotation, eviction_starts_early, new_pods_restart_together, offline_store_becomes_tombstone, majority_never_returns,
          eviction_is_requested_again, upgrade_is_forced_after_unsafe_removal, pod_never_becomes_ready, starting_member_becomes_leader)
 
+# Scenarios whose plan is wrong or incomplete, by file and seed. Each must keep exactly this first difference, so that a change shows.
+MISMATCHES = {
+    # A new config key makes the operator manage the ConfigMap. The plan says that it is incomplete.
+    ("fields", 96): "pd: event 1: operator restart 2; plan nothing more",
+    ("fields", 426): "tidb: event 1: operator restart 1; plan nothing more",
+    ("fields", 618): "tikv: event 1: operator evict-begin demo-tikv-1; plan nothing more",
+    # TiCDC upgrades while it waits for its turn to be suspended.
+    ("edits", 30038): "ticdc: event 1: operator restart 0; plan set-delete ",
+    # A new volume size recreates the StatefulSet of Pump with the new template, which restarts its pods early.
+    ("edits", 30099): "order: roll-outs ['pd', 'pump', 'pd', 'tikv', 'tidb', 'ticdc'] against ['pd', 'tikv', 'pump', 'tidb', 'ticdc']",
+    # New annotations reach the template during a scale-in, so Kubernetes restarts a pod that is about to be removed.
+    ("edits", 30164): "pd: event 4: operator restart 3; plan member-delete demo-pd-3",
+}
+
 
 def remaining_difference(case):
     """Applies entries until the scenario is equal. Returns what still differs, or None, and the names of the entries that changed it."""

@@ -37,6 +37,7 @@ def main():
     args = parser.parse_args()
     plans = list(recordings.planned(args.bin, recordings.read(args.files or recordings.files_in("recorded"), args.seed)))
     needed, caught, problems, excused = collections.Counter(), collections.Counter(), [], 0
+    mismatches = 0
     for record, plan in plans:
         where = recordings.title(record)
         if "error" in plan:
@@ -52,7 +53,11 @@ def main():
             else:
                 caught[c] += 1
         difference, entries = (case.difference(), []) if args.strict else known.remaining_difference(case)
-        if difference is None:
+        expected = None if args.strict else known.MISMATCHES.get((record["file"], record["seed"]))
+        if expected:
+            mismatches += 1
+            problems += [f"{where}: known.py expects '{expected}', not '{difference}'"] * (difference != expected)
+        elif difference is None:
             needed.update(entries)
             excused += bool(entries)
         else:
@@ -62,7 +67,7 @@ def main():
     print("\n".join(problems + [f"known: {name}: {count}" for name, count in sorted(needed.items())]))
     incomplete = sum(plan.get("headline", "").startswith("Incomplete plan") for _, plan in plans)
     print(f"{len(plans)} scenarios, {incomplete} with an incomplete plan, {excused} with a known difference, "
-          f"{len(problems)} problems; mutants caught: {dict(caught)}")
+          f"{mismatches} known mismatches, {len(problems)} problems; mutants caught: {dict(caught)}")
     return 1 if problems or not plans else 0
 
 

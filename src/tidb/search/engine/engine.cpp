@@ -163,8 +163,10 @@ Outcome Engine::run() {
   review_input(simulation);
   if (!input_.live.exists) create_discovery(simulation);
   std::vector<ComponentRules*> order;
-  for (const auto& one : rules)
-    order.insert(one->overtakes() ? order.begin() : order.end(), one.get());
+  for (const auto& one : rules) {
+    const bool is_first = one->overtakes() && unavailable_dependency(rules, one->row()) == nullptr;
+    order.insert(is_first ? order.begin() : order.end(), one.get());
+  }
   for (ComponentRules* one : order) {
     MemberManager manager(simulation, *one);
     const Line* block = simulation.journal.fatal_block();
