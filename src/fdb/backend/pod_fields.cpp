@@ -12,9 +12,7 @@ using doc::Tree;
 
 using Keys = std::vector<std::string_view>;
 
-/// The keys that Kubernetes knows in a mapping, or null for a mapping that is not checked.
-/// `parent` is the key that holds the mapping; it is "container" for an item of a container list.
-const Keys* known_keys(std::string_view parent, bool is_in_container) {
+const Keys& pod_spec_keys() {
   static const Keys kPodSpec{"activeDeadlineSeconds",
                              "affinity",
                              "automountServiceAccountToken",
@@ -57,6 +55,12 @@ const Keys* known_keys(std::string_view parent, bool is_in_container) {
                              "topologySpreadConstraints",
                              "volumes",
                              "workloadRef"};
+  return kPodSpec;
+}
+
+/// The keys that Kubernetes knows in a mapping, or null for a mapping that is not checked.
+/// `parent` is the key that holds the mapping; it is "container" for an item of a container list.
+const Keys* known_keys(std::string_view parent, bool is_in_container) {
   static const Keys kContainer{"args",
                                "command",
                                "env",
@@ -120,7 +124,7 @@ const Keys* known_keys(std::string_view parent, bool is_in_container) {
                                "volumeAttributesClassName",
                                "volumeMode",
                                "volumeName"};
-  if (parent == "podTemplate") return &kPodSpec;
+  if (parent == "podTemplate") return &pod_spec_keys();
   if (parent == "volumeClaimTemplate") return &kClaimSpec;
   if (parent == "container") return &kContainer;
   if (parent == "resources") return &kResources;
