@@ -44,6 +44,7 @@ class MemberManager : public Reconciler {
     if (!upgrader.update_configs()) return;
     for (const SetSpec& spec : sets()) {
       if (running(spec.name) == nullptr) continue;
+      if (!upgrader.upgrade_before_block(spec)) return;
       for (std::int64_t i = 0; i < count; ++i) {
         if (!scaler.scale_once(spec)) return;
       }

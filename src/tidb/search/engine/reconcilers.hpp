@@ -56,6 +56,8 @@ class Upgrader : public Reconciler {
   bool write_templates_before_scaling();
   /// Kubernetes then restarts the pods of such a set while the operator scales it in.
   bool restart_during_scale_in(const std::string& set);
+  /// Such a set also gets its template from a reconcile that passes before a later block.
+  bool upgrade_before_block(const SetSpec& spec);
   bool update_configs();
   /// New labels and annotations reach the template even while the rest of it is held back.
   bool write_metadata(const SetSpec& spec);

@@ -100,6 +100,17 @@ bool Upgrader::write_templates_before_scaling() {
   });
 }
 
+bool Upgrader::upgrade_before_block(const SetSpec& spec) {
+  if (!is_unpartitioned(spec)) return true;
+  LiveSet& live = *running(spec.name);
+  if (row_.has_partition) return update_template(spec, live);
+  // A set without a partition waits for an earlier upgrade, but not for scaling.
+  const bool waits = std::ranges::any_of(journal_.steps, [&](const Line& step) {
+    return step.action == Action::UpdateTemplate && row_.upgrades_after.contains(*step.component);
+  });
+  return waits || !needs_upgrade(spec) || roll_out(spec, live);
+}
+
 bool Upgrader::restart_during_scale_in(const std::string& set) {
   const SetSpec* spec = desired(set);
   LiveSet& live = *running(set);
