@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Offline and drained nodes that still have instances.
+// Offline and drained nodes, and the instances that they still have.
 #include "ballast/core/shell.hpp"
 
 #include "ballast/ganeti/model/ids_of.hpp"
@@ -63,6 +63,18 @@ Finding unmirrored(const Cluster& cluster, const Node& node, const std::vector<I
   return finding;
 }
 
+/// Like htools, hcheck calls such a cluster unhealthy, so the report must name the cause.
+Finding empty_node(const Node& node) {
+  Finding finding;
+  finding.severity = Severity::Note;
+  finding.code = "empty-offline-node";
+  finding.text = fmt::format("{} is {} and has no instances; hcheck counts it as a problem",
+                             node.name, node.is_drained ? "drained" : "offline");
+  finding.subject.set("node", node.name);
+  finding.action = "bring the node back after its maintenance, or remove it from the cluster";
+  return finding;
+}
+
 }  // namespace
 
 void look_at_offline_nodes(const Patient& patient, Findings& findings) {
@@ -70,6 +82,7 @@ void look_at_offline_nodes(const Patient& patient, Findings& findings) {
     const Node& node = patient.cluster[id];
     if (!node.is_offline) continue;
     const NodeState& state = patient.state[id];
+    if (state.primaries.empty() && state.secondaries.empty()) findings.push_back(empty_node(node));
     if (!state.primaries.empty())
       findings.push_back(stranded(patient.cluster, node, each_once(state.primaries)));
     if (!state.secondaries.empty())
