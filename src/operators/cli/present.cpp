@@ -69,7 +69,8 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
   }
   if (const Status written = cli::write_plan_files(plan, settings.files); !written)
     return refusal({code, "-", written.error().message, written.error().place});
-  if (settings.files.quiet_if_nothing && cli::is_nothing(plan)) return cli::kDone;
+  if (settings.files.quiet_if_nothing && cli::is_nothing(plan) && !own.needs_attention)
+    return cli::kDone;
   streams.out(rendered(settings, plan, own));
   if (settings.format == PlanFormat::Brief && own.tells_dangers)
     tell_dangers(program.tool, settings.verbosity > 0, plan, streams);

@@ -236,8 +236,9 @@ std::string headline(const Input& input, const Outcome& outcome, const plan::Pla
     return "No steps, but the desired state is not reached: see the warnings." + never + unhealthy;
   if (!ill.empty()) return fmt::format("No steps, but the cluster is unhealthy: {}.", ill);
   const auto& suspended = input.live.suspended;
-  if (contains(suspended, true)) return "No changes. The cluster is suspended, as its spec says.";
-  return "No changes. The cluster matches the desired state.";
+  return fmt::format(
+      "{} The cluster {}.", kNoChanges,
+      contains(suspended, true) ? "is suspended, as its spec says" : "matches the desired state");
 }
 
 }  // namespace ballast::tidb

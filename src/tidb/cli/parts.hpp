@@ -43,6 +43,8 @@ std::vector<std::string> never_reached(const Outcome& outcome);
 /// The first line: what is done, and what is not well whether or not something is done about it.
 /// "No changes" only where nothing is wished and nothing is broken.
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan);
+/// The headline starts with this only if the cluster is healthy and in its desired state.
+inline constexpr std::string_view kNoChanges = "No changes.";
 
 /// The first sentence of a plan that has steps or is blocked: what changes from what to what.
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan);

@@ -50,6 +50,7 @@ operators::OwnForms own_forms(const plan::Plan& plan, const Outcome& outcome, bo
   operators::OwnForms own;
   own.brief = [&outcome] { return brief(outcome); };
   own.below_headline = text_head(outcome.summary, plan);
+  own.needs_attention = !plan.headline.starts_with(kNoChanges);
   own.is_blocked = !never_reached(outcome).empty();
   if (!outcome.snippet.empty())
     own.ending += "\nThe workaround as Helm values:\n" + outcome.snippet;
