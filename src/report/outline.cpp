@@ -206,14 +206,20 @@ struct Tally {
   }
 };
 
-std::string run_text(const Run& run, const Tally& tally) {
+/// TiDB Operator v2 has groups instead of StatefulSets, but both have the same kind in a plan.
+std::string subject_noun(const plan::Plan& plan, const plan::Step& step) {
+  return plan.profile == "v2" && step.subject.kind == "statefulset" ? "group"
+                                                                    : kind_noun(step.subject.kind);
+}
+
+std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally) {
   const plan::Step& step = *run.front().step;
   if (run.size() == 1 && is_instance_move(step)) return move_text(step);
   const auto* known = std::ranges::find(kPhrases, run.front().action, &Phrase::action);
   const std::string fallback = fmt::format("Run {} on", step.action);
   const Phrase phrase = known == kPhrases.end() ? Phrase{"", fallback} : *known;
   const std::string noun =
-      phrase.noun.empty() ? kind_noun(step.subject.kind) : std::string(phrase.noun);
+      phrase.noun.empty() ? subject_noun(plan, step) : std::string(phrase.noun);
   if (tally.names.size() > 1) {
     return fmt::format("{} {}{}{}: {}", phrase.before, counted(tally.names.size(), noun),
                        phrase.after, tally.pace(), tally.list(step.action == "reboot" ? 8 : 3));
@@ -227,10 +233,10 @@ std::string run_text(const Run& run, const Tally& tally) {
   return text;
 }
 
-OutlineItem item_of(const Run& run) {
+OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   constexpr double kMostBytes = 9e18;
   const Tally tally(run);
-  std::string text = run_text(run, tally);
+  std::string text = run_text(plan, run, tally);
   if (tally.bytes > 0) {
     text += fmt::format(" ({} to copy)",
                         size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))));
@@ -266,7 +272,7 @@ Outline outline_of(const plan::Plan& plan) {
   if (runs.size() > most) runs = folded(plan, entries, Folding::Neighbours);
   if (runs.size() > most) runs = folded(plan, entries, Folding::ByGroup);
   if (runs.size() > 2 * most) runs = folded(plan, entries, Folding::ByAction);
-  for (const Run& run : runs) outline.items.push_back(item_of(run));
+  for (const Run& run : runs) outline.items.push_back(item_of(plan, run));
   return outline;
 }
 

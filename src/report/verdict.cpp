@@ -85,10 +85,12 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
 
 void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   std::set<std::string_view> stopped;
+  std::set<std::string_view> halted;
   std::set<std::string_view> unmirrored;
   for (const plan::Step& step : plan.steps) {
     if (step.action == "stop" || step.system.find("stopped_bytes") != nullptr)
       stopped.insert(step.subject.name);
+    if (step.action == "stop") halted.insert(step.subject.name);
     for (const plan::Unprotected& loss : step.unprotected) {
       const ExposureRow exposure = exposure_of(loss.what);
       if (exposure.is_stopped) stopped.insert(loss.name);
@@ -102,9 +104,12 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   if (stopped.empty()) {
     found.assurances.emplace_back("no instance is shut down");
   } else {
-    found.cautions.push_back(fmt::format("{} {} temporarily shut down",
-                                         counted(stopped.size(), "instance"),
-                                         of_count(stopped.size(), "is", "are")));
+    // The headline of a rolling reboot counts only the instances that stay on their node.
+    const std::size_t moved = halted.empty() ? 0 : stopped.size() - halted.size();
+    found.cautions.push_back(fmt::format(
+        "{} {} temporarily shut down{}", counted(stopped.size(), "instance"),
+        of_count(stopped.size(), "is", "are"),
+        moved == 0 ? "" : fmt::format(", including {} that cannot be moved while running", moved)));
   }
   if (unmirrored.empty()) return;
   found.side_effects.push_back(fmt::format("{} temporarily {} no synchronized DRBD secondary.",

@@ -100,8 +100,9 @@ void check_client_compatibility(World& world) {
   const Version& running = world.status.running_version;
   if (world.spec.version < running) {
     world.block(self, "downgrade", {},
-                fmt::format("the processes run {}, but the spec has {}", to_string(running),
-                            to_string(world.spec.version)));
+                fmt::format("the operator does not downgrade from {} to {}, and it stops "
+                            "reconciling until the spec is reverted",
+                            to_string(running), to_string(world.spec.version)));
     world.end_pass(60);
     return;
   }
