@@ -138,6 +138,8 @@ void declare_commands(CLI::App& app, Options& options) {
   add_plan_options(*plan, options);
   add_drain_options(*drain, options);
   for (CLI::App* command : {plan, analyze, drain}) {
+    // The inherited help flag is in CLI11's default group, whose name depends on its release.
+    command->get_help_ptr()->group("Options");
     add_cluster_options(*command, options);
     add_output_options(*command, options, command != analyze);
   }
