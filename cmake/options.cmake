@@ -6,6 +6,11 @@ if(PROJECT_IS_TOP_LEVEL AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
 endif()
 
+# The linter and the hardening test read the compile commands.
+if(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+endif()
+
 add_library(ballast_options INTERFACE)
 target_compile_features(ballast_options INTERFACE cxx_std_20)
 set(CMAKE_CXX_EXTENSIONS OFF)

@@ -81,6 +81,7 @@ class Checks:
         url = f"{shown or address}/2/groups?bulk=1"
         warning = unchecked(shown) if shown else ""
         self.expect(what, done, 1, f"{warning}{FAILED}Curl error for '{url}', error {name}")
+        return done
 
 
 def unchecked(address):
@@ -187,8 +188,10 @@ def check_certificates(checks):
         by_name, by_address = f"https://localhost:{port}", f"https://{address}"
         checks.expect("no certificate is verified by default", checks.run("hinfo", "-m", by_address, "-q"), 0, "")
         checks.expect("the certificate that is trusted", checks.run("hinfo", "-m", by_name, "-q", "--rapi-ca", own[0]), 0, "")
-        checks.curl("another certificate", by_name, "CurlSSLCACert: SSL certificate problem: self-signed certificate\n",
-                    "--rapi-ca", other[0])
+        # The words around the cause depend on the release of libcurl.
+        done = checks.curl("another certificate", by_name, "CurlSSLCACert: SSL certificate ...", "--rapi-ca", other[0])
+        done.stderr = done.stderr.rpartition(": ")[2]
+        checks.expect("the cause of that error", done, 1, "self-signed certificate...")
         checks.curl("another host name", by_address, "CurlSSLCACert: SSL: ...", "--rapi-ca", own[0])
         checks.expect("any host name", checks.run("hinfo", "-m", by_address, "-q", "--rapi-ca", own[0], "--rapi-any-name"), 0, "")
         checks.curl("no such file of certificates", by_name, "CurlSSLCACertBadFile: ...", "--rapi-ca", "no-such-file")

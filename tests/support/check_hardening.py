@@ -8,6 +8,7 @@ instruction that allows it. The note in the file that lets the system switch the
 own start files have it: the linker leaves it out as soon as one object is without, as on Debian, and to force it would be untrue.
 """
 import argparse
+import json
 import pathlib
 import platform
 import re
@@ -15,6 +16,7 @@ import shutil
 import subprocess
 import sys
 
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 ENDBR64 = b"\xf3\x0f\x1e\xfa"
 NOTE = re.compile(r"IBT.*SHSTK|SHSTK.*IBT")
 
@@ -72,21 +74,33 @@ def faults_of(binary):
         yield "has an executable stack"
     if "__stack_chk_fail" not in symbols:
         yield "guards no stack"
-    if not re.search(r"__\w+_chk\b", symbols.replace("__stack_chk_fail", "")):
-        yield "checks no copy (_FORTIFY_SOURCE)"
     if platform.machine() in ("x86_64", "AMD64"):
         yield from control_flow_faults(binary)
+
+
+def fortify_faults(commands, binaries):
+    """A compiler drops each check that it can prove, so one program may have none. The flag must reach every source all the same."""
+    for entry in json.loads(commands.read_text()):
+        is_product = entry["file"].startswith((f"{commands.parent}/src/", f"{ROOT}/src/"))
+        if is_product and "-D_FORTIFY_SOURCE=" not in entry["command"]:
+            yield f"{entry['file']} is compiled without _FORTIFY_SOURCE"
+    if not any(re.search(r"__\w+_chk\b", readelf("--dyn-syms", str(binary))) for binary in binaries):
+        yield "no program checks a copy (_FORTIFY_SOURCE)"
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--hardened", required=True, choices=("ON", "OFF"))
+    parser.add_argument("--commands", required=True, type=pathlib.Path, help="the build's compile_commands.json")
     parser.add_argument("binaries", nargs="+", type=pathlib.Path)
     options = parser.parse_args()
     if options.hardened == "OFF" or shutil.which("readelf") is None:
         print("no hardened build, or no readelf")
         return 77
     count = 0
+    for fault in fortify_faults(options.commands, options.binaries):
+        count += 1
+        print(fault, file=sys.stderr)
     for binary in options.binaries:
         for fault in faults_of(str(binary)):
             count += 1
