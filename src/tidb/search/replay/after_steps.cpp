@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 namespace ballast::tidb {
 
@@ -308,6 +309,29 @@ class Applier {
   std::size_t n_ = 0;
 };
 
+bool scales(const Line& step) {
+  return step.action == Action::ScaleIn || step.action == Action::ScaleOut;
+}
+
+/// The steps after a blocked scale-in happen in the same reconciles as the removals before it. Once
+/// some of those are done, so are the later components' steps of as many reconciles.
+void apply_concurrent_steps(Applier& applier, std::span<const Line> steps, std::size_t count) {
+  const auto block = std::ranges::find(steps, "B-TIKV-MAXREPLICAS", &Line::code);
+  if (block == steps.end()) return;
+  const auto rest = steps.begin() + static_cast<std::ptrdiff_t>(std::min(count, steps.size()));
+  const auto reconciles = std::count_if(steps.begin(), rest, [&](const Line& step) {
+    return step.component == block->component && scales(step);
+  });
+  std::int64_t scalings = 0;
+  for (auto step = block + 1; step != steps.end(); ++step) {
+    const Line& previous = *(step - 1);
+    if (previous.component != step->component || previous.set != step->set) scalings = 0;
+    if (scales(*step) && (!step->batch || step->batch != previous.batch)) ++scalings;
+    const std::int64_t reconcile = scales(*step) ? scalings : 1;
+    if (step >= rest && is_step(*step) && reconcile <= reconciles) applier.apply(*step);
+  }
+}
+
 }  // namespace
 
 Input after_steps(const Input& input, const Outcome& outcome, std::size_t count) {
@@ -316,6 +340,7 @@ Input after_steps(const Input& input, const Outcome& outcome, std::size_t count)
     const Line& step = outcome.steps[i];
     if (is_step(step)) applier.apply(step);
   }
+  apply_concurrent_steps(applier, outcome.steps, count);
   return applier.take();
 }
 
