@@ -29,7 +29,6 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
 
 std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocked& blocked) {
   std::vector<std::string> lines;
-  if (plan.system == plan::System::Ganeti) return lines;
   const bool is_stated = states_requirement(plan, blocked);
   if (!blocked.required.is_null() && !is_stated)
     lines.push_back("Required: " + value_text(blocked.required));

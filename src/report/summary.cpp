@@ -134,8 +134,11 @@ class Summariser {
       if (std::ranges::any_of(shown, is_same)) continue;
       if (plan_.system == plan::System::Fdb) shown.push_back(blocked);
       Remark remark{"Cause", cause_text(plan_, blocked), {}, Safety::Blocked};
-      for (std::string& line : cause_values(plan_, blocked))
-        remark.lines.push_back({std::move(line)});
+      // The cause of a Ganeti block already states its values.
+      if (plan_.system != plan::System::Ganeti) {
+        for (std::string& line : cause_values(plan_, blocked))
+          remark.lines.push_back({std::move(line)});
+      }
       // TiDB's cause and fixes already say what its chain of waits says.
       const bool is_explained = plan_.system == plan::System::Tidb && !blocked.remedies.empty();
       if (!blocked.cycle.empty() && !is_explained) remark.lines.push_back({deadlock_text(blocked)});
