@@ -155,6 +155,7 @@ class HtmlPrinter {
     for (const plan::Blocked& blocked : plan_.blocked) {
       std::string text = html_text(page_.names.shorten(cause_text(plan_, blocked)));
       std::vector<std::string> lines = cause_values(plan_, blocked);
+      if (!blocked.gate.empty()) lines.push_back("Precondition: " + blocked.gate);
       std::ranges::move(blocked_lines(blocked), std::back_inserter(lines));
       for (const std::string& line : lines) {
         // Settings and commands are the indented lines.
