@@ -41,7 +41,7 @@ plan::Step plan_step(const Line& step) {
   result.reason.code = step.reason_code;
   result.reason.text = step.reason;
   if (step.detail != "-") result.detail = step.detail;
-  if (step.action == Action::ScaleIn || step.action == Action::ScaleOut) {
+  if (is_scaling(step)) {
     result.before = Value::map().set("replicas", step.replicas_before);
     result.after = Value::map().set("replicas", step.replicas_after);
   }

@@ -83,6 +83,10 @@ Severity severity_of(std::string_view code) {
   return is_danger ? Severity::Danger : Severity::Warning;
 }
 
+bool is_scaling(const Line& step) {
+  return step.action == Action::ScaleIn || step.action == Action::ScaleOut;
+}
+
 bool is_step(const Line& line) {
   return line.action != Action::Blocked && line.action != Action::Deferred;
 }

@@ -132,11 +132,10 @@ std::int64_t completed_reconciles(const Journal& journal, const Line& block) {
   const bool is_in_template = block.code == "B-VOLUME-MOUNT";
   if (!is_in_template && block.code != "B-TIKV-MAXREPLICAS") return 0;
   return std::ranges::count_if(journal.steps, [&](const Line& step) {
-    const bool scales = step.action == Action::ScaleIn || step.action == Action::ScaleOut;
-    if (step.component == block.component) return scales;
+    if (step.component == block.component) return is_scaling(step);
     const bool upgrades =
         step.action == Action::UpdateTemplate || step.action == Action::RestartPod;
-    return is_in_template && (scales || upgrades) &&
+    return is_in_template && (is_scaling(step) || upgrades) &&
            row_of(*block.component).upgrades_after.contains(*step.component);
   });
 }

@@ -265,8 +265,7 @@ void note_ordering(Journal& journal) {
   std::set<Component> scaled;
   for (const Line& step : journal.steps) {
     if (!step.component) continue;
-    if (step.action == Action::ScaleIn || step.action == Action::ScaleOut)
-      scaled.insert(*step.component);
+    if (is_scaling(step)) scaled.insert(*step.component);
     if (!step.set.empty() && step.action != Action::LabelPods)
       changed_sets[index_of(*step.component)].insert(step.set);
   }

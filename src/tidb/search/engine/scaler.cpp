@@ -41,7 +41,7 @@ std::optional<std::int64_t> Scaler::batch_of(const Line& step) {
   if (size <= 1) return std::nullopt;
   std::int64_t pods = 0;
   for (auto earlier = journal_.steps.rbegin(); earlier != journal_.steps.rend(); ++earlier) {
-    if (earlier->action != Action::ScaleIn && earlier->action != Action::ScaleOut) continue;
+    if (!is_scaling(*earlier)) continue;
     if (earlier->batch != simulation_.batches || earlier->action != step.action ||
         earlier->component != component_ || earlier->set != step.set)
       break;

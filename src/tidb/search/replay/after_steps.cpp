@@ -309,10 +309,6 @@ class Applier {
   std::size_t n_ = 0;
 };
 
-bool scales(const Line& step) {
-  return step.action == Action::ScaleIn || step.action == Action::ScaleOut;
-}
-
 /// The steps after a blocked scale-in happen in the same reconciles as the removals before it. Once
 /// some of those are done, so are the later components' steps of as many reconciles.
 void apply_concurrent_steps(Applier& applier, std::span<const Line> steps, std::size_t count) {
@@ -320,14 +316,14 @@ void apply_concurrent_steps(Applier& applier, std::span<const Line> steps, std::
   if (block == steps.end()) return;
   const auto rest = steps.begin() + static_cast<std::ptrdiff_t>(std::min(count, steps.size()));
   const auto reconciles = std::count_if(steps.begin(), rest, [&](const Line& step) {
-    return step.component == block->component && scales(step);
+    return step.component == block->component && is_scaling(step);
   });
   std::int64_t scalings = 0;
   for (auto step = block + 1; step != steps.end(); ++step) {
     const Line& previous = *(step - 1);
     if (previous.component != step->component || previous.set != step->set) scalings = 0;
-    if (scales(*step) && (!step->batch || step->batch != previous.batch)) ++scalings;
-    const std::int64_t reconcile = scales(*step) ? scalings : 1;
+    if (is_scaling(*step) && (!step->batch || step->batch != previous.batch)) ++scalings;
+    const std::int64_t reconcile = is_scaling(*step) ? scalings : 1;
     if (step >= rest && is_step(*step) && reconcile <= reconciles) applier.apply(*step);
   }
 }

@@ -70,8 +70,8 @@ class GroupRules final : public Rules {
       away_ = 0;
     }
     const Key key{*step.component, step.set};
-    const bool moves = step.action == Action::ScaleOut || step.action == Action::ScaleIn ||
-                       step.action == Action::MarkInstance || step.action == Action::RestartPod;
+    const bool moves = is_scaling(step) || step.action == Action::MarkInstance ||
+                       step.action == Action::RestartPod;
     if (step.action == Action::CreateStatefulSet) return create(key);
     const auto found = groups_.find(key);
     if (!moves && step.action != Action::DeleteStatefulSet && step.action != Action::UpdateTemplate)

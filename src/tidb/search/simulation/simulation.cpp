@@ -125,8 +125,7 @@ bool ComponentView::follows_earlier_change() const {
            });
   };
   return std::ranges::any_of(steps, [&](const Line& step) {
-    const bool is_change = step.action == Action::UpdateTemplate ||
-                           step.action == Action::ScaleOut || step.action == Action::ScaleIn ||
+    const bool is_change = step.action == Action::UpdateTemplate || is_scaling(step) ||
                            step.action == Action::RestartPod;
     return is_change && row_.upgrades_after.contains(*step.component) && !is_new_failover(step);
   });

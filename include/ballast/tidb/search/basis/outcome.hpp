@@ -99,6 +99,8 @@ std::string set_label(const Line& line);
 
 /// Becomes a step of the plan: it is neither blocked nor deferred.
 bool is_step(const Line& line);
+/// Whether the step adds or removes a pod.
+bool is_scaling(const Line& step);
 /// Whether a step runs at the same time as the one before it: in one phase of groups, or in one
 /// batch.
 bool is_beside(const Line& before, const Line& step);
