@@ -56,10 +56,10 @@ void match_to_pods(const ClusterSpec& spec, Live& live);
 /// shown stays as specified.
 void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec);
 
-/// Whether a pod of an older revision was made from the wished template, as far as the pod shows
-/// it: image, requests and limits. False where `running` and `wished` differ in something else,
-/// which a pod does not show.
-bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& wished);
+/// Whether a pod of an older revision was created from the desired template, judged by its image,
+/// requests and limits. False if `running` and `desired` differ in a field that a pod does not
+/// show.
+bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& desired);
 
 /// What the operator wrote about one set: matched by name or revision, else by position where the
 /// lists are equally long, else not at all (nullptr, with a remark where there is a list).

@@ -87,7 +87,7 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
   }
 }
 
-bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& wished) {
+bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& desired) {
   const Tree* container = container_of(pod.spec, running.component);
   if (container == nullptr || container->find("image") == nullptr) return false;
   SetSpec own = running;
@@ -96,7 +96,7 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
   const auto amounts = [](const SetSpec& spec, const char* key) {
     return lookup(spec.pod_template, key);
   };
-  if (amounts(wished, "requests").empty() && amounts(own, "requests") == amounts(own, "limits"))
+  if (amounts(desired, "requests").empty() && amounts(own, "requests") == amounts(own, "limits"))
     own.pod_template.erase("requests");
   std::vector<std::string> shown{"image"};
   if (container->find("resources") != nullptr) shown = {"image", "requests", "limits"};
@@ -107,8 +107,8 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
     if (!running.pod_template.contains("image")) own.pod_template.erase("image");
   }
   const auto is_shown = [&](const std::string& field) { return contains(shown, field); };
-  return std::ranges::all_of(restart_fields(running, wished), is_shown) &&
-         std::ranges::none_of(restart_fields(own, wished), is_shown) &&
+  return std::ranges::all_of(restart_fields(running, desired), is_shown) &&
+         std::ranges::none_of(restart_fields(own, desired), is_shown) &&
          !restart_fields(own, running).empty();
 }
 

@@ -36,12 +36,10 @@ struct Counts {
 };
 Counts count(const Outcome& outcome);
 
-/// StatefulSets of which the operator leaves a part of the wish undone for ever: storage that
-/// cannot change.
+/// The StatefulSets that never reach their desired state, because their storage cannot change.
 std::vector<std::string> never_reached(const Outcome& outcome);
 
-/// The first line: what is done, and what is not well whether or not something is done about it.
-/// "No changes" only where nothing is wished and nothing is broken.
+/// The first line of a plan: what changes, and what is unhealthy now.
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan);
 /// The headline starts with this only if the cluster is healthy and in its desired state.
 inline constexpr std::string_view kNoChanges = "No changes.";
@@ -49,8 +47,8 @@ inline constexpr std::string_view kNoChanges = "No changes.";
 /// The first sentence of a plan that has steps or is blocked: what changes from what to what.
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan);
 
-/// What people read below the headline: one line per component with its sets, replicas now and
-/// wished, and what steps done by hand come to.
+/// The text below the headline: one line per component with its sets and their current and desired
+/// replicas, and the totals of the manual steps.
 std::string text_head(const std::vector<SetSummary>& sets, const plan::Plan& plan);
 
 /// A jq function that converts a Kubernetes quantity to a number.

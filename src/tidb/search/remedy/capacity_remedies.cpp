@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t kMostNodes = 64;  // how far is searched; it is never told
 constexpr std::int64_t kMostReplicas = 200;
 
-/// What is lost with `n` pods of the set in place of the wished ones.
+/// What is lost with `n` pods of the set instead of the desired number.
 Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
   const std::int64_t total = total_replicas(input.desired.of(spec.component)) - spec.replicas + n;
   if (row_of(spec.component).is_member()) return {Loss::Redundancy, pd_tolerance(total)};
@@ -30,7 +30,7 @@ Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
   return {Loss::Wish, counted(spec.replicas - n, "pod") + " fewer than desired"};
 }
 
-/// The largest number of replicas below the wished one that finds room; at least one.
+/// Proposes the largest replica count below the desired one whose pods fit, and at least 1.
 void fewer_pods(Candidates& into, const Input& input, const SetSpec& spec) {
   const LiveSet* live = input.live.find(spec.component, spec.name);
   const std::int64_t least = std::max<std::int64_t>(1, live == nullptr ? 1 : live->replicas);
