@@ -322,7 +322,7 @@ void apply_concurrent_steps(Applier& applier, std::span<const Line> steps, std::
   for (auto step = block + 1; step != steps.end(); ++step) {
     const Line& previous = *(step - 1);
     if (previous.component != step->component || previous.set != step->set) scalings = 0;
-    if (is_scaling(*step) && (!step->batch || step->batch != previous.batch)) ++scalings;
+    if (is_scaling(*step) && !is_beside(previous, *step)) ++scalings;
     const std::int64_t reconcile = is_scaling(*step) ? scalings : 1;
     if (step >= rest && is_step(*step) && reconcile <= reconciles) applier.apply(*step);
   }
