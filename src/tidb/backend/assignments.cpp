@@ -139,8 +139,7 @@ Tree new_part(const Tree& main, const std::string& component) {
   spec.set("cluster", Tree::map({{"name", Tree::string(object_name_of(main))}}));
   // A node port or a load balancer address can belong to only one Service.
   if (Tree* block = spec.find(component))
-    erase_keys(block->find("service"),
-               {"clusterIP", "loadBalancerIP", "mysqlNodePort", "statusNodePort"});
+    erase_keys(block->find("service"), "clusterIP loadBalancerIP mysqlNodePort statusNodePort");
   return part;
 }
 
@@ -227,8 +226,7 @@ void apply_sets(Documents& side, const std::vector<std::string>& assignments,
                 const std::string& object_name, Diagnostics& errors) {
   for (const std::string& assignment : assignments) {
     if (const Status done = assign(side, assignment, object_name); !done)
-      errors.add("E019", "-",
-                 fmt::format("--set {}: {}", quoted(assignment), done.error().message));
+      errors.add("E019", "-", operators::blamed_on(assignment, done.error().message));
   }
 }
 

@@ -2,7 +2,7 @@
 #include "ballast/tidb/backend/blocks.hpp"
 
 #include "ballast/core/find.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "manifests.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -25,9 +25,7 @@ const doc::Tree* find_block(const doc::Tree& spec, Component component) {
   const ComponentRow& row = row_of(component);
   const doc::Tree* node = spec.find(block_key(row));
   if (node == nullptr || node->is_null()) return nullptr;
-  if (row.list_key.empty()) return node;
-  return find_where(node->items(),
-                    [&](const doc::Tree& one) { return text_of(one.find("name")) == row.name; });
+  return row.list_key.empty() ? node : item_named(node, row.name);
 }
 
 void set_block(doc::Tree& spec, Component component, doc::Tree block) {

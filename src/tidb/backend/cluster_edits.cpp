@@ -7,11 +7,13 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml/toml.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "edits.hpp"
 #include "manifests.hpp"
 #include "pod_inputs.hpp"
+#include "set_reader.hpp"
 
 namespace ballast::tidb {
 
@@ -156,8 +158,7 @@ class ClusterEdits {
     std::vector<std::string> pods;
     std::vector<std::string> assignments;
     for (const std::string_view key : {"pd", "tikv", "tiflash", "pump"}) {
-      const auto planned = component_named(key);
-      const LiveSet* set = planned ? live_.find(*planned, name) : nullptr;
+      const LiveSet* set = live_.find(row_at_key(key)->component, name);
       const std::int64_t running =
           set != nullptr ? set->replicas
                          : value_at(object, {"spec", key, "replicas"}).as_int().value_or(0);
@@ -198,8 +199,8 @@ class ClusterEdits {
                          "restart");
       }
     }
-    const Tree& old_spec = old.root == nullptr ? *before_.root : *old.root;
-    const Tree& spec = set.root == nullptr ? *after_.root : *set.root;
+    const Tree& old_spec = root_of(before_, old);
+    const Tree& spec = root_of(after_, set);
     volume_edits(set.component, before, after, path, is_true(spec.find("enablePVCReplace")),
                  edits_);
     for (const std::string& key : changed_keys(before, after)) {

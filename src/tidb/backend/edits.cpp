@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "manifests.hpp"
 
@@ -13,20 +12,8 @@ namespace ballast::tidb {
 
 using doc::Tree;
 
-const Tree& item_named(const Tree& list, const std::string& name) {
-  return or_null(find_where(list.items(),
-                            [&](const Tree& item) { return text_of(item.find("name")) == name; }));
-}
-
 std::vector<std::string> changed_keys(const Tree& before, const Tree& after) {
-  const auto fields_of = [](const Tree& map) {
-    Fields fields;
-    for (const auto& [key, value] : map.entries()) {
-      if (std::string text = canonical(value); !text.empty()) fields[key] = std::move(text);
-    }
-    return fields;
-  };
-  return differing(fields_of(before), fields_of(after));
+  return differing(canonical_fields(before), canonical_fields(after));
 }
 
 Edit& EditList::add(Edit::Kind kind, std::string code, std::string path, std::string text) {
@@ -107,13 +94,12 @@ void changed_values(const Tree& before, const Tree& after, AppliedValue at,
     inner.path.push_back(key);
     changed_values(from, to, std::move(inner), into);
   };
-  const Tree absent;
   if (after.is_map() || (after.is_null() && before.is_map())) {
     for (const std::string& key : changed_keys(before, after))
       descend(key, value_at(before, {key}), value_at(after, {key}));
   } else if (after.is_list()) {
-    const auto item = [&](const Tree& list, std::size_t i) -> const Tree& {
-      return i < list.items().size() ? list.items()[i] : absent;
+    const auto item = [](const Tree& list, std::size_t i) -> const Tree& {
+      return doc::or_null(i < list.items().size() ? &list.items()[i] : nullptr);
     };
     for (std::size_t i = 0; i < std::max(before.items().size(), after.items().size()); ++i)
       descend(fmt::format("[{}]", i), item(before, i), item(after, i));

@@ -36,8 +36,6 @@ class EditList {
   std::vector<Edit> edits_;
 };
 
-/// The element of a list that has this name, or a null value.
-const doc::Tree& item_named(const doc::Tree& list, const std::string& name);
 /// The keys of two mappings whose values differ. Null and empty values count as absent.
 std::vector<std::string> changed_keys(const doc::Tree& before, const doc::Tree& after);
 

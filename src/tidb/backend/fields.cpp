@@ -340,9 +340,4 @@ std::string_view component_of_group(std::string_view kind) {
   return kind.empty() || row == kComponentTable.end() ? std::string_view() : row->name;
 }
 
-std::string_view group_kind_of(std::string_view component) {
-  const auto* const row = std::ranges::find(kComponentTable, component, &ComponentRow::name);
-  return row == kComponentTable.end() ? std::string_view() : row->group_kind;
-}
-
 }  // namespace ballast::tidb

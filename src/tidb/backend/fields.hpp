@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "ballast/doc/tree.hpp"
+#include "ballast/tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 
@@ -61,6 +62,9 @@ enum class Scope : std::uint8_t {
   GroupTemplate,  ///< v2: spec.template.spec of a group
 };
 
+/// Whether the field is part of the pod template or the ConfigMap. `field` may be null.
+bool is_pod_field(const Field* field);
+
 /// Whether `word` is in a space-separated list.
 bool is_listed(std::string_view list, std::string_view word);
 
@@ -70,8 +74,6 @@ std::vector<std::string_view> field_names(Scope scope, std::string_view componen
 
 /// "tikv" for "TiKVGroup". Empty for a kind that is not a group.
 std::string_view component_of_group(std::string_view kind);
-/// "TiKVGroup" for "tikv". Empty if operator v2 has no such component.
-std::string_view group_kind_of(std::string_view component);
 
 struct FieldValue {
   const Field* field;
@@ -79,6 +81,11 @@ struct FieldValue {
   /// Whether the value is equivalent to omitting the field.
   [[nodiscard]] bool is_default() const;
 };
+
+/// The canonical text of each value of a mapping that is neither null nor empty.
+Fields canonical_fields(const doc::Tree& map);
+/// Sets the field, unless `text` is empty.
+void put_field(Fields& fields, const std::string& key, std::string text);
 
 /// The Restart and Config fields of one v1 component: those of its own `block`, and those that it
 /// inherits from `spec`.

@@ -18,13 +18,11 @@ using doc::Tree;
 void feature_gate_edits(const Tree& before, const Tree& after, const std::string& path,
                         EditList& edits) {
   const std::string gate = "FeatureModification";
-  Tree others = Tree::list();
-  for (const Tree& item : after.items()) {
-    if (text_of(item.find("name")) != gate) others.items().push_back(item);
-  }
-  const bool is_allowed = item_named(before, gate).is_null()
-                              ? canonical(others) == canonical(before)
-                              : !item_named(after, gate).is_null();
+  const auto is_other = [&](const Tree& item) { return text_of(item.find("name")) != gate; };
+  const bool is_allowed =
+      item_named(&before, gate) == nullptr
+          ? canonical(Tree::list(filtered(after.items(), is_other))) == canonical(before)
+          : item_named(&after, gate) != nullptr;
   // The API server checks the change only if both sides have the list.
   if (is_allowed || before.is_null() || after.is_null()) {
     edits.in_place(path, "the operator copies the feature gates to every group");
@@ -53,7 +51,7 @@ void group_volume_edits(const Tree& before, const Tree& after, const std::string
                         bool applies_attributes, EditList& edits) {
   for (const Tree& volume : after.items()) {
     const std::string name = text_of(volume.find("name"));
-    const Tree& old = item_named(before, name);
+    const Tree& old = or_null(item_named(&before, name));
     if (old.is_null()) continue;
     for (const std::string& key : changed_keys(old, volume)) {
       const std::string where = fmt::format("{}[{}].{}", path, name, key);
@@ -77,6 +75,11 @@ void group_volume_edits(const Tree& before, const Tree& after, const std::string
   }
 }
 
+/// "KIND/NAME", which starts a path of --set.
+std::string kind_and_name(const Tree& object) {
+  return kind_of_object(object) + "/" + object_name_of(object);
+}
+
 bool is_hot_reload(const Tree& template_spec) {
   return text_at(template_spec, {"updateStrategy", "config"}) == "HotReload";
 }
@@ -92,10 +95,9 @@ bool is_suspended(const Documents& side) {
 bool edits_spec(const Tree& before, const Tree& after) {
   const auto users_part = [](const Tree& object) {
     Tree spec = value_at(object, {"spec"});
-    for (const char* key : {"bootstrapped", "features"}) spec.erase(key);
-    Tree* group_template = spec.find("template");
-    Tree* pod = group_template == nullptr ? nullptr : group_template->find("spec");
-    if (pod != nullptr && pod->is_map() && !is_hot_reload(*pod)) pod->erase("updateStrategy");
+    erase_keys(&spec, "bootstrapped features");
+    Tree* pod = find_below(spec, {"template", "spec"});
+    if (!is_hot_reload(or_null(pod))) erase_keys(pod, "updateStrategy");
     return canonical(spec);
   };
   return users_part(before) != users_part(after);
@@ -149,8 +151,7 @@ void one_group_edits(std::string_view component, const Tree& before, const Tree&
 
 std::vector<Edit> undo_group_moves(const Documents& current, Documents& desired) {
   const auto cluster_of = [](const Tree& object) {
-    return text_of(object.find("kind")) == "Cluster" ? object_name_of(object)
-                                                     : text_at(object, {"spec", "cluster", "name"});
+    return kind_of_object(object) == "Cluster" ? object_name_of(object) : joined_cluster(object);
   };
   EditList edits;
   for (Tree& group : desired.objects) {
@@ -160,7 +161,7 @@ std::vector<Edit> undo_group_moves(const Documents& current, Documents& desired)
       continue;
     // If nothing stays in the old cluster, the manifests are those of another cluster.
     if (!contains(desired.objects, cluster_of(*known), cluster_of)) continue;
-    edits.immutable(fmt::format("{}/{}.spec.cluster", kind, object_name_of(group)));
+    edits.immutable(kind_and_name(group) + ".spec.cluster");
     group.find("spec")->set("cluster", value_at(*known, {"spec", "cluster"}));
   }
   return edits.take();
@@ -169,23 +170,20 @@ std::vector<Edit> undo_group_moves(const Documents& current, Documents& desired)
 std::vector<Edit> group_edits(const Documents& current, const Documents& desired) {
   EditList edits;
   const bool applies_attributes = std::ranges::any_of(desired.objects, [](const Tree& object) {
-    return !item_named(value_at(object, {"spec", "featureGates"}), "VolumeAttributesClass")
-                .is_null();
+    return item_named(object.at({"spec", "featureGates"}), "VolumeAttributesClass") != nullptr;
   });
   const auto not_planned = [&](const Tree& object, std::string_view what) {
     const std::string kind = text_of(object.find("kind"));
     if (kind == "Cluster" || component_named(component_of_group(kind))) return;
-    const std::string name = fmt::format("{}/{}", kind, object_name_of(object));
+    const std::string name = kind_and_name(object);
     edits.add(Edit::Kind::Unplanned, "W-NOT-PLANNED", name,
               fmt::format("{} {}, but htidb does not plan this component", name, what));
   };
   const bool stays_suspended = is_suspended(current) && is_suspended(desired);
   for (const Tree& object : desired.objects) {
     const Tree* known = counterpart(current, object);
-    if (stays_suspended && (known == nullptr || edits_spec(*known, object))) {
-      edits.unplanned(fmt::format("{}/{}", text_of(object.find("kind")), object_name_of(object)),
-                      "the operator applies it when the cluster is resumed");
-    }
+    if (stays_suspended && (known == nullptr || edits_spec(*known, object)))
+      edits.unplanned(kind_and_name(object), "the operator applies it when the cluster is resumed");
     if (known == nullptr) {
       not_planned(object, "is added");
       continue;
@@ -193,7 +191,7 @@ std::vector<Edit> group_edits(const Documents& current, const Documents& desired
     const Tree& before = value_at(*known, {"spec"});
     const Tree& after = value_at(object, {"spec"});
     const std::string kind = text_of(object.find("kind"));
-    const std::string path = fmt::format("{}/{}.spec", kind, object_name_of(object));
+    const std::string path = kind_and_name(object) + ".spec";
     const std::string_view component = component_of_group(kind);
     if (kind == "Cluster") {
       v2_cluster_edits(before, after, path, edits);

@@ -22,10 +22,7 @@ std::vector<LivePod> shown_by_kubectl(const LiveSources& sources, const LiveSet&
   for (const KubePod& kube : sources.kube.pods) {
     if (!here(sources, kube.ns) || !is_instance_of(group.statefulset, kube.pod.name)) continue;
     if (!kube.instance.empty() && kube.instance != sources.current->name) continue;
-    pods.push_back(kube.pod);
-    LivePod& pod = pods.back();
-    pod.updated = group.update_revision.empty() || pod.revision.empty() ||
-                  pod.revision == group.update_revision;
+    LivePod& pod = pods.emplace_back(observed_pod(kube, group, *sources.desired));
     pod.is_primary = std::ranges::any_of(sources.kube.primaries, [&](const std::string& instance) {
       return pod_of_instance(group, instance) == pod.name;
     });
@@ -34,9 +31,6 @@ std::vector<LivePod> shown_by_kubectl(const LiveSources& sources, const LiveSet&
     if (const doc::Tree* selector = kube.spec.find("nodeSelector");
         selector != nullptr || kube.spec.find("volumes") != nullptr)
       pod.node_selector = kube::read_texts(selector);
-    const SetSpec* wished = sources.desired->find(group.component, group.name);
-    pod.has_wished =
-        !pod.updated && wished != nullptr && shows_template_of(kube, group.spec, *wished);
   }
   return pods;
 }
@@ -80,15 +74,11 @@ std::vector<LivePod> group_instances(const LiveSources& sources, const LiveSet& 
   std::vector<LivePod> pods = shown_by_kubectl(sources, group);
   if (!is_shown(sources, group.component)) {
     const std::vector<std::string> names = known_by_pd(sources, group);
-    const bool rolling =
-        !group.update_revision.empty() && group.current_revision != group.update_revision;
-    const std::int64_t updated = rolling ? group.updated_replicas.value_or(0) : group.replicas;
     for (std::int64_t i = 0; i < group.replicas; ++i) {
-      LivePod pod;
+      LivePod& pod = pods.emplace_back();
       pod.name = names.empty() ? fmt::format("{}-{}", group.statefulset, std::string(kSuffix, '?'))
                                : names[static_cast<std::size_t>(i)];
-      pod.updated = i >= group.replicas - updated;
-      pods.push_back(std::move(pod));
+      pod.updated = is_assumed_updated(group, i);
     }
   }
   std::ranges::stable_sort(pods, {}, &LivePod::name);

@@ -8,7 +8,9 @@
 
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
+#include "ballast/tidb/model/live.hpp"
 #include "fields.hpp"
+#include "manifests.hpp"
 
 namespace ballast::tidb {
 
@@ -39,22 +41,10 @@ GroupFacts facts_of(std::string_view component) {
   return row == kGroupFacts.end() ? GroupFacts{} : *row;
 }
 
-Tree* find_below(Tree& tree, std::initializer_list<std::string_view> path) {
-  Tree* node = &tree;
-  for (const std::string_view key : path) node = node == nullptr ? nullptr : node->find(key);
-  return node;
-}
-
-void erase_listed(Tree* map, std::string_view keys) {
-  if (map == nullptr || !map->is_map()) return;
-  std::erase_if(map->entries(),
-                [&](const Tree::Entry& entry) { return is_listed(keys, entry.first); });
-}
-
 void erase_in_elements(Tree* list, std::string_view keys, std::string_view except_name = {}) {
   if (list == nullptr || !list->is_list()) return;
   for (Tree& item : list->items()) {
-    if (except_name.empty() || text_of(item.find("name")) != except_name) erase_listed(&item, keys);
+    if (except_name.empty() || text_of(item.find("name")) != except_name) erase_keys(&item, keys);
   }
 }
 
@@ -73,10 +63,6 @@ void mark_empty_mappings(Tree& node) {
   }
 }
 
-void put_field(Fields& fields, const std::string& key, const Tree& value) {
-  if (std::string text = canonical(value); !text.empty()) fields[key] = std::move(text);
-}
-
 /// The usual single volume adds nothing to the template, with or without its explicit mount.
 bool is_plain_data_volume(const Tree& volumes) {
   if (volumes.items().size() != 1 || text_of(volumes.items()[0].find("name")) != "data")
@@ -87,15 +73,15 @@ bool is_plain_data_volume(const Tree& volumes) {
 
 void read_restarting_fields(const Tree& group_template, SetSpec& set) {
   Tree metadata = value_at(group_template, {"metadata"});
-  erase_listed(&metadata, "name");
-  put_field(set.pod_template, "metadata", metadata);
+  erase_keys(&metadata, "name");
+  put_field(set.pod_template, "metadata", canonical(metadata));
   flatten(metadata, "metadata", set.shown);
   const Tree& pod = value_at(group_template, {"spec"});
   const Tree fixed = without_reloadable(name_of(set.component), pod);
   for (const auto& [key, value] : fixed.entries()) {
     if (is_listed("config image resources updateStrategy version", key)) continue;
     if (key == "volumes" && is_plain_data_volume(value)) continue;
-    put_field(key == "proxyConfig" ? set.config : set.pod_template, key, value);
+    put_field(key == "proxyConfig" ? set.config : set.pod_template, key, canonical(value));
     flatten(value_at(pod, {key}), key, set.shown);
   }
 }
@@ -103,10 +89,10 @@ void read_restarting_fields(const Tree& group_template, SetSpec& set) {
 void read_reloadable_fields(const Tree& group_template, const SetSpec& set, GroupTraits& traits) {
   Tree pod = value_at(group_template, {"spec"});
   // These have several spellings.
-  erase_listed(&pod, "image resources updateStrategy");
+  erase_keys(&pod, "image resources updateStrategy");
   erase_in_elements(pod.find("volumes"), "mounts storage");
-  put_field(traits.reloadable, "spec", pod);
-  put_field(traits.reloadable, "metadata", value_at(group_template, {"metadata"}));
+  put_field(traits.reloadable, "spec", canonical(pod));
+  put_field(traits.reloadable, "metadata", canonical(value_at(group_template, {"metadata"})));
   traits.reloadable["storage"] = fmt::format("{}", traits.volume_bytes);
   traits.reloadable["updateStrategy"] = set.config_rollout ? "Restart" : "HotReload";
 }
@@ -115,10 +101,10 @@ void read_reloadable_fields(const Tree& group_template, const SetSpec& set, Grou
 
 Tree without_reloadable(std::string_view component, Tree template_spec) {
   Tree& spec = template_spec;
-  erase_listed(spec.find("overlay"), "volumeClaims");
-  erase_listed(find_below(spec, {"overlay", "pod", "metadata"}), "annotations labels");
-  erase_listed(spec.find("server"), "labels");
-  erase_listed(spec.find(facts_of(component).reloadable_sidecar), "image");
+  erase_keys(spec.find("overlay"), "volumeClaims");
+  erase_keys(find_below(spec, {"overlay", "pod", "metadata"}), "annotations labels");
+  erase_keys(spec.find("server"), "labels");
+  erase_keys(spec.find(facts_of(component).reloadable_sidecar), "image");
   erase_in_elements(spec.find("volumes"), "storage storageClassName volumeAttributesClassName");
   erase_in_elements(find_below(spec, {"overlay", "pod", "spec", "initContainers"}), "image");
   erase_in_elements(find_below(spec, {"overlay", "pod", "spec", "containers"}), "image", component);
@@ -142,7 +128,8 @@ void read_group_template(const Tree& group_spec, const Tree& cluster, SetSpec& s
   }
   set.suspended = is_true(cluster.at({"spec", "suspendAction", "suspendCompute"}));
   if (facts.component == "tidb")
-    put_field(traits.inherited, "bootstrapSQL", value_at(cluster, {"spec", "bootstrapSQL"}));
+    put_field(traits.inherited, "bootstrapSQL",
+              canonical(value_at(cluster, {"spec", "bootstrapSQL"})));
   for (const Tree& gate : items_of(cluster.at({"spec", "featureGates"}))) {
     const std::string name = text_of(gate.find("name"));
     traits.reloadable["featureGates"] += name + " ";
@@ -154,15 +141,12 @@ void read_group_template(const Tree& group_spec, const Tree& cluster, SetSpec& s
 
 void inherit_pd_port(ClusterSpec& cluster) {
   Fields port;
-  for (const ComponentRow& row : kComponentTable) {
-    for (const SetSpec& set : cluster.of(row.component)) {
-      if (row.is_member() && set.service.contains("client"))
-        port["the client port of PD"] = set.service.at("client");
-    }
+  for (const SetSpec& set : all_sets(cluster)) {
+    if (row_of(set.component).is_member() && set.service.contains("client"))
+      port["the client port of PD"] = set.service.at("client");
   }
-  for (const ComponentRow& row : kComponentTable) {
-    if (!is_listed("ticdc tikv", row.name)) continue;
-    for (SetSpec& set : cluster.of(row.component))
+  for (SetSpec& set : all_sets(cluster)) {
+    if (is_listed("ticdc tikv", name_of(set.component)))
       set.group->inherited.insert(port.begin(), port.end());
   }
 }

@@ -8,6 +8,7 @@
 #include "field_reader.hpp"
 #include "fields.hpp"
 #include "group_template.hpp"
+#include "manifests.hpp"
 #include "set_reader.hpp"
 
 #include <fmt/format.h>
@@ -36,8 +37,7 @@ class GroupsReader {
     for (const Tree& object : side_.objects) {
       const std::string kind = text_of(object.find("kind"));
       if (kind == "Cluster") continue;
-      if (!spec_.name.empty() && text_of(object.at({"spec", "cluster", "name"})) != spec_.name)
-        continue;
+      if (!spec_.name.empty() && joined_cluster(object) != spec_.name) continue;
       if (const auto component = component_named(component_of_group(kind))) {
         group(*component, kind, object);
         if (!row_of(*component).is_optional) continue;
@@ -55,8 +55,7 @@ class GroupsReader {
     std::set<std::string_view> others;
     for (const Tree& object : side_.objects) {
       const bool is_cluster = text_of(object.find("kind")) == "Cluster";
-      const std::string name = is_cluster ? text_of(object.at({"metadata", "name"}))
-                                          : text_of(object.at({"spec", "cluster", "name"}));
+      const std::string name = is_cluster ? object_name_of(object) : joined_cluster(object);
       if (!name.empty() && (options_.object_name.empty() || name == options_.object_name))
         names.insert(name);
       else if (const Tree* other = object.at({"metadata", "name"}); is_cluster && other != nullptr)
@@ -91,83 +90,60 @@ class GroupsReader {
   }
 
   void group(Component c, const std::string& kind, const Tree& object) {
-    const Tree* name_node = object.at({"metadata", "name"});
-    const std::string name = text_of(name_node);
     SetSpec set;
     set.component = c;
-    set.name = name;
-    set.path = fmt::format("{}/{}", kind, name);
-    set.statefulset = fmt::format("{}-{}", name, name_of(c));
-    if (!valid_name(c, name, name_node, set.path, object)) return;
+    set.name = object_name_of(object);
+    set.path = fmt::format("{}/{}", kind, set.name);
+    set.statefulset = fmt::format("{}-{}", set.name, name_of(c));
+    if (!has_valid_name(set, object)) return;
     const Tree& spec = *object.find("spec");
+    const Tree& pod = value_at(spec, {"template", "spec"});
     replicas(spec, set);
     image(spec, set);
-    resources(spec, set);
+    resources(pod, set);
     set.group.emplace();
     volumes(spec, set);
-    pods(spec, set);
-    read_group_template(spec, cluster_ == nullptr ? Tree() : *cluster_, set);
+    config(pod, set);
+    set.placement = group_placement(pod, set);
+    spread(spec, set);
+    read_group_template(spec, or_null(cluster_), set);
     if (row_of(c).is_member()) set.bootstrapped = is_true(spec.find("bootstrapped"));
-    if (row_of(c).surges) set.max_surge = surge(spec);
-    if (const Tree* ready = spec.find("minReadySeconds")) {
-      spec_.min_ready_of(c) = ready->as_int().value_or(0);
-    } else {
-      spec_.min_ready_of(c) = row_of(c).group_min_ready_s;
-    }
+    if (row_of(c).surges)
+      set.max_surge =
+          std::clamp<std::int64_t>(value_at(spec, {"maxSurge"}).as_int().value_or(1), 1, 1000000);
+    const Tree* ready = spec.find("minReadySeconds");
+    spec_.min_ready_of(c) =
+        ready == nullptr ? row_of(c).group_min_ready_s : ready->as_int().value_or(0);
     spec_.given_of(c) = true;
     spec_.of(c).push_back(std::move(set));
   }
 
-  bool valid_name(Component c, const std::string& name, const Tree* node, const std::string& path,
-                  const Tree& object) {
-    if (name.empty()) {
-      operators::add_missing_at(errors_, {"E002", path, "name is missing", ""}, object,
+  bool has_valid_name(const SetSpec& set, const Tree& object) {
+    const Place place = value_at(object, {"metadata", "name"}).place();
+    if (set.name.empty()) {
+      operators::add_missing_at(errors_, {"E002", set.path, "name is missing", ""}, object,
                                 {"metadata", "name"});
-      return false;
+    } else if (!is_dns_label(set.name) || set.name.size() > kLongestGroup) {
+      errors_.add("E004", set.path, invalid_name(set.name, kLongestGroup), place);
+    } else if (spec_.find(set.component, set.name) != nullptr) {
+      errors_.add("E001", set.path, name_in_use(set.name, set.path), place);
+    } else {
+      return true;
     }
-    if (!is_dns_label(name) || name.size() > kLongestGroup) {
-      errors_.add(
-          "E004", path,
-          fmt::format("{} is not a valid name (lower case letters, digits and \"-\", at most {})",
-                      quoted(name), kLongestGroup),
-          node->place());
-      return false;
-    }
-    if (spec_.find(c, name) != nullptr) {
-      errors_.add("E001", path, fmt::format("name {} is already used by {}", quoted(name), path),
-                  node->place());
-      return false;
-    }
-    return true;
+    return false;
   }
 
   void replicas(const Tree& spec, SetSpec& set) {
     const Tree* node = spec.find("replicas");
-    if (node == nullptr) {
-      operators::add_missing(errors_, {"E008", set.path + ".spec", "replicas is missing", ""}, spec,
-                             "replicas");
-      return;
-    }
-    const auto number = node->as_int();
-    if (number && *number >= 0 && *number <= 10000) {
-      set.replicas = *number;
-    } else {
-      errors_.add(
-          "E007", set.path + ".spec.replicas",
-          fmt::format("replicas must be a whole number, 0 or more, found {}",
-                      node->kind() == Tree::Kind::String ? quoted(node->text()) : node->text()),
-          node->place());
-    }
-  }
-
-  static std::int64_t surge(const Tree& spec) {
-    const Tree* node = spec.find("maxSurge");
-    return node == nullptr ? 1 : std::clamp<std::int64_t>(node->as_int().value_or(1), 1, 1000000);
+    if (node == nullptr)
+      return operators::add_missing(
+          errors_, {"E008", set.path + ".spec", "replicas is missing", ""}, spec, "replicas");
+    const std::string found = node->as_string() ? quoted(node->text()) : node->text();
+    set.replicas = replica_count(*node, set.path + ".spec.replicas", found, errors_);
   }
 
   void image(const Tree& spec, SetSpec& set) {
-    const Tree* pod = spec.at({"template", "spec"});
-    set.version = pod == nullptr ? "" : text_of(pod->find("version"));
+    set.version = text_at(spec, {"template", "spec", "version"});
     if (const Tree* old = spec.find("version"); old != nullptr && set.version.empty()) {
       set.version = text_of(old);
       spec_.remarks.push_back(
@@ -179,7 +155,7 @@ class GroupsReader {
           errors_, {"E008", set.path + ".spec", "template.spec.version is missing", ""}, spec,
           {"template", "spec", "version"});
     }
-    set.image = pod == nullptr ? "" : text_of(pod->find("image"));
+    set.image = text_at(spec, {"template", "spec", "image"});
     if (set.image.empty()) set.image = default_image(set.component);
     const bool has_tag = image_tag(set.image).has_value();
     if (!has_tag) set.image += ":" + set.version;
@@ -191,12 +167,11 @@ class GroupsReader {
     set.shown["image"] = set.image;
   }
 
-  void resources(const Tree& spec, SetSpec& set) {
-    const Tree* resources = spec.at({"template", "spec", "resources"});
+  void resources(const Tree& pod, SetSpec& set) {
+    const Tree* resources = pod.find("resources");
     if (resources == nullptr) return;
     const std::string path = set.path + ".spec.template.spec.resources";
-    std::string text = canonical_quantities(*resources, path, "", errors_);
-    if (!text.empty()) set.pod_template["requests"] = std::move(text);
+    put_field(set.pod_template, "requests", canonical_quantities(*resources, path, "", errors_));
     flatten(*resources, "requests", set.shown);
     FieldReader(resources, path, errors_)
         .cpu_and_memory(set.placement.cpu_milli, set.placement.memory_bytes);
@@ -231,22 +206,20 @@ class GroupsReader {
     }
   }
 
-  void pods(const Tree& spec, SetSpec& set) {
-    if (const Tree* pod = spec.at({"template", "spec"})) {
-      const Tree* config = pod->find("config");
-      if (config != nullptr && !canonical(*config).empty() && !config->text().empty()) {
-        set.config["config"] = canonical(*config);
-        flatten(*config, "config", set.shown);
-      }
-      set.config_rollout = text_of(pod->at({"updateStrategy", "config"})) != "HotReload";
-      set.placement = group_placement(*pod, set);
-      if (row_of(set.component).is_member() && config != nullptr) {
-        const Replication replication = read_replication(*config);
-        if (replication.max_replicas) spec_.max_replicas = replication.max_replicas;
-        if (!replication.location_labels.empty())
-          spec_.location_labels = replication.location_labels;
-      }
+  void config(const Tree& pod, SetSpec& set) {
+    const Tree& config = value_at(pod, {"config"});
+    if (!config.text().empty()) {
+      set.config["config"] = canonical(config);
+      flatten(config, "config", set.shown);
     }
+    set.config_rollout = text_at(pod, {"updateStrategy", "config"}) != "HotReload";
+    if (!row_of(set.component).is_member()) return;
+    const Replication replication = read_replication(config);
+    if (replication.max_replicas) spec_.max_replicas = replication.max_replicas;
+    if (!replication.location_labels.empty()) spec_.location_labels = replication.location_labels;
+  }
+
+  void spread(const Tree& spec, SetSpec& set) {
     for (const Tree& policy : items_of(spec.find("schedulePolicies"))) {
       for (const Tree& topology : items_of(policy.at({"evenlySpread", "topologies"}))) {
         const Tree* weight = topology.find("weight");

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "kube_dump.hpp"
-#include "ballast/kube/documents.hpp"
 
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
-#include "field_reader.hpp"
+#include "fields.hpp"
+#include "manifests.hpp"
 
 #include <fmt/format.h>
 
@@ -17,193 +17,134 @@ namespace {
 
 using doc::Tree;
 
-std::optional<std::int64_t> int_at(const Tree& node, std::initializer_list<std::string_view> path) {
-  return value_at(node, path).as_int();
+KubeStatefulSet read_stateful_set(const Tree& object, Diagnostics& errors) {
+  Diagnostics ignored;  // A value of the wrong type counts as absent.
+  FieldReader metadata(object.find("metadata"), "", ignored);
+  FieldReader spec(object.find("spec"), "", ignored);
+  KubeStatefulSet set;
+  set.name = metadata.string("name");
+  set.ns = metadata.string("namespace");
+  if (const Tree& replicas = or_null(spec.raw("replicas")); replicas.as_int())
+    set.replicas = replica_count(replicas, "spec.replicas", replicas.text(), errors);
+  for (const Tree& owner : items_of(metadata.raw("ownerReferences"))) {
+    if (set.owner.empty() || is_true(owner.find("controller")))
+      set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
+  }
+  set.instance = metadata.child("labels").string("app.kubernetes.io/instance");
+  set.component = metadata.child("labels").string("app.kubernetes.io/component");
+  set.generation = metadata.number("generation").value_or(0);
+  // A dump that does not show the strategy at all says nothing about it.
+  if (const Tree* strategy = object.at({"spec", "updateStrategy"})) {
+    set.rolling_update =
+        text_at(*strategy, {"type"}) != "OnDelete" && strategy->find("rollingUpdate") != nullptr;
+    set.partition = value_at(*strategy, {"rollingUpdate", "partition"}).as_int();
+  }
+  set.slots = read_slots(value_at(object, {"metadata", "annotations", "delete-slots"}));
+  set.pod_spec = value_at(object, {"spec", "template", "spec"});
+  set.claims = value_at(object, {"spec", "volumeClaimTemplates"});
+  set.status = read_set_status({object.find("status"), "", ignored});
+  return set;
 }
 
-class KubeReader {
- public:
-  explicit KubeReader(Diagnostics& errors) : errors_(errors) {}
+void read_pod_annotations(FieldReader notes, LivePod& pod, Time& newest) {
+  const Tree& all = or_null(notes.node());
+  pod.no_store_since = notes.time("tidb.pingcap.com/tikv-no-active-store-since", newest);
+  pod.evict_begin = notes.time("evictLeaderBeginTime", newest);
+  pod.evict_end = notes.time("tidb.pingcap.com/tikv-evict-leader-end-at", newest);
+  pod.scale_in_time = notes.time("tidb.pingcap.com/scale-in-time", newest);
+  pod.priority = id_of(notes.raw("core.pingcap.com/priority"));
+  pod.marked = all.find("core.pingcap.com/defer-delete") != nullptr;
+  // Of the two keys the first counts; the operator ignores values that it does not know.
+  const Tree* asked = all.find("tidb.pingcap.com/evict-leader");
+  if (asked == nullptr) asked = all.find("tidb.pingcap.com/evict-leader-for-resize");
+  if (is_listed("none delete-pod", text_of(asked))) pod.asked_eviction = asked->text();
+}
 
-  void read(const SourceText& source) {
-    constexpr std::string_view kExpected = "expected StatefulSets, Pods or PersistentVolumeClaims";
-    auto documents = parse_source(source, kExpected, errors_);
-    if (!documents) return;
-    bool known = false;
-    const std::vector<Tree> objects = kube::flatten_lists(std::move(*documents));
-    for (const Tree& object : objects) known = add(object) || known;
-    if (!known && !objects.empty())
-      reject_document(objects.front(), source.file, fmt::format("unknown content: {}", kExpected),
-                      errors_);
+void copy_pod_status(const kube::Pod& read, LivePod& pod, Time& newest) {
+  pod.running = read.phase.empty() || read.phase == "Running";
+  for (const kube::Condition& condition : read.conditions) {
+    if (condition.since) newest = std::max(newest, *condition.since);
+    if (condition.type == "PodScheduled") pod.scheduled = condition.holds;
+    if (condition.type != "Ready") continue;
+    pod.ready_known = true;
+    pod.ready = condition.holds;
+    (condition.holds ? pod.ready_since : pod.not_ready_since) = condition.since;
   }
+  pod.waiting_reason = read.waiting_reason;
+}
 
-  KubeData take() { return std::move(data_); }
-
- private:
-  /// Whether the object has a kind at all.
-  bool add(const Tree& object) {
-    const std::string kind = text_of(object.find("kind"));
-    data_.scheduling.add(object);
-    if (kind == "StatefulSet") stateful_set(object);
-    if (kind == "Pod") pod(object);
-    if (kind == "PersistentVolumeClaim") claim(object);
-    if (kind == "TSO" && is_true(object.at({"status", "isDefaultPrimary"})))
-      data_.primaries.push_back(text_at(object, {"metadata", "name"}));
-    return !kind.empty();
+KubePod read_kube_pod(const Tree& object, Time& newest, Diagnostics& errors) {
+  FieldReader metadata(object.find("metadata"), "metadata", errors);
+  const kube::Pod read = kube::read_pod(object, amounts_unread(errors));
+  // Operator v2 has label keys of its own.
+  const auto either = [&](const std::string& key, const std::string& v2_key) {
+    const std::string value = lookup(read.meta.labels, key);
+    return value.empty() ? lookup(read.meta.labels, v2_key) : value;
+  };
+  LivePod pod;
+  pod.name = metadata.string("name");
+  pod.created = metadata.time("creationTimestamp", newest);
+  pod.deleting = object.at({"metadata", "deletionTimestamp"}) != nullptr;
+  pod.revision = either("controller-revision-hash", "pingcap.com/instance-revision-hash");
+  pod.store_label = known_id(object.at({"metadata", "labels", "tidb.pingcap.com/store-id"}),
+                             pod.name + ".metadata.labels[tidb.pingcap.com/store-id]", errors);
+  read_pod_annotations(metadata.child("annotations"), pod, newest);
+  for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
+    if (pod.image.empty() && component_named(text_of(container.find("name"))))
+      pod.image = text_of(container.find("image"));
   }
+  pod.node = read.machine;
+  pod.requests_known = read.requests_known;
+  pod.cpu_milli = read.cpu_milli;
+  pod.memory_bytes = read.memory_bytes;
+  copy_pod_status(read, pod, newest);
+  return {.pod = std::move(pod),
+          .ns = metadata.string("namespace"),
+          .owner = read.owner,
+          .component = either("app.kubernetes.io/component", "pingcap.com/component"),
+          .instance = either("app.kubernetes.io/instance", "pingcap.com/cluster"),
+          .phase = read.phase,
+          .spec = value_at(object, {"spec"})};
+}
 
-  std::optional<Time> time(const Tree* node) {
-    const auto time = time_of(node);
-    if (time) data_.newest = std::max(data_.newest, *time);
-    return time;
-  }
+Claim read_kube_claim(const Tree& object, Diagnostics& errors) {
+  const kube::Claim read = kube::read_claim(object, amounts_unread(errors));
+  const Tree& notes = value_at(object, {"metadata", "annotations"});
+  return {.name = object_name_of(object),
+          .uid = read.meta.uid,
+          .pod = text_at(notes, {"tidb.pingcap.com/pod-name"}),
+          .deferred = notes.find("tidb.pingcap.com/pvc-defer-deleting") != nullptr,
+          .storage_class = read.storage_class,
+          .volume = read.volume,
+          .request_bytes = read.request_bytes};
+}
 
-  bool named(const Tree& object, std::string& name, std::string& ns) {
-    name = text_of(object.at({"metadata", "name"}));
-    ns = text_of(object.at({"metadata", "namespace"}));
-    if (!name.empty()) return true;
-    operators::add_missing_at(errors_, {"E015", "-", "metadata.name is missing", ""}, object,
-                              {"metadata", "name"});
-    return false;
-  }
-
-  void stateful_set(const Tree& object) {
-    KubeStatefulSet set;
-    if (!named(object, set.name, set.ns)) return;
-    set.replicas = int_at(object, {"spec", "replicas"}).value_or(1);
-    if (set.replicas < 0 || set.replicas > 10000) {
-      errors_.add("E007", "spec.replicas",
-                  fmt::format("replicas must be a whole number, 0 or more, found {}", set.replicas),
-                  object.at({"spec", "replicas"})->place());
-      return;
-    }
-    for (const Tree& owner : items_of(object.at({"metadata", "ownerReferences"}))) {
-      if (set.owner.empty() || is_true(owner.find("controller")))
-        set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
-    }
-    set.instance = text_at(object, {"metadata", "labels", "app.kubernetes.io/instance"});
-    set.component = text_at(object, {"metadata", "labels", "app.kubernetes.io/component"});
-    set.generation = int_at(object, {"metadata", "generation"}).value_or(0);
-    const std::string type = text_of(object.at({"spec", "updateStrategy", "type"}));
-    const Tree* rolling = object.at({"spec", "updateStrategy", "rollingUpdate"});
-    // A dump that does not show the strategy at all says nothing about it.
-    set.rolling_update = object.at({"spec", "updateStrategy"}) == nullptr ||
-                         (type != "OnDelete" && rolling != nullptr);
-    set.partition = int_at(object, {"spec", "updateStrategy", "rollingUpdate", "partition"});
-    if (const Tree* slots = object.at({"metadata", "annotations", "delete-slots"}))
-      set.slots = read_slots(*slots);
-    if (const Tree* spec = object.at({"spec", "template", "spec"})) set.pod_spec = *spec;
-    if (const Tree* claims = object.at({"spec", "volumeClaimTemplates"})) set.claims = *claims;
-    set.status_replicas = int_at(object, {"status", "replicas"});
-    set.ready_replicas = int_at(object, {"status", "readyReplicas"});
-    set.updated_replicas = int_at(object, {"status", "updatedReplicas"});
-    set.observed_generation = int_at(object, {"status", "observedGeneration"});
-    set.current_revision = text_of(object.at({"status", "currentRevision"}));
-    set.update_revision = text_of(object.at({"status", "updateRevision"}));
-    data_.sets.push_back(std::move(set));
-  }
-
-  void pod(const Tree& object) {
-    KubePod result;
-    if (!named(object, result.pod.name, result.ns)) return;
-    data_.has_pods = true;
-    LivePod& pod = result.pod;
-    pod.created = time(object.at({"metadata", "creationTimestamp"}));
-    pod.deleting = object.at({"metadata", "deletionTimestamp"}) != nullptr;
-    const kube::Pod read = kube::read_pod(object, amounts_unread(errors_));
-    const auto label = [&](const std::string& key) {
-      const auto found = read.meta.labels.find(key);
-      return found == read.meta.labels.end() ? std::string() : found->second;
-    };
-    // Operator v2 has label keys of its own.
-    const auto either = [&](const std::string& key, const std::string& v2_key) {
-      return label(key).empty() ? label(v2_key) : label(key);
-    };
-    pod.revision = either("controller-revision-hash", "pingcap.com/instance-revision-hash");
-    result.component = either("app.kubernetes.io/component", "pingcap.com/component");
-    result.instance = either("app.kubernetes.io/instance", "pingcap.com/cluster");
-    if (const Tree* all = object.at({"metadata", "labels"}))
-      pod.store_label = known_id(all->find("tidb.pingcap.com/store-id"),
-                                 pod.name + ".metadata.labels[tidb.pingcap.com/store-id]", errors_);
-    if (const Tree* notes = object.at({"metadata", "annotations"})) {
-      pod.no_store_since = time(notes->find("tidb.pingcap.com/tikv-no-active-store-since"));
-      pod.evict_begin = time(notes->find("evictLeaderBeginTime"));
-      pod.evict_end = time(notes->find("tidb.pingcap.com/tikv-evict-leader-end-at"));
-      pod.asked_eviction = asked_eviction(*notes);
-      pod.scale_in_time = time(notes->find("tidb.pingcap.com/scale-in-time"));
-      pod.priority = id_of(notes->find("core.pingcap.com/priority"));
-      pod.marked = notes->find("core.pingcap.com/defer-delete") != nullptr;
-    }
-    result.owner = read.owner;
-    pod.node = read.machine;
-    pod.image = image_of(object);
-    pod.requests_known = read.requests_known;
-    pod.cpu_milli = read.cpu_milli;
-    pod.memory_bytes = read.memory_bytes;
-    if (const Tree* spec = object.find("spec")) result.spec = *spec;
-    status(read, result);
-    data_.pods.push_back(std::move(result));
-  }
-
-  /// Of the two keys the first counts; the operator ignores values that it does not know.
-  static std::string asked_eviction(const Tree& notes) {
-    const Tree* asked = notes.find("tidb.pingcap.com/evict-leader");
-    if (asked == nullptr) asked = notes.find("tidb.pingcap.com/evict-leader-for-resize");
-    const std::string value = text_of(asked);
-    return value == "none" || value == "delete-pod" ? value : "";
-  }
-
-  /// The image of the component's container.
-  static std::string image_of(const Tree& object) {
-    std::string image;
-    for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
-      if (image.empty() && component_named(text_of(container.find("name"))))
-        image = text_of(container.find("image"));
-    }
-    return image;
-  }
-
-  void status(const kube::Pod& read, KubePod& result) {
-    LivePod& pod = result.pod;
-    result.phase = read.phase;
-    pod.running = result.phase.empty() || result.phase == "Running";
-    for (const kube::Condition& condition : read.conditions) {
-      if (condition.since) data_.newest = std::max(data_.newest, *condition.since);
-      if (condition.type == "PodScheduled") pod.scheduled = condition.holds;
-      if (condition.type != "Ready") continue;
-      pod.ready_known = true;
-      pod.ready = condition.holds;
-      (condition.holds ? pod.ready_since : pod.not_ready_since) = condition.since;
-    }
-    pod.waiting_reason = read.waiting_reason;
-  }
-
-  void claim(const Tree& object) {
-    KubeClaim result;
-    if (!named(object, result.claim.name, result.ns)) return;
-    Claim& claim = result.claim;
-    const kube::Claim read = kube::read_claim(object, amounts_unread(errors_));
-    claim.uid = read.meta.uid;
-    if (const Tree* notes = object.at({"metadata", "annotations"})) {
-      claim.deferred = notes->find("tidb.pingcap.com/pvc-defer-deleting") != nullptr;
-      claim.pod = text_of(notes->find("tidb.pingcap.com/pod-name"));
-    }
-    claim.storage_class = read.storage_class;
-    claim.volume = read.volume;
-    claim.request_bytes = read.request_bytes;
-    data_.claims.push_back(std::move(result));
-  }
-
-  Diagnostics& errors_;
-  KubeData data_;
-};
+void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
+  const std::string kind = kind_of_object(object);
+  data.scheduling.add(object);
+  if (object_name_of(object).empty() && is_listed("PersistentVolumeClaim Pod StatefulSet", kind))
+    return operators::add_missing_at(errors, {"E015", "-", "metadata.name is missing", ""}, object,
+                                     {"metadata", "name"});
+  if (kind == "StatefulSet") data.sets.push_back(read_stateful_set(object, errors));
+  if (kind == "Pod") data.pods.push_back(read_kube_pod(object, data.newest, errors));
+  if (kind == "PersistentVolumeClaim")
+    data.claims.push_back({read_kube_claim(object, errors), namespace_of_object(object)});
+  if (kind == "TSO" && is_true(object.at({"status", "isDefaultPrimary"})))
+    data.primaries.push_back(object_name_of(object));
+}
 
 }  // namespace
 
 KubeData read_kube(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  KubeReader reader(errors);
-  for (const SourceText& source : sources) reader.read(source);
-  return reader.take();
+  const std::string expected = "expected StatefulSets, Pods or PersistentVolumeClaims";
+  KubeData data;
+  for (const SourceText& source : sources) {
+    const std::vector<Tree> objects = parse_objects(source, expected, errors);
+    for (const Tree& object : objects) add_kube_object(object, data, errors);
+    if (!objects.empty() && std::ranges::all_of(objects, &std::string::empty, kind_of_object))
+      reject_document(objects.front(), source.file, "unknown content: " + expected, errors);
+  }
+  return data;
 }
 
 }  // namespace ballast::tidb

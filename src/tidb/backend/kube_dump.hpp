@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/model/live.hpp"
+#include "ballast/tidb/backend/load.hpp"
+#include "status_reader.hpp"
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,15 +15,10 @@ struct KubeStatefulSet {
   std::string name;
   std::string ns;
   std::int64_t replicas = 1;
-  std::optional<std::int64_t> status_replicas;
-  std::optional<std::int64_t> ready_replicas;
-  std::optional<std::int64_t> updated_replicas;
+  SetStatus status;
   std::int64_t generation = 0;
-  std::optional<std::int64_t> observed_generation;
   bool rolling_update = true;
   std::optional<std::int64_t> partition;
-  std::string current_revision;
-  std::string update_revision;
   std::optional<std::vector<std::int64_t>> slots;
   doc::Tree pod_spec;  // spec.template.spec
   doc::Tree claims;    // spec.volumeClaimTemplates
@@ -57,7 +49,6 @@ struct KubeData {
   std::vector<KubePod> pods;
   std::vector<KubeClaim> claims;
   std::vector<std::string> primaries;  ///< the TSO instances of operator v2 that are primary
-  bool has_pods = false;
   Time newest = 0;
   kube::SchedulingState scheduling;
 };
@@ -65,15 +56,7 @@ KubeData read_kube(const std::vector<SourceText>& sources, Diagnostics& errors);
 
 /// --nodes: `kubectl get nodes` or the short form; its local volumes become volumes. Errors: E009,
 /// E015.
-struct InfraData {
-  std::vector<Machine> nodes;  // by name
-  std::vector<Volume> volumes;
-  bool has_nodes = false;
-  bool has_volumes = false;
-  kube::SchedulingState scheduling;
-};
-void read_nodes(const SourceText& source, InfraData& data, Diagnostics& errors);
-/// --pvs: `kubectl get pv`.
-void read_volumes(const SourceText& source, InfraData& data, Diagnostics& errors);
+/// --pvs: `kubectl get pv`. Both are written to `live`.
+void read_infra(const LoadRequest& request, Live& live, Diagnostics& errors);
 
 }  // namespace ballast::tidb

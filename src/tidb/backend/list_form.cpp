@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/list_form.hpp"
 
+#include "ballast/core/collect.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/keys.hpp"
-
-#include <fmt/format.h>
+#include "fields.hpp"
 
 namespace ballast::tidb {
 
@@ -26,16 +27,14 @@ Tree element_of(const RawSet& set, bool values) {
       element.set(key, value);
     }
   }
-  if (element.find("image") == nullptr && element.find("baseImage") == nullptr) {
-    element.set("baseImage", Tree::string(fmt::format("pingcap/{}", name_of(set.component))));
-  }
+  if (element.find("image") == nullptr && element.find("baseImage") == nullptr)
+    element.set("baseImage", Tree::string(default_image(set.component)));
   return element;
 }
 
 Tree metadata_of(const RawCluster& raw) {
-  Tree metadata = Tree::map();
-  if (raw.object != nullptr && raw.object->find("metadata") != nullptr)
-    metadata = *raw.object->find("metadata");
+  const Tree* own = or_null(raw.object).find("metadata");
+  Tree metadata = own == nullptr ? Tree::map() : *own;
   metadata.set("name", Tree::string(raw.name));
   if (!raw.ns.empty()) metadata.set("namespace", Tree::string(raw.ns));
   return metadata;
@@ -45,10 +44,7 @@ Tree metadata_of(const RawCluster& raw) {
 Tree cluster_level(const RawCluster& raw, bool values) {
   Tree spec = Tree::map();
   for (const auto& [key, value] : raw.root->entries()) {
-    if (const auto component = component_named(key);
-        (component && !row_of(*component).is_optional) || key == "pds" || key == "tikvs" ||
-        key == "tidbs" || key == "clusterName")
-      continue;
+    if (is_listed("clusterName pd pds tidb tidbs tikv tikvs", key)) continue;
     if (values && key == "enableConfigMapRollout") {
       if (value.as_bool() == true) spec.set("configUpdateStrategy", Tree::string("RollingUpdate"));
     } else if (values && key == "extraLabels") {
@@ -78,11 +74,9 @@ Tree list_form(const Documents& side, const SpecOptions& options, Diagnostics& e
   Tree spec = cluster_level(raw, values);
   for (const Component c : kComponents) {
     if (!raw.given[index_of(c)]) continue;
-    Tree list = Tree::list();
-    for (const RawSet& set : raw.sets) {
-      if (set.component == c) list.items().push_back(element_of(set, values));
-    }
-    spec.set(name_of(c), std::move(list));
+    const auto is_own = [&](const RawSet& set) { return set.component == c; };
+    const auto convert = [&](const RawSet& set) { return element_of(set, values); };
+    spec.set(name_of(c), Tree::list(filtered(raw.sets, is_own, convert)));
   }
   return Tree::map({{"apiVersion", Tree::string("pingcap.com/v1alpha1")},
                     {"kind", Tree::string("TidbCluster")},

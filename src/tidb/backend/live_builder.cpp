@@ -16,12 +16,16 @@ constexpr std::int64_t kMaxStoreDown = 30L * 60;  // PD's own default, in second
 
 class Builder {
  public:
-  explicit Builder(const LiveSources& sources) : from_(sources), cluster_(sources.desired->name) {}
+  explicit Builder(const LiveSources& sources)
+      : from_(sources), cluster_(sources.desired->name), live_(sources.base) {}
 
   Live build() {
     live_.exists = from_.current != nullptr;
     choose_namespace();
-    infra();
+    auto scheduling = std::make_shared<kube::SchedulingState>(*live_.scheduling);
+    scheduling->append(from_.kube.scheduling);
+    live_.scheduling = std::move(scheduling);
+    live_.pods_known = !from_.kube.pods.empty();
     replication();
     if (live_.exists) {
       for (const Component c : kAllComponents) sets(c);
@@ -30,13 +34,15 @@ class Builder {
       match_to_pods(*from_.current, live_);
       for (const ComponentRow& row : kComponentTable) {
         if (row.reports_health) pod_health(row.component);
+        // The output of pd-ctl replaces the status, however stale that is.
+        if ((row.is_member() && has_pd_members()) || (row.is_store() && from_.pd.has_stores))
+          live_.synced_of(row.component).reset();
       }
-      synced();
     }
     claims();
     pods_elsewhere();
     append_all(live_.remarks, from_.pd.remarks);
-    live_.newest = std::max({from_.status.newest, from_.kube.newest, from_.pd.newest});
+    live_.newest = std::max({live_.newest, from_.kube.newest, from_.pd.newest});
     return std::move(live_);
   }
 
@@ -78,26 +84,7 @@ class Builder {
     }
   }
 
-  void infra() {
-    live_.nodes = from_.infra.nodes;
-    live_.nodes_known = from_.infra.has_nodes;
-    live_.volumes = from_.infra.volumes;
-    live_.volumes_known = from_.infra.has_volumes;
-    auto scheduling = std::make_shared<kube::SchedulingState>(from_.infra.scheduling);
-    scheduling->append(from_.kube.scheduling);
-    live_.scheduling = std::move(scheduling);
-    live_.other_phases = from_.status.other_phases;
-    live_.bootstrapped = from_.status.bootstrapped;
-    live_.failover_uid = from_.status.failover_uid;
-    live_.tiflash_failover_uid = from_.status.tiflash_failover_uid;
-    live_.asked_evictions = from_.status.asked_evictions;
-    live_.pods_known = from_.kube.has_pods;
-    for (const Component c : kAllComponents) {
-      const ComponentStatus& status = from_.status.components[index_of(c)];
-      live_.phase_of(c) = status.phase;
-      live_.suspended_of(c) = status.phase == "Suspend" && status.sets.empty() && !sets_complete(c);
-    }
-  }
+  bool has_pd_members() const { return from_.pd.has_members || from_.pd.has_health; }
 
   void replication() {
     live_.max_replicas = from_.pd.max_replicas;
@@ -120,14 +107,14 @@ class Builder {
   }
 
   void sets(Component c) {
-    if (live_.suspended_of(c)) return;
     const bool complete = sets_complete(c);
+    live_.suspended_of(c) = live_.phase_of(c) == "Suspend" && status(c).sets.empty() && !complete;
+    if (live_.suspended_of(c)) return;
     std::set<std::string> done;
     for (const SetSpec& spec : from_.current->of(c)) {
       const KubeStatefulSet* kube = kube_set(spec.statefulset);
       done.insert(spec.statefulset);
-      if (kube == nullptr && complete) continue;
-      add_set(c, spec, kube);
+      if (kube != nullptr || !complete) add_set(c, spec, kube);
     }
     for (const KubeStatefulSet& kube : from_.kube.sets) {
       if (!here(kube.ns) || !owns(c, kube) || !done.insert(kube.name).second) continue;
@@ -156,29 +143,27 @@ class Builder {
   }
 
   void add_set(Component c, const SetSpec& spec, const KubeStatefulSet* kube) {
-    LiveSet set;
-    set.component = c;
-    set.name = spec.name;
-    set.statefulset = spec.statefulset;
-    set.spec = spec;
-    set.failures = failures_of(c, spec.statefulset);
+    LiveSet& set = live_.add_set(spec);
+    set.failures = filtered(status(c).failures, [&](const Failure& failure) {
+      const auto split = split_pod_name(failure.pod);
+      return split && split->first == spec.statefulset;
+    });
+    std::ranges::sort(set.failures, {}, [](const Failure& f) { return std::pair(f.id, f.pod); });
     if (kube != nullptr) {
       from_kube(set, *kube);
     } else {
       from_status(c, set);
     }
     pods(c, set);
-    live_.of(c).push_back(std::move(set));
   }
 
-  std::vector<Failure> failures_of(Component c, const std::string& statefulset) const {
-    std::vector<Failure> result;
-    for (const Failure& failure : from_.status.components[index_of(c)].failures) {
-      const auto split = split_pod_name(failure.pod);
-      if (split && split->first == statefulset) result.push_back(failure);
-    }
-    std::ranges::sort(result, {}, [](const Failure& f) { return std::pair(f.id, f.pod); });
-    return result;
+  const ComponentStatus& status(Component c) const { return from_.status.components[index_of(c)]; }
+
+  static void copy_progress(const SetStatus& status, LiveSet& set) {
+    set.current_revision = status.current_revision;
+    set.update_revision = status.update_revision;
+    set.ready_replicas = status.ready_replicas;
+    set.updated_replicas = status.updated_replicas;
   }
 
   static void from_kube(LiveSet& set, const KubeStatefulSet& kube) {
@@ -186,31 +171,21 @@ class Builder {
     set.replicas = kube.replicas;
     set.partition = kube.partition;
     set.rolling_update = kube.rolling_update;
-    set.current_revision = kube.current_revision;
-    set.update_revision = kube.update_revision;
-    set.ready_replicas = kube.ready_replicas;
-    set.updated_replicas = kube.updated_replicas;
-    set.generation_pending = kube.observed_generation &&
-                             kube.generation > *kube.observed_generation &&
-                             kube.status_replicas == kube.replicas;
+    copy_progress(kube.status, set);
+    set.generation_pending = kube.status.observed_generation &&
+                             kube.generation > *kube.status.observed_generation &&
+                             kube.status.replicas == kube.replicas;
     if (kube.slots) set.spec.slots = *kube.slots;
     overlay_running_template(kube, set.spec);
   }
 
   void from_status(Component c, LiveSet& set) {
-    const SetStatus* status =
-        status_of(from_.status.components[index_of(c)], from_.current->of(c), set, live_.remarks);
-    const auto adds = [&](const Failure& f) {
-      return !row_of(c).is_member() || !from_.failure_needs_deletion || f.member_deleted;
-    };
+    const SetStatus* own = status_of(status(c), from_.current->of(c), set, live_.remarks);
+    const auto adds = [&](const Failure& failure) { return adds_pod(failure, c, from_.profile); };
     set.replicas = set.spec.replicas + std::ranges::count_if(set.failures, adds);
-    if (status == nullptr) return;
-    if (status->replicas && *status->replicas >= 0 && *status->replicas <= 10000)
-      set.replicas = *status->replicas;
-    set.current_revision = status->current_revision;
-    set.update_revision = status->update_revision;
-    set.ready_replicas = status->ready_replicas;
-    set.updated_replicas = status->updated_replicas;
+    if (own == nullptr) return;
+    if (own->replicas >= 0 && own->replicas <= kMostReplicas) set.replicas = *own->replicas;
+    copy_progress(*own, set);
   }
 
   void pods(Component c, LiveSet& set) {
@@ -221,34 +196,19 @@ class Builder {
     }
     const bool complete = std::ranges::any_of(
         from_.kube.pods, [&](const KubePod& pod) { return here(pod.ns) && belongs(c, pod); });
-    const auto wanted = ordinals(set.replicas, set.spec.slots);
-    const bool rolling =
-        !set.update_revision.empty() && set.current_revision != set.update_revision;
-    const auto updated =
-        static_cast<std::size_t>(std::max<std::int64_t>(0, set.updated_replicas.value_or(0)));
-    for (std::size_t i = 0; i < wanted.size(); ++i) {
+    for (const std::int64_t ordinal : ordinals(set.replicas, set.spec.slots)) {
       LivePod pod;
-      if (const KubePod* kube = kube_pod(set.statefulset, wanted[i])) {
-        pod = kube->pod;
-        pod.updated = set.update_revision.empty() || pod.revision.empty() ||
-                      pod.revision == set.update_revision;
-        pod.has_wished = !pod.updated && wishes_template_of(*kube, set.spec);
+      if (const KubePod* kube = kube_pod(set.statefulset, ordinal)) {
+        pod = observed_pod(*kube, set, *from_.desired);
       } else {
-        pod.name = pod_name(set.statefulset, wanted[i]);
-        if (complete) {
-          pod.ready = false;
-          pod.ready_known = true;
-        }
-        pod.updated = !rolling || wanted.size() - i <= updated;
+        pod.name = pod_name(set.statefulset, ordinal);
+        pod.ready = !complete;
+        pod.ready_known = complete;
+        pod.updated = is_assumed_updated(set, std::ssize(set.pods));
       }
-      pod.ordinal = wanted[i];
+      pod.ordinal = ordinal;
       set.pods.push_back(std::move(pod));
     }
-  }
-
-  bool wishes_template_of(const KubePod& pod, const SetSpec& running) const {
-    const SetSpec* wished = from_.desired->find(running.component, running.name);
-    return wished != nullptr && shows_template_of(pod, running, *wished);
   }
 
   bool belongs(Component c, const KubePod& pod) const {
@@ -272,31 +232,28 @@ class Builder {
   }
 
   void stores() {
-    live_.stores_known = from_.pd.has_stores || from_.status.has_stores;
     if (from_.pd.has_stores) {
+      live_.stores_known = true;
       live_.stores = from_.pd.stores;
       for (Store& store : live_.stores) fill_from_status(store);
       return;
     }
-    live_.stores = from_.status.stores;
     for (const ComponentRow& row : kComponentTable) {
-      const bool is_known = row.membership == Membership::TiflashStore
-                                ? from_.status.has_tiflash_stores
-                                : from_.status.has_stores;
+      const bool is_known =
+          row.holds_regions() ? live_.stores_known : from_.status.has_tiflash_stores;
       if (!row.is_store() || is_known) continue;
-      for (const LiveSet& set : live_.of(row.component)) {
-        for (const LivePod& pod : set.pods) live_.add_store(row.component, pod.name);
-      }
+      for (const LivePod& pod : all_pods(live_, row.component))
+        live_.add_store(row.component, pod.name);
     }
   }
 
   /// PD calls a store Down some time after its last heartbeat; the status tells when it did.
   void fill_from_status(Store& store) const {
-    const auto known = std::ranges::find(from_.status.stores, store.id, &Store::id);
-    const bool dated = known != from_.status.stores.end() && known->since;
+    const Store* known = find_by(from_.base.stores, store.id, &Store::id);
+    const bool dated = known != nullptr && known->since;
     if (store.state == StoreState::Down && store.since && !dated)
       *store.since += from_.pd.max_store_down_s.value_or(kMaxStoreDown);
-    if (known == from_.status.stores.end()) return;
+    if (known == nullptr) return;
     store.in_status = true;
     if (known->since && (!store.tiflash || store.state == StoreState::Down))
       store.since = known->since;
@@ -305,44 +262,31 @@ class Builder {
   }
 
   void members() {
-    const bool from_pd = from_.pd.has_members || from_.pd.has_health;
-    live_.members_known = from_pd || from_.status.has_members;
-    live_.leader = from_.pd.leader.empty() ? from_.status.leader : from_.pd.leader;
-    live_.members = from_pd ? from_.pd.members : from_.status.members;
-    if (from_pd) {
+    if (!from_.pd.leader.empty()) live_.leader = from_.pd.leader;
+    if (has_pd_members()) {
+      live_.members_known = true;
+      live_.members = from_.pd.members;
       for (Member& member : live_.members) {
-        const auto known = std::ranges::find(from_.status.members, member.name, &Member::name);
-        if (known == from_.status.members.end()) continue;
+        const Member* known = from_.base.member_of(member.name);
+        if (known == nullptr) continue;
         member.peer = known->peer;
         if (!from_.pd.has_health || known->healthy == member.healthy) member.since = known->since;
         if (!from_.pd.has_health) member.healthy = known->healthy;
       }
     }
     if (live_.members_known) return;
-    for (const LiveSet& set : live_.of(Component::Pd)) {
-      for (const LivePod& pod : set.pods) live_.members.emplace_back().name = pod.name;
-    }
+    for (const LivePod& pod : all_pods(live_, Component::Pd))
+      live_.members.emplace_back().name = pod.name;
     std::ranges::sort(live_.members, {}, &Member::name);
   }
 
   void pod_health(Component c) {
-    for (LiveSet& set : live_.of(c)) {
-      for (LivePod& pod : set.pods) {
-        const auto* found = find_by(from_.status.tidb_members, pod.name, &TidbMember::name);
-        if (found == nullptr) continue;
-        pod.healthy = found->healthy;
-        if (!found->healthy) pod.unhealthy_since = found->since;
-        if (pod.node.empty()) pod.node = found->node;
-      }
-    }
-  }
-
-  void synced() {
-    for (const Component c : kAllComponents) {
-      const bool replaced =
-          (row_of(c).is_member() && (from_.pd.has_members || from_.pd.has_health)) ||
-          (row_of(c).is_store() && from_.pd.has_stores);
-      if (!replaced) live_.synced_of(c) = from_.status.components[index_of(c)].synced;
+    for (LivePod& pod : all_pods(live_, c)) {
+      const auto* found = find_by(from_.status.tidb_members, pod.name, &TidbMember::name);
+      if (found == nullptr) continue;
+      pod.healthy = found->healthy;
+      if (!found->healthy) pod.unhealthy_since = found->since;
+      if (pod.node.empty()) pod.node = found->node;
     }
   }
 

@@ -17,12 +17,11 @@ namespace ballast::tidb {
 struct LiveSources {
   const ClusterSpec* current = nullptr;  // nullptr: a new cluster
   const ClusterSpec* desired = nullptr;
+  Live base;  // what the status and the lists of nodes and volumes say, without any sets
   StatusData status;
   KubeData kube;
   PdData pd;
-  InfraData infra;
-  NameStyle style;
-  bool failure_needs_deletion = true;  // v1.6: a PD record adds a pod once its member is deleted
+  Profile profile = Profile::V16;
 };
 
 /// kubectl wins over status, status over the current specification; pd-ctl wins over status for
@@ -56,10 +55,14 @@ void match_to_pods(const ClusterSpec& spec, Live& live);
 /// shown stays as specified.
 void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec);
 
-/// Whether a pod of an older revision was created from the desired template, judged by its image,
-/// requests and limits. False if `running` and `desired` differ in a field that a pod does not
-/// show.
-bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& desired);
+/// The pod that kubectl shows, compared with the templates of its set.
+LivePod observed_pod(const KubePod& kube, const LiveSet& set, const ClusterSpec& desired);
+
+/// Without a pod list, the updated pods are taken to be the last ones of the set.
+inline bool is_assumed_updated(const LiveSet& set, std::int64_t index) {
+  return set.update_revision.empty() || set.current_revision == set.update_revision ||
+         set.replicas - index <= set.updated_replicas.value_or(0);
+}
 
 /// What the operator wrote about one set: matched by name or revision, else by position where the
 /// lists are equally long, else not at all (nullptr, with a remark where there is a list).

@@ -26,18 +26,25 @@ Tree dumped_container(Component component, const std::string& image) {
   return container;
 }
 
-Tree storage_of(std::int64_t bytes) {
-  return kube::requests({{"storage", text(fmt::format("{}", bytes))}});
+void set_pod_spec(Tree& pod, const std::string& node, std::vector<Tree> containers) {
+  put(map_at(pod, "spec"), "nodeName", node);
+  map_at(pod, "spec").set("containers", Tree::list(std::move(containers)));
+}
+
+void set_claim_spec(Tree& claim, const std::string& storage_class, const std::string& volume,
+                    std::optional<std::int64_t> bytes) {
+  Tree& spec = map_at(claim, "spec");
+  put(spec, "storageClassName", storage_class);
+  put(spec, "volumeName", volume);
+  if (bytes) spec.set("resources", kube::requests({{"storage", text(fmt::format("{}", *bytes))}}));
 }
 
 Tree claim_template_of(const LiveSet& set) {
-  Tree spec = Tree::map();
-  put(spec, "storageClassName", set.spec.storage_class);
-  spec.set("resources", storage_of(*set.spec.storage_bytes));
   const std::string_view data = row_of(set.component).data_volume;
-  return Tree::map(
-      {{"metadata", Tree::map({{"name", text(data.empty() ? name_of(set.component) : data)}})},
-       {"spec", std::move(spec)}});
+  Tree claim = Tree::map();
+  put(map_at(claim, "metadata"), "name", data.empty() ? name_of(set.component) : data);
+  set_claim_spec(claim, set.spec.storage_class, "", set.spec.storage_bytes);
+  return claim;
 }
 
 /// The revisions of a set as labels tell them: what is known, else names that tell the updated pods
@@ -53,10 +60,11 @@ struct Revisions {
     if (pod.updated) return updated;
     return pod.revision.empty() || pod.revision == updated ? outdated : pod.revision;
   }
-  const std::string& current(const LiveSet& set) const {
+  void write(const LiveSet& set, Tree& status) const {
     const bool rolled = std::ranges::all_of(set.pods, &LivePod::updated) &&
                         (set.current_revision.empty() || set.current_revision == updated);
-    return rolled ? updated : outdated;
+    put(status, "currentRevision", rolled ? updated : outdated);
+    put(status, "updateRevision", updated);
   }
 
   std::string updated;
@@ -70,27 +78,19 @@ Tree statefulset_of(const LiveSet& set, const std::string& ns) {
   metadata.set("annotations",
                Tree::map({{"delete-slots", text("[" + joined(set.spec.slots, ",") + "]")}}));
 
-  Tree strategy = Tree::map({{"type", text(set.rolling_update ? "RollingUpdate" : "OnDelete")}});
-  if (set.rolling_update) {
-    Tree rolling = Tree::map();
-    put(rolling, "partition", set.partition);
-    strategy.set("rollingUpdate", std::move(rolling));
-  }
-  Tree pod_spec =
-      Tree::map({{"containers", Tree::list({dumped_container(set.component, set.spec.image)})}});
-  Tree spec = Tree::map({{"replicas", whole(set.replicas)},
-                         {"updateStrategy", std::move(strategy)},
-                         {"template", Tree::map({{"spec", std::move(pod_spec)}})}});
+  Tree& spec = map_at(object, "spec");
+  spec.set("replicas", whole(set.replicas));
+  Tree& strategy = map_at(spec, "updateStrategy");
+  strategy.set("type", text(set.rolling_update ? "RollingUpdate" : "OnDelete"));
+  if (set.rolling_update) put(map_at(strategy, "rollingUpdate"), "partition", set.partition);
+  set_pod_spec(map_at(spec, "template"), "", {dumped_container(set.component, set.spec.image)});
   if (set.spec.storage_bytes && !set.spec.claim_templates.empty())
     spec.set("volumeClaimTemplates", Tree::list({claim_template_of(set)}));
-  object.set("spec", std::move(spec));
 
-  Tree status = Tree::map({{"observedGeneration", whole(set.generation_pending ? 1 : 2)},
-                           {"replicas", whole(set.replicas)}});
-  const Revisions revisions(set);
-  put(status, "currentRevision", revisions.current(set));
-  put(status, "updateRevision", revisions.updated);
-  object.set("status", std::move(status));
+  Tree& status = map_at(object, "status");
+  status.set("observedGeneration", whole(set.generation_pending ? 1 : 2));
+  status.set("replicas", whole(set.replicas));
+  Revisions(set).write(set, status);
   return object;
 }
 
@@ -100,9 +100,11 @@ Tree condition_of(std::string_view type, bool holds, const std::optional<Time>& 
   return condition;
 }
 
-Tree requests_of(std::int64_t cpu_milli, std::int64_t memory_bytes) {
-  return kube::requests({{"cpu", text(fmt::format("{}m", cpu_milli))},
-                         {"memory", text(fmt::format("{}", memory_bytes))}});
+Tree requesting_container(std::string_view name, std::int64_t cpu_milli,
+                          std::int64_t memory_bytes) {
+  Tree requests = kube::requests({{"cpu", text(fmt::format("{}m", cpu_milli))},
+                                  {"memory", text(fmt::format("{}", memory_bytes))}});
+  return Tree::map({{"name", text(name)}, {"resources", std::move(requests)}});
 }
 
 Tree annotations_of(const LivePod& pod) {
@@ -122,7 +124,7 @@ Tree pod_of(const LiveSet& set, const LivePod& pod, const std::string& cluster,
   Tree object = kube::object("v1", "Pod", pod.name, ns);
   Tree& metadata = *object.find("metadata");
   put_time(metadata, "creationTimestamp", pod.created);
-  Tree labels = Tree::map();
+  Tree& labels = map_at(metadata, "labels");
   labels.set(grouped ? "pingcap.com/cluster" : "app.kubernetes.io/instance", text(cluster));
   labels.set(grouped ? "pingcap.com/component" : "app.kubernetes.io/component",
              text(name_of(set.component)));
@@ -130,23 +132,17 @@ Tree pod_of(const LiveSet& set, const LivePod& pod, const std::string& cluster,
       Revisions(set).of(pod));
   if (pod.store_label)
     labels.set("tidb.pingcap.com/store-id", text(fmt::format("{}", *pod.store_label)));
-  metadata.set("labels", std::move(labels));
   metadata.set("annotations", annotations_of(pod));
   if (!grouped) {
     metadata.set(
         "ownerReferences",
         Tree::list({Tree::map({{"kind", text("StatefulSet")}, {"name", text(set.statefulset)}})}));
   }
-  Tree spec = Tree::map();
-  put(spec, "nodeName", pod.node);
-  Tree containers = Tree::list({dumped_container(set.component, pod.image)});
-  if (pod.requests_known) {
-    // All requests of the pod together; which container asks for what is not kept.
-    containers.items().push_back(Tree::map(
-        {{"name", text("requests")}, {"resources", requests_of(pod.cpu_milli, pod.memory_bytes)}}));
-  }
-  spec.set("containers", std::move(containers));
-  object.set("spec", std::move(spec));
+  std::vector<Tree> containers{dumped_container(set.component, pod.image)};
+  // All requests of the pod together; which container asks for what is not kept.
+  if (pod.requests_known)
+    containers.push_back(requesting_container("requests", pod.cpu_milli, pod.memory_bytes));
+  set_pod_spec(object, pod.node, std::move(containers));
   const auto& since = pod.ready ? pod.ready_since : pod.not_ready_since;
   Tree status = Tree::map(
       {{"phase", text(pod.running ? "Running" : "Pending")},
@@ -162,28 +158,18 @@ Tree pod_of(const LiveSet& set, const LivePod& pod, const std::string& cluster,
 
 Tree other_pod_of(const OtherPod& pod) {
   Tree object = kube::object("v1", "Pod", pod.name, "elsewhere");
-  Tree container = Tree::map(
-      {{"name", text("main")}, {"resources", requests_of(pod.cpu_milli, pod.memory_bytes)}});
-  Tree spec = Tree::map();
-  put(spec, "nodeName", pod.node);
-  spec.set("containers", Tree::list({std::move(container)}));
-  object.set("spec", std::move(spec));
+  set_pod_spec(object, pod.node, {requesting_container("main", pod.cpu_milli, pod.memory_bytes)});
   return object;
 }
 
 Tree claim_of(const Claim& claim, const std::string& ns) {
   Tree object = kube::object("v1", "PersistentVolumeClaim", claim.name, ns);
-  Tree notes = Tree::map();
-  put(notes, "tidb.pingcap.com/pod-name", claim.pod);
-  if (claim.deferred) notes.set("tidb.pingcap.com/pvc-defer-deleting", text("planned"));
   Tree& metadata = *object.find("metadata");
   put(metadata, "uid", claim.uid);
-  metadata.set("annotations", std::move(notes));
-  Tree spec = Tree::map();
-  put(spec, "storageClassName", claim.storage_class);
-  put(spec, "volumeName", claim.volume);
-  if (claim.request_bytes) spec.set("resources", storage_of(*claim.request_bytes));
-  object.set("spec", std::move(spec));
+  Tree& notes = map_at(metadata, "annotations");
+  put(notes, "tidb.pingcap.com/pod-name", claim.pod);
+  if (claim.deferred) notes.set("tidb.pingcap.com/pvc-defer-deleting", text("planned"));
+  set_claim_spec(object, claim.storage_class, claim.volume, claim.request_bytes);
   return object;
 }
 
@@ -209,9 +195,7 @@ Tree group_status_of(const LiveSet& group) {
   Tree status =
       Tree::map({{"replicas", whole(static_cast<std::int64_t>(group.pods.size()))},
                  {"updatedReplicas", whole(std::ranges::count_if(group.pods, &LivePod::updated))}});
-  const Revisions revisions(group);
-  put(status, "currentRevision", revisions.current(group));
-  put(status, "updateRevision", revisions.updated);
+  Revisions(group).write(group, status);
   return status;
 }
 

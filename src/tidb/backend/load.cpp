@@ -28,37 +28,31 @@ class Loader {
   tl::expected<Loaded, std::vector<Diagnostic>> load() {
     rank();
     specifications();
-    LiveSources sources = sources_;
-    sources.status = read_status(result_.current_documents, errors_);
-    sources.pd = read_pd(request_.pd, errors_);
-    for (const SourceText& source : request_.nodes) read_nodes(source, sources.infra, errors_);
-    for (const SourceText& source : request_.volumes) read_volumes(source, sources.infra, errors_);
-    orders();
-    if (is_way_back_) turn_round(sources);
+    sources_.status = read_status(result_.current_documents, sources_.base, errors_);
+    sources_.pd = read_pd(request_.pd, errors_);
+    for (const std::string& text : request_.orders) add_order(text);
+    if (is_way_back_) turn_round();
+    read_infra(request_, sources_.base, errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
+
     if (result_.current) relate_sides(*result_.current, result_.desired);
-    sources.current = result_.current ? &*result_.current : nullptr;
-    sources.desired = &result_.desired;
-    sources.style = result_.style;
-    sources.failure_needs_deletion = result_.profile != Profile::V10;
-    result_.live = build_live(sources);
+    sources_.current = result_.current ? &*result_.current : nullptr;
+    sources_.desired = &result_.desired;
+    sources_.profile = result_.profile;
+    result_.live = build_live(sources_);
     if (result_.current) find_edits();
     max_replicas();
     return std::move(result_);
   }
 
  private:
-  void turn_round(LiveSources& sources) {
-    if (!result_.current) {
-      errors_.add("E020", "-", "undo needs --current, the state to return to");
-      return;
-    }
+  void turn_round() {
+    if (!result_.current)
+      return errors_.add("E020", "-", "undo needs --current, the state to return to");
     std::swap(*result_.current, result_.desired);
     std::swap(result_.current_documents, result_.desired_documents);
     std::swap(current_, desired_);
-    sources.status = {};
-    sources.kube = {};
-    sources.pd = {};
+    sources_ = {};
   }
 
   void rank() {
@@ -105,15 +99,12 @@ class Loader {
     if (!request_.default_name)
       result_.style.default_name = running_style(sources_.kube, cluster_name());
     options.style = result_.style;
-    if (result_.current_documents.kind != Documents::Kind::None) {
-      result_.current = read_spec(current_, options, errors_);
-      named_as_asked(*result_.current);
-    }
     result_.desired = read_desired(unset, options);
-    named_as_asked(result_.desired);
-    if (result_.current) count_pods("current", *result_.current);
-    count_pods("desired", result_.desired);
-    if (result_.current) check_same_cluster(*result_.current, result_.desired);
+    check_side("desired", result_.desired);
+    if (current_.kind == Documents::Kind::None) return;
+    result_.current = read_spec(current_, options, errors_);
+    check_side("current", *result_.current);
+    check_same_cluster(*result_.current, result_.desired);
   }
 
   void check_same_cluster(const ClusterSpec& current, const ClusterSpec& desired) {
@@ -194,10 +185,10 @@ class Loader {
     result_.desired.applied = applied_values(current_, desired_);
   }
 
-  void count_pods(std::string_view side, const ClusterSpec& spec) {
+  void check_side(std::string_view side, const ClusterSpec& spec) {
+    named_as_asked(spec);
     constexpr std::int64_t kMostPods = 20000;  // what a plan can still be read for
-    std::int64_t pods = 0;
-    for (const Component c : kAllComponents) pods += total_replicas(spec.of(c));
+    const std::int64_t pods = sum_of(all_sets(spec), &SetSpec::replicas);
     if (pods <= kMostPods) return;
     errors_.add(
         "E007", "-",
@@ -274,49 +265,32 @@ class Loader {
     return name == nullptr ? request_.cluster : name->text();
   }
 
-  void orders() {
-    for (const std::string& text : request_.orders) {
-      const std::size_t equals = text.find('=');
-      const std::string name = text.substr(0, equals);
-      if (equals == std::string::npos || equals + 1 == text.size()) {
-        errors_.add("E017", "-",
-                    fmt::format("--order {}: expected COMPONENT=SET,SET", quoted(text)));
-        continue;
-      }
-      auto component = component_named(name);
-      if (component && row_of(*component).is_optional) component.reset();
-      if (!component) {
-        std::vector<std::string_view> known;
-        known.reserve(kComponents.size());
-        for (const Component c : kComponents) known.push_back(name_of(c));
-        errors_.add("E017", "-",
-                    fmt::format("--order: unknown component {}{}", quoted(name),
-                                did_you_mean(name, known)));
-        continue;
-      }
-      if (result_.profile == Profile::V2) {
-        errors_.add(
-            "E020", "-",
-            fmt::format(
-                "--order {}: the operator changes all groups of a component at the same time",
-                quoted(text)));
-        continue;
-      }
-      auto& order = result_.order[index_of(*component)];
-      for (const std::string_view part : split(std::string_view(text).substr(equals + 1), ',')) {
-        const std::string set(part);
-        const bool known = result_.desired.find(*component, set) != nullptr ||
-                           (result_.current && result_.current->find(*component, set) != nullptr);
-        if (!known) {
-          errors_.add("E017", "-",
-                      fmt::format("--order: unknown set {} of {}{}", quoted(set), name,
-                                  did_you_mean(set, set_names(*component))));
-        } else if (contains(order, set)) {
-          errors_.add("E017", "-",
-                      fmt::format("--order: repeated set {} of {}", quoted(set), name));
-        } else {
-          order.push_back(set);
-        }
+  void add_order(const std::string& text) {
+    const auto reject = [&](const std::string& why) { errors_.add("E017", "-", "--order" + why); };
+    const std::size_t equals = text.find('=');
+    const std::string name = text.substr(0, equals);
+    if (equals == std::string::npos || equals + 1 == text.size())
+      return reject(fmt::format(" {}: expected COMPONENT=SET,SET", quoted(text)));
+    const auto known = mapped(kComponents, [](Component c) { return name_of(c); });
+    if (!contains(known, name))
+      return reject(
+          fmt::format(": unknown component {}{}", quoted(name), did_you_mean(name, known)));
+    if (result_.profile == Profile::V2) {
+      return errors_.add(
+          "E020", "-",
+          fmt::format("--order {}: the operator changes all groups of a component at the same time",
+                      quoted(text)));
+    }
+    const Component component = *component_named(name);
+    const std::vector<std::string_view> sets = set_names(component);
+    auto& order = result_.order[index_of(component)];
+    for (const std::string_view set : split(std::string_view(text).substr(equals + 1), ',')) {
+      if (!contains(sets, set)) {
+        reject(fmt::format(": unknown set {} of {}{}", quoted(set), name, did_you_mean(set, sets)));
+      } else if (contains(order, set)) {
+        reject(fmt::format(": repeated set {} of {}", quoted(set), name));
+      } else {
+        order.emplace_back(set);
       }
     }
   }

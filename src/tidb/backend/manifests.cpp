@@ -5,6 +5,8 @@
 #include <set>
 
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/kube/apply.hpp"
 #include "fields.hpp"
 
@@ -14,24 +16,20 @@ namespace {
 
 using doc::Tree;
 
-std::string namespace_said(const Tree& object) {
-  return text_at(object, {"metadata", "namespace"});
-}
-
 bool is_v2_cluster(const Tree& object) { return text_of(object.find("kind")) == "Cluster"; }
 
 /// The name of the cluster that an object is part of. A TidbCluster that joins one which is not in
 /// the input stands for itself.
-std::string cluster_of(const Tree& object, const std::set<std::string>& tidb_clusters) {
+std::string cluster_of(const Tree& object, const std::set<std::string>& cluster_names) {
   std::string joined = joined_cluster(object);
   const bool is_group = text_of(object.find("kind")).ends_with("Group");
-  return is_group || tidb_clusters.contains(joined) ? joined : object_name_of(object);
+  return is_group || cluster_names.contains(joined) ? joined : object_name_of(object);
 }
 
 void keep_namespace(Documents& side, const std::string& ns) {
-  if (ns.empty() || !contains(side.objects, ns, namespace_said)) return;
+  if (ns.empty() || !contains(side.objects, ns, namespace_of_object)) return;
   std::erase_if(side.objects, [&](const Tree& object) {
-    const std::string said = namespace_said(object);
+    const std::string said = namespace_of_object(object);
     return !said.empty() && said != ns;
   });
 }
@@ -73,10 +71,20 @@ void quote_fractions(Tree& node, bool is_quantity) {
 
 std::string object_name_of(const Tree& object) { return text_at(object, {"metadata", "name"}); }
 
+std::string namespace_of_object(const Tree& object) {
+  return text_at(object, {"metadata", "namespace"});
+}
+
 std::string kind_of_object(const Tree& object) { return text_of(object.find("kind")); }
 
 std::string joined_cluster(const Tree& object) {
   return text_at(object, {"spec", "cluster", "name"});
+}
+
+bool is_part(const Documents& side, const Tree& object) {
+  return std::ranges::any_of(side.objects, [&, joined = joined_cluster(object)](const Tree& other) {
+    return &other != &object && object_name_of(other) == joined;
+  });
 }
 
 Tree renamed(Tree object, const std::string& name) {
@@ -86,31 +94,43 @@ Tree renamed(Tree object, const std::string& name) {
   return object;
 }
 
-void erase_keys(Tree* node, std::initializer_list<std::string_view> keys) {
+void erase_keys(Tree* node, std::string_view keys) {
   if (node == nullptr || !node->is_map()) return;
-  for (const std::string_view key : keys) node->erase(key);
+  for (const std::string_view key : split(keys, ' ')) node->erase(key);
 }
 
-const Tree* counterpart(const Documents& side, const Tree& like) {
-  const std::string kind = kind_of_object(like);
-  const std::string name = object_name_of(like);
+Tree* find_below(Tree& tree, std::initializer_list<std::string_view> path) {
+  Tree* node = &tree;
+  for (const std::string_view key : path) node = node == nullptr ? nullptr : node->find(key);
+  return node;
+}
+
+const Tree* item_named(const Tree* list, std::string_view name) {
+  return find_by(items_of(list), name, [](const Tree& item) { return text_at(item, {"name"}); });
+}
+
+const Tree* find_object(const Documents& side, std::string_view kind, std::string_view name) {
   return find_where(side.objects, [&](const Tree& object) {
     return object_name_of(object) == name && kind_of_object(object) == kind;
   });
 }
 
+const Tree* counterpart(const Documents& side, const Tree& like) {
+  return find_object(side, kind_of_object(like), object_name_of(like));
+}
+
 void select_cluster(Documents& current, Documents& desired, std::string name, std::string ns) {
   keep_namespace(desired, ns);
   if (ns.empty() && !desired.objects.empty() && has_duplicates(current))
-    ns = namespace_said(desired.objects.front());
+    ns = namespace_of_object(desired.objects.front());
   keep_namespace(current, ns);
 
-  std::set<std::string> tidb_clusters;
+  std::set<std::string> cluster_names;
   for (const Documents* side : {&current, &desired}) {
     if (side->kind != Documents::Kind::Cluster) continue;
-    for (const Tree& object : side->objects) tidb_clusters.insert(object_name_of(object));
+    for (const Tree& object : side->objects) cluster_names.insert(object_name_of(object));
   }
-  const auto cluster = [&](const Tree& object) { return cluster_of(object, tidb_clusters); };
+  const auto cluster = [&](const Tree& object) { return cluster_of(object, cluster_names); };
   if (name.empty() && !desired.objects.empty()) {
     name = cluster(desired.objects.front());
     const auto is_other = [&](const Tree& object) { return cluster(object) != name; };
@@ -135,11 +155,10 @@ void apply_manifests(const Documents& current, Documents& desired, Diagnostics& 
     }
   }
   if (describes_whole_cluster(current, desired)) return;
-  std::vector<Tree> all;
-  for (const Tree& live : current.objects) {
+  std::vector<Tree> all = mapped(current.objects, [&](const Tree& live) {
     const Tree* applied = counterpart(desired, live);
-    all.push_back(applied == nullptr ? live : *applied);
-  }
+    return applied == nullptr ? live : *applied;
+  });
   for (const Tree& manifest : desired.objects) {
     if (counterpart(current, manifest) == nullptr) all.push_back(manifest);
   }
@@ -152,8 +171,7 @@ Tree manifest_of(Tree object) {
   quote_fractions(object, false);
   Tree* metadata = object.find("metadata");
   if (metadata == nullptr || !metadata->is_map()) return object;
-  erase_keys(metadata, {"creationTimestamp", "generation", "managedFields", "resourceVersion",
-                        "selfLink", "uid"});
+  erase_keys(metadata, "creationTimestamp generation managedFields resourceVersion selfLink uid");
   Tree* annotations = metadata->find("annotations");
   if (annotations != nullptr && annotations->is_map() && annotations->erase(kube::kLastApplied) &&
       annotations->entries().empty())

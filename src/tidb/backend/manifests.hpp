@@ -14,17 +14,29 @@
 namespace ballast::tidb {
 
 std::string object_name_of(const doc::Tree& object);
+std::string namespace_of_object(const doc::Tree& object);
 std::string kind_of_object(const doc::Tree& object);
 /// The cluster that a group or a heterogeneous TidbCluster belongs to; empty for any other object.
 std::string joined_cluster(const doc::Tree& object);
 
+/// Whether that cluster is another object of `side`.
+bool is_part(const Documents& side, const doc::Tree& object);
+inline Documents tidb_clusters(std::vector<doc::Tree> objects) {
+  return {Documents::Kind::Cluster, {}, std::move(objects), std::nullopt, ""};
+}
 /// A copy of `object` whose metadata has only the new name and the old namespace.
 doc::Tree renamed(doc::Tree object, const std::string& name);
 
-/// `node` may be null, or anything but a mapping.
-void erase_keys(doc::Tree* node, std::initializer_list<std::string_view> keys);
+/// `keys` are separated by spaces. `node` may be null, or anything but a mapping.
+void erase_keys(doc::Tree* node, std::string_view keys);
 
-/// The object of `side` with the kind and name of `like`, or null.
+// Each of these returns null if nothing matches.
+/// Tree::at for a tree that is to be changed.
+doc::Tree* find_below(doc::Tree& tree, std::initializer_list<std::string_view> path);
+/// The element of a list that has this name. `list` may be null.
+const doc::Tree* item_named(const doc::Tree* list, std::string_view name);
+const doc::Tree* find_object(const Documents& side, std::string_view kind, std::string_view name);
+/// The object of `side` with the kind and name of `like`.
 const doc::Tree* counterpart(const Documents& side, const doc::Tree& like);
 
 /// Drops the objects of other clusters and namespaces. If `name` or `ns` is empty, the desired

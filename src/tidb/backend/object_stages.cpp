@@ -7,7 +7,6 @@
 #include "ballast/kube/write.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
 #include "edits.hpp"
-#include "fields.hpp"
 #include "manifests.hpp"
 
 namespace ballast::tidb {
@@ -29,10 +28,10 @@ class ObjectStager {
   void advance(Component component, const std::string& set, const std::string& main) {
     const bool is_group = desired_.kind == Documents::Kind::Groups;
     const std::string_view key = name_of(component);
-    const Tree like = kube::object("", is_group ? group_kind_of(key) : "TidbCluster",
-                                   !is_group && set == kDefaultSet ? main : set, "");
-    const Tree* target = counterpart(desired_, like);
-    const Tree* now = counterpart(state_, like);
+    const std::string_view kind = is_group ? row_of(component).group_kind : "TidbCluster";
+    const std::string& name = !is_group && set == kDefaultSet ? main : set;
+    const Tree* target = find_object(desired_, kind, name);
+    const Tree* now = find_object(state_, kind, name);
     if (target == nullptr && now == nullptr) return;
     Tree next = target == nullptr            ? scaled_to_zero(*now, key)
                 : now == nullptr || is_group ? *target
@@ -102,16 +101,13 @@ class ObjectStager {
     } else {
       state_.objects[static_cast<std::size_t>(now - state_.objects.data())] = std::move(object);
     }
-    Stage& stage = record(name);
-    stage.component = component;
-    stage.set = set;
+    record(name, component, set);
   }
 
-  Stage& record(const std::string& name) {
-    Stage& stage = stages_.emplace_back();
-    stage.name = fmt::format("{:02}-{}", stages_.size(), name);
-    stage.document = kube::list_of(state_.objects);
-    return stage;
+  Stage& record(const std::string& name, Component component = {}, const std::string& set = {}) {
+    return stages_.emplace_back(Stage{component, set,
+                                      fmt::format("{:02}-{}", stages_.size() + 1, name),
+                                      kube::list_of(state_.objects)});
   }
 
   Documents state_;

@@ -21,9 +21,7 @@ Tree id_node(std::uint64_t id) { return Tree::integer(fmt::format("{}", id)); }
 
 Tree leader_of(const Live& live) { return Tree::map({{"name", text(live.leader)}}); }
 
-bool is_out_of_date(const Live& live, Component c) {
-  return live.synced_of(c).has_value() && !*live.synced_of(c);
-}
+bool is_out_of_date(const Live& live, Component c) { return live.synced_of(c) == false; }
 
 Tree labels_of(const Store& store) {
   auto all = store.labels;
@@ -61,17 +59,15 @@ Tree store_of(const Store& store, const std::string& ns) {
 
 Tree pd_status(const Live& live) {
   Tree status = Tree::map();
-  Tree members = Tree::map();
-  Tree peers = Tree::map();
+  if (live.members_known) status.set("members", Tree::map());
   for (const Member& member : live.members) {
     Tree one = Tree::map({{"name", text(member.name)}});
     if (member.id != 0) one.set("id", text(fmt::format("{}", member.id)));
     one.set("health", Tree::boolean(member.healthy));
     put_time(one, "lastTransitionTime", member.since);
-    (member.peer ? peers : members).set(member.name, std::move(one));
+    if (member.peer || live.members_known)
+      map_at(status, member.peer ? "peerMembers" : "members").set(member.name, std::move(one));
   }
-  if (live.members_known) status.set("members", std::move(members));
-  if (!peers.entries().empty()) status.set("peerMembers", std::move(peers));
   if (!live.leader.empty()) status.set("leader", leader_of(live));
   return status;
 }
@@ -99,20 +95,17 @@ Tree store_status(const Live& live, bool is_tiflash) {
   }
   status.set("bootStrapped", Tree::boolean(live.bootstrapped));
   put(status, "failoverUID", live.failover_uid);
-  Tree asked = Tree::map();
-  for (const std::string& pod : live.asked_evictions) asked.set(pod, Tree::map());
-  if (!live.asked_evictions.empty()) status.set("evictLeader", std::move(asked));
+  for (const std::string& pod : live.asked_evictions)
+    map_at(status, "evictLeader").set(pod, Tree::map());
   return status;
 }
 
 Tree health_status(const Live& live, Component c) {
   Tree members = Tree::map();
-  for (const LiveSet& set : live.of(c)) {
-    for (const LivePod& pod : set.pods) {
-      Tree one = Tree::map({{"name", text(pod.name)}, {"health", Tree::boolean(pod.healthy)}});
-      if (!pod.healthy) put_time(one, "lastTransitionTime", pod.unhealthy_since);
-      members.set(pod.name, std::move(one));
-    }
+  for (const LivePod& pod : all_pods(live, c)) {
+    Tree one = Tree::map({{"name", text(pod.name)}, {"health", Tree::boolean(pod.healthy)}});
+    if (!pod.healthy) put_time(one, "lastTransitionTime", pod.unhealthy_since);
+    members.set(pod.name, std::move(one));
   }
   return Tree::map({{"members", std::move(members)}});
 }

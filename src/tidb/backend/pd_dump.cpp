@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 
 namespace ballast::tidb {
@@ -61,16 +60,15 @@ class PdReader {
       "show";
 
   void read_document(const Tree& document, const std::string& file) {
-    if (const Tree* stores = document.find("stores"); stores != nullptr && stores->is_list()) {
+    const Tree& first = or_null(document.items().empty() ? nullptr : &document.items().front());
+    if (const Tree& stores = value_at(document, {"stores"}); stores.is_list()) {
       data_.has_stores = true;
-      for (const Tree& item : stores->items()) store(item);
-    } else if (const Tree* members = document.find("members");
-               members != nullptr && members->is_list()) {
+      for (const Tree& item : stores.items()) store(item);
+    } else if (const Tree& members = value_at(document, {"members"}); members.is_list()) {
       data_.has_members = true;
-      for (const Tree& item : members->items()) member(item, false);
+      for (const Tree& item : members.items()) member(item, false);
       data_.leader = text_of(document.at({"leader", "name"}));
-    } else if (document.is_list() && !document.items().empty() &&
-               document.items().front().find("health") != nullptr) {
+    } else if (first.find("health") != nullptr) {
       data_.has_health = true;
       for (const Tree& item : document.items()) member(item, true);
     } else if (document.at({"store", "id"}) != nullptr) {
@@ -80,7 +78,7 @@ class PdReader {
                   document.place());
     } else if (is_placement_rule(document)) {
       rule(document);
-    } else if (!document.items().empty() && is_placement_rule(document.items().front())) {
+    } else if (is_placement_rule(first)) {
       for (const Tree& item : document.items()) rule(item);
     } else if (document.find("replication") != nullptr || document.find("schedule") != nullptr ||
                document.find("max-replicas") != nullptr) {
@@ -116,8 +114,7 @@ class PdReader {
     if (text_at(section == nullptr ? document : *section, {"enable-placement-rules"}) == "true")
       data_.placement_rules_enabled = true;
     const Replication replication = read_replication(document);
-    if (replication.max_replicas && *replication.max_replicas > 0)
-      data_.max_replicas = replication.max_replicas;
+    if (replication.max_replicas > 0) data_.max_replicas = replication.max_replicas;
     if (!replication.location_labels.empty()) data_.location_labels = replication.location_labels;
     const Tree* ratio = document.at({"schedule", "low-space-ratio"});
     if (ratio != nullptr) data_.low_space_ratio = ratio->as_double();
@@ -126,33 +123,27 @@ class PdReader {
   }
 
   void store(const Tree& item) {
-    const Tree* inner = item.find("store");
-    const auto id = id_of(item.at({"store", "id"}));
+    FieldReader fields(item.find("store"), "store", errors_);
+    const auto id = id_of(fields.raw("id"));
     if (!id) return errors_.add("E015", "stores", "a store has no id", item.place());
+    const std::string state_name = fields.string("state_name");
+    const auto state = store_state_named(state_name);
+    if (!state)
+      return errors_.add("E015", "stores",
+                         fmt::format("store {}: state {} is not known", *id, quoted(state_name)),
+                         fields.node()->place());
     Store store;
     store.id = *id;
-    const std::string address = text_of(inner->find("address"));
+    store.state = *state;
+    const std::string address = fields.string("address");
     store.host = address.substr(0, address.rfind(':'));
     const bool is_ip = store.host.find_first_not_of("0123456789.") == std::string::npos;
     store.pod = is_ip ? store.host : address.substr(0, address.find('.'));
-    const auto state = store_state_named(text_of(inner->find("state_name")));
-    if (!state) {
-      errors_.add("E015", "stores",
-                  fmt::format("store {}: state {} is not known", *id,
-                              quoted(text_of(inner->find("state_name")))),
-                  inner->place());
-      return;
-    }
-    store.state = *state;
-    labels(*inner, store);
-    status(item, store);
-    same_or_add(std::move(store), item.place());
-  }
-
-  static void labels(const Tree& inner, Store& store) {
-    for (const Tree& label : items_of(inner.find("labels")))
+    for (const Tree& label : items_of(fields.raw("labels")))
       store.labels[text_of(label.find("key"))] = text_of(label.find("value"));
     store.tiflash = lookup(store.labels, "engine") == "tiflash";
+    status(item, store);
+    same_or_add(std::move(store), item.place());
   }
 
   void status(const Tree& item, Store& store) {
@@ -162,8 +153,7 @@ class PdReader {
     store.capacity_bytes = pd_size(status.string("capacity"));
     store.available_bytes = pd_size(status.string("available"));
     store.used_bytes = pd_size(status.string("used_size"));
-    store.since = time_of(status.raw("last_heartbeat_ts"));
-    if (store.since) data_.newest = std::max(data_.newest, *store.since);
+    store.since = status.time("last_heartbeat_ts", data_.newest);
   }
 
   void same_or_add(Store store, const Place& place) {
@@ -226,17 +216,10 @@ std::optional<std::int64_t> pd_size(std::string_view text) {
   if (error != std::errc{} || number < 0) return std::nullopt;
   std::string_view unit = text.substr(static_cast<std::size_t>(stop - text.data()));
   while (unit.starts_with(' ')) unit.remove_prefix(1);
-  static constexpr std::array kUnits{std::string_view{"B"},   std::string_view{"KiB"},
-                                     std::string_view{"MiB"}, std::string_view{"GiB"},
-                                     std::string_view{"TiB"}, std::string_view{"PiB"}};
-  double factor = 1;
-  for (const std::string_view known : kUnits) {
-    const double bytes = number * factor;
-    if (unit == known || (unit.empty() && factor == 1)) {
-      if (bytes > 9e18) return std::nullopt;
-      return static_cast<std::int64_t>(bytes);
-    }
-    factor *= 1024;
+  for (const std::string_view known : {"B", "KiB", "MiB", "GiB", "TiB", "PiB"}) {
+    if (unit == known || unit.empty())
+      return number > 9e18 ? std::nullopt : std::optional(static_cast<std::int64_t>(number));
+    number *= 1024;
   }
   return std::nullopt;
 }

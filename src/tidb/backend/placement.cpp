@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -56,7 +56,7 @@ Tree patched_containers(std::vector<Tree> containers, const Tree* patches) {
       continue;
     }
     std::vector<Tree> ports = items_of(same->find("ports"));
-    for (const Tree& port : items_of(patch.find("ports"))) ports.push_back(port);
+    append_all(ports, items_of(patch.find("ports")));
     *same = doc::merged(*same, patch);
     if (same->is_map()) same->set("ports", Tree::list(std::move(ports)));
   }
@@ -88,11 +88,11 @@ std::vector<Tree> v1_containers(const Tree& spec, Component component) {
 
 /// The operator makes each constraint a hard one and writes the selector itself. Of matchLabels,
 /// it reads only the component and the instance.
-Tree v1_spread(const Tree* constraints, const SetContext& context) {
+Tree v1_spread(const Tree* constraints, Component component, const std::string& cluster) {
   Tree list = Tree::list();
   for (const Tree& given : items_of(constraints)) {
-    kube::Labels labels{{"app.kubernetes.io/component", std::string(name_of(context.component))},
-                        {"app.kubernetes.io/instance", context.cluster}};
+    kube::Labels labels{{"app.kubernetes.io/component", std::string(name_of(component))},
+                        {"app.kubernetes.io/instance", cluster}};
     for (auto& [key, value] : labels) {
       if (const Tree* other = given.at({"matchLabels", key})) value = other->text();
     }
@@ -106,13 +106,6 @@ Tree v1_spread(const Tree* constraints, const SetContext& context) {
     list.items().push_back(std::move(rule));
   }
   return list;
-}
-
-/// An empty list in a component does not override the list of the cluster.
-const Tree* inherited_list(const Tree& component, std::string_view key, const SetContext& context) {
-  const Tree* own = component.find(key);
-  const bool inherits = items_of(own).empty() && !context.values && context.root != nullptr;
-  return inherits ? context.root->find(key) : own;
 }
 
 kube::PodRules read_component_pod(const Tree& pod_spec, Component component) {
@@ -150,27 +143,33 @@ void set_main_requests(Placement& placement, std::int64_t cpu_milli, std::int64_
   placement.extra_memory_bytes = kube::amount_of(placement.pod->requests, "memory") - memory_bytes;
 }
 
-Placement component_placement(const Tree& component, const SetContext& context) {
+Placement component_placement(const Tree& component, const RawCluster& cluster, const RawSet& set) {
+  const bool is_chart = cluster.form == Form::Values;
+  // An empty list in a component does not override the list of the cluster.
+  const auto inherited_list = [&](std::string_view key) {
+    const Tree* own = component.find(key);
+    return items_of(own).empty() && !is_chart ? root_of(cluster, set).find(key) : own;
+  };
   Tree spec = Tree::map();
   for (const char* key : {"nodeSelector", "affinity", "schedulerName", "priorityClassName",
                           "hostNetwork", "initContainers"}) {
     if (const Tree* value = component.find(key)) spec.set(key, *value);
   }
-  if (const Tree* tolerations = inherited_list(component, "tolerations", context))
+  if (const Tree* tolerations = inherited_list("tolerations"))
     spec.set("tolerations", *tolerations);
   if (const Tree* volumes = component.find("additionalVolumes")) spec.set("volumes", *volumes);
   spec.set("topologySpreadConstraints",
-           v1_spread(inherited_list(component, "topologySpreadConstraints", context), context));
-  spec.set("containers", patched_containers(v1_containers(component, context.component),
+           v1_spread(inherited_list("topologySpreadConstraints"), set.component, cluster.name));
+  spec.set("containers", patched_containers(v1_containers(component, set.component),
                                             component.find("additionalContainers")));
-  kube::PodRules pod = read_component_pod(spec, context.component);
+  kube::PodRules pod = read_component_pod(spec, set.component);
   pod.labels = kube::read_texts(component.find("labels"));
   Placement placement = placement_from(std::move(pod));
 
-  const std::string name(name_of(context.component));
+  const std::string name(name_of(set.component));
   const Tree* data_class = component.find("storageClassName");
   // An empty class name asks for a volume without a class, not for the default class.
-  if (!context.values && data_class != nullptr && data_class->as_string() == "")
+  if (!is_chart && data_class != nullptr && data_class->as_string() == "")
     placement.claims.push_back(
         claim_template(name, data_class, component.at({"requests", "storage"})));
   const std::vector<Tree>& tiflash_claims = items_of(component.find("storageClaims"));

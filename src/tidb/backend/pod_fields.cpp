@@ -18,11 +18,21 @@ bool is_set(const Tree* value) {
   return value->is_map() || !value->items().empty() || !value->text().empty();
 }
 
+}  // namespace
+
 bool is_pod_field(const Field* field) {
   return field != nullptr && (field->effect == Effect::Restart || field->effect == Effect::Config);
 }
 
-}  // namespace
+void put_field(Fields& fields, const std::string& key, std::string text) {
+  if (!text.empty()) fields[key] = std::move(text);
+}
+
+Fields canonical_fields(const Tree& map) {
+  Fields fields;
+  for (const auto& [key, value] : map.entries()) put_field(fields, key, canonical(value));
+  return fields;
+}
 
 bool FieldValue::is_default() const {
   return canonical(value).empty() || (value.is_scalar() && value.text() == field->fallback);

@@ -10,6 +10,7 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
+#include "field_reader.hpp"
 #include "manifests.hpp"
 #include <algorithm>
 #include <map>
@@ -19,10 +20,6 @@ namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-
-std::string metadata(const Tree& object, std::string_view key) {
-  return text_of(object.at({"metadata", key}));
-}
 
 class Resolver {
  public:
@@ -66,8 +63,8 @@ class Resolver {
     result_.object = main;
     result_.root = main->find("spec");
     result_.form = Form::Single;
-    result_.name = metadata(*main, "name");
-    result_.ns = metadata(*main, "namespace");
+    result_.name = object_name_of(*main);
+    result_.ns = namespace_of_object(*main);
     if (result_.ns.empty()) result_.ns = options_.ns;
     if (result_.name.empty()) {
       operators::add_missing_at(
@@ -75,30 +72,23 @@ class Resolver {
           *main, {"metadata", "name"});
     }
     for (const Component c : kComponents) component(c, "spec.");
-    optional_components(*result_.root, "");
+    optional_components(*result_.root, std::nullopt);
     for (const Tree& other : side_.objects) {
-      if (&other != main && refers_to_main(other)) heterogeneous(other);
+      if (&other != main && !result_.name.empty() && joined_cluster(other) == result_.name)
+        heterogeneous(other);
     }
-  }
-
-  bool refers_to_main(const Tree& object) const {
-    return joined_cluster(object) == result_.name && !result_.name.empty();
   }
 
   const Tree* choose() {
     std::vector<const Tree*> mains;
     for (const Tree& object : side_.objects) {
-      if (!is_asked_for(object)) continue;
-      const std::string of = joined_cluster(object);
-      const bool found = std::ranges::any_of(side_.objects, [&](const Tree& other) {
-        return !of.empty() && &other != &object && metadata(other, "name") == of;
-      });
-      if (!found) mains.push_back(&object);
+      if (is_asked_for(object) && (joined_cluster(object).empty() || !is_part(side_, object)))
+        mains.push_back(&object);
     }
     if (mains.size() == 1) return mains.front();
     errors_.add("E010", "-",
                 mains.empty() ? nothing_asked_for()
-                : metadata(*mains[0], "name") == metadata(*mains[1], "name")
+                : object_name_of(*mains[0]) == object_name_of(*mains[1])
                     ? "several TidbClusters have this name; select one with --namespace"
                     : "there are several clusters; select one with --name",
                 mains.empty() ? side_.objects.front().place() : mains[1]->place());
@@ -106,8 +96,8 @@ class Resolver {
   }
 
   bool is_asked_for(const Tree& object) const {
-    const std::string ns = metadata(object, "namespace");
-    return (options_.object_name.empty() || metadata(object, "name") == options_.object_name) &&
+    const std::string ns = namespace_of_object(object);
+    return (options_.object_name.empty() || object_name_of(object) == options_.object_name) &&
            (options_.ns.empty() || ns.empty() || ns == options_.ns);
   }
 
@@ -130,11 +120,10 @@ class Resolver {
   }
 
   void component(Component c, const std::string& prefix) {
-    const Tree* node = result_.root->find(name_of(c));
+    const Tree* node = find_block(*result_.root, c);
     const std::string path = fmt::format("{}{}", prefix, name_of(c));
     const std::string plural = fmt::format("{}s", name_of(c));
     const Tree* more = prefix.empty() ? nullptr : result_.root->find(plural);
-    if (node != nullptr && node->is_null()) node = nullptr;
     if (node == nullptr && more == nullptr) return;
     result_.given[index_of(c)] = true;
     names_.clear();
@@ -152,8 +141,8 @@ class Resolver {
   }
 
   /// These components have exactly one set per TidbCluster. `part` is the name of a heterogeneous
-  /// TidbCluster, or empty for the main one.
-  void optional_components(const Tree& spec, const std::string& part) {
+  /// TidbCluster, or none for the main one.
+  void optional_components(const Tree& spec, const std::optional<std::string>& part) {
     check_microservices(spec);
     for (const ComponentRow& row : kComponentTable) {
       const Tree* block = row.is_optional ? find_block(spec, row.component) : nullptr;
@@ -163,20 +152,41 @@ class Resolver {
       const std::string path = row.list_key.empty()
                                    ? fmt::format("spec.{}", row.name)
                                    : fmt::format("spec.{}[{}]", row.list_key, row.name);
-      if (!block->is_map()) {
-        errors_.add("E011", path, "must be a mapping", block->place());
-      } else if (const Tree* extra = block->find("extra")) {
+      if (const Tree* extra = block->find("extra")) {
         errors_.add(
             "E013", path,
             fmt::format("{} cannot have extra sets; use a heterogeneous TidbCluster", row.title),
             extra->place());
-      } else if (part.empty()) {
-        result_.sets.push_back(
-            {row.component, std::string(kDefaultSet), path, *block, false, false, nullptr, ""});
       } else {
-        result_.sets.push_back({row.component, part, path, *block, false, false, &spec,
-                                fmt::format("{}-{}", part, row.name)});
+        single_set(row.component, *block, path, spec, part);
       }
+    }
+  }
+
+  RawSet& add(Component c, std::string_view name, const std::string& path, Tree element) {
+    const bool is_chart = side_.kind == Documents::Kind::Values;
+    return result_.sets.emplace_back(
+        RawSet{c, std::string(name), path, std::move(element), false, is_chart, nullptr, ""});
+  }
+
+  void single_set(Component c, const Tree& block, const std::string& path, const Tree& spec,
+                  const std::optional<std::string>& part) {
+    if (!block.is_map()) return errors_.add("E011", path, "must be a mapping", block.place());
+    if (!row_of(c).is_optional) result_.given[index_of(c)] = true;
+    RawSet& set = add(c, part ? *part : kDefaultSet, path, block);
+    if (!part) return;
+    set.root = &spec;
+    set.statefulset = fmt::format("{}-{}", *part, name_of(c));
+  }
+
+  /// Calls `visit(name, path, element)` for each element of `list` that has a valid name.
+  template <class Visit>
+  void each_named(const Tree& list, const std::string& path, bool may_be_default, Visit visit) {
+    if (!list.is_list()) return errors_.add("E011", path, "must be a list", list.place());
+    for (std::size_t i = 0; i < list.items().size(); ++i) {
+      const std::string where = fmt::format("{}[{}]", path, i);
+      if (const auto name = checked_name(list.items()[i], where, may_be_default))
+        visit(*name, where, list.items()[i]);
     }
   }
 
@@ -195,55 +205,34 @@ class Resolver {
   /// A mapping, and with it the extra sets that inherit from it.
   void mapping_form(Component c, const Tree& node, const std::string& path) {
     Tree base = node;
-    base.erase("extra");
-    base.erase("name");
+    erase_keys(&base, "extra name");
     names_.emplace(kDefaultSet, path);
-    result_.sets.push_back({c, std::string(kDefaultSet), path, base, false,
-                            side_.kind == Documents::Kind::Values, nullptr, ""});
-    const Tree* extra = node.find("extra");
-    if (extra == nullptr || extra->is_null()) return;
-    const std::string where = path + ".extra";
-    if (!extra->is_list()) return errors_.add("E011", where, "must be a list", extra->place());
-    erase_keys(base.find("service"), {"mysqlNodePort", "statusNodePort", "loadBalancerIP"});
-    for (std::size_t i = 0; i < extra->items().size(); ++i) {
-      extra_set(c, base, extra->items()[i], fmt::format("{}[{}]", where, i));
-    }
-  }
-
-  void extra_set(Component c, const Tree& base, const Tree& item, const std::string& path) {
-    const auto name = checked_name(item, path, false);
-    if (!name) return;
-    if (const Tree* inner = item.find("extra")) {
-      errors_.add("E012", path, "extra inside extra is not allowed", inner->place());
-      return;
-    }
-    Tree own = item;
-    own.erase("name");
-    Tree element = doc::merged(base, own);
-    // The place of the element itself: what is missing in it is missing there.
-    RawSet set{
-        c,       *name, path, std::move(element), false, side_.kind == Documents::Kind::Values,
-        nullptr, ""};
-    set.inherits_replicas = item.find("replicas") == nullptr;
-    set.element.set("name", item.find("name") == nullptr ? Tree() : *item.find("name"));
-    result_.sets.push_back(std::move(set));
+    add(c, kDefaultSet, path, base);
+    const Tree& extra = value_at(node, {"extra"});
+    if (extra.is_null()) return;
+    erase_keys(base.find("service"), "mysqlNodePort statusNodePort loadBalancerIP");
+    each_named(extra, path + ".extra", false, [&](auto& name, auto& where, const Tree& item) {
+      if (const Tree* inner = item.find("extra"))
+        return errors_.add("E012", where, "extra inside extra is not allowed", inner->place());
+      Tree own = item;
+      own.erase("name");
+      RawSet& set = add(c, name, where, doc::merged(base, own));
+      set.inherits_replicas = item.find("replicas") == nullptr;
+      // The place of the element itself: what is missing in it is missing there.
+      set.element.set("name", *item.find("name"));
+    });
   }
 
   void list_form(Component c, const Tree& list, const std::string& path) {
     const std::size_t first = result_.sets.size();
     bool has_default = false;
-    for (std::size_t i = 0; i < list.items().size(); ++i) {
-      const Tree& item = list.items()[i];
-      const std::string where = fmt::format("{}[{}]", path, i);
-      const auto name = checked_name(item, where, true);
-      if (!name) continue;
-      if (const Tree* extra = item.find("extra")) {
-        errors_.add("E013", where, "`extra` is not allowed in a list element", extra->place());
-        continue;
-      }
-      has_default = has_default || *name == kDefaultSet;
-      result_.sets.push_back({c, *name, where, item, false, true, nullptr, ""});
-    }
+    each_named(list, path, true, [&](auto& name, auto& where, const Tree& item) {
+      if (const Tree* extra = item.find("extra"))
+        return errors_.add("E013", where, "`extra` is not allowed in a list element",
+                           extra->place());
+      has_default = has_default || name == kDefaultSet;
+      add(c, name, where, item).image_required = true;
+    });
     if (!has_default && !list.items().empty()) {
       remarks_.push_back(
           {"W-NO-DEFAULT", path, fmt::format("no set of {} is called \"default\"", name_of(c))});
@@ -260,33 +249,20 @@ class Resolver {
                   more.place());
       return;
     }
-    if (!more.is_list()) return errors_.add("E011", path, "must be a list", more.place());
-    if (result_.form == Form::Single) result_.form = Form::Merged;
-    for (std::size_t i = 0; i < more.items().size(); ++i) {
-      const Tree& item = more.items()[i];
-      const std::string where = fmt::format("{}[{}]", path, i);
-      if (const auto name = checked_name(item, where, false)) {
-        result_.sets.push_back({c, *name, where, item, false, true, nullptr, ""});
-      }
-    }
+    if (more.is_list() && result_.form == Form::Single) result_.form = Form::Merged;
+    each_named(more, path, false, [&](auto& name, auto& where, const Tree& item) {
+      add(c, name, where, item).image_required = true;
+    });
   }
 
   void heterogeneous(const Tree& object) {
     result_.form = Form::Hetero;
-    const std::string name = metadata(object, "name");
-    const Tree* spec = object.find("spec");
-    optional_components(*spec, name);
+    const std::string name = object_name_of(object);
+    const Tree& spec = *object.find("spec");
+    optional_components(spec, name.empty() ? std::nullopt : std::optional(name));
     for (const Component c : kComponents) {
-      const Tree* node = spec->find(name_of(c));
-      if (node == nullptr || node->is_null()) continue;
-      const std::string path = fmt::format("spec.{}", name_of(c));
-      if (!node->is_map()) {
-        errors_.add("E011", path, "must be a mapping", node->place());
-        continue;
-      }
-      result_.given[index_of(c)] = true;
-      result_.sets.push_back(
-          {c, name, path, *node, false, false, spec, fmt::format("{}-{}", name, name_of(c))});
+      if (const Tree* block = find_block(spec, c))
+        single_set(c, *block, fmt::format("spec.{}", name_of(c)), spec, name);
     }
   }
 
@@ -305,17 +281,10 @@ class Resolver {
     const std::string name = text_of(node);
     if (name == kDefaultSet && !may_be_default)
       return reject("E003", "the name \"default\" is reserved for the component's main set");
-    if (!is_dns_label(name)) {
-      return reject(
-          "E004",
-          fmt::format("{} is not a valid name (lower case letters, digits and \"-\", at most 63)",
-                      quoted(name)));
-    }
+    if (!is_dns_label(name)) return reject("E004", invalid_name(name, 63));
     if (name == "peer") return reject("E006", "the name \"peer\" is reserved");
     const auto [other, is_new] = names_.emplace(name, path);
-    if (!is_new)
-      return reject("E001",
-                    fmt::format("name {} is already used by {}", quoted(name), other->second));
+    if (!is_new) return reject("E001", name_in_use(name, other->second));
     return name;
   }
 

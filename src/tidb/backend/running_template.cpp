@@ -2,9 +2,10 @@
 #include "live_builder.hpp"
 
 #include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "field_reader.hpp"
+#include "fields.hpp"
+#include "manifests.hpp"
 #include "set_reader.hpp"
 
 #include <algorithm>
@@ -17,17 +18,8 @@ namespace {
 using doc::Tree;
 
 void put(Fields& fields, const std::string& key, std::string value) {
-  if (value.empty()) {
-    fields.erase(key);
-  } else {
-    fields[key] = std::move(value);
-  }
-}
-
-const Tree* container_of(const Tree& pod_spec, Component component) {
-  return find_where(items_of(pod_spec.find("containers")), [&](const Tree& container) {
-    return text_of(container.find("name")) == name_of(component);
-  });
+  fields.erase(key);
+  put_field(fields, key, std::move(value));
 }
 
 /// The operator merges an additional container into the main one if it has the same name.
@@ -63,32 +55,11 @@ void overlay_container(const Tree& container, SetSpec& spec) {
         .cpu_and_memory(spec.placement.cpu_milli, spec.placement.memory_bytes);
 }
 
-}  // namespace
-
-void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec) {
-  const Tree& pod_spec = statefulset.pod_spec;
-  const Tree* container = container_of(pod_spec, spec.component);
-  if (container != nullptr && !is_patched(spec)) overlay_container(*container, spec);
-  // A complete dump always shows the scheduler; only then does a missing key mean "none".
-  const bool complete = pod_spec.find("schedulerName") != nullptr;
-  for (const char* key : {"nodeSelector", "affinity", "tolerations", "schedulerName"}) {
-    const Tree* value = pod_spec.find(key);
-    if (value == nullptr && !complete) continue;
-    const bool is_default = value != nullptr && value->text() == "default-scheduler";
-    put(spec.pod_template, key, value == nullptr || is_default ? "" : canonical(*value));
-    show_field(spec, key, value);
-  }
-  Diagnostics ignored;
-  for (const Tree& claim : statefulset.claims.items()) {
-    if (text_of(claim.at({"metadata", "name"})) != row_of(spec.component).data_volume) continue;
-    spec.storage_class = text_of(claim.at({"spec", "storageClassName"}));
-    spec.storage_bytes =
-        quantity_units(claim.at({"spec", "resources", "requests", "storage"}), "", ignored);
-  }
-}
-
+/// Whether a pod of an older revision was created from the desired template, judged by its image,
+/// requests and limits. False if `running` and `desired` differ in a field that a pod does not
+/// show.
 bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec& desired) {
-  const Tree* container = container_of(pod.spec, running.component);
+  const Tree* container = item_named(pod.spec.find("containers"), name_of(running.component));
   if (container == nullptr || container->find("image") == nullptr) return false;
   SetSpec own = running;
   overlay_container(*container, own);
@@ -110,6 +81,39 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
   return std::ranges::all_of(restart_fields(running, desired), is_shown) &&
          std::ranges::none_of(restart_fields(own, desired), is_shown) &&
          !restart_fields(own, running).empty();
+}
+
+}  // namespace
+
+void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec) {
+  const Tree& pod_spec = statefulset.pod_spec;
+  const Tree* container = item_named(pod_spec.find("containers"), name_of(spec.component));
+  if (container != nullptr && !is_patched(spec)) overlay_container(*container, spec);
+  // A complete dump always shows the scheduler; only then does a missing key mean "none".
+  const bool complete = pod_spec.find("schedulerName") != nullptr;
+  for (const char* key : {"nodeSelector", "affinity", "tolerations", "schedulerName"}) {
+    const Tree* value = pod_spec.find(key);
+    if (value == nullptr && !complete) continue;
+    const bool is_default = value != nullptr && value->text() == "default-scheduler";
+    put(spec.pod_template, key, value == nullptr || is_default ? "" : canonical(*value));
+    show_field(spec, key, value);
+  }
+  Diagnostics ignored;
+  for (const Tree& claim : statefulset.claims.items()) {
+    if (text_of(claim.at({"metadata", "name"})) != row_of(spec.component).data_volume) continue;
+    spec.storage_class = text_of(claim.at({"spec", "storageClassName"}));
+    spec.storage_bytes =
+        quantity_units(claim.at({"spec", "resources", "requests", "storage"}), "", ignored);
+  }
+}
+
+LivePod observed_pod(const KubePod& kube, const LiveSet& set, const ClusterSpec& desired) {
+  LivePod pod = kube.pod;
+  pod.updated =
+      set.update_revision.empty() || pod.revision.empty() || pod.revision == set.update_revision;
+  const SetSpec* spec = desired.find(set.component, set.name);
+  pod.has_wished = !pod.updated && spec != nullptr && shows_template_of(kube, set.spec, *spec);
+  return pod;
 }
 
 }  // namespace ballast::tidb

@@ -18,7 +18,6 @@ namespace {
 
 using doc::Tree;
 
-constexpr std::int64_t kMostReplicas = 10000;  // what a plan can still be read for
 constexpr std::int64_t kMostWhole = 2147483647;
 
 std::string shown(const Tree& node) {
@@ -30,20 +29,12 @@ std::string shown(const Tree& node) {
 
 class SetReader {
  public:
-  SetReader(const Tree& element, std::string name, std::string path, const SetContext& context,
-            Diagnostics& errors, std::vector<Remark>& remarks)
-      : element_(element),
-        fields_(&element, path, errors),
-        context_(context),
-        errors_(errors),
-        remarks_(remarks) {
-    set_.component = context.component;
-    set_.name = std::move(name);
-    set_.path = std::move(path);
-  }
+  SetReader(const RawCluster& cluster, const RawSet& raw, Diagnostics& errors,
+            std::vector<Remark>& remarks)
+      : cluster_(cluster), raw_(raw), errors_(errors), remarks_(remarks) {}
 
-  SetSpec read() {
-    names();
+  SetSpec read(NameStyle style) {
+    names(style);
     replicas();
     image();
     resources();
@@ -58,68 +49,57 @@ class SetReader {
 
  private:
   const Tree* find(std::string_view key) { return fields_.raw(key); }
-  const Tree* root(std::string_view key) const {
-    const Tree* node = context_.root == nullptr ? nullptr : context_.root->find(key);
-    return node == nullptr || node->is_null() ? nullptr : node;
-  }
+  const Tree* root(std::string_view key) { return root_.raw(key); }
   const Tree* own_or_inherited(std::string_view key) {
     return fields_.has(key) ? find(key) : root(key);
   }
 
   std::string path(std::string_view key) const { return fields_.path_of(key); }
 
-  void names() {
+  void names(NameStyle style) {
+    set_.component = raw_.component;
+    set_.name = raw_.name;
+    set_.path = raw_.path;
     set_.statefulset =
-        statefulset_name(context_.cluster, set_.component, set_.name, context_.style.default_name);
-    set_.config_map = config_map_name(context_.cluster, set_.component, set_.name, context_.style);
-    if (!context_.cluster.empty() && set_.statefulset.size() > kLongestStatefulSet) {
+        statefulset_name(cluster_.name, set_.component, set_.name, style.default_name);
+    set_.config_map = config_map_name(cluster_.name, set_.component, set_.name, style);
+    if (!cluster_.name.empty() && set_.statefulset.size() > kLongestStatefulSet) {
+      const Tree* name = element_.find("name");
       errors_.add(
           "E005", set_.path,
           fmt::format("the StatefulSet name {} would have {} characters, but the limit is {}",
                       set_.statefulset, set_.statefulset.size(), kLongestStatefulSet),
-          name_place());
+          (name == nullptr ? element_ : *name).place());
     }
-  }
-
-  Place name_place() const {
-    const Tree* name = element_.find("name");
-    return name == nullptr ? element_.place() : name->place();
+    if (!raw_.statefulset.empty()) set_.statefulset = set_.config_map = raw_.statefulset;
   }
 
   void replicas() {
     const Tree* node = find("replicas");
     if (node == nullptr) return missing("replicas");
-    const auto number = node->as_int();
-    if (number && *number >= 0 && *number <= kMostReplicas) {
-      set_.replicas = *number;
-      return;
-    }
-    errors_.add(
-        "E007", path("replicas"),
-        fmt::format("replicas must be a whole number, 0 or more, found {}{}", shown(*node),
-                    number && *number > kMostReplicas ? " (at most 10000 can be planned)" : ""),
-        node->place());
+    const char* limit = node->as_int() > kMostReplicas ? " (at most 10000 can be planned)" : "";
+    set_.replicas = replica_count(*node, path("replicas"), shown(*node) + limit, errors_);
   }
 
   void missing(std::string_view key) {
     operators::add_missing(errors_,
                            {"E008", set_.path, fmt::format("{} is missing", key),
-                            context_.values ? " (give the chart's values file first)" : ""},
+                            is_chart_ ? " (give the chart's values file first)" : ""},
                            element_, key, [&](std::string_view written) {
-                             return is_component_key(written, context_.values, set_.component);
+                             return is_component_key(written, is_chart_, set_.component);
                            });
   }
 
   void image() {
     const std::string base = text_of(find("baseImage"));
     std::string version = text_of(find("version"));
-    if (version.empty() && !context_.values) version = text_of(root("version"));
-    if (!context_.values && !base.empty()) {
+    if (version.empty() && !is_chart_) version = text_of(root("version"));
+    if (!is_chart_ && !base.empty()) {
       set_.image = version.empty() ? base : base + ":" + version;
       set_.has_base_image = true;
     } else if (!text_of(find("image")).empty()) {
       set_.image = text_of(find("image"));
-    } else if (context_.image_required) {
+    } else if (raw_.image_required) {
       missing("image");
     } else {
       set_.image = default_image(set_.component);
@@ -134,7 +114,7 @@ class SetReader {
     const Tree* requests = find("requests");
     const Tree* limits = find("limits");
     std::string prefix = set_.path;
-    if (context_.values) {
+    if (is_chart_) {
       const Tree* all = find("resources");
       if (all == nullptr) return;
       requests = all->find("requests");
@@ -163,22 +143,21 @@ class SetReader {
   void show(const std::string& field, const Tree& value) { show_field(set_, field, &value); }
 
   void put(const std::string& field, std::string value, KeyUse use = KeyUse::Template) {
-    if (!value.empty())
-      (use == KeyUse::Config ? set_.config : set_.pod_template)[field] = std::move(value);
+    put_field(use == KeyUse::Config ? set_.config : set_.pod_template, field, std::move(value));
   }
 
   void keys() {
     for (const auto& [key, value] : element_.entries()) {
-      const auto use = component_key_use(key, context_.values, set_.component);
+      const auto use = component_key_use(key, is_chart_, set_.component);
       if (!use) {
         unknown(key, value);
         continue;
       }
-      if (*use == KeyUse::Service && context_.values) service(value);
+      if (*use == KeyUse::Service && is_chart_) set_.service = canonical_fields(value);
       if (*use != KeyUse::Template && *use != KeyUse::Config) continue;
       const Field* field = find_field(Scope::Component, key, name_of(set_.component));
       // The fields of an object are read with their inheritance, in inherited().
-      if (!context_.values && field != nullptr) continue;
+      if (!is_chart_ && field != nullptr) continue;
       show(key, value);
       if (field == nullptr || !FieldValue{field, value}.is_default())
         put(key, canonical(value), *use);
@@ -188,20 +167,13 @@ class SetReader {
   void unknown(const std::string& key, const Tree& value) {
     put(key, canonical(value));
     show(key, value);
-    const auto near = nearest_component_key(key, context_.values, set_.component);
+    const auto near = nearest_component_key(key, is_chart_, set_.component);
     remarks_.push_back(
         {"W-UNKNOWN-KEY", path(key),
          fmt::format(
              "{}: unknown key {}{}; the plan treats a change to it as a change of the pod template",
              to_string(value.place()), quoted(key),
              near ? fmt::format(", did you mean \"{}\"?", *near) : "")});
-  }
-
-  void service(const Tree& value) {
-    if (!value.is_map()) return;
-    for (const auto& [key, field] : value.entries()) {
-      if (std::string text = canonical(field); !text.empty()) set_.service[key] = std::move(text);
-    }
   }
 
   void inherited() {
@@ -212,7 +184,7 @@ class SetReader {
                                      {"extraLabels", "labels"}}) {
       if (const Tree* value = root(key)) chart.set(field, *value);
     }
-    const Tree& spec = context_.values || context_.root == nullptr ? chart : *context_.root;
+    const Tree& spec = is_chart_ ? chart : root_of(cluster_, raw_);
     Tree pod = element_;
     for (const FieldValue& one : pod_fields(name_of(set_.component), element_, spec)) {
       show(std::string(one.field->name), one.value);
@@ -226,14 +198,11 @@ class SetReader {
         put(key, canonical(value), use);
       }
     }
-    if (!context_.values) service(service_inputs(name_of(set_.component), element_, spec));
-    binlog();
-    set_.placement = component_placement(pod, context_);
-  }
-
-  void binlog() {
-    if (set_.component != Component::Tidb || context_.root == nullptr) return;
-    if (is_true(context_.root->at({"binlog", "pump", "create"}))) put("binlog", "on");
+    if (!is_chart_)
+      set_.service = canonical_fields(service_inputs(name_of(set_.component), element_, spec));
+    if (set_.component == Component::Tidb && root_.child("binlog").child("pump").flag("create"))
+      put("binlog", "on");
+    set_.placement = component_placement(pod, cluster_, raw_);
   }
 
   void storage() {
@@ -271,38 +240,35 @@ class SetReader {
 
   void whole(const Tree* node, std::string_view key, std::int64_t& into, std::int64_t least) {
     if (node == nullptr) return;
-    const auto number = node->as_int();
-    if (number && *number >= least && *number <= kMostWhole) {
+    if (const auto number = node->as_int(); number >= least && number <= kMostWhole) {
       into = *number;
     } else {
-      errors_.add("E015", path(key),
-                  fmt::format("must be a whole number, {} or more, found {}", least, shown(*node)),
-                  node->place());
+      fields_.complain(
+          "E015", *node, key,
+          fmt::format("must be a whole number, {} or more, found {}", least, shown(*node)));
     }
   }
 
   void seconds(std::string_view key, std::int64_t& into) {
     const Tree* node = find(key);
     if (node == nullptr) return;
-    const auto duration = duration_seconds(node->text());
-    if (duration) {
+    if (const auto duration = duration_seconds(node->text())) {
       into = *duration;
     } else {
-      errors_.add("E015", path(key),
-                  fmt::format("must be a duration such as 90s or 1h30m, found {}", shown(*node)),
-                  node->place());
+      fields_.complain("E015", *node, key,
+                       "must be a duration such as 90s or 1h30m, found " + shown(*node));
     }
   }
 
   void numbers() {
     whole(find("maxFailoverCount"), "maxFailoverCount", set_.max_failover, 0);
-    if (context_.values && set_.component == Component::Tidb && set_.max_failover == 0) {
+    if (is_chart_ && set_.component == Component::Tidb && set_.max_failover == 0) {
       set_.max_failover = 3;
       remarks_.push_back(
           {"W-MAXFAILOVER-ZERO", path("maxFailoverCount"),
            "the chart treats 0 as \"not set\", so failover stays enabled with a limit of 3"});
     }
-    if (context_.values) return;
+    if (is_chart_) return;
     seconds("evictLeaderTimeout", set_.evict_leader_s);
     seconds("waitLeaderTransferBackTimeout", set_.transfer_back_s);
     if (const Tree* policy = find("scalePolicy")) {
@@ -317,7 +283,7 @@ class SetReader {
   }
 
   void rollout() {
-    if (context_.values) {
+    if (is_chart_) {
       set_.config_rollout = is_true(root("enableConfigMapRollout"));
       return;
     }
@@ -326,11 +292,14 @@ class SetReader {
     set_.on_delete = text_of(own_or_inherited("statefulSetUpdateStrategy")) == "OnDelete";
   }
 
-  const Tree& element_;
-  FieldReader fields_;
-  const SetContext& context_;
+  const RawCluster& cluster_;
+  const RawSet& raw_;
   Diagnostics& errors_;
   std::vector<Remark>& remarks_;
+  const bool is_chart_ = cluster_.form == Form::Values;
+  const Tree& element_ = raw_.element;
+  FieldReader fields_{&element_, raw_.path, errors_};
+  FieldReader root_{&root_of(cluster_, raw_), "", errors_};
   SetSpec set_;
   std::int64_t cpu_milli_ = 0;
   std::int64_t memory_bytes_ = 0;
@@ -346,9 +315,9 @@ void show_field(SetSpec& set, const std::string& field, const Tree* value) {
   if (value != nullptr) flatten(*value, field, set.shown);
 }
 
-SetSpec read_set(const Tree& element, std::string name, std::string path, const SetContext& context,
-                 Diagnostics& errors, std::vector<Remark>& remarks) {
-  return SetReader(element, std::move(name), std::move(path), context, errors, remarks).read();
+SetSpec read_set(const RawCluster& cluster, const RawSet& set, NameStyle style, Diagnostics& errors,
+                 std::vector<Remark>& remarks) {
+  return SetReader(cluster, set, errors, remarks).read(style);
 }
 
 }  // namespace ballast::tidb

@@ -15,23 +15,17 @@ namespace ballast::tidb {
 
 using operators::Diagnostics;
 
-/// What a set's keys are read against.
-struct SetContext {
-  Component component{};
-  bool values = false;              // nested resources, image without version
-  const doc::Tree* root = nullptr;  // spec of the object, or the values: cluster-level keys
-  std::string cluster;              // empty: not known
-  NameStyle style;
-  bool image_required =
-      false;  // values files and the list form name it; the single form has a default
-};
+/// The spec of the set's TidbCluster, or the values file.
+inline const doc::Tree& root_of(const RawCluster& cluster, const RawSet& set) {
+  return set.root == nullptr ? *cluster.root : *set.root;
+}
 
 /// Replaces the values that `set` shows for `field`. `value` may be null.
 void show_field(SetSpec& set, const std::string& field, const doc::Tree* value);
 
 /// A set from its mapping, inheritance already resolved. Errors: E005, E007, E008, E009, E015.
-SetSpec read_set(const doc::Tree& element, std::string name, std::string path,
-                 const SetContext& context, Diagnostics& errors, std::vector<Remark>& remarks);
+SetSpec read_set(const RawCluster& cluster, const RawSet& set, NameStyle style, Diagnostics& errors,
+                 std::vector<Remark>& remarks);
 
 // The pods that TiDB Operator builds from a spec, as far as the scheduler reads them.
 
@@ -39,7 +33,8 @@ SetSpec read_set(const doc::Tree& element, std::string name, std::string path,
 bool is_enabled(const Sidecar& sidecar, const doc::Tree& block);
 
 /// Operator v1. `component` is spec.pd, spec.tikv or spec.tidb with the inherited fields filled in.
-Placement component_placement(const doc::Tree& component, const SetContext& context);
+Placement component_placement(const doc::Tree& component, const RawCluster& cluster,
+                              const RawSet& set);
 
 /// Operator v2. `spec` is spec.template.spec of the group whose requests `set` already has.
 Placement group_placement(const doc::Tree& spec, const SetSpec& set);

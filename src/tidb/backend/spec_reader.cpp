@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/spec_reader.hpp"
 
+#include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "ballast/tidb/model/live.hpp"
+#include "fields.hpp"
 #include "set_reader.hpp"
 
 #include <fmt/format.h>
@@ -43,13 +45,7 @@ class SpecReader {
   bool values() const { return side_.kind == Documents::Kind::Values; }
 
   void read_one(const RawCluster& raw, const RawSet& set) {
-    SetContext context{set.component, values(),       set.root == nullptr ? raw.root : set.root,
-                       raw.name,      options_.style, set.image_required};
-    SetSpec read = read_set(set.element, set.name, set.path, context, errors_, spec_.remarks);
-    if (!set.statefulset.empty()) {
-      read.statefulset = set.statefulset;
-      read.config_map = set.statefulset;
-    }
+    SetSpec read = read_set(raw, set, options_.style, errors_, spec_.remarks);
     if (set.inherits_replicas) {
       spec_.remarks.push_back(
           {"A-INHERITED-REPLICAS", fmt::format("{}/{}", name_of(set.component), set.name),
@@ -62,15 +58,12 @@ class SpecReader {
   void cluster_keys(const Tree& root) {
     for (const auto& [key, value] : root.entries()) {
       if (is_other_component(key)) {
-        std::string text = canonical(value);
-        if (!text.empty()) spec_.other_components[key] = std::move(text);
+        put_field(spec_.other_components, key, canonical(value));
       } else if (!is_cluster_key(key, values())) {
         unknown(key, value);
       }
     }
-    if (const Tree* services = root.find("services")) {
-      if (std::string text = canonical(*services); !text.empty()) spec_.services["services"] = text;
-    }
+    put_field(spec_.services, "services", canonical(value_at(root, {"services"})));
     spec_.reclaim_policy = text_of(root.find("pvReclaimPolicy"));
     if (spec_.reclaim_policy.empty()) spec_.reclaim_policy = "Retain";
     spec_.paused = is_true(root.find("paused"));
@@ -83,8 +76,7 @@ class SpecReader {
     spec_.reclaim_claims = is_true(root.find("enablePVReclaim"));
     spec_.replace_volumes = is_true(root.find("enablePVCReplace"));
     const auto has_replicas = [&](std::string_view name) {
-      const Tree* replicas = root.at({name, "replicas"});
-      return replicas != nullptr && replicas->as_int().value_or(0) > 0;
+      return value_at(root, {name, "replicas"}).as_int() > 0;
     };
     spec_.others_running = {has_replicas("tiflash"), has_replicas("ticdc"),
                             has_replicas("pump") || is_true(root.at({"binlog", "pump", "create"}))};
@@ -116,8 +108,8 @@ class SpecReader {
   }
 
   void annotations(const Tree& object) {
-    const Tree* node = object.at({"metadata", "annotations"});
-    const auto all = kube::read_texts(node);
+    const Tree& node = value_at(object, {"metadata", "annotations"});
+    const auto all = kube::read_texts(&node);
     const auto on = [&](const std::string& key) { return lookup(all, key) == "true"; };
     spec_.force_upgrade = on("tidb.pingcap.com/force-upgrade");
     spec_.check_pd_quorum = on("tidb.pingcap.com/pd-check-quorum-before-upgrade");
@@ -128,12 +120,10 @@ class SpecReader {
     spec_.topology_key = lookup(all, "pingcap.com/ha-topology-key", spec_.topology_key);
     for (const Component c : kAllComponents) {
       const std::string_view seconds = row_of(c).min_ready_annotation;
-      if (const Tree* value = node == nullptr || seconds.empty() ? nullptr : node->find(seconds)) {
+      if (const Tree* value = seconds.empty() ? nullptr : node.find(seconds))
         spec_.min_ready_of(c) = static_cast<std::int64_t>(id_of(value).value_or(0) & 0xffffffff);
-      }
       const std::string slots = fmt::format("{}.tidb.pingcap.com/delete-slots", name_of(c));
-      if (const Tree* value = node == nullptr ? nullptr : node->find(slots))
-        delete_slots(c, slots, *value);
+      if (const Tree* value = node.find(slots)) delete_slots(c, slots, *value);
     }
   }
 
@@ -152,14 +142,10 @@ class SpecReader {
 
   void replication(const Tree& root) {
     const Tree* config = root.at({"pd", "config"});
-    if (const Tree* pd = root.find("pd"); pd != nullptr && pd->is_list()) {
-      for (const Tree& item : pd->items()) {
-        if (const Tree* own = item.find("config"); own != nullptr && config == nullptr)
-          config = own;
-      }
+    for (const Tree& item : items_of(root.find("pd"))) {
+      if (config == nullptr) config = item.find("config");
     }
-    if (config == nullptr) return;
-    const Replication read = read_replication(*config);
+    const Replication read = read_replication(or_null(config));
     spec_.max_replicas = read.max_replicas;
     spec_.location_labels = read.location_labels;
   }

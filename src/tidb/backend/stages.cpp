@@ -32,20 +32,16 @@ class Stager {
     std::vector<Stage> stages;
     for (std::size_t i = 0; i < order.size(); ++i) {
       done_.insert(order[i]);
-      Stage stage;
-      stage.component = order[i].first;
-      stage.set = order[i].second;
-      stage.name = fmt::format("{:02}-{}-{}", i + 1, name_of(order[i].first), order[i].second);
-      stage.document = i + 1 == order.size() ? whole_desired() : document();
-      stages.push_back(std::move(stage));
+      const auto& [component, set] = order[i];
+      stages.push_back({component, set, fmt::format("{:02}-{}-{}", i + 1, name_of(component), set),
+                        i + 1 == order.size() ? whole_desired() : document()});
     }
     return stages;
   }
 
  private:
   static Tree plain(Tree element) {
-    element.erase("name");
-    element.erase("extra");
+    erase_keys(&element, "extra name");
     return element;
   }
 
@@ -108,9 +104,8 @@ class Stager {
   Tree list_of(Component c) const {
     Tree list = Tree::list();
     for (const SetKey& key : keys_of(c)) {
-      const Tree* element = at_stage(key);
-      if (element == nullptr) continue;
-      list.items().push_back(named(key, with_version(*element, key)));
+      if (const Tree* element = at_stage(key))
+        list.items().push_back(named(key, with_version(*element, key)));
     }
     return list;
   }
@@ -121,7 +116,7 @@ class Stager {
     if (element == nullptr) return {};
     Tree base = with_version(*element, first);
     Tree inherited = base;
-    erase_keys(inherited.find("service"), {"mysqlNodePort", "statusNodePort", "loadBalancerIP"});
+    erase_keys(inherited.find("service"), "mysqlNodePort statusNodePort loadBalancerIP");
     Tree extra = Tree::list();
     for (const SetKey& key : keys_of(c)) {
       const Tree* own = at_stage(key);
@@ -155,15 +150,6 @@ class Stager {
   std::map<SetKey, Tree> after_;
   std::set<SetKey> done_;
 };
-
-/// A side in list form, so that both sides have one form.
-Documents as_list(const Documents& side, const SpecOptions& options, Diagnostics& errors) {
-  Documents result;
-  result.kind = Documents::Kind::Cluster;
-  result.file = side.file;
-  result.objects.push_back(list_form(side, options, errors));
-  return result;
-}
 
 }  // namespace
 
@@ -204,8 +190,9 @@ std::vector<Stage> make_stages(const Documents& current, const Documents& desire
     return {};
   }
   if (wished.form == now.form) return Stager(now, wished, desired).make(order);
-  const Documents now_list = as_list(current, options, errors);
-  const Documents wished_list = as_list(desired, options, errors);
+  // The list form is the one that both sides can have.
+  const Documents now_list = tidb_clusters({list_form(current, options, errors)});
+  const Documents wished_list = tidb_clusters({list_form(desired, options, errors)});
   if (!errors.empty()) return {};
   const RawCluster from = resolve_sets(now_list, options, errors, remarks);
   const RawCluster to = resolve_sets(wished_list, options, errors, remarks);

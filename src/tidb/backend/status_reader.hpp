@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
-#include "ballast/operators/input/diagnostics.hpp"
-#include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/model/live.hpp"
+#include "field_reader.hpp"
 
-#include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +22,8 @@ struct SetStatus {
   std::string update_revision;
 };
 
+SetStatus read_set_status(FieldReader fields);
+
 struct TidbMember {
   std::string name;
   bool healthy = true;
@@ -33,32 +32,20 @@ struct TidbMember {
 };
 
 struct ComponentStatus {
-  std::string phase;
-  std::optional<bool> synced;
   std::vector<SetStatus> sets;  // in the order of the file
   bool is_list = false;
   std::vector<Failure> failures;
 };
 
+/// The parts of a status that must still be matched with the sets and their pods.
 struct StatusData {
-  bool given = false;
   PerComponent<ComponentStatus> components;
-  std::map<std::string, std::string> other_phases;
-  std::vector<Store> stores;
-  bool has_stores = false;
   bool has_tiflash_stores = false;
-  std::string tiflash_failover_uid;
-  std::vector<Member> members;
-  bool has_members = false;
-  std::string leader;
   std::vector<TidbMember> tidb_members;
-  bool bootstrapped = true;
-  std::string failover_uid;
-  std::vector<std::string> asked_evictions;
-  Time newest = 0;
 };
 
-/// The status of the objects of one side; of heterogeneous clusters, all of them together.
-StatusData read_status(const Documents& side, Diagnostics& errors);
+/// The status of the objects of one side; of heterogeneous clusters, all of them together. Phases,
+/// stores and members are written to `live`.
+StatusData read_status(const Documents& side, Live& live, Diagnostics& errors);
 
 }  // namespace ballast::tidb

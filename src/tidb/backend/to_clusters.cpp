@@ -112,16 +112,13 @@ Conversion to_clusters(const Documents& side, const SpecOptions& options, Diagno
     errors.add("E020", "-", "groups of operator v2 cannot be converted to TidbClusters");
     return result;
   }
-  const bool is_chart = side.kind == Documents::Kind::Values;
-  if (is_chart) {
+  if (side.kind == Documents::Kind::Values) {
     if (const Tree list = list_form(side, options, errors); errors.empty())
       split_list_form(manifest_of(list), true, result);
     return result;
   }
   for (const Tree& object : side.objects) {
-    Documents one;
-    one.kind = side.kind;
-    one.objects = {object};
+    const Documents one = tidb_clusters({object});
     if (!is_proposal(one)) {
       result.objects.push_back(manifest_of(object));
     } else if (const Tree list = list_form(one, {}, errors); errors.empty()) {

@@ -49,10 +49,9 @@ class GroupWriter {
         "baseImage configUpdateStrategy image limits name replicas requests storageClaims "
         "storageClassName storageVolumes version";
     for (const auto& [key, value] : block_.entries()) {
-      const Field* field = find_field(Scope::Component, key, component_);
-      const bool is_pod_field =
-          field != nullptr && (field->effect == Effect::Restart || field->effect == Effect::Config);
-      if (!is_pod_field && !is_listed(kConverted, key)) drop(key, value);
+      if (!is_pod_field(find_field(Scope::Component, key, component_)) &&
+          !is_listed(kConverted, key))
+        drop(key, value);
     }
     return std::move(spec_);
   }
@@ -177,7 +176,9 @@ void add_group(std::string_view component, const Tree& block, const Tree& object
                Conversion& result, Diagnostics& errors) {
   const Tree& cluster = result.objects.front();
   const std::string name = fmt::format("{}-{}", object_name_of(object), component);
-  if (group_kind_of(component).empty()) {
+  const auto known = component_named(component);
+  const std::string_view kind = known ? row_of(*known).group_kind : "";
+  if (kind.empty()) {
     result.dropped.push_back(fmt::format("{}.spec.{}", object_name_of(object), component));
     return;
   }
@@ -186,8 +187,7 @@ void add_group(std::string_view component, const Tree& block, const Tree& object
                fmt::format("the group name {} would be longer than {} characters", quoted(name),
                            kLongestGroupName));
   }
-  Tree group = kube::object(kV2Version, group_kind_of(component), name,
-                            text_at(cluster, {"metadata", "namespace"}));
+  Tree group = kube::object(kV2Version, kind, name, namespace_of_object(cluster));
   Tree spec = Tree::map({{"cluster", Tree::map({{"name", kube::text(object_name_of(cluster))}})},
                          {"replicas", value_at(block, {"replicas"})}});
   map_at(spec, "template")
@@ -200,19 +200,14 @@ void add_group(std::string_view component, const Tree& block, const Tree& object
 
 Conversion to_groups(const Documents& side, const SpecOptions& options, Diagnostics& errors) {
   Conversion result;
-  if (side.kind == Documents::Kind::Groups) {
-    std::ranges::transform(side.objects, std::back_inserter(result.objects), manifest_of);
-    return result;
-  }
+  if (side.kind == Documents::Kind::Groups) return {mapped(side.objects, manifest_of), {}};
   Conversion clusters = to_clusters(side, options, errors);
   if (!errors.empty() || clusters.objects.empty()) return result;
   result.dropped = std::move(clusters.dropped);
   std::stable_partition(clusters.objects.begin(), clusters.objects.end(), [](const Tree& object) {
     return object.at({"spec", "cluster", "name"}) == nullptr;
   });
-  Documents written;
-  written.kind = Documents::Kind::Cluster;
-  written.objects = std::move(clusters.objects);
+  const Documents written = tidb_clusters(std::move(clusters.objects));
   Documents all = normalized(written, written);
   // Normalizing drops a setting that operator v1 adds to TiDB by itself, but v2 does not add it.
   for (std::size_t i = 0; i < all.objects.size(); ++i) {
@@ -221,8 +216,8 @@ Conversion to_groups(const Documents& side, const SpecOptions& options, Diagnost
   }
 
   const Tree& main = all.objects.front();
-  Tree cluster = kube::object(kV2Version, "Cluster", object_name_of(main),
-                              text_at(main, {"metadata", "namespace"}));
+  Tree cluster =
+      kube::object(kV2Version, "Cluster", object_name_of(main), namespace_of_object(main));
   Tree& spec = map_at(cluster, "spec");
   if (is_true(main.at({"spec", "paused"}))) spec.set("paused", Tree::boolean(true));
   if (is_true(main.at({"spec", "tlsCluster", "enabled"})))
@@ -230,7 +225,6 @@ Conversion to_groups(const Documents& side, const SpecOptions& options, Diagnost
   result.objects.push_back(std::move(cluster));
   for (const Tree& object : all.objects) {
     for (const auto& [key, block] : object.find("spec")->entries()) {
-      const Field* field = find_field(Scope::TidbCluster, key);
       const ComponentRow* row = row_at_key(key);
       if (row != nullptr && row->list_key.empty() && block.is_map()) {
         add_group(key, block, object, result, errors);
@@ -238,9 +232,7 @@ Conversion to_groups(const Documents& side, const SpecOptions& options, Diagnost
         for (const Tree& service : block.items())
           add_group(text_of(service.find("name")), service, object, result, errors);
       } else if (!is_listed("cluster configUpdateStrategy paused version", key) &&
-                 !canonical(block).empty() &&
-                 (field == nullptr ||
-                  (field->effect != Effect::Restart && field->effect != Effect::Config))) {
+                 !canonical(block).empty() && !is_pod_field(find_field(Scope::TidbCluster, key))) {
         result.dropped.push_back(fmt::format("{}.spec.{}", object_name_of(object), key));
       }
     }

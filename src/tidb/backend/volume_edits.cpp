@@ -6,6 +6,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "edits.hpp"
+#include "manifests.hpp"
 
 namespace ballast::tidb {
 
@@ -55,8 +56,7 @@ std::vector<VolumeSpec> volumes_of(const ComponentRow& row, const Tree& block,
 }
 
 std::int64_t size_of(const VolumeSpec& volume) {
-  const auto size = kube::parse_quantity(volume.size.value);
-  return size ? size->milli : 0;
+  return kube::parse_quantity(volume.size.value).value_or(kube::Quantity{}).milli;
 }
 
 class VolumeEdits {
@@ -144,7 +144,7 @@ void volume_edits(Component component, const Tree& before, const Tree& after,
   }
   for (const Tree& volume : items_of(after.find("storageVolumes"))) {
     const std::string name = text_of(volume.find("name"));
-    const Tree& old = item_named(value_at(before, {"storageVolumes"}), name);
+    const Tree& old = or_null(item_named(before.find("storageVolumes"), name));
     for (const std::string& key : changed_keys(old, volume)) {
       if (!is_listed(find_field(Scope::Component, "storageVolumes")->keys, key))
         edits.unknown(fmt::format("{}.storageVolumes[{}].{}", path, name, key));

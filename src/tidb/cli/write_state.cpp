@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/write_state.hpp"
 
-#include "ballast/tidb/backend/canonical.hpp"
+#include "../backend/manifests.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
 #include "ballast/tidb/backend/live_dump.hpp"
 #include "ballast/tidb/backend/released_forms.hpp"
 
-#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
@@ -48,29 +47,30 @@ Tree partly_wished(const Tree& old, const Tree* fresh, const LiveSet& set, const
   return mixed;
 }
 
-const Tree* element_named(const Tree& object, Component c, const std::string& name) {
-  return find_where(items_of(object.at({"spec", name_of(c)})),
-                    [&](const Tree& item) { return text_of(item.find("name")) == name; });
+/// The block by which a set runs, from its blocks on the two sides. Either may be null.
+Tree running_block(const Input& input, const LiveSet& set, const Tree* old, const Tree* fresh) {
+  const SetSpec* desired = input.desired.find(set.component, set.name);
+  if (old != nullptr && (fresh == nullptr || !is_as_wished(set, desired)))
+    return partly_wished(*old, fresh, set, desired);
+  return or_null(fresh);
 }
 
-/// Sets the block of a component with one set to what runs. `was` and `wish` may be null.
-void set_running_block(Tree& spec, const Input& input, Component c, const std::string& set,
-                       const Tree* was, const Tree* wish) {
-  const auto block_of = [c](const Tree* object) {
-    const Tree* own = object == nullptr ? nullptr : object->find("spec");
-    return own == nullptr ? nullptr : find_block(*own, c);
-  };
-  const Tree* old = block_of(was);
-  const Tree* fresh = block_of(wish);
+bool is_outdated(const Input& input, Component c, std::string_view set) {
   const LiveSet* live = input.live.find(c, set);
-  const SetSpec* desired = input.desired.find(c, set);
+  return live != nullptr && !is_as_wished(*live, input.desired.find(c, set));
+}
+
+/// Sets the block of a component with one set to what runs. `was` and `wish` may be null values.
+void set_running_block(Tree& spec, const Input& input, Component c, std::string_view set,
+                       const Tree& was, const Tree& wish) {
+  const LiveSet* live = input.live.find(c, set);
   if (live == nullptr) {
     if (!input.live.suspended_of(c)) set_block(spec, c, Tree());
-  } else if (old != nullptr && (fresh == nullptr || !is_as_wished(*live, desired))) {
-    set_block(spec, c, partly_wished(*old, fresh, *live, desired));
-  } else if (fresh != nullptr) {
-    set_block(spec, c, *fresh);
+    return;
   }
+  Tree block = running_block(input, *live, find_block(value_at(was, {"spec"}), c),
+                             find_block(value_at(wish, {"spec"}), c));
+  if (!block.is_null()) set_block(spec, c, std::move(block));
 }
 
 /// The specification of what runs in the list form: each set as it was, or as it is wished where it
@@ -83,16 +83,11 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
     const bool given = input.current ? input.current->given_of(c) : true;
     Tree list = Tree::list();
     for (const LiveSet& set : input.live.of(c)) {
-      const SetSpec* wished = input.desired.find(c, set.name);
-      const Tree* old = has_was ? element_named(was, c, set.name) : nullptr;
-      const Tree* fresh = element_named(wish, c, set.name);
-      const bool as_wished = is_as_wished(set, wished) && fresh != nullptr;
-      all_wished = all_wished && as_wished;
-      if (!as_wished && old != nullptr) {
-        list.items().push_back(partly_wished(*old, fresh, set, wished));
-      } else if (fresh != nullptr) {
-        list.items().push_back(*fresh);
-      }
+      const Tree* fresh = item_named(wish.at({"spec", name_of(c)}), set.name);
+      all_wished = all_wished && fresh != nullptr && !is_outdated(input, c, set.name);
+      Tree block =
+          running_block(input, set, item_named(was.at({"spec", name_of(c)}), set.name), fresh);
+      if (!block.is_null()) list.items().push_back(std::move(block));
     }
     // A suspended component has no sets that run, and is specified all the same.
     if (input.live.suspended_of(c)) {
@@ -107,9 +102,7 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
     }
   }
   for (const Component c : kAllComponents) {
-    const LiveSet* set = row_of(c).is_optional ? input.live.find(c, kDefaultSet) : nullptr;
-    if (set != nullptr && !is_as_wished(*set, input.desired.find(c, kDefaultSet)))
-      all_wished = false;
+    if (row_of(c).is_optional && is_outdated(input, c, kDefaultSet)) all_wished = false;
   }
   if (has_was && !all_wished) {
     Tree spec = *was.find("spec");
@@ -121,15 +114,9 @@ Tree running_list(const Input& input, const Tree& was, const Tree& wish) {
   }
   for (const Component c : kAllComponents) {
     if (row_of(c).is_optional)
-      set_running_block(*object.find("spec"), input, c, std::string(kDefaultSet), &was, &wish);
+      set_running_block(*object.find("spec"), input, c, kDefaultSet, was, wish);
   }
   return object;
-}
-
-const Tree* object_named(const Documents& side, const std::string& kind, const std::string& name) {
-  return find_where(side.objects, [&](const Tree& object) {
-    return text_of(object.find("kind")) == kind && text_at(object, {"metadata", "name"}) == name;
-  });
 }
 
 /// The configuration of a group that is updated in place comes before its pods.
@@ -137,11 +124,8 @@ void config_as_wished(Tree& object, const Tree* wish, const LiveSet& group, cons
   const SetSpec* wished = input.desired.find(group.component, group.name);
   if (wish == nullptr || wished == nullptr) return;
   if (!differing(group.spec.config, wished->config).empty()) return;
-  Tree* pod = &object;
-  for (const char* key : {"spec", "template", "spec"}) {
-    pod = pod->find(key);
-    if (pod == nullptr || !pod->is_map()) return;
-  }
+  Tree* pod = find_below(object, {"spec", "template", "spec"});
+  if (pod == nullptr || !pod->is_map()) return;
   pod->erase("config");
   const Tree* config = wish->at({"spec", "template", "spec", "config"});
   if (config != nullptr) pod->set("config", *config);
@@ -158,15 +142,13 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
       objects.push_back(manifest_of(object));
   }
   for (const Component c : kAllComponents) {
-    const std::string kind(row_of(c).group_kind);
     for (const LiveSet& group : input.live.of(c)) {
       const bool as_wished = is_as_wished(group, input.desired.find(c, group.name));
-      const Tree* object = as_wished ? object_named(desired, kind, group.name) : nullptr;
-      if (object == nullptr) object = object_named(current, kind, group.name);
-      if (object == nullptr) object = object_named(desired, kind, group.name);
-      if (object == nullptr) continue;
-      Tree copy = manifest_of(*object);
-      if (!as_wished) config_as_wished(copy, object_named(desired, kind, group.name), group, input);
+      const Tree* was = find_object(current, row_of(c).group_kind, group.name);
+      const Tree* wish = find_object(desired, row_of(c).group_kind, group.name);
+      if (was == nullptr && wish == nullptr) continue;
+      Tree copy = manifest_of(was == nullptr || (as_wished && wish != nullptr) ? *wish : *was);
+      if (!as_wished) config_as_wished(copy, wish, group, input);
       copy.set("status", group_status_of(group));
       objects.push_back(std::move(copy));
     }
@@ -179,17 +161,14 @@ Tree running_part(const Input& input, const Tree* was, const Tree* wish) {
   Tree object = manifest_of(wish != nullptr ? *wish : *was);
   const std::string name = text_at(object, {"metadata", "name"});
   const std::string set = name == input.desired.name ? std::string(kDefaultSet) : name;
-  const auto is_outdated = [&](Component c) {
-    const LiveSet* live = input.live.find(c, set);
-    return live != nullptr && !is_as_wished(*live, input.desired.find(c, set));
-  };
+  const auto is_behind = [&](Component c) { return is_outdated(input, c, set); };
   // Cluster-level fields reach all components, so they are the old ones until all are updated.
-  if (was != nullptr && std::ranges::any_of(kAllComponents, is_outdated))
+  if (was != nullptr && std::ranges::any_of(kAllComponents, is_behind))
     object.set("spec", *was->find("spec"));
   bool runs = set == kDefaultSet;
   for (const Component c : kAllComponents) {
     runs = runs || input.live.find(c, set) != nullptr || input.live.suspended_of(c);
-    set_running_block(*object.find("spec"), input, c, set, was, wish);
+    set_running_block(*object.find("spec"), input, c, set, or_null(was), or_null(wish));
   }
   if (set == kDefaultSet) object.set("status", status_of(input.live));
   return runs || (was != nullptr && wish != nullptr) ? object : Tree();
@@ -197,14 +176,11 @@ Tree running_part(const Input& input, const Tree* was, const Tree* wish) {
 
 std::vector<Tree> running_parts(const Input& input, const Documents& current,
                                 const Documents& desired) {
-  const auto like = [](const Documents& side, const Tree& object) {
-    return object_named(side, "TidbCluster", text_at(object, {"metadata", "name"}));
-  };
   std::vector<Tree> objects;
   for (const Tree& wish : desired.objects)
-    objects.push_back(running_part(input, like(current, wish), &wish));
+    objects.push_back(running_part(input, counterpart(current, wish), &wish));
   for (const Tree& was : current.objects) {
-    if (like(desired, was) == nullptr) objects.push_back(running_part(input, &was, nullptr));
+    if (counterpart(desired, was) == nullptr) objects.push_back(running_part(input, &was, nullptr));
   }
   std::erase_if(objects, [](const Tree& object) { return object.is_null(); });
   return objects;
@@ -216,13 +192,9 @@ Tree without_lists(Tree object) {
   for (const Component c : kComponents) {
     const Tree* list = spec.find(name_of(c));
     if (list == nullptr || !list->is_list()) continue;
-    if (list->items().empty()) {
-      spec.erase(name_of(c));
-      continue;
-    }
-    Tree block = list->items().front();
-    block.erase("name");
-    spec.set(name_of(c), std::move(block));
+    Tree block = list->items().empty() ? Tree() : list->items().front();
+    erase_keys(&block, "name");
+    set_block(spec, c, std::move(block));
   }
   return object;
 }

@@ -48,19 +48,25 @@ const LivePod* LiveSet::pod(std::int64_t ordinal) const {
 }
 
 bool LiveSet::rolling() const {
-  if (!current_revision.empty() && !update_revision.empty() &&
-      current_revision != update_revision) {
-    return true;
-  }
-  return generation_pending ||
-         std::ranges::any_of(pods, [](const LivePod& p) { return !p.updated; });
+  const bool has_two_revisions =
+      !current_revision.empty() && !update_revision.empty() && current_revision != update_revision;
+  return has_two_revisions || generation_pending || !std::ranges::all_of(pods, &LivePod::updated);
 }
 
 bool LiveSet::gives_old_template() const {
   if (!row_of(component).has_partition) return false;
   if (!current_revision.empty() && !update_revision.empty())
     return current_revision != update_revision;
-  return std::ranges::any_of(pods, [](const LivePod& p) { return !p.updated; });
+  return !std::ranges::all_of(pods, &LivePod::updated);
+}
+
+LiveSet& Live::add_set(const SetSpec& spec) {
+  LiveSet& set = of(spec.component).emplace_back();
+  set.component = spec.component;
+  set.name = spec.name;
+  set.statefulset = spec.statefulset;
+  set.spec = spec;
+  return set;
 }
 
 LiveSet* Live::find(Component component, std::string_view set) {

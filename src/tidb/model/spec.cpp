@@ -2,8 +2,8 @@
 #include "ballast/tidb/model/spec.hpp"
 
 #include <algorithm>
-#include <numeric>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 
 namespace ballast::tidb {
@@ -11,10 +11,8 @@ namespace ballast::tidb {
 std::string_view name_of(Component component) { return row_of(component).name; }
 
 std::optional<Component> component_named(std::string_view name) {
-  for (const Component component : kAllComponents) {
-    if (name_of(component) == name) return component;
-  }
-  return std::nullopt;
+  const ComponentRow* row = find_by(kComponentTable, name, &ComponentRow::name);
+  return row == nullptr ? std::nullopt : std::optional(row->component);
 }
 
 std::string_view name_of(Profile profile) {
@@ -52,19 +50,17 @@ std::vector<std::int64_t> ordinals(std::int64_t replicas, const std::vector<std:
 }
 
 std::int64_t total_replicas(const std::vector<SetSpec>& sets) {
-  return std::accumulate(sets.begin(), sets.end(), std::int64_t{0},
-                         [](std::int64_t sum, const SetSpec& set) { return sum + set.replicas; });
+  return sum_of(sets, &SetSpec::replicas);
 }
 
 std::vector<std::string> restart_fields(const SetSpec& now, const SetSpec& wished) {
   std::vector<std::string> fields = differing(now.pod_template, wished.pod_template);
   if (now.group && wished.group && now.group->can_modify_gates)
-    std::ranges::move(differing(now.group->gates, wished.group->gates), std::back_inserter(fields));
+    append_all(fields, differing(now.group->gates, wished.group->gates));
   if (!wished.group && now.config_rollout != wished.config_rollout) {
     fields.emplace_back("configUpdateStrategy");
   } else if (wished.config_rollout) {
-    for (std::string& field : differing(now.config, wished.config))
-      fields.push_back(std::move(field));
+    append_all(fields, differing(now.config, wished.config));
   }
   // The directory is in the start script, which is part of the ConfigMap.
   if (wished.config_rollout && now.data_sub_dir != wished.data_sub_dir)

@@ -229,6 +229,8 @@ struct Live {
   bool& suspended_of(Component c) { return element_for(c, suspended, optional_suspended); }
   LiveSet* find(Component component, std::string_view set);
   const LiveSet* find(Component component, std::string_view set) const;
+  /// Adds a set without pods that runs `spec`.
+  LiveSet& add_set(const SetSpec& spec);
   Store* store_of(std::string_view pod);
   const Store* store_of(std::string_view pod) const;
   /// The TiKV or TiFlash store of the pod; null if the component has no stores.
@@ -250,6 +252,14 @@ auto all_sets(Cluster& cluster) {
   for (const Component c : kAllComponents)
     sets.insert(sets.end(), cluster.of(c).begin(), cluster.of(c).end());
   return sets;
+}
+
+/// The pods of all sets of a component.
+template <class State>
+auto all_pods(State& live, Component c) {
+  std::vector<decltype(std::ref(live.of(c).front().pods.front()))> pods;
+  for (auto& set : live.of(c)) pods.insert(pods.end(), set.pods.begin(), set.pods.end());
+  return pods;
 }
 
 /// Pod name without its ordinal, and the ordinal; nothing where there is none.
