@@ -181,8 +181,7 @@ class Builder {
 
   void from_status(Component c, LiveSet& set) {
     const SetStatus* own = status_of(status(c), from_.current->of(c), set, live_.remarks);
-    const auto adds = [&](const Failure& failure) { return adds_pod(failure, c, from_.profile); };
-    set.replicas = set.spec.replicas + std::ranges::count_if(set.failures, adds);
+    set.replicas = set.spec.replicas + set.failover_pods(from_.profile);
     if (own == nullptr) return;
     if (own->replicas >= 0 && own->replicas <= kMostReplicas) set.replicas = *own->replicas;
     copy_progress(*own, set);

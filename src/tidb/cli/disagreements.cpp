@@ -76,11 +76,8 @@ class Finder {
       if (!pods_.contains(store.pod) && !store.peer)
         say("store-without-pod", "store {} ({}) has no pod", store.id, store.pod);
     }
-    for (const LiveSet& set : input_.live.of(Component::Tikv)) {
-      for (const LivePod& pod : set.pods) {
-        if (!with_store.contains(pod.name))
-          say("pod-without-store", "pod {} has no store", pod.name);
-      }
+    for (const LivePod& pod : all_pods(input_.live, Component::Tikv)) {
+      if (!with_store.contains(pod.name)) say("pod-without-store", "pod {} has no store", pod.name);
     }
   }
 
@@ -90,11 +87,9 @@ class Finder {
       if (!pods_.contains(member.name) && !member.peer)
         say("member-without-pod", "member {} has no pod", member.name);
     }
-    for (const LiveSet& set : input_.live.of(Component::Pd)) {
-      for (const LivePod& pod : set.pods) {
-        if (input_.live.member_of(pod.name) == nullptr)
-          say("pod-without-member", "pod {} has no member", pod.name);
-      }
+    for (const LivePod& pod : all_pods(input_.live, Component::Pd)) {
+      if (input_.live.member_of(pod.name) == nullptr)
+        say("pod-without-member", "pod {} has no member", pod.name);
     }
   }
 

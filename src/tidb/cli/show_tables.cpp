@@ -21,12 +21,6 @@ Value time(const std::optional<Time>& value) {
   return value ? Value(kube::format_time(*value)) : Value();
 }
 
-std::int64_t records(const Input& input, const LiveSet& live) {
-  return std::ranges::count_if(live.failures, [&](const Failure& f) {
-    return adds_pod(f, live.component, input.options.profile);
-  });
-}
-
 /// Sets in order: those of the specification, then those that only run.
 std::vector<std::pair<Component, std::string>> listed_sets(const Input& input) {
   std::vector<std::pair<Component, std::string>> sets;
@@ -65,12 +59,12 @@ DataTable sets_table(const Input& input) {
       ready = std::ranges::count_if(live->pods, &LivePod::ready);
     const LiveSet none;
     const LiveSet& running = live == nullptr ? none : *live;
-    table.rows.push_back({name_of(c), name, known.statefulset, wished,
-                          wished + (counts ? records(input, running) : 0), running.replicas, ready,
-                          value_or_null(running.updated_replicas), value_or_null(running.partition),
-                          text(running.current_revision), text(running.update_revision),
-                          text(live == nullptr ? known.image : live->spec.image),
-                          text(known.config_map)});
+    table.rows.push_back(
+        {name_of(c), name, known.statefulset, wished,
+         wished + (counts ? running.failover_pods(input.options.profile) : 0), running.replicas,
+         ready, value_or_null(running.updated_replicas), value_or_null(running.partition),
+         text(running.current_revision), text(running.update_revision),
+         text(live == nullptr ? known.image : live->spec.image), text(known.config_map)});
   }
   return table;
 }

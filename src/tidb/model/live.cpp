@@ -42,6 +42,11 @@ bool adds_pod(const Failure& failure, Component component, Profile profile) {
          failure.member_deleted;
 }
 
+void LivePod::mark_ready() {
+  scheduled = running = ready = healthy = true;
+  waiting_reason.clear();
+}
+
 LivePod* LiveSet::pod(std::int64_t ordinal) { return find_by(pods, ordinal, &LivePod::ordinal); }
 const LivePod* LiveSet::pod(std::int64_t ordinal) const {
   return find_by(pods, ordinal, &LivePod::ordinal);
@@ -58,6 +63,27 @@ bool LiveSet::gives_old_template() const {
   if (!current_revision.empty() && !update_revision.empty())
     return current_revision != update_revision;
   return !std::ranges::all_of(pods, &LivePod::updated);
+}
+
+std::int64_t LiveSet::failover_pods(Profile profile) const {
+  return std::ranges::count_if(
+      failures, [&](const Failure& one) { return adds_pod(one, component, profile); });
+}
+
+LivePod& LiveSet::add_pod(LivePod pod, const SetSpec& desired, Profile profile) {
+  const bool is_old =
+      profile == Profile::V16 ? gives_old_template() : rolling() && pod.ordinal < partition;
+  pod.updated = restart_fields(spec, desired).empty() && !is_old;
+  const auto place = std::ranges::lower_bound(pods, pod.ordinal, {}, &LivePod::ordinal);
+  LivePod& added = *pods.insert(place, std::move(pod));
+  replicas = std::ssize(pods);
+  reset_partition(profile);
+  return added;
+}
+
+void LiveSet::reset_partition(Profile profile) {
+  if (profile == Profile::V16 && partition && row_of(component).has_partition)
+    partition = std::ssize(pods) + std::ssize(spec.slots);
 }
 
 LiveSet& Live::add_set(const SetSpec& spec) {
@@ -100,6 +126,22 @@ Member* Live::member_of(std::string_view pod) { return find_by(members, pod, &Me
 const Member* Live::member_of(std::string_view pod) const {
   return find_by(members, pod, &Member::name);
 }
+void Live::mark_healthy(Component component, LivePod& pod) {
+  pod.mark_ready();
+  if (Member* member = member_of(pod.name)) member->healthy = true;
+  Store* store = store_of(component, pod.name);
+  if (store != nullptr && store->state != StoreState::Tombstone &&
+      store->state != StoreState::Offline)
+    store->state = StoreState::Up;
+}
+
+Claim& Live::claim_named(const std::string& name) {
+  if (Claim* known = find_by(claims, name, &Claim::name)) return *known;
+  Claim& claim = *claims.emplace(std::ranges::lower_bound(claims, name, {}, &Claim::name));
+  claim.name = name;
+  return claim;
+}
+
 std::int64_t Live::up_stores() const {
   return std::ranges::count_if(
       stores, [](const Store& s) { return s.state == StoreState::Up && !s.tiflash; });

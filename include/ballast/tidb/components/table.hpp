@@ -80,6 +80,8 @@ struct ComponentRow {
   int suspend_rank = 0;           ///< lower ranks are suspended first
   PvcPolicy pvcs = PvcPolicy::BlockOnLeftover;
   bool has_scale_policy = false;     ///< scalePolicy can add or remove several pods at once
+  bool upgrade_needs_sync = false;   ///< not upgraded while its status is not synced
+  bool scaling_needs_sync = false;   ///< the same for scaling
   bool has_partition = true;         ///< false if Kubernetes alone rolls the pods
   bool upgrades_when_empty = true;   ///< false if the upgrader does nothing at 0 desired replicas
   bool reloads_config = false;       ///< ignores configUpdateStrategy and never restarts for it
@@ -107,23 +109,27 @@ inline constexpr auto kComponentTable = [] {
   return std::to_array<ComponentRow>({
       {.component = Tso, .name = "tso", .title = "TSO", .services = ServiceLayout::PeerAndClient,
        .image = "pingcap/pd", .list_key = "pdms",
-       .suspend_rank = 6, .pvcs = PvcPolicy::Ignore, .drains_when_dropped = true,
+       .suspend_rank = 6, .pvcs = PvcPolicy::Ignore,
+       .upgrade_needs_sync = true, .scaling_needs_sync = true, .drains_when_dropped = true,
        .group_kind = "TSOGroup", .group_upgrades_after = {Pd}},
       {.component = Scheduling, .name = "scheduling", .title = "Scheduling",
        .services = ServiceLayout::PeerAndClient,
        .image = "pingcap/pd", .list_key = "pdms",
-       .suspend_rank = 7, .pvcs = PvcPolicy::Ignore, .drains_when_dropped = true,
+       .suspend_rank = 7, .pvcs = PvcPolicy::Ignore,
+       .upgrade_needs_sync = true, .scaling_needs_sync = true, .drains_when_dropped = true,
        .group_kind = "SchedulingGroup", .group_upgrades_after = {Pd}},
       {.component = Pd, .name = "pd", .title = "PD", .is_optional = false,
        .membership = Membership::PdMember, .data_volume = "pd",
        .services = ServiceLayout::PeerAndClient, .ports = {2379, 2380},
        .min_ready_annotation = "tidb.pingcap.com/pd-min-ready-seconds",
        .suspend_rank = 5, .pvcs = PvcPolicy::ReuseLeftover,
+       .upgrade_needs_sync = true, .scaling_needs_sync = true,
        .group_kind = "PDGroup", .group_has_client_service = true},
       {.component = Tiproxy, .name = "tiproxy", .title = "TiProxy",
        .services = ServiceLayout::PeerAndClient,
        .min_ready_annotation = "tiproxy.pingcap.com/tiproxy-min-ready-seconds",
-       .suspend_rank = 8, .pvcs = PvcPolicy::Ignore, .reloads_config = true,
+       .suspend_rank = 8, .pvcs = PvcPolicy::Ignore,
+       .upgrade_needs_sync = true, .scaling_needs_sync = true, .reloads_config = true,
        .group_kind = "TiProxyGroup", .group_min_ready_s = 10,
        .group_has_client_service = true, .surges = true},
       {.component = Tiflash, .name = "tiflash", .title = "TiFlash",
@@ -131,13 +137,14 @@ inline constexpr auto kComponentTable = [] {
        .min_ready_annotation = "tidb.pingcap.com/tiflash-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd},
        .suspend_rank = 1, .pvcs = PvcPolicy::ReuseLeftover, .has_scale_policy = true,
+       .upgrade_needs_sync = true,
        .group_kind = "TiFlashGroup", .group_upgrades_after = {Pd, Tso, Scheduling}},
       {.component = Tikv, .name = "tikv", .title = "TiKV", .is_optional = false,
        .membership = Membership::TikvStore, .data_volume = "tikv",
        .ports = {20160}, .status_port = 20180,
        .min_ready_annotation = "tidb.pingcap.com/tikv-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash},
-       .suspend_rank = 3, .has_scale_policy = true,
+       .suspend_rank = 3, .has_scale_policy = true, .upgrade_needs_sync = true,
        .group_kind = "TiKVGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash}},
       {.component = Pump, .name = "pump", .title = "Pump", .data_volume = "data",
        .image = "pingcap/tidb-binlog",

@@ -119,6 +119,9 @@ struct LivePod {
   bool is_primary = false;  // v2 TSO
   /// v2: it includes the topology of the instance. None if the pod's spec is not known.
   std::optional<std::map<std::string, std::string>> node_selector{};
+
+  /// It is scheduled, running, Ready and healthy.
+  void mark_ready();
 };
 
 /// A running StatefulSet.
@@ -146,6 +149,12 @@ struct LiveSet {
   /// v1.6: whether a pod that comes now starts on the older template. While a set scales, its
   /// partition is above all of its pods.
   bool gives_old_template() const;
+  /// The number of pods that operator v1 adds for the failure records.
+  std::int64_t failover_pods(Profile profile) const;
+  /// Scales a StatefulSet out by one pod, which may start on the older template.
+  LivePod& add_pod(LivePod pod, const SetSpec& desired, Profile profile);
+  /// In v1.6, a reconcile that scales also raises the partition above all pods.
+  void reset_partition(Profile profile);
 };
 
 /// Other pods on the nodes: they only take room.
@@ -240,6 +249,10 @@ struct Live {
   Store& add_store(Component component, const std::string& pod);
   Member* member_of(std::string_view pod);
   const Member* member_of(std::string_view pod) const;
+  /// The pod is Ready, its member is healthy, and its store is Up unless it is being removed.
+  void mark_healthy(Component component, LivePod& pod);
+  /// Adds the claim if there is none of this name.
+  Claim& claim_named(const std::string& name);
   /// Of TiKV alone.
   std::int64_t up_stores() const;
   std::int64_t healthy_members() const;

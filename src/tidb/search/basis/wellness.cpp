@@ -24,11 +24,7 @@ bool is_stuck_reason(std::string_view reason) {
 }  // namespace
 
 void make_pod_well(LivePod& pod) {
-  pod.ready = true;
-  pod.healthy = true;
-  pod.running = true;
-  pod.scheduled = true;
-  pod.waiting_reason.clear();
+  pod.mark_ready();
   pod.not_ready_since.reset();
   pod.unhealthy_since.reset();
   pod.ready_since.reset();

@@ -10,19 +10,6 @@ class MicroserviceRules final : public ComponentRules {
  public:
   using ComponentRules::ComponentRules;
 
-  bool before_add(const LiveSet& live, Line& step) override {
-    return require_synced(live.name, step.object);
-  }
-
-  /// The operator skips the check when it shuts down a service that the spec no longer has.
-  bool before_remove(LiveSet& live, const LivePod& pod, Line& /*step*/) override {
-    return !is_in_spec() || require_synced(live.name, pod.name);
-  }
-
-  bool before_upgrade(const SetSpec& spec, const LiveSet& live) override {
-    return live.pods.empty() || require_synced(spec.name, live.pods.back().name);
-  }
-
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override {
     if (live.pods.size() < 2) {
       step.risks.push_back(fmt::format(

@@ -4,16 +4,11 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
-#include "rules.hpp"
 #include <algorithm>
 #include <cassert>
 #include <set>
 
 namespace ballast::tidb {
-
-std::unique_ptr<ComponentRules> pd_rules(Simulation& simulation) {
-  return std::make_unique<PdRules>(simulation);
-}
 
 bool PdRules::is_healthy_member(const std::string& pod) const {
   const Member* member = live_.member_of(pod);
@@ -84,7 +79,7 @@ bool PdRules::before_resume(const SetSpec& spec) {
 }
 
 bool PdRules::before_add(const LiveSet& live, Line& step) {
-  if (!require_synced(live.name, step.object)) return false;
+  if (!ComponentRules::before_add(live, step)) return false;
   step.commands.push_back(pdctl(CommandUse::Watch, "member"));
   if (is_v16() || !live.failures.empty()) return true;
   for (const LivePod& pod : live.pods) {
@@ -138,7 +133,7 @@ void PdRules::warn_if_too_small_to_restart() {
 
 bool PdRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
   const Target target = at(live.name, pod.name);
-  if (!require_synced(live.name, pod.name) || !require_unused(target)) return false;
+  if (!ComponentRules::before_remove(live, pod, step) || !require_unused(target)) return false;
   if (const Member* member = live_.member_of(pod.name)) {
     const std::int64_t remaining = members() - 1;
     const std::int64_t healthy = live_.healthy_members() - (member->healthy ? 1 : 0);
@@ -301,7 +296,7 @@ void PdRules::replace_member(LiveSet& live, LivePod& pod, Failure& failure) {
                    pdctl(CommandUse::Hand, "member delete id {}", failure.id),
                    kubectl(CommandUse::Hand, "delete pod {}", pod.name)};
   failure.member_deleted = true;
-  mark_healthy(pod);
+  live_.mark_healthy(component_, pod);
   if (live_.leader == pod.name) live_.leader.clear();
 }
 

@@ -26,9 +26,6 @@ class PdRules final : public ComponentRules {
     return force_upgrade();
   }
   bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override;
-  bool before_upgrade(const SetSpec& spec, const LiveSet& live) override {
-    return live.pods.empty() || require_synced(spec.name, live.pods.back().name);
-  }
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override;
   std::set<std::string> fail_over() override;
   void review_spec() override;

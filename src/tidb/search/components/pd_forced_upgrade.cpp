@@ -65,7 +65,7 @@ bool PdRules::force_template(const SetSpec& spec, LiveSet& live) {
   live.current_revision = live.update_revision;
   for (LivePod& pod : live.pods) {
     pod.updated = true;
-    mark_healthy(pod);
+    live_.mark_healthy(component_, pod);
   }
   if (!added.empty() || !removed.empty()) force_replicas(spec, live);
   live_.synced_of(component_) = live_.healthy_members() >= majority_of(members());

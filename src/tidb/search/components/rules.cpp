@@ -4,6 +4,8 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
+#include "pd.hpp"
+#include "tikv.hpp"
 #include <algorithm>
 
 namespace ballast::tidb {
@@ -12,9 +14,9 @@ std::unique_ptr<ComponentRules> make_rules(Simulation& simulation, Component com
   // There is no default, so that the compiler reports a component without rules.
   switch (component) {
     case Component::Pd:
-      return pd_rules(simulation);
+      return std::make_unique<PdRules>(simulation);
     case Component::Tikv:
-      return tikv_rules(simulation);
+      return std::make_unique<TikvRules>(simulation);
     case Component::Tidb:
       return tidb_rules(simulation);
     case Component::Tiflash:
@@ -87,7 +89,7 @@ bool ComponentRules::await_healthy(const LiveSet& live, LivePod& pod) {
                         wait_for(fmt::format("pod {} is Ready and healthy", pod.name))))
         .commands = {watch_pod(pod.name)};
   }
-  mark_healthy(pod);
+  live_.mark_healthy(component_, pod);
   // The wait ends only when the store is Up, even if it was Offline.
   if (store != nullptr && store->state == StoreState::Offline) store->state = StoreState::Up;
   return true;

@@ -44,13 +44,16 @@ class ComponentRules : public StatefulSetControl {
   /// Runs before anything else, even if the spec has not changed.
   virtual bool before_sync() { return true; }
   virtual bool before_resume(const SetSpec& /*spec*/) { return true; }
-  virtual bool before_add(const LiveSet& /*live*/, Line& /*step*/) { return true; }
+  virtual bool before_add(const LiveSet& live, Line& step) {
+    return !row_.scaling_needs_sync || require_synced(live.name, step.object);
+  }
   /// `batch` holds the ordinals that one reconcile removes.
   virtual bool before_scale_in(const LiveSet& /*live*/, std::span<const std::int64_t> /*batch*/) {
     return true;
   }
-  virtual bool before_remove(LiveSet& /*live*/, const LivePod& /*pod*/, Line& /*step*/) {
-    return true;
+  virtual bool before_remove(LiveSet& live, const LivePod& pod, Line& /*step*/) {
+    // The operator skips the check when it shuts down a service that the spec no longer has.
+    return !row_.scaling_needs_sync || !is_in_spec() || require_synced(live.name, pod.name);
   }
 
   /// Whether the operator must reach a pod in order to remove it.
@@ -64,7 +67,10 @@ class ComponentRules : public StatefulSetControl {
                                                const LiveSet& /*live*/) const {
     return true;
   }
-  virtual bool before_upgrade(const SetSpec& /*spec*/, const LiveSet& /*live*/) { return true; }
+  virtual bool before_upgrade(const SetSpec& spec, const LiveSet& live) {
+    return !row_.upgrade_needs_sync || live.pods.empty() ||
+           require_synced(spec.name, live.pods.back().name);
+  }
   virtual bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step);
   /// Runs if outdated pods are left for someone to delete.
   virtual bool await_deletion(const LiveSet& live);
@@ -120,8 +126,6 @@ class ComponentRules : public StatefulSetControl {
 std::unique_ptr<ComponentRules> make_rules(Simulation& simulation, Component component);
 
 // Each of these is defined in the file of its component.
-std::unique_ptr<ComponentRules> pd_rules(Simulation& simulation);
-std::unique_ptr<ComponentRules> tikv_rules(Simulation& simulation);
 std::unique_ptr<ComponentRules> tidb_rules(Simulation& simulation);
 std::unique_ptr<ComponentRules> tiflash_rules(Simulation& simulation);
 std::unique_ptr<ComponentRules> ticdc_rules(Simulation& simulation);

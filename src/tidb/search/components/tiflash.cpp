@@ -26,10 +26,6 @@ class TiflashRules final : public StoreRules {
     return true;
   }
 
-  bool before_upgrade(const SetSpec& spec, const LiveSet& live) override {
-    return live.pods.empty() || require_synced(spec.name, live.pods.back().name);
-  }
-
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override {
     if (const Store* store = active_store(pod.name)) step.store = store->id;
     const bool reports_status = parse_version(spec.version) >= parse_version("v5.1.2");

@@ -4,14 +4,9 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "rules.hpp"
 #include <algorithm>
 
 namespace ballast::tidb {
-
-std::unique_ptr<ComponentRules> tikv_rules(Simulation& simulation) {
-  return std::make_unique<TikvRules>(simulation);
-}
 
 namespace {
 
@@ -129,7 +124,7 @@ void TikvRules::check_free_space(const Store& leaving) {
 
 bool TikvRules::before_upgrade(const SetSpec& spec, const LiveSet& live) {
   just_added_ = pods_just_added(spec.name);
-  return is_single_store() || live.pods.empty() || require_synced(spec.name, live.pods.back().name);
+  return is_single_store() || StoreRules::before_upgrade(spec, live);
 }
 
 /// With the annotation tikv-check-all-stores-up-before-upgrade, a store that is not Up blocks the

@@ -24,17 +24,9 @@ class TiproxyRules final : public ComponentRules {
          "pods"});
   }
 
-  bool before_add(const LiveSet& live, Line& step) override {
-    return require_synced(live.name, step.object);
-  }
-
   bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override {
     step.risks.emplace_back(kRisk);
-    return require_synced(live.name, pod.name);
-  }
-
-  bool before_upgrade(const SetSpec& spec, const LiveSet& live) override {
-    return live.pods.empty() || require_synced(spec.name, live.pods.back().name);
+    return ComponentRules::before_remove(live, pod, step);
   }
 
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override {

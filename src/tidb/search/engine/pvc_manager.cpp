@@ -56,10 +56,7 @@ void PvcManager::mark_for_deletion(const LiveSet& live, Line& step) {
         CommandUse::Hand,
         "annotate pvc {} tidb.pingcap.com/pvc-defer-deleting=\"$(date -u +%Y-%m-%dT%H:%M:%SZ)\"",
         name));
-    const auto known = std::ranges::find(live_.claims, name, &Claim::name);
-    Claim& claim = known != live_.claims.end() ? *known : live_.claims.emplace_back();
-    claim.name = name;
-    claim.deferred = true;
+    live_.claim_named(name).deferred = true;
   }
 }
 

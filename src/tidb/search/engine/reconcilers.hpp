@@ -14,6 +14,8 @@
 
 namespace ballast::tidb {
 
+inline bool is_changing(std::string_view phase) { return phase == "Upgrade" || phase == "Scale"; }
+
 /// A reconciler works on the component of its rules. Its functions return false after a block.
 class Reconciler : public StatefulSetControl {
  public:

@@ -113,11 +113,7 @@ void Scaler::start_set(const SetSpec& spec, const std::vector<std::int64_t>& ord
   assert(running(spec.name) == nullptr);
   std::optional<bool>& synced = live_.synced_of(component_);
   if (live_.of(component_).empty() && synced) synced = true;
-  LiveSet& live = live_.of(component_).emplace_back();
-  live.component = component_;
-  live.name = spec.name;
-  live.statefulset = spec.statefulset;
-  live.spec = spec;
+  LiveSet& live = live_.add_set(spec);
   live.replicas = std::ssize(ordinals);
   for (const std::int64_t ordinal : ordinals) {
     LivePod& pod = live.pods.emplace_back();
@@ -125,7 +121,7 @@ void Scaler::start_set(const SetSpec& spec, const std::vector<std::int64_t>& ord
     pod.name = pod_name(spec.statefulset, ordinal);
     // A pod that starts on an existing volume brings its old store back.
     if (live_.store_of(component_, pod.name) == nullptr) register_pod(pod.name);
-    mark_healthy(pod);
+    live_.mark_healthy(component_, pod);
   }
 }
 
@@ -263,7 +259,7 @@ bool Scaler::scale_in_pod(LiveSet& live, std::int64_t ordinal) {
       fmt::format("lower replicas of {} to {}", live.statefulset, step.replicas_after));
   step.waits.push_back(wait_for(fmt::format("pod {} is gone", step.object)));
   remove_pod(live, ordinal);
-  reset_partition(live);
+  live.reset_partition(input_.options.profile);
   if (journal_.emit(std::move(step)).awaits_majority) regain_majority(live_);
   return true;
 }

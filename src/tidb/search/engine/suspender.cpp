@@ -5,11 +5,6 @@
 #include <algorithm>
 
 namespace ballast::tidb {
-namespace {
-
-bool is_changing(const std::string& phase) { return phase == "Upgrade" || phase == "Scale"; }
-
-}  // namespace
 
 /// Whether the component still runs and is to be suspended.
 bool Suspender::is_pending(const ComponentRow& row) const {

@@ -15,15 +15,15 @@ std::optional<Violation> Upgrader::busy_predecessor() const {
     if (!row_.upgrades_after.contains(other.component)) continue;
     Violation busy{"B-GATE", fmt::format("{} must finish scaling and upgrading first", other.name),
                    fmt::format("{} is still busy", other.name)};
-    if (journal_.block_in({other.component}) != nullptr) return busy;
+    bool is_planned = false;
+    for (const Line& step : journal_.steps) {
+      if (step.component != other.component) continue;
+      if (step.action == Action::Blocked && step.code != "B-GATE") return busy;
+      is_planned = is_planned || is_step(step);
+    }
     // The status reports work that the plan cannot explain, so its end cannot be predicted.
-    const auto phase = live_.other_phases.find(std::string(other.name));
-    const bool is_busy = phase != live_.other_phases.end() &&
-                         (phase->second == "Upgrade" || phase->second == "Scale");
-    const bool is_planned = std::ranges::any_of(journal_.steps, [&](const Line& step) {
-      return step.component == other.component && is_step(step);
-    });
-    if (is_busy && !is_planned) return busy;
+    if (!is_planned && is_changing(lookup(live_.other_phases, std::string(other.name))))
+      return busy;
     const ComponentView view(simulation_, other.component);
     for (const SetSpec& spec : view.sets()) {
       const LiveSet* live = view.running(spec.name);
@@ -241,7 +241,7 @@ bool Upgrader::restart(const SetSpec& spec, LiveSet& live, LivePod& pod) {
   step.node = simulation_.capacity.node_of(pod.name);
   live.partition = journal_.emit(std::move(step)).partition;
   pod.updated = true;
-  mark_healthy(pod);
+  live_.mark_healthy(component_, pod);
   return true;
 }
 

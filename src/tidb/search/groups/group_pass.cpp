@@ -7,11 +7,6 @@
 #include <cassert>
 
 namespace ballast::tidb {
-namespace {
-
-bool is_leaving(const Instance& instance) { return instance.marked || instance.offline; }
-
-}  // namespace
 
 GroupUpdater::GroupUpdater(Simulation& simulation, ComponentRules& rules, const SetSpec* spec,
                            const LiveSet* live)
@@ -40,7 +35,7 @@ GroupUpdater::GroupUpdater(Simulation& simulation, ComponentRules& rules, const 
 bool GroupUpdater::has_work() const {
   return group_.desired == nullptr || group_.live == nullptr || !group_.fields.empty() ||
          next_move(counts_of(group_)) != Move::Finish ||
-         std::ranges::any_of(group_.instances, is_leaving) ||
+         std::ranges::any_of(group_.instances, &Instance::is_leaving) ||
          group_.desired->storage_bytes != group_.live->spec.storage_bytes ||
          group_.desired->config != group_.live->spec.config;
 }
@@ -68,8 +63,7 @@ bool GroupUpdater::begin() {
     return !violation || give_up(group_.live->statefulset, *violation);
   }
   if (!group_.fields.empty()) {
-    std::vector<std::string> pods;
-    for (const Instance& instance : group_.instances) pods.push_back(instance.pod.name);
+    const auto pods = mapped(group_.instances, [](const Instance& one) { return one.pod.name; });
     const auto refusal = simulation_.capacity.restart(*group_.desired, pods, group_.target());
     if (refusal &&
         !journal_.reject(on(refusal->pod),
@@ -170,7 +164,7 @@ bool GroupUpdater::wait_for_broken(std::size_t first) {
   }
   for (Instance& instance : group_.instances) {
     LivePod& pod = instance.pod;
-    if (pod.ready || !pod.updated || is_leaving(instance)) continue;
+    if (pod.ready || !pod.updated || instance.is_leaving()) continue;
     const std::string cause = stuck_because(pod, pod.not_ready_since, input_.options);
     if (!cause.empty() && !input_.options.assume_healthy) {
       const GroupCounts counts = counts_of(group_);
@@ -198,7 +192,7 @@ bool GroupUpdater::wait_for_broken(std::size_t first) {
 /// Deletes the marked instances, and then the group if it is no longer desired.
 bool GroupUpdater::finish(std::size_t first) {
   for (std::size_t i = 0; i < group_.instances.size();) {
-    if (!is_leaving(group_.instances[i])) {
+    if (!group_.instances[i].is_leaving()) {
       ++i;
     } else if (!remove(i)) {
       return false;

@@ -49,10 +49,8 @@ std::size_t GroupPlacer::weakest_of(bool updated, bool leaves) const {
   const std::vector<Topology>& spread = group_.spec().spread;
   std::vector<std::size_t> preferred;
   if (leaves && is_spread_known()) {
-    std::vector<std::int64_t> weights(spread.size());
-    std::ranges::transform(spread, weights.begin(), &Topology::weight);
     preferred =
-        fullest(group_, weights, [&](const Instance& instance) { return topology_of(instance); });
+        fullest(group_, mapped(group_.instances, [&](auto& one) { return topology_of(one); }));
   } else if (row_.surges && is_spread_known()) {
     const std::vector<std::size_t> lacking = least_filled(spread, spread_of(true));
     for (std::size_t i = 0; i < group_.instances.size(); ++i) {
@@ -103,15 +101,13 @@ bool GroupPlacer::place_by_weight(std::int64_t count) {
     SetSpec pinned = group_.spec();
     for (const auto& [key, value] : spread[turns.back()].labels)
       pinned.placement.node_selector[key] = value;
-    std::vector<Capacity::Placed> one;
-    const auto refusal = simulation_.capacity.add(pinned, {next_key()}, group_.target(), one);
+    const auto refusal = simulation_.capacity.add(pinned, {next_key()}, group_.target(), placed);
     if (refusal) {
       for (const Capacity::Placed& other : placed) simulation_.capacity.remove(other.pod);
       return reject(fmt::format("the next instance belongs to {} ({})",
                                 name_of(spread[turns.back()]), counts_text(spread, counts)),
                     *refusal);
     }
-    std::ranges::move(one, std::back_inserter(placed));
   }
   std::ranges::move(placed, std::back_inserter(group_.placed));
   group_.turns.insert(group_.turns.end(), turns.begin(), turns.end());

@@ -3,6 +3,7 @@
 #include "ballast/core/contains.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 
 namespace ballast::tidb {
@@ -15,8 +16,6 @@ void prefer(std::vector<std::size_t>& left, const std::function<bool(std::size_t
   std::erase_if(left, [&](std::size_t i) { return !preferred(i); });
 }
 
-bool counts(const Instance& instance) { return !instance.marked && !instance.offline; }
-
 }  // namespace
 
 std::int64_t GroupCounts::maximum() const { return desired + std::min(surge, outdated); }
@@ -24,7 +23,7 @@ std::int64_t GroupCounts::maximum() const { return desired + std::min(surge, out
 GroupCounts counts_of(const GroupState& group) {
   GroupCounts result;
   for (const Instance& instance : group.instances) {
-    if (!counts(instance)) continue;
+    if (instance.is_leaving()) continue;
     if (instance.pod.updated) {
       ++result.updated;
       if (!instance.pod.ready || instance.fresh) ++result.unavailable_updated;
@@ -65,7 +64,7 @@ std::size_t weakest(const GroupState& group, bool updated, const std::string& le
   std::vector<std::size_t> left;
   for (std::size_t i = 0; i < group.instances.size(); ++i) {
     const Instance& instance = group.instances[i];
-    if (instance.pod.updated == updated && counts(instance)) left.push_back(i);
+    if (instance.pod.updated == updated && !instance.is_leaving()) left.push_back(i);
   }
   const auto pod = [&](std::size_t i) -> const LivePod& { return group.instances[i].pod; };
   prefer(left, [&](std::size_t i) { return contains(preferred, i); });
@@ -80,30 +79,25 @@ std::size_t weakest(const GroupState& group, bool updated, const std::string& le
   return left.front();
 }
 
-std::vector<std::size_t> fullest(
-    const GroupState& group, const std::vector<std::int64_t>& weights,
-    const std::function<std::optional<std::size_t>(const Instance&)>& topology_of) {
-  std::vector<std::vector<std::size_t>> of(weights.size());
+std::vector<std::size_t> fullest(const GroupState& group,
+                                 const std::vector<std::optional<std::size_t>>& topologies) {
+  const std::vector<Topology>& spread = group.spec().spread;
+  std::vector<std::vector<std::size_t>> of(spread.size());
   std::vector<std::size_t> elsewhere;
   for (std::size_t i = 0; i < group.instances.size(); ++i) {
-    if (group.instances[i].just_marked) continue;
-    const auto at = topology_of(group.instances[i]);
-    (at ? of[*at] : elsewhere).push_back(i);
+    if (!group.instances[i].just_marked)
+      (topologies[i] ? of[*topologies[i]] : elsewhere).push_back(i);
   }
   if (!elsewhere.empty()) return elsewhere;
-  std::int64_t all = 0;
-  std::int64_t weight = 0;
-  for (std::size_t t = 0; t < of.size(); ++t) {
-    all += static_cast<std::int64_t>(of[t].size());
-    weight += weights[t];
-  }
+  const std::int64_t all = sum_of(of, std::ranges::ssize);
+  const std::int64_t weight = sum_of(spread, &Topology::weight);
   std::vector<std::size_t> result;
   std::int64_t most = std::numeric_limits<std::int64_t>::min();
   for (std::size_t t = 0; t < of.size(); ++t) {
     if (of[t].empty()) continue;
     const auto held = static_cast<std::int64_t>(of[t].size());
     const std::int64_t here = held == 1 ? -static_cast<std::int64_t>(of.size()) : held;
-    const std::int64_t above = here * weight - all * weights[t];
+    const std::int64_t above = here * weight - all * spread[t].weight;
     if (above < most) continue;
     if (above > most) result.clear();
     most = above;

@@ -5,7 +5,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +23,8 @@ struct Instance {
   bool just_marked =
       false;             // in the pass that goes on; later passes count it in its topology again
   bool reloads = false;  // it is outdated, but its update needs no restart
+
+  bool is_leaving() const { return marked || offline; }
 };
 
 /// One group while the plan goes on.
@@ -94,9 +95,8 @@ std::size_t weakest(const GroupState& group, bool updated, const std::string& le
 
 /// Indexes of the instances whose removal leaves the topologies as even as they can be: those of no
 /// topology, else of the one that is furthest above its share by weight; one that is alone in its
-/// topology comes last. `topology_of` is an index into `weights`, or none.
-std::vector<std::size_t> fullest(
-    const GroupState& group, const std::vector<std::int64_t>& weights,
-    const std::function<std::optional<std::size_t>(const Instance&)>& topology_of);
+/// topology comes last. `topologies` has that of each instance.
+std::vector<std::size_t> fullest(const GroupState& group,
+                                 const std::vector<std::optional<std::size_t>>& topologies);
 
 }  // namespace ballast::tidb

@@ -15,10 +15,7 @@ std::string name_of(const Topology& topology) {
 
 std::optional<std::size_t> topology_of(const std::vector<Topology>& spread, const Machine& node) {
   const auto found = std::ranges::find_if(spread, [&](const Topology& topology) {
-    return std::ranges::all_of(topology.labels, [&](const auto& label) {
-      const auto own = node.labels.find(label.first);
-      return own != node.labels.end() && own->second == label.second;
-    });
+    return std::ranges::includes(node.labels, topology.labels);
   });
   if (found == spread.end()) return std::nullopt;
   return static_cast<std::size_t>(found - spread.begin());
@@ -26,12 +23,8 @@ std::optional<std::size_t> topology_of(const std::vector<Topology>& spread, cons
 
 std::vector<std::size_t> least_filled(const std::vector<Topology>& spread,
                                       const std::vector<std::int64_t>& counts) {
-  std::int64_t total = 0;
-  std::int64_t weight = 0;
-  for (std::size_t i = 0; i < spread.size(); ++i) {
-    total += counts[i];
-    weight += spread[i].weight;
-  }
+  const std::int64_t total = sum_of(counts);
+  const std::int64_t weight = sum_of(spread, &Topology::weight);
   std::vector<std::size_t> result;
   std::int64_t most = 0;
   for (std::size_t i = 0; i < spread.size(); ++i) {

@@ -4,8 +4,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/search/placement/node_match.hpp"
-#include "ballast/tidb/search/remedy/parts.hpp"
-#include "ballast/tidb/search/steps/plan_steps.hpp"
+#include "blocked_set.hpp"
 
 #include <fmt/format.h>
 
@@ -31,20 +30,15 @@ Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
 }
 
 /// Proposes the largest replica count below the desired one whose pods fit, and at least 1.
-void fewer_pods(Candidates& into, const Input& input, const SetSpec& spec) {
-  const LiveSet* live = input.live.find(spec.component, spec.name);
-  const std::int64_t least = std::max<std::int64_t>(1, live == nullptr ? 1 : live->replicas);
+void fewer_pods(Candidates& into, const BlockedSet& at) {
+  const SetSpec& spec = *at.spec;
+  const std::int64_t least = std::max<std::int64_t>(1, at.live == nullptr ? 1 : at.live->replicas);
   for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostReplicas; --n) {
-    const auto apply = [c = spec.component, set = spec.name, n](Input& tried) {
-      wished_set(tried, c, set)->replicas = n;
-    };
-    if (!block_after(input, apply).empty()) continue;
-    into.add(
-        fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.name,
-                    of_count(n, "fits", "fit")),
-        price_of_fewer(input, spec, n),
-        {fmt::format("{}={}", set_key(input.desired, spec.component, spec.name, "replicas"), n)},
-        {}, apply);
+    const auto apply = at.edit([n](SetSpec& set) { set.replicas = n; });
+    if (!block_after(at.input, apply).empty()) continue;
+    into.add(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.name,
+                         of_count(n, "fits", "fit")),
+             price_of_fewer(at.input, spec, n), {at.assignment("replicas", n)}, {}, apply);
     return;
   }
 }
@@ -101,9 +95,10 @@ void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
 }
 
 /// No more than the smallest node that may take a pod has in all.
-void smaller_requests(Candidates& into, const Input& input, const SetSpec& spec) {
+void smaller_requests(Candidates& into, const BlockedSet& at) {
+  const SetSpec& spec = *at.spec;
   const Machine* smallest = nullptr;
-  for (const Machine& node : input.live.nodes) {
+  for (const Machine& node : at.input.live.nodes) {
     if (!node_refusal(node, spec.placement).empty()) continue;
     if (smallest == nullptr || node.memory_bytes < smallest->memory_bytes) smallest = &node;
   }
@@ -114,37 +109,27 @@ void smaller_requests(Candidates& into, const Input& input, const SetSpec& spec)
       std::min(spec.placement.memory_bytes, smallest->memory_bytes - smallest->used_memory_bytes);
   if (cpu == spec.placement.cpu_milli && memory == spec.placement.memory_bytes) return;
   if (cpu <= 0 || memory <= 0) return;
-  const std::string requests = input.desired.form == Form::Groups   ? "template.spec.resources"
-                               : input.desired.form == Form::Values ? "resources.requests"
-                                                                    : "requests";
-  const std::string key = set_key(input.desired, spec.component, spec.name, requests);
   into.add(fmt::format("lower the requests to fit the smallest node, {}", smallest->name),
            {Loss::Wish, "the pods get fewer resources than desired"},
-           {fmt::format("{}.cpu={}", key, kube::format_cpu(cpu)),
-            fmt::format("{}.memory={}", key, kube::format_bytes(memory))},
-           {}, [c = spec.component, set = spec.name, cpu, memory](Input& tried) {
-             Placement& asked = wished_set(tried, c, set)->placement;
-             asked.cpu_milli = cpu;
-             asked.memory_bytes = memory;
-           });
+           {at.assignment(at.requests_key() + ".cpu", kube::format_cpu(cpu)),
+            at.assignment(at.requests_key() + ".memory", kube::format_bytes(memory))},
+           {}, at.edit([cpu, memory](SetSpec& set) {
+             set.placement.cpu_milli = cpu;
+             set.placement.memory_bytes = memory;
+           }));
 }
 
 /// Nodes that would each take one pod of the set.
 void add_nodes(Input& input, const SetSpec& spec, std::int64_t count) {
   for (std::int64_t n = 1; n <= count; ++n) {
-    Machine node;
+    Machine& node = input.live.nodes.emplace_back();
     node.name = fmt::format("new-{}", n);
     node.labels = spec.placement.node_selector;
     node.labels["kubernetes.io/hostname"] = node.name;
     node.cpu_milli = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
     node.memory_bytes = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
-    Volume volume;
-    volume.name = node.name + "-volume";
-    volume.node = node.name;
-    volume.storage_class = spec.storage_class;
-    volume.bytes = spec.storage_bytes.value_or(0);
-    input.live.nodes.push_back(std::move(node));
-    input.live.volumes.push_back(std::move(volume));
+    input.live.volumes.push_back({node.name + "-volume", node.name, spec.storage_class,
+                                  spec.storage_bytes.value_or(0), true, ""});
   }
 }
 
@@ -201,14 +186,13 @@ void uncordoned(Candidates& into, const Input& input) {
 }  // namespace
 
 void capacity_remedies(Candidates& into, const Input& input, const Line& block) {
-  if (block.code != "U-CAPACITY") return;
-  const SetSpec* spec = input.desired.find(component_of(block), block.set);
-  if (spec == nullptr) return;
+  const BlockedSet at{input, block};
+  if (block.code != "U-CAPACITY" || at.spec == nullptr) return;
   uncordoned(into, input);
-  more_nodes(into, input, *spec);
-  new_set(into, input, *spec);
-  smaller_requests(into, input, *spec);
-  fewer_pods(into, input, *spec);
+  more_nodes(into, input, *at.spec);
+  new_set(into, input, *at.spec);
+  smaller_requests(into, at);
+  fewer_pods(into, at);
 }
 
 }  // namespace ballast::tidb

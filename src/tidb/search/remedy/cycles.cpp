@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/search/remedy/remedies.hpp"
+#include "blocked_set.hpp"
 
 #include <fmt/format.h>
 
@@ -30,12 +30,10 @@ std::vector<std::string> scale_in_of_store(const Input& input, const Line& block
 }
 
 std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
-  const SetSpec* spec = input.desired.find(*block.component, block.set);
-  const LiveSet* live = input.live.find(*block.component, block.set);
-  const bool leaves = live != nullptr && (spec == nullptr || spec->replicas < live->replicas);
-  const bool sick =
-      std::ranges::any_of(input.live.members, [](const Member& m) { return !m.healthy; });
-  if (!leaves || !sick || !failover_waits(input)) return {};
+  const BlockedSet at{input, block};
+  const bool leaves =
+      at.live != nullptr && (at.spec == nullptr || at.spec->replicas < at.live->replicas);
+  if (!leaves || sick_members(input).empty() || !failover_waits(input)) return {};
   return {fmt::format("scale-in of {}", block.object), "a majority of healthy members",
           "the unhealthy members replaced by failover",
           fmt::format("{} at its desired replica count", set_label(block))};
@@ -45,16 +43,14 @@ std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
 /// after it.
 std::vector<std::string> failover_pod_without_node(const Input& input, const Line& block) {
   if (block.code != "B-UPGRADED-NOT-WELL" || !block.component) return {};
-  const LiveSet* live = input.live.find(*block.component, block.set);
-  const SetSpec* spec = input.desired.find(*block.component, block.set);
-  if (live == nullptr || spec == nullptr) return {};
-  const auto pod = std::ranges::find(live->pods, block.object, &LivePod::name);
-  if (pod == live->pods.end() || pod->scheduled ||
-      std::ranges::binary_search(ordinals(spec->replicas, spec->slots), pod->ordinal))
+  const BlockedSet at{input, block};
+  const LivePod* pod = at.pod();
+  if (at.spec == nullptr || pod == nullptr || pod->scheduled ||
+      std::ranges::binary_search(ordinals(at.spec->replicas, at.spec->slots), pod->ordinal))
     return {};
-  for (const Failure& failure : live->failures) {
-    const auto failed = std::ranges::find(live->pods, failure.pod, &LivePod::name);
-    if (failed == live->pods.end() || failed->updated) continue;
+  for (const Failure& failure : at.live->failures) {
+    const LivePod* failed = find_by(at.live->pods, failure.pod, &LivePod::name);
+    if (failed == nullptr || failed->updated) continue;
     return {fmt::format("restart of {}", failed->name), fmt::format("{} healthy", block.object),
             fmt::format("a node for {}, or its removal", block.object),
             fmt::format("the failure record of {} dropped", failed->name),

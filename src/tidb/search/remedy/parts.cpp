@@ -7,6 +7,7 @@
 #include "ballast/tidb/components/table.hpp"
 #include "ballast/tidb/search/remedy/remedies.hpp"
 #include "ballast/tidb/search/steps/plan_steps.hpp"
+#include "blocked_set.hpp"
 
 #include <fmt/format.h>
 
@@ -16,14 +17,9 @@ namespace ballast::tidb {
 
 Remedy& Candidates::add(std::string text, Price price, std::vector<std::string> set,
                         std::vector<std::string> commands, std::function<void(Input&)> apply) {
-  Remedy remedy;
-  remedy.text = std::move(text);
-  remedy.loss = price.loss;
-  remedy.cost = std::move(price.text);
-  remedy.set = std::move(set);
-  remedy.commands = std::move(commands);
-  list_.push_back({std::move(remedy), std::move(apply)});
-  return list_.back().remedy;
+  Remedy remedy{std::move(text), price.loss,         std::move(price.text), "",
+                std::move(set),  std::move(commands)};
+  return list_.emplace_back(Candidate{std::move(remedy), std::move(apply)}).remedy;
 }
 
 Component component_of(const Line& block) { return block.component.value_or(Component{}); }
@@ -49,12 +45,10 @@ std::vector<std::string> sick_members(const Input& input) {
 
 void heal_members(Input& input) {
   for (Member& member : input.live.members) member.healthy = true;
-  for (LiveSet& set : input.live.of(Component::Pd)) {
-    for (LivePod& pod : set.pods) {
-      pod.ready = true;
-      pod.scheduled = true;
-      pod.waiting_reason.clear();
-    }
+  for (LivePod& pod : all_pods(input.live, Component::Pd)) {
+    pod.ready = true;
+    pod.scheduled = true;
+    pod.waiting_reason.clear();
   }
 }
 
@@ -91,16 +85,13 @@ std::vector<std::string> set_first_extra(const Input& input, const SetSpec& besi
 
 void add_slots(Candidates& into, const Input& input, const Line& block,
                const std::vector<std::string>& pods, const std::string& why) {
-  const Component c = component_of(block);
+  const BlockedSet at{input, block};
   if (block.set != kDefaultSet || input.options.profile == Profile::V2) return;
-  const LiveSet* live = input.live.find(c, block.set);
-  const SetSpec* spec = input.desired.find(c, block.set);
-  if (live == nullptr || spec == nullptr || spec->replicas >= live->replicas) return;
-  std::vector<std::int64_t> named = spec->slots;
-  const auto most = static_cast<std::size_t>(live->replicas - spec->replicas) + named.size();
-  for (const LivePod& pod : live->pods) {
-    const bool listed = contains(pods, pod.name);
-    if (listed && named.size() < most) named.push_back(pod.ordinal);
+  if (at.live == nullptr || at.spec == nullptr || at.spec->replicas >= at.live->replicas) return;
+  std::vector<std::int64_t> named = at.spec->slots;
+  const auto most = static_cast<std::size_t>(at.live->replicas - at.spec->replicas) + named.size();
+  for (const LivePod& pod : at.live->pods) {
+    if (contains(pods, pod.name) && named.size() < most) named.push_back(pod.ordinal);
   }
   std::ranges::sort(named);
   add_slots_of(into, input, block, named, why,
@@ -133,35 +124,29 @@ std::string pd_tolerance(std::int64_t members) {
 namespace {
 
 /// Those that run, without failover pods, or that ran before they were suspended.
-std::optional<std::int64_t> old_replicas(const Input& input, Component c, const std::string& set) {
-  if (const LiveSet* live = input.live.find(c, set)) {
-    const auto records = static_cast<std::int64_t>(live->failures.size());
-    return std::max<std::int64_t>(0, live->replicas - records);
-  }
-  const SetSpec* before = input.current ? input.current->find(c, set) : nullptr;
-  if (before == nullptr || !input.live.suspended_of(c)) return std::nullopt;
-  return before->replicas;
+std::optional<std::int64_t> old_replicas(const BlockedSet& at) {
+  if (at.live != nullptr)
+    return std::max<std::int64_t>(0, at.live->replicas - std::ssize(at.live->failures));
+  if (at.before == nullptr || !at.input.live.suspended_of(at.component)) return std::nullopt;
+  return at.before->replicas;
 }
 
 }  // namespace
 
 void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const std::optional<std::int64_t> old = old_replicas(input, c, block.set);
-  if (!old || input.desired.find(c, block.set) == nullptr) return;
+  const BlockedSet at{input, block};
+  const std::optional<std::int64_t> old = old_replicas(at);
+  if (!old || at.spec == nullptr) return;
   std::int64_t replicas = *old;
   // As many stores may leave as there are more than copies.
   const std::int64_t up = input.live.up_stores();
-  const std::int64_t wished = input.desired.find(c, block.set)->replicas;
   const bool by_copies = block.code.ends_with("-TIKV-MAXREPLICAS") && up > input.max_replicas;
-  if (by_copies) replicas = std::max(wished + 1, replicas - (up - input.max_replicas));
+  if (by_copies) replicas = std::max(at.spec->replicas + 1, replicas - (up - input.max_replicas));
   if (replicas == 0) return;  // nothing is no way out
   into.add("stay at " + counted(replicas, "replica"),
            {Loss::Wish, "the desired replica count is not reached"},
-           {fmt::format("{}={}", set_key(input.desired, c, block.set, "replicas"), replicas)}, {},
-           [c, set = block.set, replicas](Input& tried) {
-             if (SetSpec* changed = wished_set(tried, c, set)) changed->replicas = replicas;
-           });
+           {at.assignment("replicas", replicas)}, {},
+           at.edit([replicas](SetSpec& set) { set.replicas = replicas; }));
 }
 
 }  // namespace ballast::tidb

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
-#include "ballast/tidb/search/remedy/parts.hpp"
+#include "blocked_set.hpp"
 
 #include <fmt/format.h>
 
@@ -12,15 +11,11 @@ namespace ballast::tidb {
 namespace {
 
 /// The values that lead back, as --set takes them; nothing where one of them does not fit a line.
-std::vector<std::string> old_values(const Input& input, const SetSpec& now, const SetSpec& spec) {
+std::vector<std::string> old_values(const BlockedSet& at, const SetSpec& now, const SetSpec& spec) {
   std::vector<std::string> keys;
-  const bool grouped = input.desired.form == Form::Groups;
-  const std::string requests = grouped                              ? "template.spec.resources"
-                               : input.desired.form == Form::Values ? "resources.requests"
-                                                                    : "requests";
+  const bool grouped = at.input.desired.form == Form::Groups;
   const auto add = [&](const std::string& name, const std::string& value) {
-    keys.push_back(
-        fmt::format("{}={}", set_key(input.desired, spec.component, spec.name, name), value));
+    keys.push_back(at.assignment(name, value));
   };
   for (const std::string& field : restart_fields(now, spec)) {
     if (field == "image" && spec.has_base_image) {
@@ -34,9 +29,9 @@ std::vector<std::string> old_values(const Input& input, const SetSpec& now, cons
     } else if (field == "version" && grouped) {
       add("template.spec.version", now.version);
     } else if (field == "requests") {
-      add(requests + ".cpu", kube::format_cpu(now.placement.cpu_milli));
+      add(at.requests_key() + ".cpu", kube::format_cpu(now.placement.cpu_milli));
       if (now.placement.memory_bytes > 0)
-        add(requests + ".memory", kube::format_bytes(now.placement.memory_bytes));
+        add(at.requests_key() + ".memory", kube::format_bytes(now.placement.memory_bytes));
     } else {
       return {};
     }
@@ -49,97 +44,67 @@ void make_well(Input& changed, Component c, const std::string& set, const std::s
   LiveSet* live = changed.live.find(c, set);
   if (live == nullptr) return;
   for (LivePod& pod : live->pods) {
-    if (pod.name != name) continue;
-    pod.ready = true;
-    pod.healthy = true;
-    pod.scheduled = true;
-    pod.running = true;
-    pod.waiting_reason.clear();
+    if (pod.name == name) pod.mark_ready();
   }
   if (Member* member = changed.live.member_of(name)) member->healthy = true;
   if (Store* store = changed.live.store_of(c, name)) store->state = StoreState::Up;
 }
 
-const LivePod* pod_named(const Input& input, Component c, const Line& block) {
-  const LiveSet* live = input.live.find(c, block.set);
-  return live == nullptr ? nullptr : find_by(live->pods, block.object, &LivePod::name);
+/// A change of the input in which the blocked pod has recovered.
+std::function<void(Input&)> recovery(const BlockedSet& at) {
+  return [c = at.component, set = at.block.set, name = at.block.object](Input& changed) {
+    make_well(changed, c, set, name);
+  };
 }
 
 /// A pod that finds no node: room for it, or nobody who wants it any longer.
-void without_node(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const SetSpec* spec = input.desired.find(c, block.set);
-  const LiveSet* live = input.live.find(c, block.set);
-  into.add(fmt::format("add a node that fits {} ({} cpu, {} memory)", block.object,
-                       kube::format_cpu(spec->placement.cpu_milli),
-                       kube::format_bytes(spec->placement.memory_bytes)),
-           {Loss::Effort, "more hardware"}, {}, {},
-           [c, set = block.set, name = block.object](Input& changed) {
-             make_well(changed, c, set, name);
-           });
-  if (!row_of(c).is_store() || live == nullptr || live->failures.empty() || spec->recover_failover)
+void without_node(Candidates& into, const BlockedSet& at) {
+  into.add(fmt::format("add a node that fits {} ({} cpu, {} memory)", at.block.object,
+                       kube::format_cpu(at.spec->placement.cpu_milli),
+                       kube::format_bytes(at.spec->placement.memory_bytes)),
+           {Loss::Effort, "more hardware"}, {}, {}, recovery(at));
+  if (!row_of(at.component).is_store() || at.live->failures.empty() || at.spec->recover_failover)
     return;
   into.add("repair the failed stores and set recoverFailover, so that the failover pod is removed",
            {Loss::Effort, "the operator removes it only when all desired pods are healthy"},
-           {set_key(input.desired, c, block.set, "recoverFailover") + "=true"}, {},
-           [c, set = block.set](Input& changed) {
-             LiveSet* repaired = changed.live.find(c, set);
-             if (repaired == nullptr) return;
-             for (const Failure& failure : repaired->failures)
-               make_well(changed, c, set, failure.pod);
+           {at.assignment("recoverFailover", true)}, {},
+           [c = at.component, set = at.block.set, failures = at.live->failures](Input& changed) {
+             for (const Failure& failure : failures) make_well(changed, c, set, failure.pod);
              if (SetSpec* wished = wished_set(changed, c, set)) wished->recover_failover = true;
            });
 }
 
-void not_well(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const SetSpec* now = input.current ? input.current->find(c, block.set) : nullptr;
-  const SetSpec* spec = input.desired.find(c, block.set);
-  const LivePod* pod = pod_named(input, c, block);
-  if (spec == nullptr || pod == nullptr) return;
-  if (!pod->scheduled) without_node(into, input, block);
-  const auto fields = now == nullptr ? std::vector<std::string>{} : restart_fields(*now, *spec);
-  if (now != nullptr && !fields.empty()) {
+void not_well(Candidates& into, const BlockedSet& at) {
+  const LivePod* pod = at.pod();
+  if (at.spec == nullptr || pod == nullptr) return;
+  if (!pod->scheduled) without_node(into, at);
+  const auto fields =
+      at.before == nullptr ? std::vector<std::string>{} : restart_fields(*at.before, *at.spec);
+  if (at.before != nullptr && !fields.empty()) {
+    SetSpec reverted = *at.before;
+    reverted.replicas = at.spec->replicas;
     into.add(fmt::format("revert the last change ({})", join(fields, ", ")),
-             {Loss::Wish, "the change is not applied"}, old_values(input, *now, *spec), {},
-             [c, old = *now](Input& changed) {
-               if (SetSpec* set = wished_set(changed, c, old.name)) {
-                 const std::int64_t replicas = set->replicas;
-                 *set = old;
-                 set->replicas = replicas;
-               }
-             });
+             {Loss::Wish, "the change is not applied"}, old_values(at, *at.before, *at.spec), {},
+             at.edit([reverted](SetSpec& set) { set = reverted; }));
   }
+  if (!pod->scheduled) return;
   // Any other template makes the stuck pod an outdated one, which is restarted in its turn.
-  if (pod->scheduled) {
-    into.add("correct the template, so that the operator restarts the pod again",
-             {Loss::Effort, "you must find the cause first"}, {}, {},
-             [c, set = block.set](Input& changed) {
-               if (SetSpec* wished = wished_set(changed, c, set))
-                 wished->pod_template["image"] = "corrected";
-             });
-  }
+  into.add("correct the template, so that the operator restarts the pod again",
+           {Loss::Effort, "you must find the cause first"}, {}, {},
+           at.edit([](SetSpec& set) { set.pod_template["image"] = "corrected"; }));
   // The same template again: only where it is not the template that keeps the pod down.
-  if (pod->waiting_reason.empty() && pod->scheduled) {
+  if (pod->waiting_reason.empty()) {
     into.add("if the template is correct, delete the pod so that it is recreated",
-             {Loss::Service, fmt::format("{} stays unavailable meanwhile", block.object)}, {},
-             {kubectl(input, "delete pod " + block.object)},
-             [c, set = block.set, name = block.object](Input& changed) {
-               make_well(changed, c, set, name);
-             });
+             {Loss::Service, fmt::format("{} stays unavailable meanwhile", pod->name)}, {},
+             {kubectl(at.input, "delete pod " + pod->name)}, recovery(at));
   }
 }
 
-void data_sub_dir(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const LiveSet* live = input.live.find(c, block.set);
-  const std::string old = live == nullptr ? "" : live->spec.data_sub_dir;
+void data_sub_dir(Candidates& into, const BlockedSet& at) {
+  const std::string old = at.live == nullptr ? "" : at.live->spec.data_sub_dir;
   into.add("revert dataSubDir", {Loss::Wish, "the data directory does not change"},
-           {fmt::format("{}={}", set_key(input.desired, c, block.set, "dataSubDir"),
-                        old.empty() ? "null" : old)},
-           {}, [c, set = block.set, old](Input& changed) {
-             if (SetSpec* wished = wished_set(changed, c, set)) wished->data_sub_dir = old;
-           });
+           {at.assignment("dataSubDir", old.empty() ? "null" : old)}, {},
+           at.edit([old](SetSpec& set) { set.data_sub_dir = old; }));
 }
 
 /// Groups: an older component keeps the newer one back.
@@ -186,9 +151,7 @@ void in_the_way(Candidates& into, const Input& input, const Line& block) {
              }
              for (const Component c : kAllComponents) {
                if (!row_of(blocked).depends_on.contains(c)) continue;
-               for (LiveSet& set : changed.live.of(c)) {
-                 for (LivePod& pod : set.pods) pod.ready = true;
-               }
+               for (LivePod& pod : all_pods(changed.live, c)) pod.ready = true;
              }
            });
 }
@@ -203,30 +166,24 @@ void drain_before_deletion(Candidates& into, const Input& input, const Line& blo
            [empty](Input& changed) { changed.desired.of(empty.component).push_back(empty); });
 }
 
-void repair_template(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const SetSpec& desired = *input.desired.find(c, block.set);
-  if (desired.group->overlay_lacks_spec) {
-    into.add(
-        "give overlay.pod a spec", {},
-        {set_key(input.desired, c, block.set, "template.spec.overlay.pod.spec={containers: []}")},
-        {}, [c, set = block.set](Input& changed) {
-          wished_set(changed, c, set)->group->overlay_lacks_spec = false;
-        });
+void repair_template(Candidates& into, const BlockedSet& at) {
+  if (at.spec->group->overlay_lacks_spec) {
+    into.add("give overlay.pod a spec", {},
+             {at.assignment("template.spec.overlay.pod.spec", "{containers: []}")}, {},
+             at.edit([](SetSpec& set) { set.group->overlay_lacks_spec = false; }));
   }
-  const LiveSet* live = input.live.find(c, block.set);
-  if (live == nullptr || !live->spec.group) return;
-  if (live->spec.group->volume_bytes != desired.group->volume_bytes) {
+  if (at.live == nullptr || !at.live->spec.group) return;
+  if (at.live->spec.group->volume_bytes != at.spec->group->volume_bytes) {
     into.add("keep the sizes of the volumes; for smaller ones, add a group and scale this one to 0",
-             {}, {}, {}, [was = live->spec](Input& changed) {
-               SetSpec& spec = *wished_set(changed, was.component, was.name);
-               spec.group->volume_bytes = was.group->volume_bytes;
-               spec.storage_bytes = was.storage_bytes;
-             });
+             {}, {}, {}, at.edit([was = at.live->spec](SetSpec& set) {
+               set.group->volume_bytes = was.group->volume_bytes;
+               set.storage_bytes = was.storage_bytes;
+             }));
   }
-  if (live->spec.group->gates != desired.group->gates) {
+  if (at.live->spec.group->gates != at.spec->group->gates) {
     into.add("enable only FeatureModification first, and the other gates when all groups have it",
-             {Loss::Effort, "a second edit"}, {}, {}, [c, set = block.set](Input& changed) {
+             {Loss::Effort, "a second edit"}, {}, {},
+             [c = at.component, set = at.block.set](Input& changed) {
                changed.live.find(c, set)->spec.group->can_modify_gates = true;
              });
   }
@@ -236,10 +193,10 @@ void repair_template(Candidates& into, const Input& input, const Line& block) {
 
 void rollout_remedies(Candidates& into, const Input& input, const Line& block) {
   const std::string& code = block.code;
-  if (code == "B-UPGRADED-NOT-WELL") not_well(into, input, block);
+  if (code == "B-UPGRADED-NOT-WELL") not_well(into, {input, block});
   if (code == "B-DELETE-WITH-STORES") drain_before_deletion(into, input, block);
-  if (code == "B-INSTANCE-SYNC") repair_template(into, input, block);
-  if (code == "U-DATA-SUBDIR") data_sub_dir(into, input, block);
+  if (code == "B-INSTANCE-SYNC") repair_template(into, {input, block});
+  if (code == "U-DATA-SUBDIR") data_sub_dir(into, {input, block});
   if (code == "B-GATE" || code == "B-COMPONENT-DOWN") in_the_way(into, input, block);
 }
 

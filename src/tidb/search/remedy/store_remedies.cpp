@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/tidb/search/remedy/parts.hpp"
 #include "ballast/tidb/search/steps/plan_steps.hpp"
+#include "blocked_set.hpp"
 
 #include <fmt/format.h>
 
@@ -15,19 +14,17 @@ namespace {
 
 /// The smallest set beside the others that lets the scale-in through; as many pods as there are,
 /// where none does.
-void more_stores(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const LiveSet* live = input.live.find(c, block.set);
-  if (live == nullptr) return;
-  const SetSpec* wished = input.desired.find(c, block.set);
-  const SetSpec& spec = wished != nullptr ? *wished : live->spec;
-  for (std::int64_t n = 1; n <= live->replicas; ++n) {
-    const SetSpec beside = set_beside(input, spec, n);
-    const auto apply = [c, beside](Input& tried) { tried.desired.of(c).push_back(beside); };
-    if (n < live->replicas && !block_after(input, apply).empty()) continue;
+void more_stores(Candidates& into, const BlockedSet& at) {
+  if (at.live == nullptr) return;
+  for (std::int64_t n = 1; n <= at.live->replicas; ++n) {
+    const SetSpec beside = set_beside(at.input, at.spec != nullptr ? *at.spec : at.live->spec, n);
+    const auto apply = [beside](Input& tried) {
+      tried.desired.of(beside.component).push_back(beside);
+    };
+    if (n < at.live->replicas && !block_after(at.input, apply).empty()) continue;
     into.add(fmt::format("first add stores in a new set, {}, with {}", beside.name,
                          counted(n, "replica")),
-             {Loss::Effort, "an additional set and its volumes"}, set_first_extra(input, beside),
+             {Loss::Effort, "an additional set and its volumes"}, set_first_extra(at.input, beside),
              {}, apply);
     return;
   }
@@ -54,7 +51,7 @@ void max_replicas(Candidates& into, const Input& input, const Line& block) {
     if (store.state != StoreState::Up && !store.tiflash) sick.push_back(store.pod);
   }
   add_slots(into, input, block, sick, "remove the pods whose stores are not Up instead");
-  more_stores(into, input, block);
+  more_stores(into, {input, block});
   add_old_replicas(into, input, block);
   fewer_copies(into, input);
 }
@@ -90,25 +87,21 @@ void pass_over_claims(Candidates& into, const Input& input, const Line& block) {
 }
 
 /// The pods that are to come as a set of their own, whose names no claim has.
-void set_for_new_pods(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const LiveSet* live = input.live.find(c, block.set);
-  const SetSpec* spec = input.desired.find(c, block.set);
-  if (live == nullptr || spec == nullptr || input.options.profile == Profile::V2 ||
-      row_of(c).is_optional)
+void set_for_new_pods(Candidates& into, const BlockedSet& at) {
+  if (at.live == nullptr || at.spec == nullptr || at.input.options.profile == Profile::V2 ||
+      row_of(at.component).is_optional)
     return;
-  const std::int64_t stay = live->replicas - static_cast<std::int64_t>(live->failures.size());
-  if (spec->replicas <= stay) return;
-  const SetSpec beside = set_beside(input, *spec, spec->replicas - stay);
-  std::vector<std::string> set = set_first_extra(input, beside);
-  if (!set.empty())
-    set.push_back(fmt::format("{}={}", set_key(input.desired, c, block.set, "replicas"), stay));
+  const std::int64_t stay = at.live->replicas - std::ssize(at.live->failures);
+  if (at.spec->replicas <= stay) return;
+  const SetSpec beside = set_beside(at.input, *at.spec, at.spec->replicas - stay);
+  std::vector<std::string> set = set_first_extra(at.input, beside);
+  if (!set.empty()) set.push_back(at.assignment("replicas", stay));
   into.add(fmt::format("add the new pods as a separate set, {} with {}; {} stays at {}",
-                       beside.name, counted(beside.replicas, "replica"), block.set, stay),
+                       beside.name, counted(beside.replicas, "replica"), at.block.set, stay),
            {Loss::Effort, "an additional set; the PVC and its volume stay"}, std::move(set), {},
-           [c, name = block.set, stay, beside](Input& tried) {
-             if (SetSpec* old = wished_set(tried, c, name)) old->replicas = stay;
-             tried.desired.of(c).push_back(beside);
+           [name = at.block.set, stay, beside](Input& tried) {
+             if (SetSpec* old = wished_set(tried, beside.component, name)) old->replicas = stay;
+             tried.desired.of(beside.component).push_back(beside);
            });
 }
 
@@ -133,7 +126,7 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
     tried.live.claims.erase(claim);
   }
   pass_over_claims(into, input, block);
-  set_for_new_pods(into, input, block);
+  set_for_new_pods(into, {input, block});
   add_old_replicas(into, input, block);
   // What may be the data of a store is never given away.
   if (holds_a_store) return;
@@ -148,19 +141,15 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
 }
 
 void store_unknown(Candidates& into, const Input& input, const Line& block) {
-  const Component c = component_of(block);
-  const auto pod_of = [c, set = block.set, name = block.object](Input& changed) -> LivePod* {
-    LiveSet* live = changed.live.find(c, set);
-    return live == nullptr ? nullptr : find_by(live->pods, name, &LivePod::name);
-  };
-  Input copy = input;
-  const LivePod* pod = pod_of(copy);
+  const BlockedSet at{input, block};
+  const LivePod* pod = at.pod();
   const std::uint64_t id = pod == nullptr ? 0 : pod->store_label.value_or(0);
   into.add(
       "wait until the pod has been unready, or has had the no-active-store annotation, for 150 s",
-      {}, {}, {}, [pod_of](Input& changed) {
-        LivePod* known = pod_of(changed);
-        if (known != nullptr) known->no_store_since = changed.options.now - 1000;
+      {}, {}, {}, [c = at.component, name = block.object](Input& changed) {
+        for (LivePod& one : all_pods(changed.live, c)) {
+          if (one.name == name) one.no_store_since = changed.options.now - 1000;
+        }
       });
   // A store that nobody knows cannot be deleted; v1.0 waits for it for ever, so there it is looked
   // for.
@@ -174,7 +163,7 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
                    : "delete the store by hand",
            {Loss::Redundancy, "its Regions lack one replica until PD restores it"}, {},
            {pdctl(input, id == 0 ? "store" : fmt::format("store delete {}", id))},
-           [c, name = block.object, id](Input& changed) {
+           [c = at.component, name = block.object, id](Input& changed) {
              std::erase_if(changed.live.stores, [&](const Store& s) { return s.pod == name; });
              Store& store = changed.live.add_store(c, name);
              store.id = id;

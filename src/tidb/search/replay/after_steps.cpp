@@ -4,7 +4,6 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/wellness.hpp"
-#include "live_edit.hpp"
 
 #include <fmt/format.h>
 
@@ -16,11 +15,29 @@ namespace ballast::tidb {
 
 namespace {
 
+/// The pod of the name; where the plan knew none, one that leaves, or one that is still outdated.
+LivePod* instance(LiveSet& set, const std::string& name, bool leaves) {
+  if (LivePod* named = find_by(set.pods, name, &LivePod::name)) return named;
+  if (!name.ends_with('?') || set.pods.empty()) return nullptr;
+  if (!leaves)
+    return find_where(set.pods, [](const LivePod& p) { return !p.updated && !p.marked; });
+  LivePod* marked = find_by(set.pods, true, &LivePod::marked);
+  return marked != nullptr ? marked : &set.pods.front();
+}
+
+void finish_rolling(LiveSet& set) {
+  // A pod that is not ready keeps the StatefulSet from calling its update complete.
+  if (!std::ranges::all_of(set.pods, [](const LivePod& p) { return p.updated && p.ready; })) return;
+  set.current_revision = set.update_revision;
+  set.generation_pending = false;
+}
+
 class Applier {
  public:
-  explicit Applier(const Input& input)
-      : result_(input), live_(result_.live), edit_(live_, input.options.profile != Profile::V2) {
-    for (LiveSet& set : all_sets(live_)) edit_.name_all(set);
+  explicit Applier(Input input) : result_(std::move(input)), live_(result_.live) {
+    for (const Store& store : live_.stores) next_store_ = std::max(next_store_, store.id + 1);
+    for (const Member& member : live_.members) next_member_ = std::max(next_member_, member.id + 1);
+    for (LiveSet& set : all_sets(live_)) name_instances(set);
   }
 
   void apply(const Line& step) {
@@ -50,6 +67,53 @@ class Applier {
  private:
   bool is_v2() const { return result_.options.profile == Profile::V2; }
 
+  /// A pod that has just started on the newest template. Under operator v2, a name that is unknown
+  /// or taken is replaced by one with six letters and digits.
+  LivePod new_pod(const LiveSet& set, const std::string& name, std::int64_t ordinal) {
+    LivePod pod;
+    pod.name = name;
+    while (is_v2() && (pod.name.ends_with('?') || contains(set.pods, pod.name, &LivePod::name)))
+      pod.name = fmt::format("{}-n{:05}", set.statefulset, ++names_);
+    pod.ordinal = ordinal;
+    pod.revision = set.update_revision;
+    pod.image = set.spec.image;
+    return pod;
+  }
+
+  /// Gives a name to each pod of a group that has none, and to as many nameless stores or members.
+  void name_instances(LiveSet& set) {
+    for (LivePod& pod : set.pods) {
+      if (!pod.name.ends_with('?')) continue;
+      const std::string unknown = std::exchange(pod.name, new_pod(set, pod.name, 0).name);
+      if (Store* store = find_by(live_.stores, unknown, &Store::pod)) store->pod = pod.name;
+      if (Member* member = live_.member_of(unknown)) member->name = pod.name;
+    }
+  }
+
+  void join(Component component, const std::string& pod) {
+    if (row_of(component).is_store())
+      live_.add_store(component, pod).id = live_.stores_known ? next_store_++ : 0;
+    if (row_of(component).is_member() && live_.member_of(pod) == nullptr) {
+      Member& member = live_.members.emplace_back();
+      member.name = pod;
+      if (live_.members_known) member.id = next_member_++;
+      std::ranges::sort(live_.members, {}, &Member::name);
+    }
+  }
+
+  void leave(Component component, const std::string& pod) {
+    std::erase_if(live_.members, [&](const Member& m) { return m.name == pod; });
+    if (live_.leader == pod) live_.leader.clear();
+    if (Store* store = live_.store_of(component, pod)) store->state = StoreState::Tombstone;
+  }
+
+  void heal(const LiveSet& set, LivePod& pod) {
+    make_pod_well(pod);
+    live_.mark_healthy(set.component, pod);
+    Store* store = live_.store_of(set.component, pod.name);
+    if (store != nullptr && store->state == StoreState::Up) store->leaders_before.reset();
+  }
+
   void change(LiveSet& set, const SetSpec* wished, const Line& step) {
     const Action action = step.action;
     if (action == Action::DeleteStatefulSet) return remove_set(set, step);
@@ -58,7 +122,7 @@ class Applier {
     if (action == Action::FailoverMark) return mark(set, step);
     if (action == Action::FailoverReplace) return replace(set, step);
     if (action == Action::MarkInstance) {
-      if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->marked = true;
+      if (LivePod* pod = instance(set, step.object, false)) pod->marked = true;
     }
     if (action == Action::FailoverClear) {
       std::erase_if(set.failures,
@@ -84,24 +148,19 @@ class Applier {
   void create(const SetSpec& spec, const Line& step) {
     const Component c = spec.component;
     live_.exists = true;
-    LiveSet set;
-    set.component = c;
-    set.name = spec.name;
-    set.statefulset = spec.statefulset;
-    set.spec = spec;
+    LiveSet& set = live_.add_set(spec);
     set.current_revision = set.update_revision = spec.statefulset + "-1";
     const auto all = is_v2() ? ordinals(step.count, {}) : ordinals(step.count, spec.slots);
     for (const std::int64_t ordinal : all) {
       const std::string name =
           is_v2() ? set.statefulset + "-?" : pod_name(set.statefulset, ordinal);
-      set.pods.push_back(edit_.fresh(set, name, ordinal));
-      if (live_.store_of(c, set.pods.back().name) == nullptr) edit_.join(c, set.pods.back().name);
+      set.pods.push_back(new_pod(set, name, ordinal));
+      if (live_.store_of(c, set.pods.back().name) == nullptr) join(c, set.pods.back().name);
     }
     set.replicas = step.count;
     live_.suspended_of(c) = false;
     if (live_.phase_of(c) == "Suspend") live_.phase_of(c) = "Normal";
     if (live_.synced_of(c)) live_.synced_of(c) = true;
-    live_.of(c).push_back(std::move(set));
     // What was created is as wished.
     if (!result_.current) {
       result_.current = result_.desired;
@@ -117,7 +176,10 @@ class Applier {
     const std::string name = set.name;
     auto& all = live_.of(c);
     if (step.reason_code == "SUSPENDED") {
-      for (const LivePod& pod : set.pods) edit_.leave(c, pod.name, true);
+      for (const LivePod& pod : set.pods) {
+        leave(c, pod.name);
+        std::erase_if(live_.stores, [&](const Store& store) { return store.pod == pod.name; });
+      }
     } else if (result_.current) {
       std::erase_if(result_.current->of(c), [&](const SetSpec& s) { return s.name == name; });
     }
@@ -129,68 +191,53 @@ class Applier {
   }
 
   void out(LiveSet& set, const SetSpec& wished, const Line& step) {
-    if (is_v2()) {
-      if (step.replicas_before == step.replicas_after) {  // an offline one taken back
-        if (Store* store = live_.store_of(set.component, step.object))
-          store->state = StoreState::Up;
-        if (LivePod* pod = LiveEdit::instance(set, step.object, false)) pod->updated = true;
-        return;
-      }
-      set.pods.push_back(edit_.fresh(set, step.object, set.replicas));
-      edit_.join(set.component, set.pods.back().name);
-    } else {
-      LivePod pod = edit_.fresh(set, step.object, step.ordinal);
-      const bool is_old = result_.options.profile == Profile::V16
-                              ? set.gives_old_template()
-                              : set.rolling() && set.partition && step.ordinal < *set.partition;
-      pod.updated = restart_fields(set.spec, wished).empty() && !is_old;
+    if (!is_v2()) {
+      LivePod& pod =
+          set.add_pod(new_pod(set, step.object, step.ordinal), wished, result_.options.profile);
       if (!pod.updated) pod.revision = set.current_revision;
-      const auto place = std::ranges::lower_bound(set.pods, step.ordinal, {}, &LivePod::ordinal);
-      set.pods.insert(place, std::move(pod));
-      edit_.join(set.component, step.object);
+      join(set.component, step.object);
       for (const std::string& claim_template : wished.claim_templates) {
         const std::string claim = claim_name(claim_template, step.object);
         std::erase_if(live_.claims, [&](const Claim& c) { return c.name == claim && c.deferred; });
       }
+    } else if (step.replicas_before == step.replicas_after) {  // an offline one taken back
+      if (Store* store = live_.store_of(set.component, step.object)) store->state = StoreState::Up;
+      if (LivePod* pod = instance(set, step.object, false)) pod->updated = true;
+    } else {
+      set.pods.push_back(new_pod(set, step.object, set.replicas));
+      join(set.component, set.pods.back().name);
+      set.replicas = std::ssize(set.pods);
     }
-    set.replicas = static_cast<std::int64_t>(set.pods.size());
-    hold_back(set);
-  }
-
-  /// A pass that scales writes the partition as it is without a roll-out.
-  void hold_back(LiveSet& set) const {
-    if (result_.options.profile == Profile::V16 && set.partition &&
-        row_of(set.component).has_partition)
-      set.partition = static_cast<std::int64_t>(set.pods.size() + set.spec.slots.size());
   }
 
   void in(LiveSet& set, const Line& step) {
-    LivePod* pod = LiveEdit::instance(set, step.object, true);
+    LivePod* pod = instance(set, step.object, true);
     if (pod == nullptr) return;
     const std::string name = pod->name;
     if (!is_v2() && row_of(set.component).pvcs != PvcPolicy::Ignore) {
-      for (const std::string& claim_template : set.spec.claim_templates)
-        edit_.mark_claim(claim_name(claim_template, name), name);
+      for (const std::string& claim_template : set.spec.claim_templates) {
+        Claim& claim = live_.claim_named(claim_name(claim_template, name));
+        claim.deferred = true;
+        if (claim.pod.empty()) claim.pod = name;
+      }
     }
     if (step.forced) {
       if (Member* member = live_.member_of(name)) member->healthy = false;
     } else {
-      edit_.leave(set.component, name, false);
+      leave(set.component, name);
       if (step.awaits_majority) regain_majority(live_);
     }
     if (!step.leader.empty()) live_.leader = step.leader;
     std::erase_if(set.pods, [&](const LivePod& p) { return p.name == name; });
     set.replicas = static_cast<std::int64_t>(set.pods.size());
-    hold_back(set);
-    LiveEdit::finish_rolling(set);
+    set.reset_partition(result_.options.profile);
+    finish_rolling(set);
   }
 
   void update(LiveSet& set, const SetSpec& wished, const Line& step) {
-    const auto storage = set.spec.storage_bytes;
-    const std::string storage_class = set.spec.storage_class;
-    set.spec = wished;
-    set.spec.storage_bytes = storage;
-    set.spec.storage_class = storage_class;
+    const SetSpec before = std::exchange(set.spec, wished);
+    set.spec.storage_bytes = before.storage_bytes;
+    set.spec.storage_class = before.storage_class;
     set.partition = step.partition;
     set.update_revision = fmt::format("{}-planned{}", set.statefulset, n_);
     bool goes_back = false;  // to a revision that some pods have
@@ -207,26 +254,25 @@ class Applier {
       pod.updated = step.forced || pod.has_wished;
       pod.has_wished = false;
       if (pod.updated) pod.revision = set.update_revision;
-      if (step.forced) edit_.make_well(set, pod);
+      if (step.forced) heal(set, pod);
     }
     if (step.forced) live_.synced_of(set.component) = true;
     current_as_running(set);
-    LiveEdit::finish_rolling(set);
+    finish_rolling(set);
   }
 
   /// The specification of what runs.
   void current_as_running(const LiveSet& set) {
     if (!result_.current) return;
-    for (SetSpec& listed : result_.current->of(set.component)) {
-      if (listed.name != set.name) continue;
-      const std::int64_t replicas = listed.replicas;
-      listed = set.spec;
-      listed.replicas = replicas;
-    }
+    SetSpec* listed = find_by(result_.current->of(set.component), set.name, &SetSpec::name);
+    if (listed == nullptr) return;
+    const std::int64_t replicas = listed->replicas;
+    *listed = set.spec;
+    listed->replicas = replicas;
   }
 
   void restart(LiveSet& set, const Line& step) {
-    LivePod* pod = LiveEdit::instance(set, step.object, false);
+    LivePod* pod = instance(set, step.object, false);
     if (pod == nullptr) return;
     pod->updated = true;
     pod->revision = set.update_revision;
@@ -234,12 +280,12 @@ class Applier {
     pod->evict_begin.reset();
     pod->evict_end.reset();
     pod->asked_eviction.clear();
-    if (!row_of(set.component).is_store()) edit_.join(set.component, pod->name);
-    edit_.make_well(set, *pod);
+    if (!row_of(set.component).is_store()) join(set.component, pod->name);
+    heal(set, *pod);
     if (step.partition) set.partition = step.partition;
     if (!step.leader.empty()) live_.leader = step.leader;
     if (is_v2() && live_.leader == pod->name) live_.leader.clear();
-    LiveEdit::finish_rolling(set);
+    finish_rolling(set);
   }
 
   void wait(const Line& step, LiveSet* set) {
@@ -252,24 +298,23 @@ class Applier {
           store.state = StoreState::Up;
       }
     }
-    if (set == nullptr) return;
-    LivePod* pod = find_by(set->pods, step.object, &LivePod::name);
+    LivePod* pod = set == nullptr ? nullptr : find_by(set->pods, step.object, &LivePod::name);
     if (pod == nullptr) return;
     if (step.reason_code == "EVICTION_ASKED") {
       pod->asked_eviction.clear();
       std::erase(live_.asked_evictions, pod->name);
     }
-    const bool came_to_be = step.reason_code != "REPLICAS_LOWERED";
-    if (came_to_be) edit_.make_well(*set, *pod);
-    // Known for long enough by now not to have a store.
-    if (!came_to_be) pod->created = result_.options.now - 1000;
-    Store* store = live_.store_of(set->component, pod->name);
-    if (store != nullptr && came_to_be) {
-      store->leaders_before.reset();
-      pod->evict_end.reset();
-      pod->evict_begin.reset();
+    if (step.reason_code == "REPLICAS_LOWERED") {
+      // Known for long enough by now not to have a store.
+      pod->created = result_.options.now - 1000;
+    } else {
+      heal(*set, *pod);
+      if (Store* store = live_.store_of(set->component, pod->name)) {
+        store->leaders_before.reset();
+        pod->evict_end = pod->evict_begin = std::nullopt;
+      }
     }
-    LiveEdit::finish_rolling(*set);
+    finish_rolling(*set);
   }
 
   void mark(LiveSet& set, const Line& step) {
@@ -287,7 +332,7 @@ class Applier {
       if (failure.pod == step.object) failure.member_deleted = true;
     }
     if (live_.leader == step.object) live_.leader.clear();
-    if (LivePod* pod = find_by(set.pods, step.object, &LivePod::name)) edit_.make_well(set, *pod);
+    if (LivePod* pod = find_by(set.pods, step.object, &LivePod::name)) heal(set, *pod);
     if (Member* member = live_.member_of(step.object)) {
       member->healthy = true;
       member->since.reset();
@@ -295,7 +340,7 @@ class Applier {
   }
 
   void expand(LiveSet& set, const SetSpec& wished, const Line& step) {
-    edit_.claim_named(step.object).request_bytes = wished.storage_bytes;
+    live_.claim_named(step.object).request_bytes = wished.storage_bytes;
     const bool last = set.pods.empty() || step.object.ends_with(set.pods.back().name);
     if (!last) return;
     set.spec.storage_bytes = wished.storage_bytes;
@@ -304,7 +349,9 @@ class Applier {
 
   Input result_;
   Live& live_;
-  LiveEdit edit_;
+  std::uint64_t next_store_ = 1;
+  std::uint64_t next_member_ = 1;
+  std::size_t names_ = 0;
   std::set<Component> changed_;  // optional components that have steps
   std::size_t n_ = 0;
 };
@@ -332,8 +379,7 @@ void apply_concurrent_steps(Applier& applier, std::span<const Line> steps, std::
 
 Input after_steps(const Input& input, const Outcome& outcome, std::size_t count) {
   Applier applier(input);
-  for (std::size_t i = 0; i < outcome.steps.size() && i < count; ++i) {
-    const Line& step = outcome.steps[i];
+  for (const Line& step : std::span(outcome.steps).first(std::min(count, outcome.steps.size()))) {
     if (is_step(step)) applier.apply(step);
   }
   apply_concurrent_steps(applier, outcome.steps, count);
@@ -350,7 +396,7 @@ std::string end_of(const Input& input) {
                       std::ranges::count_if(set.pods, &LivePod::updated), set.failures.size()));
     }
     std::ranges::sort(lines);
-    for (const std::string& line : lines) text += line;
+    text += joined(lines, "");
   }
   return text + fmt::format("{} stores Up, {} members\n", input.live.up_stores(),
                             input.live.members.size());

@@ -153,15 +153,11 @@ class GroupRules final : public Rules {
   }
 
   static std::int64_t well(const Standing& peers) {
-    std::int64_t count = 0;
-    for (const auto& [name, states] : peers) count += std::ranges::count(states, true);
-    return count;
+    return sum_of(peers, [](const auto& peer) { return std::ranges::count(peer.second, true); });
   }
 
   static std::int64_t all(const Standing& peers) {
-    std::int64_t count = 0;
-    for (const auto& [name, states] : peers) count += static_cast<std::int64_t>(states.size());
-    return count;
+    return sum_of(peers, [](const auto& peer) { return std::ssize(peer.second); });
   }
 
   void in(const Key& key, Tally& group, const Line& step) {
@@ -180,15 +176,11 @@ class GroupRules final : public Rules {
     }
     if (is_member(key.first)) {
       leave(members_, key, step.object);
-      const std::int64_t left = all(members_);
-      if (safe() && left > 0 && well(members_) - away_ < left / 2 + 1)
-        breaks("PD loses its majority");
+      require_majority(well(members_) - away_, all(members_));
     }
     if (holds_regions(key.first)) {
-      const std::int64_t up = well(stores_);
-      const bool was_up = leave(stores_, key, step.object);
-      if (safe() && (up < input_.max_replicas || (up == input_.max_replicas && was_up)))
-        breaks("TiKV has fewer stores than replicas per Region");
+      leave(stores_, key, step.object);
+      require_stores(well(stores_));
     }
   }
 
@@ -212,10 +204,8 @@ class GroupRules final : public Rules {
     }
     if (!is_member(key.first)) return;
     const bool was_well = leave(members_, key, step.object);
-    if (safe() && was_well && all(members_) + 1 >= 3 &&
-        well(members_) - away_ < (all(members_) + 1) / 2 + 1) {
-      return breaks("PD loses its majority");
-    }
+    if (was_well && all(members_) + 1 >= 3)
+      require_majority(well(members_) - away_, all(members_) + 1);
     if (was_well) ++away_;
     members_[step.object].push_back(true);
   }

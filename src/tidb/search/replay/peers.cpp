@@ -65,9 +65,8 @@ Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
           side.add(store.pod, store.state == StoreState::Up);
       }
     } else {
-      for (const LiveSet& set : input.live.of(row.component)) {
-        for (const LivePod& pod : set.pods) side.add(pod.name, pod.ready && pod.healthy);
-      }
+      for (const LivePod& pod : all_pods(input.live, row.component))
+        side.add(pod.name, pod.ready && pod.healthy);
     }
   }
 }

@@ -36,6 +36,13 @@ class Rules : public plan::StateOf<Line> {
     return !input_.options.allow_unsafe && !input_.options.assume_healthy;
   }
 
+  void require_majority(std::int64_t healthy, std::int64_t members) {
+    if (safe() && members > 0 && healthy < members / 2 + 1) breaks("PD loses its majority");
+  }
+  void require_stores(std::int64_t up) {
+    if (safe() && up < input_.max_replicas)
+      breaks("TiKV has fewer stores than replicas per Region");
+  }
   static bool is_member(Component c) { return row_of(c).is_member(); }
   static bool holds_regions(Component c) { return row_of(c).holds_regions(); }
 

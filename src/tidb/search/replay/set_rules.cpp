@@ -35,8 +35,7 @@ class SetRules final : public Rules {
         state.pods.insert(pod.ordinal);
         if (pod.updated) state.updated.insert(pod.ordinal);
       }
-      for (const Failure& failure : live.failures)
-        state.records += adds_pod(failure, live.component, input.options.profile) ? 1 : 0;
+      state.records = live.failover_pods(input.options.profile);
     }
     for (const Member& member : input.live.members) members_[member.name] = member.healthy;
     for (const Store& store : input.live.stores) {
@@ -54,9 +53,13 @@ class SetRules final : public Rules {
     const Action action = step.action;
     if (action == Action::CreateStatefulSet) return create(key, step);
     if (action == Action::RestartPod) return restart(key, step);
-    if (action == Action::FailoverMark) return mark(key);
-    if (action == Action::FailoverReplace) return replace(key, step);
-    if (action == Action::FailoverClear) return clear(key, step);
+    // In v1.6, the record of a PD member adds a pod only once the member is replaced.
+    const Action recording =
+        is_member(key.first) && v16() ? Action::FailoverReplace : Action::FailoverMark;
+    if (action == recording) ++sets_[key].records;
+    if (action == Action::FailoverReplace) members_[step.object] = true;
+    if (action == Action::FailoverClear)
+      sets_[key].records = std::max<std::int64_t>(0, sets_[key].records - step.count);
     if (action == Action::Wait) return well(step.object);
     if (action != Action::DeleteStatefulSet && action != Action::ScaleOut &&
         action != Action::ScaleIn && action != Action::UpdateTemplate)
@@ -123,8 +126,12 @@ class SetRules final : public Rules {
 
   void in(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
     if (!state.pods.contains(step.ordinal)) return breaks("the pod does not exist");
-    if (is_member(key.first) && !step.forced) leave_pd(step.object);
-    if (holds_regions(key.first)) leave_tikv(step.object);
+    if (is_member(key.first) && !step.forced && members_.erase(step.object) > 0)
+      require_majority(healthy(members_), std::ssize(members_));
+    if (holds_regions(key.first)) {
+      up_.erase(step.object);
+      if (!v16() || input_.live.bootstrapped) require_stores(healthy(up_));
+    }
     state.pods.erase(step.ordinal);
     state.updated.erase(step.ordinal);
     if (spec == nullptr) return;
@@ -132,25 +139,8 @@ class SetRules final : public Rules {
     if (std::ranges::binary_search(stay, step.ordinal)) return breaks("a desired pod is removed");
   }
 
-  std::int64_t healthy() const {
-    return std::ranges::count_if(members_, [](const auto& member) { return member.second; });
-  }
-
-  void leave_pd(const std::string& pod) {
-    if (members_.erase(pod) == 0 || members_.empty() || !safe()) return;
-    if (healthy() < static_cast<std::int64_t>(members_.size()) / 2 + 1)
-      breaks("PD loses its majority");
-  }
-
-  void leave_tikv(const std::string& pod) {
-    const auto store = up_.find(pod);
-    const bool is_up = store != up_.end() && store->second;
-    const auto up = std::ranges::count_if(up_, [](const auto& one) { return one.second; });
-    const bool guarded = safe() && (!v16() || input_.live.bootstrapped);
-    if (guarded && (up < input_.max_replicas || (up == input_.max_replicas && is_up))) {
-      breaks("TiKV has fewer stores than replicas per Region");
-    }
-    if (store != up_.end()) up_.erase(store);
+  static std::int64_t healthy(const std::map<std::string, bool>& peers) {
+    return std::ranges::count_if(peers, [](const auto& peer) { return peer.second; });
   }
 
   void update(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
@@ -177,25 +167,10 @@ class SetRules final : public Rules {
         return breaks("a higher ordinal is still outdated");
       }
     }
-    if (is_member(key.first) && members_.size() >= 3 && safe() && members_[step.object] &&
-        healthy() - 1 < static_cast<std::int64_t>(members_.size()) / 2 + 1) {
-      return breaks("PD loses its majority");
-    }
+    if (is_member(key.first) && members_.size() >= 3 && safe() && members_[step.object])
+      require_majority(healthy(members_) - 1, std::ssize(members_));
     found->second.updated.insert(step.ordinal);
     well(step.object);
-  }
-
-  void mark(const Key& key) {
-    if (!is_member(key.first) || !v16()) ++sets_[key].records;
-  }
-
-  void replace(const Key& key, const Line& step) {
-    if (v16()) ++sets_[key].records;
-    members_[step.object] = true;
-  }
-
-  void clear(const Key& key, const Line& step) {
-    sets_[key].records = std::max<std::int64_t>(0, sets_[key].records - step.count);
   }
 
   [[nodiscard]] std::string end() const override {

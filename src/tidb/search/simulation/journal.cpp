@@ -86,13 +86,6 @@ const Line* Journal::fatal_block() const {
   });
 }
 
-const Line* Journal::block_in(ComponentSet components) const {
-  return find_where(steps, [&](const Line& line) {
-    return line.action == Action::Blocked && line.code != "B-GATE" &&
-           components.contains(*line.component);
-  });
-}
-
 Outcome Journal::finish() {
   std::ranges::stable_sort(
       warnings, {}, [](const plan::Warning& w) { return std::pair(w.code, w.subject.name); });

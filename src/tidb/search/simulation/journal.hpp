@@ -56,8 +56,6 @@ class Journal : public operators::Journal<Outcome> {
   /// The block that ends the v1 reconcile with an error, so that later components are skipped; null
   /// if there is none.
   [[nodiscard]] const Line* fatal_block() const;
-  /// The first block of one of the components, unless it only waits for another component.
-  [[nodiscard]] const Line* block_in(ComponentSet components) const;
   /// Sorts the warnings and returns the result.
   Outcome finish();
 

@@ -41,10 +41,7 @@ std::int64_t ComponentView::pod_count() const {
 
 std::int64_t ComponentView::failover_pods(std::string_view set) const {
   const LiveSet* live = running(set);
-  if (live == nullptr) return 0;
-  return std::ranges::count_if(live->failures, [&](const Failure& failure) {
-    return adds_pod(failure, component_, input_.options.profile);
-  });
+  return live == nullptr ? 0 : live->failover_pods(input_.options.profile);
 }
 
 std::int64_t ComponentView::target(std::string_view set) const {

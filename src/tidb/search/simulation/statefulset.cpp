@@ -66,25 +66,13 @@ Line StatefulSetControl::scale_step(const LiveSet& live, std::int64_t ordinal,
   return step;
 }
 
-void StatefulSetControl::reset_partition(LiveSet& live) const {
-  if (is_v16() && live.partition && row_.has_partition)
-    live.partition = std::ssize(live.pods) + std::ssize(live.spec.slots);
-}
-
 void StatefulSetControl::add_pod(const SetSpec& spec, LiveSet& live, std::int64_t ordinal) const {
   assert(live.pod(ordinal) == nullptr);
   LivePod pod;
   pod.ordinal = ordinal;
   pod.name = pod_name(spec.statefulset, ordinal);
-  const bool gets_old_template =
-      is_v16() ? live.gives_old_template()
-               : live.rolling() && live.partition && ordinal < *live.partition;
-  pod.updated = changed_fields(spec.name).empty() && !gets_old_template;
   register_pod(pod.name);
-  const auto place = std::ranges::lower_bound(live.pods, ordinal, {}, &LivePod::ordinal);
-  live.pods.insert(place, std::move(pod));
-  live.replicas = std::ssize(live.pods);
-  reset_partition(live);
+  live.add_pod(std::move(pod), spec, input_.options.profile);
 }
 
 void StatefulSetControl::remove_pod(LiveSet& live, std::int64_t ordinal) const {
@@ -103,18 +91,6 @@ void StatefulSetControl::erase_set(const LiveSet& live) const {
 void StatefulSetControl::register_pod(const std::string& pod) const {
   if (row_.is_member() && live_.member_of(pod) == nullptr) live_.members.emplace_back().name = pod;
   if (row_.is_store()) live_.add_store(component_, pod);
-}
-
-void StatefulSetControl::mark_healthy(LivePod& pod) const {
-  pod.ready = true;
-  pod.healthy = true;
-  pod.scheduled = true;
-  pod.waiting_reason.clear();
-  if (Member* member = live_.member_of(pod.name)) member->healthy = true;
-  Store* store = live_.store_of(component_, pod.name);
-  if (store != nullptr && store->state != StoreState::Tombstone &&
-      store->state != StoreState::Offline)
-    store->state = StoreState::Up;
 }
 
 }  // namespace ballast::tidb

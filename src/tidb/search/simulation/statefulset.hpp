@@ -33,12 +33,6 @@ class StatefulSetControl : public ComponentView {
 
   /// A new pod joins PD as a member or a store, if the component has those.
   void register_pod(const std::string& pod) const;
-  /// The pod is Ready, its member is healthy, and its store is Up unless it is being removed.
-  void mark_healthy(LivePod& pod) const;
-
- protected:
-  /// In v1.6, a reconcile that scales also raises the partition above all pods.
-  void reset_partition(LiveSet& live) const;
 
  private:
   [[nodiscard]] std::int64_t total_target() const;
