@@ -45,8 +45,13 @@ class MemberManager : public Reconciler {
     for (const SetSpec& spec : sets()) {
       if (running(spec.name) == nullptr) continue;
       if (!upgrader.upgrade_before_block(spec)) return;
-      for (std::int64_t i = 0; i < count; ++i) {
-        if (!scaler.scale_once(spec)) return;
+      for (std::int64_t reconcile = 1; reconcile <= count; ++reconcile) {
+        const std::size_t first = journal_.steps.size();
+        const bool has_scaled = scaler.scale_once(spec);
+        for (Line& step : std::span(journal_.steps).subspan(first)) {
+          if (is_scaling(step)) step.reconcile = reconcile;
+        }
+        if (!has_scaled) return;
       }
       if (!upgrader.write_metadata(spec)) return;
     }

@@ -365,13 +365,8 @@ void apply_concurrent_steps(Applier& applier, std::span<const Line> steps, std::
   const auto reconciles = std::count_if(steps.begin(), rest, [&](const Line& step) {
     return step.component == block->component && is_scaling(step);
   });
-  std::int64_t scalings = 0;
-  for (auto step = block + 1; step != steps.end(); ++step) {
-    const Line& previous = *(step - 1);
-    if (previous.component != step->component || previous.set != step->set) scalings = 0;
-    if (is_scaling(*step) && !is_beside(previous, *step)) ++scalings;
-    const std::int64_t reconcile = is_scaling(*step) ? scalings : 1;
-    if (step >= rest && is_step(*step) && reconcile <= reconciles) applier.apply(*step);
+  for (const Line& step : std::span(std::max(block, rest), steps.end())) {
+    if (is_step(step) && step.reconcile <= reconciles) applier.apply(step);
   }
 }
 

@@ -91,6 +91,9 @@ struct Line {
   std::string required;
   std::string observed;
   std::vector<std::string> cycle;
+  /// For a step that is listed after a block: the reconcile, from 1, that makes it before the
+  /// operator reaches the block.
+  std::int64_t reconcile = 1;
 };
 
 std::string component_label(const Line& line);
