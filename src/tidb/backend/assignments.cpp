@@ -2,7 +2,6 @@
 // --set PATH=VALUE: finds the object that a path starts in, and rejects a path that names nothing.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <span>
 
 #include "ballast/core/find.hpp"

@@ -2,8 +2,6 @@
 // The edits of TidbClusters and values files that have no steps.
 #include <fmt/format.h>
 
-#include <set>
-
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml/toml.hpp"

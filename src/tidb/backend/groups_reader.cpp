@@ -3,7 +3,6 @@
 #include "ballast/core/words.hpp"
 #include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "field_reader.hpp"
 #include "fields.hpp"
@@ -14,7 +13,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 namespace ballast::tidb {

@@ -7,8 +7,6 @@
 #include "fields.hpp"
 #include "manifests.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 namespace ballast::tidb {

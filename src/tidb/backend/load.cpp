@@ -5,7 +5,6 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/spec_reader.hpp"
 #include "edits.hpp"
 #include "live_builder.hpp"

@@ -3,7 +3,6 @@
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/operators/input/missing.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/spec_reader.hpp"
 
 #include <fmt/format.h>

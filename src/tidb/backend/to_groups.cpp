@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/write.hpp"

@@ -4,7 +4,6 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
 #include "edits.hpp"
 #include "manifests.hpp"
 

@@ -6,7 +6,6 @@
 #include "ballast/kube/object.hpp"
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/gate.hpp"
-#include "ballast/tidb/search/remedy/parts.hpp"
 #include "parts.hpp"
 
 #include <fmt/format.h>

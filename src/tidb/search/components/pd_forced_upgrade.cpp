@@ -4,7 +4,6 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/changes.hpp"
-#include "ballast/tidb/search/basis/wellness.hpp"
 #include "pd.hpp"
 #include <algorithm>
 

@@ -4,11 +4,8 @@
 #include "../components/rules.hpp"
 #include "group_placer.hpp"
 #include "group_state.hpp"
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace ballast::tidb {
 

@@ -5,7 +5,6 @@
 #include "ballast/tidb/search/basis/input.hpp"
 #include "ballast/tidb/search/basis/outcome.hpp"
 
-#include <array>
 #include <cstdint>
 #include <set>
 #include <string>

@@ -5,7 +5,6 @@
 #include "ballast/tidb/search/basis/input.hpp"
 #include "ballast/tidb/search/basis/outcome.hpp"
 #include <string>
-#include <vector>
 
 namespace ballast::tidb {
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "statefulset.hpp"
 #include "ballast/core/contains.hpp"
-#include <algorithm>
 #include <cassert>
 
 namespace ballast::tidb {
