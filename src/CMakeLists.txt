@@ -120,6 +120,7 @@ ballast_bundle(fdb ballast_fdb_cli)
 ballast_library(tidb_table tidb/components ballast_core)
 ballast_library(tidb_model tidb/model ballast_tidb_table ballast_kube)
 ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_input ballast_doc_toml)
+ballast_subdirectories(tidb_backend tidb/backend edits fields live manifests spec writers)
 # What the operator does: one pass after the other (engine, operator 1.x), or by groups (operator 2); then ways out, and replay.
 ballast_library(tidb_basis tidb/search/basis ballast_tidb_model ballast_operators_plan)
 ballast_library(tidb_placement tidb/search/placement ballast_tidb_basis)

@@ -21,7 +21,7 @@ BEFORE_CHECKS = "5d5f29b4"
 # Each file in these directories has its own main(), so they cannot share a translation unit.
 PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/bench")
 # The subdirectories of these libraries are part of them.
-WITH_SUBDIRECTORIES = ("src/ganeti/search/balance",)
+WITH_SUBDIRECTORIES = ("src/ganeti/search/balance", "src/tidb/backend")
 # At its default depth the analyzer takes hours, mostly inside the standard library.
 SHALLOW_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=5000"]
 

@@ -6,9 +6,9 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/backend/spec_reader.hpp"
-#include "edits.hpp"
-#include "live_builder.hpp"
-#include "manifests.hpp"
+#include "edits/edits.hpp"
+#include "live/builder.hpp"
+#include "manifests/manifests.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/write_state.hpp"
 
-#include "../backend/manifests.hpp"
+#include "../backend/manifests/manifests.hpp"
 #include "ballast/tidb/backend/keys.hpp"
 #include "ballast/tidb/backend/list_form.hpp"
 #include "ballast/tidb/backend/live_dump.hpp"

@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The edits of TidbClusters and values files that have no steps.
+#include <fmt/format.h>
+
+#include "../fields/pod_inputs.hpp"
+#include "../manifests/manifests.hpp"
+#include "../spec/set_reader.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/toml/toml.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "ballast/tidb/backend/keys.hpp"
+#include "edits.hpp"
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+/// Whether the operator replaces the pod of the discovery service.
+bool is_discovery_changed(const Tree& before, const Tree& after) {
+  const auto template_of = [](const Tree& spec) {
+    return canonical(pod_inputs("discovery", value_at(spec, {"discovery"}), spec).pod_template);
+  };
+  const bool has_discovery = after.find("pd") != nullptr || is_true(after.find("acrossK8s"));
+  return has_discovery && template_of(before) != template_of(after);
+}
+
+bool is_modelled_annotation(std::string_view key) {
+  return key.ends_with("/delete-slots") || key.ends_with("-min-ready-seconds") ||
+         is_listed(
+             "pingcap.com/ha-topology-key tidb.pingcap.com/force-upgrade "
+             "tidb.pingcap.com/pd-check-quorum-before-upgrade "
+             "tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade",
+             key);
+}
+
+class ClusterEdits {
+ public:
+  ClusterEdits(const Documents& current, const Documents& desired, const SpecOptions& options,
+               const Live& live)
+      : current_(current), desired_(desired), live_(live) {
+    Diagnostics reported_earlier;
+    std::vector<Remark> remarks;
+    before_ = resolve_sets(current, options, reported_earlier, remarks);
+    after_ = resolve_sets(desired, options, reported_earlier, remarks);
+  }
+
+  std::vector<Edit> find() {
+    if (before_.root == nullptr || after_.root == nullptr) return {};
+    if (current_.kind != desired_.kind || desired_.kind == Documents::Kind::Values) {
+      values_file();
+      return edits_.take();
+    }
+    for (const Tree& object : desired_.objects) tidb_cluster(object);
+    for (const Tree& object : current_.objects) {
+      if (counterpart(desired_, object) == nullptr) deleted(object);
+    }
+    for (const RawSet& set : after_.sets) {
+      if (const RawSet* old = find_set(before_, set)) component(*old, set);
+    }
+    return edits_.take();
+  }
+
+ private:
+  static const RawSet* find_set(const RawCluster& side, const RawSet& like) {
+    return find_where(side.sets, [&](const RawSet& set) {
+      return set.component == like.component && set.name == like.name;
+    });
+  }
+
+  /// A values file can only be compared with an object in the keys that both have.
+  void values_file() {
+    constexpr std::string_view kModelled =
+        "clusterName enableConfigMapRollout extraLabels haTopologyKey pd schedulerName services "
+        "tidb tikv timezone";
+    const bool is_mixed = current_.kind != desired_.kind;
+    for (const std::string& key : changed_keys(*before_.root, *after_.root)) {
+      if (is_listed(kModelled, key) || (is_mixed && !is_other_component(key))) continue;
+      if (const Field* field = find_field(Scope::TidbCluster, key);
+          field != nullptr && field->effect == Effect::InPlace) {
+        edits_.in_place(key, field->note);
+      } else if (is_cluster_key(key, true)) {
+        edits_.unplanned(key, "htidb does not simulate this part of the chart");
+      } else {
+        edits_.unknown(key);
+      }
+    }
+    if (is_mixed) return;
+    for (const RawSet& set : after_.sets) {
+      const RawSet* old = find_set(before_, set);
+      if (old == nullptr) continue;
+      for (const std::string& key : changed_keys(old->element, set.element)) {
+        if (!is_component_key(key, true, set.component)) edits_.unknown(set.path + "." + key);
+      }
+    }
+  }
+
+  /// Paths in a heterogeneous part start with its name, as they do for --set.
+  std::string prefix_of(const Tree& object) const {
+    return &object == after_.object ? "" : object_name_of(object) + ".";
+  }
+
+  void tidb_cluster(const Tree& object) {
+    const Tree* known = counterpart(current_, object);
+    if (known == nullptr) return;
+    const Tree& before = value_at(*known, {"spec"});
+    const Tree& after = value_at(object, {"spec"});
+    const std::string path = prefix_of(object) + "spec";
+    edits_.compare(Scope::TidbCluster, "", before, after, path);
+    edits_.compare(Scope::Component, "discovery", value_at(before, {"discovery"}),
+                   value_at(after, {"discovery"}), path + ".discovery");
+    if (is_discovery_changed(before, after)) {
+      edits_.add(Edit::Kind::InPlace, "N-IN-PLACE", path + ".discovery",
+                 "the discovery pod is replaced, which does not affect the database");
+    }
+    const auto differs = [&](std::initializer_list<std::string_view> keys) {
+      return canonical(value_at(before, keys)) != canonical(value_at(after, keys));
+    };
+    if (differs({"pdAddresses"}))
+      edits_.in_place(path + ".pdAddresses", "new PD pods join the cluster at these addresses");
+    if (is_true(before.find("preferIPv6")) != is_true(after.find("preferIPv6")))
+      edits_.in_place(path + ".preferIPv6", "the operator sets the IP family of every Service");
+    if (object.at({"metadata", "annotations",
+                   "tidb.tidb.pingcap.com/skip-tls-when-connect-tidb"}) != nullptr &&
+        (differs({"tidb", "tlsClient"}) || differs({"tiproxy", "sslEnableTiDB"}))) {
+      edits_.unplanned(path + ".tidb.tlsClient",
+                       "the annotation skip-tls-when-connect-tidb changes which pods restart");
+    }
+    metadata(value_at(*known, {"metadata"}), object);
+  }
+
+  /// Keys that only the current side has are skipped, because controllers add their own.
+  void metadata(const Tree& before, const Tree& object) {
+    const std::string path = prefix_of(object) + "metadata";
+    for (const auto& [key, value] : value_at(object, {"metadata", "annotations"}).entries()) {
+      if (key.find("pingcap.com/") != std::string::npos && !is_modelled_annotation(key) &&
+          text_at(before, {"annotations", key}) != value.text())
+        edits_.unknown(fmt::format("{}.annotations[{}]", path, key));
+    }
+    constexpr std::string_view kInstance = "app.kubernetes.io/instance";
+    const std::string label = text_at(object, {"metadata", "labels", kInstance});
+    std::string old_label = text_at(before, {"labels", kInstance});
+    if (old_label.empty()) old_label = object_name_of(object);
+    if (!label.empty() && label != old_label) {
+      edits_.unplanned(fmt::format("{}.labels[{}]", path, kInstance),
+                       "the operator uses this label to select the pods of the cluster");
+    }
+  }
+
+  /// A TidbCluster has no finalizer, so Kubernetes deletes all its pods as soon as it is deleted.
+  void deleted(const Tree& object) {
+    const std::string name = object_name_of(object);
+    std::vector<std::string> pods;
+    std::vector<std::string> assignments;
+    for (const std::string_view key : {"pd", "tikv", "tiflash", "pump"}) {
+      const LiveSet* set = live_.find(row_at_key(key)->component, name);
+      const std::int64_t running =
+          set != nullptr ? set->replicas
+                         : value_at(object, {"spec", key, "replicas"}).as_int().value_or(0);
+      if (running == 0) continue;
+      pods.push_back(fmt::format("{} {}", running, key));
+      assignments.push_back(fmt::format("{}.{}.replicas=0", name, key));
+    }
+    if (pods.empty()) return;
+    Edit& edit = edits_.add(
+        Edit::Kind::Unsafe, "U-DELETE-WITH-DATA", name,
+        fmt::format("TidbCluster {} is missing from the desired state. Deleting it removes its "
+                    "pods ({}) at once, without moving their data, so Regions or PD can lose "
+                    "their majority",
+                    name, join(pods, ", ")));
+    edit.workaround = fmt::format(
+        "keep {} in the desired state and scale it to 0, wait until its pods are gone, and only "
+        "then delete it",
+        name);
+    edit.set = std::move(assignments);
+  }
+
+  void component(const RawSet& old, const RawSet& set) {
+    const std::string_view name = name_of(set.component);
+    const std::string path = set.root == nullptr ? set.path : set.name + "." + set.path;
+    const Tree& before = old.element;
+    const Tree& after = set.element;
+    edits_.compare(Scope::Component, name, before, after, path);
+    // An empty configuration differs from none, because the operator then manages no ConfigMap.
+    const bool has_config = !value_at(after, {"config"}).is_null();
+    if (is_listed("pd tidb tikv", name) && has_config == value_at(before, {"config"}).is_null()) {
+      if (!has_config) {
+        edits_.unplanned(path + ".config",
+                         "without this key the operator stops managing the ConfigMap, so pods may "
+                         "restart and fail to mount it; use config: {} instead");
+      } else if (canonical(value_at(after, {"config"})).empty()) {
+        edits_.unplanned(path + ".config",
+                         "with this key the operator starts to manage the ConfigMap, so pods may "
+                         "restart");
+      }
+    }
+    const Tree& old_spec = root_of(before_, old);
+    const Tree& spec = root_of(after_, set);
+    volume_edits(set.component, before, after, path, is_true(spec.find("enablePVCReplace")),
+                 edits_);
+    for (const std::string& key : changed_keys(before, after)) {
+      const std::string where = fmt::format("{}.{}", path, key);
+      if (key == "image" && !text_of(after.find("baseImage")).empty()) {
+        edits_.ignored(where,
+                       "baseImage has a default and takes priority; set baseImage and version");
+      }
+      if (const Tree& config = value_at(after, {key}); key == "config" && config.as_string()) {
+        if (const auto parsed = doc::parse_toml(config.text()); !parsed) {
+          edits_.unplanned(where, "the operator cannot read it, because it is not valid TOML: " +
+                                      parsed.error().message);
+        }
+      }
+      const Field* field = find_field(Scope::Component, key, name);
+      if (field != nullptr && !field->note.empty() &&
+          !is_met(field->condition, name, before, old_spec) &&
+          !is_met(field->condition, name, after, spec))
+        edits_.ignored(where, field->note);
+      if (key != "service") continue;
+      const Tree old_service = service_inputs(name, before, old_spec);
+      const Tree service = service_inputs(name, after, spec);
+      const std::vector<std::string> keys = changed_keys(old_service, service);
+      if (keys.empty() || (name == "tidb" && service.entries().empty()))
+        edits_.ignored(where, "the operator leaves the Service as it is");
+      for (const std::string& inner : keys) {
+        if (inner.find('.') != std::string::npos && service.find(inner) == nullptr)
+          edits_.ignored(fmt::format("{}.{}", where, inner),
+                         "the operator removes no label or annotation from this Service");
+      }
+    }
+  }
+
+  const Documents& current_;
+  const Documents& desired_;
+  const Live& live_;
+  RawCluster before_;
+  RawCluster after_;
+  EditList edits_;
+};
+
+}  // namespace
+
+std::vector<Edit> cluster_edits(const Documents& current, const Documents& desired,
+                                const SpecOptions& options, const Live& live) {
+  return ClusterEdits(current, desired, options, live).find();
+}
+
+}  // namespace ballast::tidb

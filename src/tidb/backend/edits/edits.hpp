@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Finds the differences between the two sides that the simulation has no steps for, so that none
+// of them ends in "No changes".
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "../fields/fields.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/tidb/backend/spec_reader.hpp"
+#include "ballast/tidb/model/live.hpp"
+
+namespace ballast::tidb {
+
+class EditList {
+ public:
+  /// Adds an edit, unless one with the same code and path is already there.
+  Edit& add(Edit::Kind kind, std::string code, std::string path, std::string text);
+  void unknown(const std::string& path);
+  void in_place(const std::string& path, std::string_view note);
+  void ignored(const std::string& path, std::string_view note);
+  void immutable(const std::string& path);
+  void unplanned(const std::string& path, std::string_view note);
+
+  /// Classifies every key that differs between two mappings by the field table of `scope`.
+  void compare(Scope scope, std::string_view component, const doc::Tree& before,
+               const doc::Tree& after, const std::string& path);
+
+  std::vector<Edit> take() { return std::move(edits_); }
+
+ private:
+  void classify(const Field& field, const std::string& path);
+
+  std::vector<Edit> edits_;
+};
+
+/// The keys of two mappings whose values differ. Null and empty values count as absent.
+std::vector<std::string> changed_keys(const doc::Tree& before, const doc::Tree& after);
+
+// Both sides must be normalized and valid.
+
+/// For the volumes of one v1 component. `replaces` is the value of enablePVCReplace.
+void volume_edits(Component component, const doc::Tree& before, const doc::Tree& after,
+                  const std::string& path, bool replaces, EditList& edits);
+/// For TidbClusters and values files.
+std::vector<Edit> cluster_edits(const Documents& current, const Documents& desired,
+                                const SpecOptions& options, const Live& live);
+/// For a Cluster and its groups.
+std::vector<Edit> group_edits(const Documents& current, const Documents& desired);
+
+/// A group cannot move to another cluster. This reverts such edits in `desired`, so that it can be
+/// read, and returns them as rejected.
+std::vector<Edit> undo_group_moves(const Documents& current, Documents& desired);
+
+/// Some changed values of each object, by which a script can tell that the edit was applied. Empty
+/// for the forms that no released operator accepts.
+std::vector<AppliedValue> applied_values(const Documents& current, const Documents& desired);
+
+}  // namespace ballast::tidb

@@ -1,0 +1,305 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "pod_inputs.hpp"
+
+#include <algorithm>
+
+#include "../spec/set_reader.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+constexpr std::string_view kPreferAddresses = "PreferPDAddressesOverDiscovery";
+constexpr std::string_view kWaitForIp = "WaitForDnsNameIpMatch";
+
+bool is_microservice(std::string_view component) {
+  return is_listed("pdms scheduling tso", component);
+}
+
+bool runs_microservices(const Tree& spec) {
+  return text_at(spec, {"pd", "mode"}) == "ms" && !value_at(spec, {"pdms"}).is_null();
+}
+
+bool has_script_v2(std::string_view component, const Tree& spec) {
+  return text_of(spec.find("startScriptVersion")) == "v2" || is_microservice(component) ||
+         (component == "pd" && runs_microservices(spec));
+}
+
+bool has_script_flag(std::string_view component, const Tree& spec, std::string_view flag) {
+  return has_script_v2(component, spec) &&
+         std::ranges::any_of(items_of(spec.find("startScriptV2FeatureFlags")),
+                             [&](const Tree& one) { return one.text() == flag; });
+}
+
+bool has_sidecar(std::string_view component, const Tree& block) {
+  return std::ranges::any_of(kSidecars, [&](const Sidecar& sidecar) {
+    return name_of(sidecar.component) == component && is_enabled(sidecar, block);
+  });
+}
+
+bool has_client_tls(const Tree& spec) { return is_true(spec.at({"tidb", "tlsClient", "enabled"})); }
+
+class InputBuilder {
+ public:
+  InputBuilder(std::string_view component, const Tree& block, const Tree& spec)
+      : component_(component), block_(block), spec_(spec) {}
+
+  PodInputs build() {
+    for (const FieldValue& one : pod_fields(component_, block_, spec_)) {
+      const Field& field = *one.field;
+      if (field.condition != Condition::Derived && !one.is_default() &&
+          is_met(field.condition, component_, block_, spec_))
+        (field.effect == Effect::Config ? config() : pod()).set(field.name, one.value);
+    }
+    dns_policy();
+    probe("readinessProbe");
+    helper();
+    timezone();
+    tls();
+    if (is("discovery")) {
+      probe("livenessProbe");
+      discovery();
+    } else {
+      start_script();
+      command_line_settings();
+    }
+    return std::move(inputs_);
+  }
+
+ private:
+  [[nodiscard]] bool is(std::string_view components) const {
+    return is_listed(components, is_microservice(component_) ? "pdms" : component_);
+  }
+  Tree& pod() { return inputs_.pod_template; }
+  Tree& config() { return inputs_.config; }
+
+  static void put(Tree& into, std::string_view key, const Tree& value,
+                  std::string_view fallback = {}) {
+    if (!canonical(value).empty() && !(value.is_scalar() && value.text() == fallback))
+      into.set(key, value);
+  }
+  static void put_flag(Tree& into, std::string_view key, bool is_on) {
+    if (is_on) into.set(key, Tree::boolean(true));
+  }
+
+  /// The first value that is not null.
+  static const Tree& first_of(const Tree& preferred, const Tree& fallback) {
+    return preferred.is_null() ? fallback : preferred;
+  }
+
+  void dns_policy() {
+    const bool uses_host = pod().find("hostNetwork") != nullptr;
+    if (text_of(pod().find("dnsPolicy")) ==
+        (uses_host ? "ClusterFirstWithHostNet" : "ClusterFirst"))
+      pod().erase("dnsPolicy");
+  }
+
+  /// TiDB always has a readiness probe. The others get a TCP probe, whatever its type says.
+  void probe(std::string_view key) {
+    Tree probe = value_at(block_, {key});
+    if (!probe.is_map() || !is("discovery pd tidb tikv")) return;
+    if (!is("tidb") || text_of(probe.find("type")) != "command") probe.erase("type");
+    if (!is("tidb")) probe.set("type", Tree::string("tcp"));
+    put(pod(), key, probe);
+  }
+
+  /// The helper image runs the log tailers and the sysctl init container. TiDB's slowLogTailer is
+  /// the older place for its settings, and it applies to all components.
+  void helper() {
+    if (Tree* tailer = pod().find("slowLogTailer"); tailer != nullptr && tailer->is_map()) {
+      tailer->erase("image");
+      tailer->erase("imagePullPolicy");
+    }
+    const auto setting = [&](std::string_view key) -> const Tree& {
+      return first_of(value_at(spec_, {"helper", key}),
+                      value_at(spec_, {"tidb", "slowLogTailer", key}));
+    };
+    const bool sets_sysctls =
+        is("pd pdms tidb tiflash tikv") &&
+        text_at(pod(), {"annotations", "tidb.pingcap.com/sysctl-init"}) == "true" &&
+        !items_of(pod().at({"podSecurityContext", "sysctls"})).empty();
+    Tree used = Tree::map();
+    if (sets_sysctls || has_sidecar(component_, block_)) put(used, "image", setting("image"));
+    if (has_sidecar(component_, block_)) {
+      put(used, "imagePullPolicy",
+          first_of(setting("imagePullPolicy"), value_at(spec_, {"imagePullPolicy"})),
+          "IfNotPresent");
+    }
+    put(pod(), "helper", used);
+  }
+
+  /// Most components get the field as it is written, so "UTC" differs from no value.
+  void timezone() {
+    if (is("tiproxy") || (is("pump") && !is_true(block_.find("setTimeZone"))) ||
+        (is("ticdc") && block_.at({"config", "tz"}) != nullptr))
+      return;
+    put(pod(), "timezone", value_at(spec_, {"timezone"}),
+        is("discovery ticdc tiflash") ? "UTC" : "");
+  }
+
+  void tls() {
+    const bool has_tls = is_true(spec_.at({"tlsCluster", "enabled"}));
+    if (has_tls) pod().set("tlsCluster", Tree::map({{"enabled", Tree::boolean(true)}}));
+    if (has_tls && is_true(spec_.at({"tlsCluster", "enableDiscoveryMTLS"})) &&
+        (is("discovery pd") || is_true(spec_.find("acrossK8s"))))
+      script().set("enableDiscoveryMTLS", Tree::boolean(true));
+    // TiDB signs session tokens for TiProxy with its cluster certificate.
+    put_flag(config(), "tiproxy",
+             has_tls && is("tidb") && value_at(spec_, {"tiproxy", "replicas"}).as_int() > 0);
+
+    if (is("tiproxy") && (has_tls || has_client_tls(spec_)))
+      put(pod(), "certLayout", value_at(block_, {"certLayout"}));
+
+    // TiDB Dashboard runs in PD, so PD is a client of TiDB, as TiProxy is.
+    if (!has_client_tls(spec_) || !is("pd tidb tiproxy")) return;
+    const Tree& client = value_at(spec_, {"tidb", "tlsClient"});
+    pod().set("tlsClient", Tree::map({{"enabled", Tree::boolean(true)}}));
+    Tree settings = Tree::map();
+    if (!is("tidb"))
+      put(settings, "skipInternalClientCA", value_at(client, {"skipInternalClientCA"}));
+    if (!is("pd") && text_of(block_.find("certLayout")) != "v1")
+      put(settings, "disableClientAuthn", value_at(client, {"disableClientAuthn"}));
+    put(config(), "tlsClient", settings);
+  }
+
+  /// The start script is in the ConfigMap, or else in the command of the container.
+  Tree& script() { return is("pd pdms tidb tikv") ? config() : pod(); }
+
+  void start_script() {
+    Tree& addresses = is("tiflash tiproxy") ? config() : script();
+    put(addresses, "clusterDomain", value_at(spec_, {"clusterDomain"}));
+    if (is("tiproxy")) return;
+    put_flag(script(), "acrossK8s", is_true(spec_.find("acrossK8s")));
+    if (has_script_v2(component_, spec_)) script().set("startScriptVersion", Tree::string("v2"));
+    put_flag(config(), "preferIPv6", is("tiflash tikv") && is_true(spec_.find("preferIPv6")));
+    const bool has_arguments =
+        is("tikv") ||
+        (is("tiflash") &&
+         text_at(block_, {"annotations",
+                          "tiflash.tidb.pingcap.com/mount-cm-in-tiflash-container"}) == "true");
+    put_flag(script(), "enableDynamicConfiguration",
+             has_arguments && is_true(spec_.find("enableDynamicConfiguration")));
+
+    const auto has = [&](std::string_view flag) {
+      return has_script_flag(component_, spec_, flag);
+    };
+    if (has(kPreferAddresses) && !is("pump")) {
+      const Tree& list = value_at(spec_, {"pdAddresses"});
+      // Only TiFlash does not fall back to the PD Service if the list is empty.
+      put(addresses, "pdAddresses",
+          is("tiflash") && list.items().empty() ? Tree::string("-") : list);
+    }
+    const bool skips_dns = is("pd") && has("NoWaitDNS");
+    const bool is_api_server = is("pd") && runs_microservices(spec_);
+    const bool waits_for_ip =
+        is("pd pdms tikv") && (has(kWaitForIp) || is_api_server) && !skips_dns;
+    Tree flags = Tree::map();
+    put_flag(flags, "NoWaitDNS", skips_dns);
+    put_flag(flags, kWaitForIp, waits_for_ip);
+    put_flag(flags, "BashShebang", is("pd") && has("BashShebang"));
+    put(script(), "startScriptV2FeatureFlags", flags);
+    // These two settings of PD also reach the scripts of other components.
+    if ((is("pd pdms") && !skips_dns) || waits_for_ip)
+      put(script(), "startTimeout", value_at(spec_, {"pd", "startTimeout"}), "30");
+    if (is("pd pdms") && waits_for_ip)
+      put(script(), "initWaitTime", value_at(spec_, {"pd", "initWaitTime"}), "0");
+    if (is_api_server) script().set("mode", Tree::string("ms"));
+  }
+
+  /// Some settings of TiCDC and Pump are arguments of the process, so the pods always restart for
+  /// them. TiCDC mounts a ConfigMap only if it has other settings.
+  void command_line_settings() {
+    if (!is("pump ticdc")) return;
+    Tree arguments = Tree::map();
+    bool has_file = is("pump");
+    for (const auto& [key, value] : entries_of(block_.find("config"))) {
+      if (is_listed(is("pump") ? "log-level" : "gc-ttl log-file log-level tz", key)) {
+        arguments.set(key, value);
+      } else {
+        has_file = true;
+      }
+    }
+    put_flag(pod(), "configMap", has_file && is("ticdc"));
+    put(pod(), "config", arguments);
+    if (!has_file && value_at(block_, {"config"}).is_map()) config().erase("config");
+  }
+
+  /// The other components have their own reader for these.
+  void discovery() {
+    for (const char* key : {"limits", "requests"}) {
+      Tree amounts = value_at(block_, {key});
+      if (amounts.is_map()) amounts.erase("storage");
+      put(pod(), key, amounts);
+    }
+  }
+
+  std::string_view component_;
+  const Tree& block_;
+  const Tree& spec_;
+  PodInputs inputs_;
+};
+
+}  // namespace
+
+bool is_met(Condition condition, std::string_view component, const Tree& block, const Tree& spec) {
+  switch (condition) {
+    case Condition::Always:
+    case Condition::Derived:
+      return true;
+    case Condition::ClusterTls:
+      return is_true(spec.at({"tlsCluster", "enabled"}));
+    case Condition::ClientTls:
+      return has_client_tls(spec) && text_of(block.find("certLayout")) != "v1";
+    case Condition::Sidecar:
+      return has_sidecar(component, block);
+    case Condition::RaftLog:
+      return is_true(block.find("separateRaftLog"));
+    case Condition::RocksDbLog:
+      return is_true(block.find("separateRocksDBLog"));
+    case Condition::NoSecurityContext:
+      return value_at(block, {"securityContext"}).is_null();
+    case Condition::ScriptV1:
+      return !has_script_v2(component, spec);
+  }
+  return true;
+}
+
+PodInputs pod_inputs(std::string_view component, const Tree& block, const Tree& spec) {
+  return InputBuilder(component, block, spec).build();
+}
+
+Tree service_inputs(std::string_view component, const Tree& block, const Tree& spec) {
+  const Tree& service = value_at(block, {"service"});
+  const bool is_tidb = component == "tidb";
+  Tree inputs = Tree::map();
+  if (is_tidb ? !service.is_map() : component != "pd" && !is_microservice(component)) return inputs;
+  inputs.set("type", Tree::string("ClusterIP"));
+  for (const Tree& item : items_of(is_tidb ? nullptr : spec.find("services"))) {
+    if (text_of(item.find("name")) == component && !text_of(item.find("type")).empty())
+      inputs.set("type", *item.find("type"));
+  }
+  for (const auto& [key, value] : service.entries()) {
+    const bool is_used =
+        is_tidb
+            ? !key.starts_with("loadBalancer") || text_of(service.find("type")) == "LoadBalancer"
+            : is_listed("annotations labels loadBalancerIP portName type", key);
+    const bool is_default =
+        (key == "exposeStatus" && value.as_bool() == true) ||
+        (key == "portName" && value.text() == (is_tidb ? "mysql-client" : "client")) ||
+        (key == "port" && value.as_int() == 4000) ||
+        (key == "statusNodePort" && text_of(service.find("exposeStatus")) == "false");
+    if (!is_tidb && is_listed("annotations labels", key)) {
+      for (const auto& [name, text] : value.entries()) inputs.set(key + "." + name, text);
+    } else if (is_used && !is_default && key != "clusterIP") {  // The cluster IP is immutable.
+      inputs.set(key, value);
+    }
+  }
+  if (!is_tidb && text_of(inputs.find("type")) == "ClusterIP") inputs.erase("type");
+  return inputs;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "builder.hpp"
+
+#include "ballast/core/find.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace ballast::tidb {
+
+namespace {
+
+constexpr std::int64_t kMaxStoreDown = 30L * 60;  // PD's own default, in seconds
+
+class Builder {
+ public:
+  explicit Builder(const LiveSources& sources)
+      : from_(sources), cluster_(sources.desired->name), live_(sources.base) {}
+
+  Live build() {
+    live_.exists = from_.current != nullptr;
+    choose_namespace();
+    auto scheduling = std::make_shared<kube::SchedulingState>(*live_.scheduling);
+    scheduling->append(from_.kube.scheduling);
+    live_.scheduling = std::move(scheduling);
+    live_.pods_known = !from_.kube.pods.empty();
+    replication();
+    if (live_.exists) {
+      for (const Component c : kAllComponents) sets(c);
+      stores();
+      members();
+      match_to_pods(*from_.current, live_);
+      for (const ComponentRow& row : kComponentTable) {
+        if (row.reports_health) pod_health(row.component);
+        // The output of pd-ctl replaces the status, however stale that is.
+        if ((row.is_member() && has_pd_members()) || (row.is_store() && from_.pd.has_stores))
+          live_.synced_of(row.component).reset();
+      }
+    }
+    claims();
+    pods_elsewhere();
+    append_all(live_.remarks, from_.pd.remarks);
+    live_.newest = std::max({live_.newest, from_.kube.newest, from_.pd.newest});
+    return std::move(live_);
+  }
+
+ private:
+  bool here(const std::string& ns) const {
+    return live_.ns.empty() || ns.empty() || ns == live_.ns;
+  }
+
+  bool is_specified(Component c, const std::string& statefulset) const {
+    return std::ranges::any_of(std::array{from_.current, from_.desired}, [&](const auto* spec) {
+      return spec != nullptr && contains(spec->of(c), statefulset, &SetSpec::statefulset);
+    });
+  }
+
+  /// The last resort, for hand-written input that has neither owner references nor labels.
+  bool has_our_name(Component c, const std::string& statefulset) const {
+    const std::string own = fmt::format("{}-{}", cluster_, name_of(c));
+    return statefulset == own || statefulset.starts_with(own + "-");
+  }
+
+  bool owns(Component c, const KubeStatefulSet& set) const {
+    if (is_specified(c, set.name)) return true;
+    if (!set.owner.empty() && set.owner != "TidbCluster/" + cluster_) return false;
+    if (set.owner.empty() && !set.instance.empty() && set.instance != cluster_) return false;
+    return set.component.empty() ? has_our_name(c, set.name) : set.component == name_of(c);
+  }
+
+  void choose_namespace() {
+    if (from_.current != nullptr) live_.ns = from_.current->ns;
+    if (live_.ns.empty()) live_.ns = from_.desired->ns;
+    if (!live_.ns.empty()) return;
+    const auto is_ours = [&](const KubeStatefulSet& set) {
+      return std::ranges::any_of(kAllComponents, [&](Component c) { return owns(c, set); });
+    };
+    if (const KubeStatefulSet* set = find_where(from_.kube.sets, is_ours)) {
+      live_.ns = set->ns;
+    } else if (const KubePod* pod = find_by(from_.kube.pods, cluster_, &KubePod::instance)) {
+      live_.ns = pod->ns;
+    }
+  }
+
+  bool has_pd_members() const { return from_.pd.has_members || from_.pd.has_health; }
+
+  void replication() {
+    live_.max_replicas = from_.pd.max_replicas;
+    live_.placement_rules = from_.pd.placement_rules;
+    live_.placement_rules_enabled = from_.pd.placement_rules_enabled;
+    live_.store_labels_known = from_.pd.has_stores;
+    live_.location_labels = from_.pd.location_labels;
+    if (from_.pd.low_space_ratio) live_.low_space_ratio = *from_.pd.low_space_ratio;
+  }
+
+  const KubeStatefulSet* kube_set(const std::string& name) const {
+    return find_where(from_.kube.sets,
+                      [&](const KubeStatefulSet& set) { return set.name == name && here(set.ns); });
+  }
+
+  /// The StatefulSets of a component are all given where one of them is.
+  bool sets_complete(Component c) const {
+    return std::ranges::any_of(
+        from_.kube.sets, [&](const KubeStatefulSet& set) { return here(set.ns) && owns(c, set); });
+  }
+
+  void sets(Component c) {
+    const bool complete = sets_complete(c);
+    live_.suspended_of(c) = live_.phase_of(c) == "Suspend" && status(c).sets.empty() && !complete;
+    if (live_.suspended_of(c)) return;
+    std::set<std::string> done;
+    for (const SetSpec& spec : from_.current->of(c)) {
+      const KubeStatefulSet* kube = kube_set(spec.statefulset);
+      done.insert(spec.statefulset);
+      if (kube != nullptr || !complete) add_set(c, spec, kube);
+    }
+    for (const KubeStatefulSet& kube : from_.kube.sets) {
+      if (!here(kube.ns) || !owns(c, kube) || !done.insert(kube.name).second) continue;
+      SetSpec spec;
+      if (const SetSpec* found = find_by(from_.desired->of(c), kube.name, &SetSpec::statefulset)) {
+        spec = *found;
+      } else {
+        spec.component = c;
+        spec.statefulset = kube.name;
+        spec.config_map = kube.name;
+        spec.name = unlisted_name(c, kube.name);
+        if (!row_of(c).data_volume.empty())
+          spec.claim_templates.emplace_back(row_of(c).data_volume);
+      }
+      add_set(c, spec, &kube);
+    }
+  }
+
+  /// A running set that no side names is called by what follows the component; one that took the
+  /// default's place by its full name.
+  std::string unlisted_name(Component c, const std::string& statefulset) const {
+    const std::string own = fmt::format("{}-{}-", cluster_, name_of(c));
+    if (!statefulset.starts_with(own)) return statefulset;
+    std::string name = statefulset.substr(own.size());
+    return name == kDefaultSet || name.empty() ? statefulset : name;
+  }
+
+  void add_set(Component c, const SetSpec& spec, const KubeStatefulSet* kube) {
+    LiveSet& set = live_.add_set(spec);
+    set.failures = filtered(status(c).failures, [&](const Failure& failure) {
+      const auto split = split_pod_name(failure.pod);
+      return split && split->first == spec.statefulset;
+    });
+    std::ranges::sort(set.failures, {}, [](const Failure& f) { return std::pair(f.id, f.pod); });
+    if (kube != nullptr) {
+      from_kube(set, *kube);
+    } else {
+      from_status(c, set);
+    }
+    pods(c, set);
+  }
+
+  const ComponentStatus& status(Component c) const { return from_.status.components[index_of(c)]; }
+
+  static void copy_progress(const SetStatus& status, LiveSet& set) {
+    set.current_revision = status.current_revision;
+    set.update_revision = status.update_revision;
+    set.ready_replicas = status.ready_replicas;
+    set.updated_replicas = status.updated_replicas;
+  }
+
+  static void from_kube(LiveSet& set, const KubeStatefulSet& kube) {
+    set.seen = true;
+    set.replicas = kube.replicas;
+    set.partition = kube.partition;
+    set.rolling_update = kube.rolling_update;
+    copy_progress(kube.status, set);
+    set.generation_pending = kube.status.observed_generation &&
+                             kube.generation > *kube.status.observed_generation &&
+                             kube.status.replicas == kube.replicas;
+    if (kube.slots) set.spec.slots = *kube.slots;
+    overlay_running_template(kube, set.spec);
+  }
+
+  void from_status(Component c, LiveSet& set) {
+    const SetStatus* own = status_of(status(c), from_.current->of(c), set, live_.remarks);
+    set.replicas = set.spec.replicas + set.failover_pods(from_.profile);
+    if (own == nullptr) return;
+    if (own->replicas >= 0 && own->replicas <= kMostReplicas) set.replicas = *own->replicas;
+    copy_progress(*own, set);
+  }
+
+  void pods(Component c, LiveSet& set) {
+    if (from_.desired->form == Form::Groups) {
+      set.pods = group_instances(from_, set);
+      set.replicas = static_cast<std::int64_t>(set.pods.size());
+      return;
+    }
+    const bool complete = std::ranges::any_of(
+        from_.kube.pods, [&](const KubePod& pod) { return here(pod.ns) && belongs(c, pod); });
+    for (const std::int64_t ordinal : ordinals(set.replicas, set.spec.slots)) {
+      LivePod pod;
+      if (const KubePod* kube = kube_pod(set.statefulset, ordinal)) {
+        pod = observed_pod(*kube, set, *from_.desired);
+      } else {
+        pod.name = pod_name(set.statefulset, ordinal);
+        pod.ready = !complete;
+        pod.ready_known = complete;
+        pod.updated = is_assumed_updated(set, std::ssize(set.pods));
+      }
+      pod.ordinal = ordinal;
+      set.pods.push_back(std::move(pod));
+    }
+  }
+
+  bool belongs(Component c, const KubePod& pod) const {
+    const auto split = split_pod_name(pod.pod.name);
+    const std::string owner = !pod.owner.empty() || !split ? pod.owner : split->first;
+    if (is_specified(c, owner)) return true;
+    if (pod.instance.empty() || pod.component.empty()) return has_our_name(c, owner);
+    return pod.instance == cluster_ && pod.component == name_of(c);
+  }
+
+  const KubePod* kube_pod(const std::string& statefulset, std::int64_t ordinal) {
+    if (pod_index_.empty()) {
+      for (const KubePod& pod : from_.kube.pods) {
+        const auto split = split_pod_name(pod.pod.name);
+        if (!split || !here(pod.ns)) continue;
+        pod_index_.emplace(pod_name(pod.owner.empty() ? split->first : pod.owner, split->second),
+                           &pod);
+      }
+    }
+    return lookup(pod_index_, pod_name(statefulset, ordinal));
+  }
+
+  void stores() {
+    if (from_.pd.has_stores) {
+      live_.stores_known = true;
+      live_.stores = from_.pd.stores;
+      for (Store& store : live_.stores) fill_from_status(store);
+      return;
+    }
+    for (const ComponentRow& row : kComponentTable) {
+      const bool is_known =
+          row.holds_regions() ? live_.stores_known : from_.status.has_tiflash_stores;
+      if (!row.is_store() || is_known) continue;
+      for (const LivePod& pod : all_pods(live_, row.component))
+        live_.add_store(row.component, pod.name);
+    }
+  }
+
+  /// PD calls a store Down some time after its last heartbeat; the status tells when it did.
+  void fill_from_status(Store& store) const {
+    const Store* known = find_by(from_.base.stores, store.id, &Store::id);
+    const bool dated = known != nullptr && known->since;
+    if (store.state == StoreState::Down && store.since && !dated)
+      *store.since += from_.pd.max_store_down_s.value_or(kMaxStoreDown);
+    if (known == nullptr) return;
+    store.in_status = true;
+    if (known->since && (!store.tiflash || store.state == StoreState::Down))
+      store.since = known->since;
+    store.leaders_before = known->leaders_before;
+    store.peer = known->peer;
+  }
+
+  void members() {
+    if (!from_.pd.leader.empty()) live_.leader = from_.pd.leader;
+    if (has_pd_members()) {
+      live_.members_known = true;
+      live_.members = from_.pd.members;
+      for (Member& member : live_.members) {
+        const Member* known = from_.base.member_of(member.name);
+        if (known == nullptr) continue;
+        member.peer = known->peer;
+        if (!from_.pd.has_health || known->healthy == member.healthy) member.since = known->since;
+        if (!from_.pd.has_health) member.healthy = known->healthy;
+      }
+    }
+    if (live_.members_known) return;
+    for (const LivePod& pod : all_pods(live_, Component::Pd))
+      live_.members.emplace_back().name = pod.name;
+    std::ranges::sort(live_.members, {}, &Member::name);
+  }
+
+  void pod_health(Component c) {
+    for (LivePod& pod : all_pods(live_, c)) {
+      const auto* found = find_by(from_.status.tidb_members, pod.name, &TidbMember::name);
+      if (found == nullptr) continue;
+      pod.healthy = found->healthy;
+      if (!found->healthy) pod.unhealthy_since = found->since;
+      if (pod.node.empty()) pod.node = found->node;
+    }
+  }
+
+  void claims() {
+    for (const KubeClaim& claim : from_.kube.claims) {
+      if (here(claim.ns)) live_.claims.push_back(claim.claim);
+    }
+    std::ranges::sort(live_.claims, {}, &Claim::name);
+  }
+
+  void pods_elsewhere() {
+    std::set<std::string> ours;
+    for (const LiveSet& set : all_sets(live_)) {
+      for (const LivePod& pod : set.pods) ours.insert(pod.name);
+    }
+    for (const KubePod& pod : from_.kube.pods) {
+      if (here(pod.ns) && ours.contains(pod.pod.name)) continue;
+      if (pod.phase == "Succeeded" || pod.phase == "Failed") continue;
+      live_.other_pods.push_back(
+          {pod.pod.name, pod.pod.node, pod.pod.cpu_milli, pod.pod.memory_bytes});
+      if (here(pod.ns) && pod.instance == cluster_ && component_named(pod.component)) {
+        live_.pods_without_set.push_back(pod.pod.name);
+      }
+    }
+    std::ranges::sort(live_.pods_without_set);
+  }
+
+  const LiveSources& from_;
+  std::string cluster_;
+  Live live_;
+  std::map<std::string, const KubePod*> pod_index_;
+};
+
+}  // namespace
+
+Live build_live(const LiveSources& sources) { return Builder(sources).build(); }
+
+DefaultName running_style(const KubeData& kube, const std::string& cluster) {
+  const auto runs = [&](DefaultName style) {
+    return std::ranges::any_of(kAllComponents, [&](Component c) {
+      return contains(kube.sets, statefulset_name(cluster, c, kDefaultSet, style),
+                      &KubeStatefulSet::name);
+    });
+  };
+  return runs(DefaultName::Suffixed) && !runs(DefaultName::Plain) ? DefaultName::Suffixed
+                                                                  : DefaultName::Plain;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "../field_reader.hpp"
+#include "../manifests/manifests.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/operators/input/missing.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "kube_dump.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <initializer_list>
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+/// Keys of the short form; what is misspelled would be a node with less, or more, than it has.
+void known_keys(const Tree& item, const std::string& path,
+                std::initializer_list<std::string_view> known, Diagnostics& errors) {
+  if (!item.is_map()) return errors.add("E015", path, "must be a mapping", item.place());
+  for (const auto& [key, value] : item.entries()) {
+    if (contains(known, key)) continue;
+    const auto near = std::ranges::find_if(
+        known, [&key = key](std::string_view one) { return operators::is_slip_for(key, one); });
+    errors.add(
+        "E015", fmt::format("{}.{}", path, key),
+        near == known.end()
+            ? fmt::format("unknown key {}: expected one of {}", quoted(key), fmt::join(known, ", "))
+            : fmt::format("unknown key {}, did you mean {}?", quoted(key), quoted(*near)),
+        value.place());
+  }
+}
+
+bool checked_flag(FieldReader& fields, std::string_view key, bool otherwise) {
+  if (const Tree* node = fields.raw(key); node != nullptr && !node->as_bool())
+    fields.complain("E015", *node, key, "must be true or false, found " + quoted(node->text()));
+  return fields.flag(key, otherwise);
+}
+
+void add_short_node(const Tree& item, Live& live, Diagnostics& errors) {
+  const std::string name = text_of(item.find("name"));
+  if (name.empty())
+    return operators::add_missing(errors, {"E015", "nodes", "a node has no name", ""}, item,
+                                  "name");
+  FieldReader fields(&item, fmt::format("nodes[{}]", name), errors);
+  Machine& node = live.nodes.emplace_back();
+  node.name = name;
+  node.labels = kube::read_texts(fields.raw("labels"));
+  node.labels.try_emplace("host", name);
+  if (const std::string zone = fields.string("zone"); !zone.empty()) {
+    node.labels.try_emplace("zone", zone);
+    node.labels.try_emplace("topology.kubernetes.io/zone", zone);
+  }
+  known_keys(item, fields.path(),
+             {"name", "zone", "labels", "allocatable", "used", "localVolumes", "taints",
+              "unschedulable", "ready"},
+             errors);
+  for (const char* key : {"allocatable", "used"}) {
+    if (const Tree* list = item.find(key))
+      known_keys(*list, fields.path_of(key),
+                 {"cpu", "memory", "pods", "storage", "ephemeral-storage"}, errors);
+  }
+  node.unschedulable = checked_flag(fields, "unschedulable", false);
+  node.ready = checked_flag(fields, "ready", true);
+  FieldReader allocatable = fields.child("allocatable");
+  FieldReader used = fields.child("used");
+  allocatable.cpu_and_memory(node.cpu_milli, node.memory_bytes);
+  used.cpu_and_memory(node.used_cpu_milli, node.used_memory_bytes);
+  node.max_pods = allocatable.units("pods");
+  if (constexpr const char* kDisk = "ephemeral-storage"; item.at({"allocatable", kDisk}) != nullptr)
+    node.other_resources[kDisk] =
+        allocatable.units(kDisk).value_or(0) - used.units(kDisk).value_or(0);
+  node.taints = kube::read_taints(fields.raw("taints"));
+  for (const Tree& taint : items_of(fields.raw("taints")))
+    known_keys(taint, fields.path_of("taints"), {"key", "value", "effect", "timeAdded"}, errors);
+  const Tree& volumes = or_null(fields.raw("localVolumes"));
+  if (volumes.is_list()) live.volumes_known = true;
+  for (std::size_t i = 0; i < volumes.items().size(); ++i) {
+    FieldReader volume(&volumes.items()[i], fields.path_of(fmt::format("localVolumes[{}]", i)),
+                       errors);
+    known_keys(volumes.items()[i], volume.path(), {"class", "size", "used"}, errors);
+    live.volumes.push_back({fmt::format("{}-{}", name, i), name, volume.string("class"),
+                            volume.units("size").value_or(0), !volume.flag("used"), ""});
+  }
+}
+
+void add_nodes(const SourceText& source, Live& live, Diagnostics& errors) {
+  const std::string expected =
+      "expected nodes (the output of kubectl get nodes, or the short form)";
+  for (const Tree& document : parse_objects(source, expected, errors)) {
+    live.nodes_known = true;
+    if (const Tree& list = value_at(document, {"nodes"}); list.is_list()) {
+      known_keys(document, "-", {"nodes"}, errors);
+      for (const Tree& item : list.items()) add_short_node(item, live, errors);
+    } else if (kind_of_object(document) == "Node") {
+      live.nodes.push_back(kube::read_machine(document, amounts_unread(errors)));
+    } else if (document.is_map() && document.find("kind") == nullptr) {
+      operators::add_missing(errors, {"E015", "-", "unknown content", ": " + expected}, document,
+                             "nodes");
+    } else {
+      reject_document(document, source.file, "unknown content: " + expected, errors);
+    }
+  }
+}
+
+/// The node that a local volume is pinned to by its required node affinity.
+std::string pinned_node(const Tree& volume) {
+  for (const Tree& term :
+       items_of(volume.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"}))) {
+    for (const Tree& expression : items_of(term.find("matchExpressions"))) {
+      const std::vector<Tree>& values = items_of(expression.find("values"));
+      if (text_of(expression.find("key")) == "kubernetes.io/hostname" && values.size() == 1)
+        return values.front().text();
+    }
+  }
+  return "";
+}
+
+Volume read_volume(const Tree& object, Diagnostics& errors) {
+  FieldReader spec(object.find("spec"), object_name_of(object) + ".spec", errors);
+  const std::string phase = text_at(object, {"status", "phase"});
+  return {.name = object_name_of(object),
+          .node = pinned_node(object),
+          .storage_class = spec.string("storageClassName"),
+          .bytes = spec.child("capacity").units("storage").value_or(0),
+          .available =
+              phase.empty() ? object.at({"spec", "claimRef"}) == nullptr : phase == "Available",
+          .claim = spec.child("claimRef").string("name")};
+}
+
+}  // namespace
+
+void read_infra(const LoadRequest& request, Live& live, Diagnostics& errors) {
+  for (const SourceText& source : request.nodes) add_nodes(source, live, errors);
+  for (Machine& node : live.nodes) node.labels.try_emplace("kubernetes.io/hostname", node.name);
+  std::ranges::stable_sort(live.nodes, {}, &Machine::name);
+  const std::string expected = "expected PersistentVolumes";
+  auto scheduling = std::make_shared<kube::SchedulingState>();
+  for (const SourceText& source : request.volumes) {
+    for (const Tree& object : parse_objects(source, expected, errors)) {
+      scheduling->add(object);
+      if (kind_of_object(object) == "PersistentVolume") {
+        live.volumes.push_back(read_volume(object, errors));
+      } else if (kind_of_object(object) != "StorageClass") {
+        reject_document(object, source.file, "unknown content: " + expected, errors);
+      }
+    }
+    live.volumes_known = true;
+    std::ranges::stable_sort(live.volumes, {}, &Volume::name);
+  }
+  live.scheduling = std::move(scheduling);
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "kube_dump.hpp"
+
+#include "../fields/fields.hpp"
+#include "../manifests/manifests.hpp"
+#include "ballast/operators/input/missing.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "ballast/tidb/backend/pd_config.hpp"
+
+#include <algorithm>
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+KubeStatefulSet read_stateful_set(const Tree& object, Diagnostics& errors) {
+  Diagnostics ignored;  // A value of the wrong type counts as absent.
+  FieldReader metadata(object.find("metadata"), "", ignored);
+  FieldReader spec(object.find("spec"), "", ignored);
+  KubeStatefulSet set;
+  set.name = metadata.string("name");
+  set.ns = metadata.string("namespace");
+  if (const Tree& replicas = or_null(spec.raw("replicas")); replicas.as_int())
+    set.replicas = replica_count(replicas, "spec.replicas", replicas.text(), errors);
+  for (const Tree& owner : items_of(metadata.raw("ownerReferences"))) {
+    if (set.owner.empty() || is_true(owner.find("controller")))
+      set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
+  }
+  set.instance = metadata.child("labels").string("app.kubernetes.io/instance");
+  set.component = metadata.child("labels").string("app.kubernetes.io/component");
+  set.generation = metadata.number("generation").value_or(0);
+  // A dump that does not show the strategy at all says nothing about it.
+  if (const Tree* strategy = object.at({"spec", "updateStrategy"})) {
+    set.rolling_update =
+        text_at(*strategy, {"type"}) != "OnDelete" && strategy->find("rollingUpdate") != nullptr;
+    set.partition = value_at(*strategy, {"rollingUpdate", "partition"}).as_int();
+  }
+  set.slots = read_slots(value_at(object, {"metadata", "annotations", "delete-slots"}));
+  set.pod_spec = value_at(object, {"spec", "template", "spec"});
+  set.claims = value_at(object, {"spec", "volumeClaimTemplates"});
+  set.status = read_set_status({object.find("status"), "", ignored});
+  return set;
+}
+
+void read_pod_annotations(FieldReader notes, LivePod& pod, Time& newest) {
+  const Tree& all = or_null(notes.node());
+  pod.no_store_since = notes.time("tidb.pingcap.com/tikv-no-active-store-since", newest);
+  pod.evict_begin = notes.time("evictLeaderBeginTime", newest);
+  pod.evict_end = notes.time("tidb.pingcap.com/tikv-evict-leader-end-at", newest);
+  pod.scale_in_time = notes.time("tidb.pingcap.com/scale-in-time", newest);
+  pod.priority = id_of(notes.raw("core.pingcap.com/priority"));
+  pod.marked = all.find("core.pingcap.com/defer-delete") != nullptr;
+  // Of the two keys the first counts; the operator ignores values that it does not know.
+  const Tree* asked = all.find("tidb.pingcap.com/evict-leader");
+  if (asked == nullptr) asked = all.find("tidb.pingcap.com/evict-leader-for-resize");
+  if (is_listed("none delete-pod", text_of(asked))) pod.asked_eviction = asked->text();
+}
+
+void copy_pod_status(const kube::Pod& read, LivePod& pod, Time& newest) {
+  pod.running = read.phase.empty() || read.phase == "Running";
+  for (const kube::Condition& condition : read.conditions) {
+    if (condition.since) newest = std::max(newest, *condition.since);
+    if (condition.type == "PodScheduled") pod.scheduled = condition.holds;
+    if (condition.type != "Ready") continue;
+    pod.ready_known = true;
+    pod.ready = condition.holds;
+    (condition.holds ? pod.ready_since : pod.not_ready_since) = condition.since;
+  }
+  pod.waiting_reason = read.waiting_reason;
+}
+
+KubePod read_kube_pod(const Tree& object, Time& newest, Diagnostics& errors) {
+  FieldReader metadata(object.find("metadata"), "metadata", errors);
+  const kube::Pod read = kube::read_pod(object, amounts_unread(errors));
+  // Operator v2 has label keys of its own.
+  const auto either = [&](const std::string& key, const std::string& v2_key) {
+    const std::string value = lookup(read.meta.labels, key);
+    return value.empty() ? lookup(read.meta.labels, v2_key) : value;
+  };
+  LivePod pod;
+  pod.name = metadata.string("name");
+  pod.created = metadata.time("creationTimestamp", newest);
+  pod.deleting = object.at({"metadata", "deletionTimestamp"}) != nullptr;
+  pod.revision = either("controller-revision-hash", "pingcap.com/instance-revision-hash");
+  pod.store_label = known_id(object.at({"metadata", "labels", "tidb.pingcap.com/store-id"}),
+                             pod.name + ".metadata.labels[tidb.pingcap.com/store-id]", errors);
+  read_pod_annotations(metadata.child("annotations"), pod, newest);
+  for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
+    if (pod.image.empty() && component_named(text_of(container.find("name"))))
+      pod.image = text_of(container.find("image"));
+  }
+  pod.node = read.machine;
+  pod.requests_known = read.requests_known;
+  pod.cpu_milli = read.cpu_milli;
+  pod.memory_bytes = read.memory_bytes;
+  copy_pod_status(read, pod, newest);
+  return {.pod = std::move(pod),
+          .ns = metadata.string("namespace"),
+          .owner = read.owner,
+          .component = either("app.kubernetes.io/component", "pingcap.com/component"),
+          .instance = either("app.kubernetes.io/instance", "pingcap.com/cluster"),
+          .phase = read.phase,
+          .spec = value_at(object, {"spec"})};
+}
+
+Claim read_kube_claim(const Tree& object, Diagnostics& errors) {
+  const kube::Claim read = kube::read_claim(object, amounts_unread(errors));
+  const Tree& notes = value_at(object, {"metadata", "annotations"});
+  return {.name = object_name_of(object),
+          .uid = read.meta.uid,
+          .pod = text_at(notes, {"tidb.pingcap.com/pod-name"}),
+          .deferred = notes.find("tidb.pingcap.com/pvc-defer-deleting") != nullptr,
+          .storage_class = read.storage_class,
+          .volume = read.volume,
+          .request_bytes = read.request_bytes};
+}
+
+void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
+  const std::string kind = kind_of_object(object);
+  data.scheduling.add(object);
+  if (object_name_of(object).empty() && is_listed("PersistentVolumeClaim Pod StatefulSet", kind))
+    return operators::add_missing_at(errors, {"E015", "-", "metadata.name is missing", ""}, object,
+                                     {"metadata", "name"});
+  if (kind == "StatefulSet") data.sets.push_back(read_stateful_set(object, errors));
+  if (kind == "Pod") data.pods.push_back(read_kube_pod(object, data.newest, errors));
+  if (kind == "PersistentVolumeClaim")
+    data.claims.push_back({read_kube_claim(object, errors), namespace_of_object(object)});
+  if (kind == "TSO" && is_true(object.at({"status", "isDefaultPrimary"})))
+    data.primaries.push_back(object_name_of(object));
+}
+
+}  // namespace
+
+KubeData read_kube(const std::vector<SourceText>& sources, Diagnostics& errors) {
+  const std::string expected = "expected StatefulSets, Pods or PersistentVolumeClaims";
+  KubeData data;
+  for (const SourceText& source : sources) {
+    const std::vector<Tree> objects = parse_objects(source, expected, errors);
+    for (const Tree& object : objects) add_kube_object(object, data, errors);
+    if (!objects.empty() && std::ranges::all_of(objects, &std::string::empty, kind_of_object))
+      reject_document(objects.front(), source.file, "unknown content: " + expected, errors);
+  }
+  return data;
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "status_reader.hpp"
+
+#include "../fields/fields.hpp"
+#include "../manifests/manifests.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/tidb/model/names.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+/// Each TidbCluster of a heterogeneous cluster lists the others' stores and members as peers. This
+/// keeps one entry for each `key`, preferably that of its own TidbCluster, and sorts by `key`.
+template <class Entry, class Key>
+void drop_listed_peers(std::vector<Entry>& entries, Key Entry::*key) {
+  std::ranges::stable_sort(entries, {}, &Entry::peer);
+  std::vector<Entry> kept;
+  for (Entry& entry : entries) {
+    if (!entry.peer || !contains(kept, entry.*key, key)) kept.push_back(std::move(entry));
+  }
+  entries = std::move(kept);
+  std::ranges::sort(entries, {}, key);
+}
+
+class StatusReader {
+ public:
+  StatusReader(Live& live, Diagnostics& errors) : live_(live), errors_(errors) {}
+
+  StatusData read(const Documents& side) {
+    for (const Tree& object : side.objects) {
+      const Tree& status = value_at(object, {"status"});
+      if (!status.is_map()) continue;
+      if (side.kind == Documents::Kind::Cluster) {
+        const std::string_view main = side.objects.size() > 1 ? kDefaultSet : "";
+        part_ = is_part(side, object) ? object_name_of(object) : main;
+        tidb_cluster(status);
+      } else if (const auto c = component_named(component_of_group(kind_of_object(object)))) {
+        // Operator v2: every group has a status of its own.
+        auto& sets = data_.components[index_of(*c)].sets;
+        sets.emplace_back(read_set_status({&status, "status", errors_})).key =
+            object_name_of(object);
+      }
+    }
+    drop_listed_peers(live_.stores, &Store::id);
+    drop_listed_peers(live_.members, &Member::name);
+    return std::move(data_);
+  }
+
+ private:
+  void tidb_cluster(const Tree& status) {
+    for (const ComponentRow& row : kComponentTable) {
+      const Tree* node =
+          row.list_key.empty() ? status.find(row.name) : status.at({row.list_key, row.name});
+      if (or_null(node).is_map())
+        component(row, {node, fmt::format("status.{}", row.name), errors_});
+    }
+  }
+
+  void component(const ComponentRow& row, FieldReader fields) {
+    ComponentStatus& status = data_.components[index_of(row.component)];
+    // The component is busy or out of sync if it is so in any TidbCluster.
+    std::string& phase = live_.phase_of(row.component);
+    if (phase.empty() || phase == "Normal") phase = fields.string("phase", phase);
+    if (row.is_optional && !phase.empty()) live_.other_phases[std::string(row.name)] = phase;
+    std::optional<bool>& synced = live_.synced_of(row.component);
+    if (fields.has("synced") && synced != false) synced = fields.raw("synced")->as_bool();
+    sets(fields, status);
+    if (row.is_member()) members(fields);
+    if (row.is_store()) stores(row, fields);
+    if (row.reports_health) pod_health(fields);
+    if (row.membership != Membership::None || row.reports_health) failures(row, fields, status);
+  }
+
+  void sets(FieldReader& fields, ComponentStatus& status) {
+    const Tree& set = or_null(fields.raw("statefulSet"));
+    status.is_list = status.is_list || set.is_list();
+    for (const Tree& item : set.items())
+      status.sets.push_back(read_set_status({&item, fields.path_of("statefulSet"), errors_}));
+    if (set.is_map())
+      status.sets.emplace_back(read_set_status(fields.child("statefulSet"))).key = part_;
+    fields.each("statefulSets", [&](const std::string& key, FieldReader one) {
+      status.sets.emplace_back(read_set_status(std::move(one))).key = key;
+    });
+  }
+
+  std::optional<Time> time(FieldReader& fields, std::string_view key = "lastTransitionTime") {
+    return fields.time(key, live_.newest);
+  }
+
+  void members(FieldReader& fields) {
+    if (fields.node()->find("members") != nullptr) live_.members_known = true;
+    for (const std::string_view key : {"members", "peerMembers"}) {
+      fields.each(key, [&](const std::string& name, FieldReader one) {
+        live_.members.push_back({one.id("id"), one.string("name", name), one.flag("health", true),
+                                 key == "peerMembers", time(one)});
+      });
+    }
+    live_.leader = fields.child("leader").string("name", live_.leader);
+  }
+
+  void pod_health(FieldReader& fields) {
+    fields.each("members", [&](const std::string& name, FieldReader one) {
+      data_.tidb_members.push_back({name, one.flag("health", true), time(one), one.string("node")});
+    });
+  }
+
+  void failures(const ComponentRow& row, FieldReader& fields, ComponentStatus& status) {
+    const bool is_store = row.is_store();
+    fields.each(is_store ? "failureStores" : "failureMembers",
+                [&](const std::string& key, FieldReader one) {
+                  status.failures.push_back({one.string("podName", is_store ? "" : key),
+                                             one.id(is_store ? "storeID" : "memberID"),
+                                             time(one, "createdAt"), one.flag("memberDeleted"),
+                                             one.flag("hostDown"), one.flag("storeDeleted")});
+                });
+  }
+
+  void stores(const ComponentRow& row, FieldReader& fields) {
+    const bool is_tiflash = !row.holds_regions();
+    if (fields.node()->find("stores") != nullptr)
+      (is_tiflash ? data_.has_tiflash_stores : live_.stores_known) = true;
+    for (const std::string_view list : {"stores", "peerStores", "tombstoneStores"}) {
+      for (const auto& [key, value] : entries_of(fields.raw(list))) store(row, key, value, list);
+    }
+    std::string& uid = is_tiflash ? live_.tiflash_failover_uid : live_.failover_uid;
+    if (uid.empty()) uid = fields.string("failoverUID");
+    if (is_tiflash) return;
+    if (part_.empty() || part_ == kDefaultSet)
+      live_.bootstrapped = fields.flag("bootStrapped", live_.bootstrapped);
+    for (const auto& [pod, value] : entries_of(fields.raw("evictLeader")))
+      live_.asked_evictions.push_back(pod);
+  }
+
+  void store(const ComponentRow& row, const std::string& key, const Tree& value,
+             std::string_view list) {
+    FieldReader fields(&value, fmt::format("status.{}.{}.{}", row.name, list, key), errors_);
+    const auto state = store_state_named(fields.string("state"));
+    Store store;
+    store.id = id_of(fields.raw("id")).value_or(0);
+    if (store.id == 0 || !state) {
+      errors_.add(
+          "E015", fmt::format("status.{}.{}[{}]", row.name, list, key),
+          "a store needs an id and one of the states Up, Disconnected, Down, Offline, Tombstone",
+          value.place());
+      return;
+    }
+    store.state = *state;
+    store.pod = fields.string("podName");
+    store.host = fields.string("ip");
+    store.tiflash = !row.holds_regions();
+    store.in_status = true;
+    store.leaders = fields.number("leaderCount");
+    store.leaders_before = fields.number("leaderCountBeforeUpgrade");
+    store.since = time(fields);
+    store.peer = list == "peerStores";
+    live_.stores.push_back(std::move(store));
+  }
+
+  Live& live_;
+  Diagnostics& errors_;
+  StatusData data_;
+  std::string part_;  ///< the set that the current TidbCluster stands for, if there are several
+};
+
+}  // namespace
+
+SetStatus read_set_status(FieldReader fields) {
+  SetStatus set;
+  set.replicas = fields.number("replicas");
+  set.ready_replicas = fields.number("readyReplicas");
+  set.updated_replicas = fields.number("updatedReplicas");
+  set.observed_generation = fields.number("observedGeneration");
+  set.current_revision = fields.string("currentRevision");
+  set.update_revision = fields.string("updateRevision");
+  return set;
+}
+
+StatusData read_status(const Documents& side, Live& live, Diagnostics& errors) {
+  return StatusReader(live, errors).read(side);
+}
+
+}  // namespace ballast::tidb

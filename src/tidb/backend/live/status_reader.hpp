@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#pragma once
+
+#include "../field_reader.hpp"
+#include "ballast/tidb/model/live.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ballast::tidb {
+
+/// What the operator wrote about one StatefulSet.
+struct SetStatus {
+  std::string key;  // set or StatefulSet name, where the status is a mapping of them
+  std::optional<std::int64_t> replicas;
+  std::optional<std::int64_t> ready_replicas;
+  std::optional<std::int64_t> updated_replicas;
+  std::optional<std::int64_t> observed_generation;
+  std::string current_revision;
+  std::string update_revision;
+};
+
+SetStatus read_set_status(FieldReader fields);
+
+struct TidbMember {
+  std::string name;
+  bool healthy = true;
+  std::optional<Time> since;
+  std::string node;
+};
+
+struct ComponentStatus {
+  std::vector<SetStatus> sets;  // in the order of the file
+  bool is_list = false;
+  std::vector<Failure> failures;
+};
+
+/// The parts of a status that must still be matched with the sets and their pods.
+struct StatusData {
+  PerComponent<ComponentStatus> components;
+  bool has_tiflash_stores = false;
+  std::vector<TidbMember> tidb_members;
+};
+
+/// The status of the objects of one side; of heterogeneous clusters, all of them together. Phases,
+/// stores and members are written to `live`.
+StatusData read_status(const Documents& side, Live& live, Diagnostics& errors);
+
+}  // namespace ballast::tidb

@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "set_reader.hpp"
+
+#include "../field_reader.hpp"
+#include "../fields/fields.hpp"
+#include "../fields/pod_inputs.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/operators/input/missing.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "ballast/tidb/backend/documents.hpp"
+#include "ballast/tidb/backend/keys.hpp"
+
+#include <fmt/format.h>
+
+namespace ballast::tidb {
+
+namespace {
+
+using doc::Tree;
+
+constexpr std::int64_t kMostWhole = 2147483647;
+
+std::string shown(const Tree& node) {
+  if (node.is_map()) return "a mapping";
+  if (node.is_list()) return "a list";
+  if (node.is_null()) return "nothing";
+  return node.kind() == Tree::Kind::String ? quoted(node.text()) : node.text();
+}
+
+class SetReader {
+ public:
+  SetReader(const RawCluster& cluster, const RawSet& raw, Diagnostics& errors,
+            std::vector<Remark>& remarks)
+      : cluster_(cluster), raw_(raw), errors_(errors), remarks_(remarks) {}
+
+  SetSpec read(NameStyle style) {
+    names(style);
+    replicas();
+    image();
+    resources();
+    keys();
+    inherited();
+    storage();
+    numbers();
+    rollout();
+    set_main_requests(set_.placement, cpu_milli_, memory_bytes_);
+    return std::move(set_);
+  }
+
+ private:
+  const Tree* find(std::string_view key) { return fields_.raw(key); }
+  const Tree* root(std::string_view key) { return root_.raw(key); }
+  const Tree* own_or_inherited(std::string_view key) {
+    return fields_.has(key) ? find(key) : root(key);
+  }
+
+  std::string path(std::string_view key) const { return fields_.path_of(key); }
+
+  void names(NameStyle style) {
+    set_.component = raw_.component;
+    set_.name = raw_.name;
+    set_.path = raw_.path;
+    set_.statefulset =
+        statefulset_name(cluster_.name, set_.component, set_.name, style.default_name);
+    set_.config_map = config_map_name(cluster_.name, set_.component, set_.name, style);
+    if (!cluster_.name.empty() && set_.statefulset.size() > kLongestStatefulSet) {
+      const Tree* name = element_.find("name");
+      errors_.add(
+          "E005", set_.path,
+          fmt::format("the StatefulSet name {} would have {} characters, but the limit is {}",
+                      set_.statefulset, set_.statefulset.size(), kLongestStatefulSet),
+          (name == nullptr ? element_ : *name).place());
+    }
+    if (!raw_.statefulset.empty()) set_.statefulset = set_.config_map = raw_.statefulset;
+  }
+
+  void replicas() {
+    const Tree* node = find("replicas");
+    if (node == nullptr) return missing("replicas");
+    const char* limit = node->as_int() > kMostReplicas ? " (at most 10000 can be planned)" : "";
+    set_.replicas = replica_count(*node, path("replicas"), shown(*node) + limit, errors_);
+  }
+
+  void missing(std::string_view key) {
+    operators::add_missing(errors_,
+                           {"E008", set_.path, fmt::format("{} is missing", key),
+                            is_chart_ ? " (give the chart's values file first)" : ""},
+                           element_, key, [&](std::string_view written) {
+                             return is_component_key(written, is_chart_, set_.component);
+                           });
+  }
+
+  void image() {
+    const std::string base = text_of(find("baseImage"));
+    std::string version = text_of(find("version"));
+    if (version.empty() && !is_chart_) version = text_of(root("version"));
+    if (!is_chart_ && !base.empty()) {
+      set_.image = version.empty() ? base : base + ":" + version;
+      set_.has_base_image = true;
+    } else if (!text_of(find("image")).empty()) {
+      set_.image = text_of(find("image"));
+    } else if (raw_.image_required) {
+      missing("image");
+    } else {
+      set_.image = default_image(set_.component);
+      if (!version.empty()) set_.image += ":" + version;
+    }
+    set_.version = image_tag(set_.image).value_or("");
+    set_.pod_template["image"] = set_.image;
+    set_.shown["image"] = set_.image;
+  }
+
+  void resources() {
+    const Tree* requests = find("requests");
+    const Tree* limits = find("limits");
+    std::string prefix = set_.path;
+    if (is_chart_) {
+      const Tree* all = find("resources");
+      if (all == nullptr) return;
+      requests = all->find("requests");
+      limits = all->find("limits");
+      prefix = path("resources");
+    }
+    if (requests != nullptr) {
+      const std::string where = prefix + ".requests";
+      put("requests", canonical_quantities(*requests, where, "storage", errors_));
+      show("requests", *requests);
+      FieldReader amounts(requests, where, errors_);
+      amounts.cpu_and_memory(cpu_milli_, memory_bytes_);
+      set_.storage_bytes = amounts.units("storage");
+    }
+    if (limits != nullptr) {
+      put("limits", canonical_quantities(*limits, prefix + ".limits", "storage", errors_));
+      show("limits", *limits);
+      const auto capacity =
+          quantity_units(limits->find("storage"), prefix + ".limits.storage", errors_);
+      if (capacity && row_of(set_.component).is_store()) {
+        put("limits.storage", fmt::format("{}", *capacity));
+      }
+    }
+  }
+
+  void show(const std::string& field, const Tree& value) { show_field(set_, field, &value); }
+
+  void put(const std::string& field, std::string value, KeyUse use = KeyUse::Template) {
+    put_field(use == KeyUse::Config ? set_.config : set_.pod_template, field, std::move(value));
+  }
+
+  void keys() {
+    for (const auto& [key, value] : element_.entries()) {
+      const auto use = component_key_use(key, is_chart_, set_.component);
+      if (!use) {
+        unknown(key, value);
+        continue;
+      }
+      if (*use == KeyUse::Service && is_chart_) set_.service = canonical_fields(value);
+      if (*use != KeyUse::Template && *use != KeyUse::Config) continue;
+      const Field* field = find_field(Scope::Component, key, name_of(set_.component));
+      // The fields of an object are read with their inheritance, in inherited().
+      if (!is_chart_ && field != nullptr) continue;
+      show(key, value);
+      if (field == nullptr || !FieldValue{field, value}.is_default())
+        put(key, canonical(value), *use);
+    }
+  }
+
+  void unknown(const std::string& key, const Tree& value) {
+    put(key, canonical(value));
+    show(key, value);
+    const auto near = nearest_component_key(key, is_chart_, set_.component);
+    remarks_.push_back(
+        {"W-UNKNOWN-KEY", path(key),
+         fmt::format(
+             "{}: unknown key {}{}; the plan treats a change to it as a change of the pod template",
+             to_string(value.place()), quoted(key),
+             near ? fmt::format(", did you mean \"{}\"?", *near) : "")});
+  }
+
+  void inherited() {
+    // The chart passes only a few cluster-level keys on to the pods.
+    Tree chart = Tree::map();
+    for (const auto& [key, field] : {std::pair{"schedulerName", "schedulerName"},
+                                     {"timezone", "timezone"},
+                                     {"extraLabels", "labels"}}) {
+      if (const Tree* value = root(key)) chart.set(field, *value);
+    }
+    const Tree& spec = is_chart_ ? chart : root_of(cluster_, raw_);
+    Tree pod = element_;
+    for (const FieldValue& one : pod_fields(name_of(set_.component), element_, spec)) {
+      show(std::string(one.field->name), one.value);
+      pod.set(one.field->name, one.value);
+    }
+    const PodInputs inputs = pod_inputs(name_of(set_.component), element_, spec);
+    for (const KeyUse use : {KeyUse::Template, KeyUse::Config}) {
+      for (const auto& [key, value] :
+           (use == KeyUse::Config ? inputs.config : inputs.pod_template).entries()) {
+        if (key != "config") show(key, value);
+        put(key, canonical(value), use);
+      }
+    }
+    if (!is_chart_)
+      set_.service = canonical_fields(service_inputs(name_of(set_.component), element_, spec));
+    if (set_.component == Component::Tidb && root_.child("binlog").child("pump").flag("create"))
+      put("binlog", "on");
+    set_.placement = component_placement(pod, cluster_, raw_);
+  }
+
+  void storage() {
+    set_.storage_class = text_of(find("storageClassName"));
+    set_.data_sub_dir = text_of(find("dataSubDir"));
+    if (const std::string_view data = row_of(set_.component).data_volume; !data.empty())
+      set_.claim_templates.emplace_back(data);
+    storage_claims();
+    for (const Tree& volume : items_of(find("storageVolumes"))) {
+      const std::string name = text_of(volume.find("name"));
+      set_.volumes[name] = canonical(volume);
+      set_.claim_templates.push_back(fmt::format("{}-{}", name_of(set_.component), name));
+      if (const std::string mount = text_of(volume.find("mountPath")); !mount.empty()) {
+        set_.pod_template["storageVolumes"] += fmt::format("{}={},", name, mount);
+        set_.shown[fmt::format("storageVolumes[{}].mountPath", name)] = mount;
+      }
+    }
+  }
+
+  /// TiFlash lists its volumes in storageClaims. The first one is its data volume.
+  void storage_claims() {
+    const Tree* claims = find("storageClaims");
+    if (claims == nullptr || claims->items().empty()) return;
+    const Tree& first = claims->items().front();
+    set_.storage_class = text_of(first.find("storageClassName"));
+    set_.storage_bytes =
+        quantity_units(first.at({"resources", "requests", "storage"}),
+                       path("storageClaims[0].resources.requests.storage"), errors_);
+    for (std::size_t i = 1; i < claims->items().size(); ++i)
+      set_.claim_templates.push_back(fmt::format("data{}", i));
+    if (claims->items().size() > 1)
+      set_.shown["storageClaims"] = set_.pod_template["storageClaims"] =
+          counted(claims->items().size(), "volume");
+  }
+
+  void whole(const Tree* node, std::string_view key, std::int64_t& into, std::int64_t least) {
+    if (node == nullptr) return;
+    if (const auto number = node->as_int(); number >= least && number <= kMostWhole) {
+      into = *number;
+    } else {
+      fields_.complain(
+          "E015", *node, key,
+          fmt::format("must be a whole number, {} or more, found {}", least, shown(*node)));
+    }
+  }
+
+  void seconds(std::string_view key, std::int64_t& into) {
+    const Tree* node = find(key);
+    if (node == nullptr) return;
+    if (const auto duration = duration_seconds(node->text())) {
+      into = *duration;
+    } else {
+      fields_.complain("E015", *node, key,
+                       "must be a duration such as 90s or 1h30m, found " + shown(*node));
+    }
+  }
+
+  void numbers() {
+    whole(find("maxFailoverCount"), "maxFailoverCount", set_.max_failover, 0);
+    if (is_chart_ && set_.component == Component::Tidb && set_.max_failover == 0) {
+      set_.max_failover = 3;
+      remarks_.push_back(
+          {"W-MAXFAILOVER-ZERO", path("maxFailoverCount"),
+           "the chart treats 0 as \"not set\", so failover stays enabled with a limit of 3"});
+    }
+    if (is_chart_) return;
+    seconds("evictLeaderTimeout", set_.evict_leader_s);
+    seconds("waitLeaderTransferBackTimeout", set_.transfer_back_s);
+    if (const Tree* policy = find("scalePolicy")) {
+      whole(policy->find("scaleInParallelism"), "scalePolicy.scaleInParallelism",
+            set_.scale_in_parallelism, 1);
+      whole(policy->find("scaleOutParallelism"), "scalePolicy.scaleOutParallelism",
+            set_.scale_out_parallelism, 1);
+    }
+    set_.recover_failover = fields_.flag("recoverFailover");
+    set_.recover_by_uid = text_of(element_.at({"failover", "recoverByUID"}));
+    set_.suspended = is_true(or_null(own_or_inherited("suspendAction")).find("suspendStatefulSet"));
+  }
+
+  void rollout() {
+    if (is_chart_) {
+      set_.config_rollout = is_true(root("enableConfigMapRollout"));
+      return;
+    }
+    set_.config_rollout = text_of(own_or_inherited("configUpdateStrategy")) == "RollingUpdate" &&
+                          !row_of(set_.component).reloads_config;
+    set_.on_delete = text_of(own_or_inherited("statefulSetUpdateStrategy")) == "OnDelete";
+  }
+
+  const RawCluster& cluster_;
+  const RawSet& raw_;
+  Diagnostics& errors_;
+  std::vector<Remark>& remarks_;
+  const bool is_chart_ = cluster_.form == Form::Values;
+  const Tree& element_ = raw_.element;
+  FieldReader fields_{&element_, raw_.path, errors_};
+  FieldReader root_{&root_of(cluster_, raw_), "", errors_};
+  SetSpec set_;
+  std::int64_t cpu_milli_ = 0;
+  std::int64_t memory_bytes_ = 0;
+};
+
+}  // namespace
+
+void show_field(SetSpec& set, const std::string& field, const Tree* value) {
+  std::erase_if(set.shown, [&](const auto& leaf) {
+    return leaf.first == field || leaf.first.starts_with(field + ".") ||
+           leaf.first.starts_with(field + "[");
+  });
+  if (value != nullptr) flatten(*value, field, set.shown);
+}
+
+SetSpec read_set(const RawCluster& cluster, const RawSet& set, NameStyle style, Diagnostics& errors,
+                 std::vector<Remark>& remarks) {
+  return SetReader(cluster, set, errors, remarks).read(style);
+}
+
+}  // namespace ballast::tidb
