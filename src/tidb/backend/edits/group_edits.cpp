@@ -4,7 +4,7 @@
 
 #include "../fields/group_template.hpp"
 #include "../manifests/manifests.hpp"
-#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "edits.hpp"
