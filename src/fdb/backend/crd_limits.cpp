@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <functional>
 
 #include "ballast/core/contains.hpp"
@@ -15,13 +14,6 @@ namespace ballast::fdb {
 namespace {
 
 using doc::Tree;
-
-bool is_alphanumeric(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
-
-bool consists_of(std::string_view text, std::string_view punctuation) {
-  return std::ranges::all_of(
-      text, [&](char c) { return is_alphanumeric(c) || contains(punctuation, c); });
-}
 
 // Each of these returns what the CRD expects, or an empty string if it accepts the text.
 
@@ -55,7 +47,7 @@ std::string expect_locality(std::string_view text) {
 
 std::string expect_prefix(std::string_view text) {
   const bool is_valid = text.size() >= 2 && consists_of(text, "-._") &&
-                        is_alphanumeric(text.front()) && is_alphanumeric(text.back());
+                        consists_of(std::string{text.front(), text.back()}, "");
   return is_valid ? ""
                   : "at least 2 characters of a-z, A-Z, 0-9 and -._, with a letter or digit at "
                     "both ends";
@@ -249,9 +241,7 @@ std::vector<std::pair<std::string, Place>> pod_specs_without_containers(const do
   std::vector<std::pair<std::string, Place>> found;
   visit_fields(spec, "processes.*.podTemplate.spec", "spec",
                [&](const Tree& pod, const std::string& path) {
-                 const Tree* containers = pod.find("containers");
-                 if (containers == nullptr || containers->is_null())
-                   found.emplace_back(path, pod.place());
+                 if (value_at(pod, {"containers"}).is_null()) found.emplace_back(path, pod.place());
                });
   return found;
 }

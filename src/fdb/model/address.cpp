@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/address.hpp"
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
@@ -9,19 +10,13 @@
 namespace ballast::fdb {
 namespace {
 
-std::optional<int> port_number(std::string_view text) {
-  const auto port = parse_count<int>(text);
-  if (!port || *port > 65535) return std::nullopt;
-  return port;
-}
-
 /// host:port with the host in brackets where it has colons.
 std::optional<Address> host_and_port(std::string_view text) {
   const auto colon = text.rfind(':');
   if (colon == std::string_view::npos) return std::nullopt;
-  const auto port = port_number(text.substr(colon + 1));
+  const auto port = parse_count<int>(text.substr(colon + 1));
   auto host = text.substr(0, colon);
-  if (!port || host.empty()) return std::nullopt;
+  if (!port || *port > 65535 || host.empty()) return std::nullopt;
   if (host.front() == '[') {
     if (host.size() < 3 || host.back() != ']') return std::nullopt;
     host = host.substr(1, host.size() - 2);
@@ -33,11 +28,14 @@ std::optional<Address> host_and_port(std::string_view text) {
 
 }  // namespace
 
-bool is_address_text(std::string_view text) {
-  return !text.empty() && text.front() != '-' && std::ranges::all_of(text, [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view(".:-_[]()%").find(c) != std::string_view::npos;
+bool consists_of(std::string_view text, std::string_view punctuation) {
+  return std::ranges::all_of(text, [&](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || contains(punctuation, c);
   });
+}
+
+bool is_address_text(std::string_view text) {
+  return !text.empty() && text.front() != '-' && consists_of(text, ".:-_[]()%");
 }
 
 std::optional<Address> parse_address(std::string_view text) {

@@ -14,11 +14,6 @@ std::string engine_name(const std::string& engine) {
   return engine == "memory" ? "memory-2" : engine;
 }
 
-int main_priority(const Region& region) {
-  const DataCenter* dc = find_by(region.data_centers, false, &DataCenter::is_satellite);
-  return dc == nullptr ? 0 : dc->priority;
-}
-
 void sort_regions(std::vector<Region>& regions) {
   for (Region& region : regions) {
     std::ranges::sort(region.data_centers, {}, [](const DataCenter& dc) {
@@ -175,11 +170,8 @@ DatabaseConfiguration comparable_configuration(const DatabaseConfiguration& live
 }
 
 std::string migration_type(const DatabaseConfiguration& live, const DatabaseConfiguration& next) {
-  for (const DatabaseConfiguration* configuration : {&next, &live}) {
-    const auto knob = configuration->knobs.find("storage_migration_type");
-    if (knob != configuration->knobs.end()) return knob->second;
-  }
-  return "disabled";
+  const std::string key = "storage_migration_type";
+  return lookup(next.knobs, key, lookup(live.knobs, key, "disabled"));
 }
 
 int total_replicas(const DatabaseConfiguration& configuration) {
@@ -228,17 +220,9 @@ std::map<std::string, std::string> configuration_fields(const DatabaseConfigurat
   fields["redundancy_mode"] = c.redundancy_mode;
   fields["storage_engine"] = c.storage_engine;
   if (!c.regions.empty()) fields["regions"] = "[" + joined(c.regions, ",", region_json) + "]";
-  const auto counts =
-      std::to_array<std::pair<const char*, int>>({{"usable_regions", c.usable_regions},
-                                                  {"logs", c.logs},
-                                                  {"resolvers", c.resolvers},
-                                                  {"log_routers", c.log_routers},
-                                                  {"remote_logs", c.remote_logs},
-                                                  {"proxies", c.proxies},
-                                                  {"commit_proxies", c.commit_proxies},
-                                                  {"grv_proxies", c.grv_proxies}});
-  for (const auto& [key, count] : counts) {
-    if (count != 0) fields[key] = std::to_string(count);
+  if (c.usable_regions != 0) fields["usable_regions"] = std::to_string(c.usable_regions);
+  for (const auto& [key, count] : kRoleCounts) {
+    if (c.*count != 0) fields[std::string(key)] = std::to_string(c.*count);
   }
   return fields;
 }
@@ -246,19 +230,12 @@ std::map<std::string, std::string> configuration_fields(const DatabaseConfigurat
 std::string configure_text(const DatabaseConfiguration& c, bool is_new) {
   std::string text = is_new ? "new " : "";
   text += c.redundancy_mode + " " + c.storage_engine;
-  const auto put = [&text](std::string_view key, int value) {
-    text += fmt::format(" {}={}", key, value);
-  };
-  put("usable_regions", c.usable_regions);
-  put("logs", c.logs);
-  put("resolvers", c.resolvers);
-  put("log_routers", c.log_routers);
-  put("remote_logs", c.remote_logs);
+  text += fmt::format(" usable_regions={} logs={} resolvers={} log_routers={} remote_logs={}",
+                      c.usable_regions, c.logs, c.resolvers, c.log_routers, c.remote_logs);
   if (c.grv_proxies > 0 || c.commit_proxies > 0) {
-    put("commit_proxies", c.commit_proxies);
-    put("grv_proxies", c.grv_proxies);
+    text += fmt::format(" commit_proxies={} grv_proxies={}", c.commit_proxies, c.grv_proxies);
   } else {
-    put("proxies", c.proxies);
+    text += fmt::format(" proxies={}", c.proxies);
   }
   for (const auto& [key, value] : c.knobs) {
     if (key == "log_spill" || key == "log_version") text += " " + key + ":=" + value;

@@ -1,28 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/fdb/model/address.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
 
 namespace ballast::fdb {
-namespace {
-
-bool is_word(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == '-';
-  });
-}
-
-}  // namespace
 
 std::optional<GroupId> parse_group_id(std::string_view text) {
   const auto last = text.rfind('-');
   if (last == std::string_view::npos) return std::nullopt;
   const auto number = parse_count<int>(text.substr(last + 1));
   const auto front = text.substr(0, last);
-  if (!number || !is_word(front)) return std::nullopt;
+  if (!number || front.empty() || !consists_of(front, "_-")) return std::nullopt;
   const auto hyphen = front.rfind('-');
   if (hyphen == std::string_view::npos) return GroupId{"", std::string(front), *number};
   return GroupId{std::string(front.substr(0, hyphen)), std::string(front.substr(hyphen + 1)),

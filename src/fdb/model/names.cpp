@@ -4,6 +4,7 @@
 #include <cctype>
 #include <string>
 
+#include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/condition.hpp"
 #include "ballast/fdb/model/process_class.hpp"
 #include "ballast/fdb/model/redundancy.hpp"
@@ -52,13 +53,6 @@ constexpr std::array<std::string_view, kConditionCount> kConditionNames = {
     "NodeTaintReplacing",
     "ResourcesTerminating"};
 
-bool equals_ignoring_case(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) {
-    return std::tolower(static_cast<unsigned char>(x)) ==
-           std::tolower(static_cast<unsigned char>(y));
-  });
-}
-
 }  // namespace
 
 std::string_view name(ProcessClass c) { return kClassNames[index(c)]; }
@@ -80,10 +74,11 @@ bool is_log_class(ProcessClass c) {
 std::string_view name(Condition c) { return kConditionNames[static_cast<std::size_t>(c)]; }
 
 std::optional<Condition> parse_condition(std::string_view text) {
+  const std::string wanted = lower_case(text);
   for (std::size_t i = 0; i < kConditionCount; ++i) {
-    if (equals_ignoring_case(text, kConditionNames[i])) return static_cast<Condition>(i);
+    if (wanted == lower_case(kConditionNames[i])) return static_cast<Condition>(i);
   }
-  if (equals_ignoring_case(text, "NotConnecting")) return Condition::MissingProcesses;
+  if (wanted == "notconnecting") return Condition::MissingProcesses;
   return std::nullopt;
 }
 

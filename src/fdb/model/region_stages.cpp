@@ -12,16 +12,6 @@ namespace {
 
 using Priorities = std::map<std::string, int>;  ///< of main data centers
 
-template <class R>
-auto main_of(R& region) {
-  return find_by(region.data_centers, false, &DataCenter::is_satellite);
-}
-
-int priority_of(const Region& region) {
-  const DataCenter* dc = main_of(region);
-  return dc == nullptr ? 0 : dc->priority;
-}
-
 void set_priority(Region& region, int priority) {
   if (DataCenter* dc = main_of(region)) dc->priority = priority;
 }
@@ -29,7 +19,7 @@ void set_priority(Region& region, int priority) {
 Priorities priorities_of(const std::vector<Region>& regions) {
   Priorities priorities;
   for (const Region& region : regions) {
-    if (main_of(region) != nullptr) priorities[main_id(region)] = priority_of(region);
+    if (main_of(region) != nullptr) priorities[main_id(region)] = main_priority(region);
   }
   return priorities;
 }
@@ -73,7 +63,7 @@ class Stage {
   void take_satellites() {
     for (Region& region : next_.regions) {
       if (main_of(region) != nullptr)
-        region = wanted_region(wanted_.regions, main_id(region), priority_of(region));
+        region = wanted_region(wanted_.regions, main_id(region), main_priority(region));
     }
   }
 
@@ -98,18 +88,18 @@ class Stage {
     for (const Region& region : live_.regions) {
       const std::string id = main_id(region);
       if (final_.contains(id)) continue;
-      if (priority_of(region) < 0) {
+      if (main_priority(region) < 0) {
         remove(id);
         return true;
       }
-      const bool is_only_copy = priority_of(region) > 0 && live_.usable_regions < 2;
+      const bool is_only_copy = main_priority(region) > 0 && live_.usable_regions < 2;
       if (active.empty() && !is_only_copy) active = id;
     }
     if (active.empty()) return false;
     bool has_other_primary = false;
     for (Region& region : next_.regions) {
       if (main_id(region) == active) set_priority(region, -1);
-      has_other_primary = has_other_primary || priority_of(region) > 0;
+      has_other_primary = has_other_primary || main_priority(region) > 0;
     }
     for (Region& region : next_.regions) {
       if (!has_other_primary && main_id(region) != active) set_priority(region, 1);

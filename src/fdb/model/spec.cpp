@@ -90,20 +90,27 @@ std::string shape_of(const ClusterSpec& spec, ProcessClass c, const FaultDomain&
   return text;
 }
 
-}  // namespace
-
-std::string pod_shape(const ClusterSpec& spec, ProcessClass c) {
-  return shape_of(spec, c, spec.fault_domain, spec.processes[index(c)].pod.canonical,
-                  spec.sidecar_settings);
-}
-
 std::string effective_pod_shape(const ClusterSpec& spec, ProcessClass c) {
   // Specs that a program builds itself may set only the older fields.
-  const PodTemplate& pod = spec.processes[index(c)].pod;
+  const PodTemplate& pod = spec.of(c).pod;
   return shape_of(spec, c, effective_domain(spec.fault_domain),
                   pod.effective.empty() ? pod.canonical : pod.effective,
                   spec.effective_sidecar_settings.empty() ? spec.sidecar_settings
                                                           : spec.effective_sidecar_settings);
+}
+
+}  // namespace
+
+std::string pod_shape(const ClusterSpec& spec, ProcessClass c) {
+  return shape_of(spec, c, spec.fault_domain, spec.of(c).pod.canonical, spec.sidecar_settings);
+}
+
+PerClass<bool> changed_pod_shapes(const ClusterSpec& before, const ClusterSpec& after) {
+  PerClass<bool> differs{};
+  for (std::size_t i = 0; i < kClassCount; ++i)
+    differs[i] =
+        effective_pod_shape(before, class_at(i)) != effective_pod_shape(after, class_at(i));
+  return differs;
 }
 
 }  // namespace ballast::fdb

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/version.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/release.hpp"
 
-#include <array>
-#include <charconv>
 #include <cstddef>
 
 namespace ballast::fdb {
@@ -16,16 +17,9 @@ std::optional<Version> parse_version(std::string_view text) {
     if (candidate == 0) return std::nullopt;
     text = text.substr(0, suffix);
   }
-  std::array<int, 3> parts{};
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    const auto dot = i < 2 ? text.find('.') : text.size();
-    if (dot == std::string_view::npos || dot == 0) return std::nullopt;
-    const char* const stop = text.data() + dot;
-    const auto [end, error] = std::from_chars(text.data(), stop, parts[i]);
-    if (error != std::errc() || end != stop || parts[i] < 0) return std::nullopt;
-    text.remove_prefix(i < 2 ? dot + 1 : dot);
-  }
-  return Version{parts[0], parts[1], parts[2], candidate};
+  const auto parts = mapped(split(text, '.'), parse_count<int>);
+  if (parts.size() != 3 || contains(parts, std::nullopt)) return std::nullopt;
+  return Version{*parts[0], *parts[1], *parts[2], candidate};
 }
 
 std::string to_string(const Version& version) {

@@ -17,6 +17,9 @@ struct Address {
   friend bool operator==(const Address&, const Address&) = default;
 };
 
+/// Whether `text` has only letters, digits and characters of `punctuation`.
+bool consists_of(std::string_view text, std::string_view punctuation);
+
 /// Letters, digits and what addresses are written with: no blank, no quote, no semicolon, so that
 /// neither a shell nor fdbcli takes a part of it for something else.
 bool is_address_text(std::string_view text);

@@ -74,6 +74,10 @@ struct Cluster {
   std::vector<std::string> unknown_fields;  ///< paths in either spec that the CRD does not have
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
+  /// The name that the headless service gives to a pod.
+  [[nodiscard]] std::string dns_name(const std::string& pod, const Routing& routing) const {
+    return pod + "." + name + "." + name_space + ".svc." + routing.dns_domain;
+  }
 };
 
 }  // namespace ballast::fdb

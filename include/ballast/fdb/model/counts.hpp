@@ -2,13 +2,27 @@
 // How many pods of each class the operator wants.
 #pragma once
 
+#include <array>
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "ballast/fdb/model/spec.hpp"
 
 namespace ballast::fdb {
+
+/// The role counts apart from `storage`, by their keys and in the order of a status document.
+inline constexpr auto kRoleCounts =
+    std::to_array<std::pair<std::string_view, int DatabaseConfiguration::*>>(
+        {{"logs", &DatabaseConfiguration::logs},
+         {"proxies", &DatabaseConfiguration::proxies},
+         {"commit_proxies", &DatabaseConfiguration::commit_proxies},
+         {"grv_proxies", &DatabaseConfiguration::grv_proxies},
+         {"resolvers", &DatabaseConfiguration::resolvers},
+         {"log_routers", &DatabaseConfiguration::log_routers},
+         {"remote_logs", &DatabaseConfiguration::remote_logs}});
 
 /// The wanted configuration with all role counts filled in, `storage` zeroed, aliases of engines
 /// resolved, data centers and regions sorted.

@@ -20,6 +20,16 @@ inline bool is_reserved_id(const std::string& id, ProcessClass c, const Cluster&
          contains(spec.groups_to_remove_without_exclusion, id);
 }
 
+/// The numbers of all groups of the class, including those that are leaving.
+template <class Group>
+std::set<int> taken_numbers(const std::vector<Group>& groups, ProcessClass c) {
+  std::set<int> taken;
+  for (const Group& group : groups) {
+    if (group.process_class == c) taken.insert(group.number);
+  }
+  return taken;
+}
+
 /// The lowest number above `last` that is neither taken nor reserved.
 inline int next_free_number(int last, ProcessClass c, const std::set<int>& taken,
                             const Cluster& snapshot, const ClusterSpec& spec, const Database& db) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/condition.hpp"
 #include "ballast/fdb/model/process_class.hpp"
 #include "ballast/fdb/model/redundancy.hpp"
@@ -46,12 +47,17 @@ struct Region {
   friend bool operator==(const Region&, const Region&) = default;
 };
 
-/// Of its first data center that is no satellite; empty where there is none.
+/// The region's first data center that is no satellite, or null.
+template <class R>
+auto* main_of(R& region) {
+  return find_by(region.data_centers, false, &DataCenter::is_satellite);
+}
+/// Empty if the region has no main data center.
 inline std::string main_id(const Region& region) {
-  for (const DataCenter& dc : region.data_centers) {
-    if (!dc.is_satellite) return dc.id;
-  }
-  return {};
+  return main_of(region) == nullptr ? "" : main_of(region)->id;
+}
+inline int main_priority(const Region& region) {
+  return main_of(region) == nullptr ? 0 : main_of(region)->priority;
 }
 
 /// Role counts of 0 mean "the default" in a wish and never occur in a normalised configuration.
@@ -286,8 +292,8 @@ struct ClusterSpec {
 /// The pod shape of one class: two specs whose texts are equal make equal pods of that class.
 std::string pod_shape(const ClusterSpec& spec, ProcessClass c);
 
-/// Like pod_shape, but also equal for specs that differ only in settings that never reach a pod.
+/// The classes whose pod_shape differs, apart from settings that never reach a pod.
 /// Plan fingerprints keep using pod_shape, so that stored plans still match their inputs.
-std::string effective_pod_shape(const ClusterSpec& spec, ProcessClass c);
+PerClass<bool> changed_pod_shapes(const ClusterSpec& before, const ClusterSpec& after);
 
 }  // namespace ballast::fdb

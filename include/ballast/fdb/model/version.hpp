@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include <algorithm>
 #include <compare>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +24,13 @@ struct Version {
 
 std::optional<Version> parse_version(std::string_view text);
 std::string to_string(const Version& version);
+
+/// The version with the highest count, and the newer one on a tie.
+inline std::optional<Version> most_common(const std::map<Version, int>& counts) {
+  const auto most = std::ranges::max_element(counts.rbegin(), counts.rend(), {},
+                                             [](const auto& entry) { return entry.second; });
+  return counts.empty() ? std::nullopt : std::optional(most->first);
+}
 
 /// Same major and minor: servers of both versions can talk to each other.
 bool is_protocol_compatible(const Version& a, const Version& b);

@@ -70,15 +70,12 @@ class Journal : public Content {
     return all.begin() + static_cast<std::ptrdiff_t>(closed_);
   }
 
-  /// Records `wait`, and drops each open wait for which `replaces(wait, earlier)` is true.
+  /// Removes the open waits that match, as if they had never been recorded.
   template <class Predicate>
-  void record_open_wait(Record wait, Predicate replaces) {
-    const auto is_replaced = [&](const Record& earlier) {
-      return is_open_wait(earlier) && replaces(wait, earlier);
-    };
+  void drop_waits(Predicate matches) {
+    const auto is_dropped = [&](const Record& step) { return is_open_wait(step) && matches(step); };
     const auto first = first_open_step();
-    this->steps.erase(std::remove_if(first, this->steps.end(), is_replaced), this->steps.end());
-    record(std::move(wait));
+    this->steps.erase(std::remove_if(first, this->steps.end(), is_dropped), this->steps.end());
   }
 
   /// Sets `is_released` in the open waits that match.

@@ -3,12 +3,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
-
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/shell.hpp"
+#include "ballast/fdb/model/address.hpp"
 #include "ballast/fdb/model/identity.hpp"
 
 namespace ballast::fdb {
@@ -28,18 +26,15 @@ std::string host_now(const ProcessGroup& group, const std::string& before) {
 
 std::vector<plan::Remedy> steps_for(const Cluster& cluster, const std::string& connection) {
   const std::string kubectl = "kubectl -n " + shell_word(cluster.name_space) + " ";
-  const auto patch = [&](const std::string& options, const std::string& document) {
-    return fmt::format("{}patch foundationdbcluster {} {}--type merge -p {}", kubectl,
-                       shell_quoted(cluster.name), options, shell_quoted(document));
+  const auto patch = [&](const std::string& target, const std::string& document) {
+    return fmt::format("{}patch {} --type merge -p {}", kubectl, target, shell_quoted(document));
   };
+  const std::string object = "foundationdbcluster " + shell_quoted(cluster.name);
   std::vector<plan::Remedy> steps;
-  steps.push_back({"Pause the operator", {}, {patch("", R"({"spec":{"skip":true}})")}});
+  steps.push_back({"Pause the operator", {}, {patch(object, R"({"spec":{"skip":true}})")}});
   plan::Remedy files{
       "Write the new connection string to each pod and restart its processes", {}, {}};
-  const bool is_plain = std::ranges::all_of(connection, [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           contains(std::string_view("_:@.,-"), c);
-  });
+  const bool is_plain = consists_of(connection, "_:@.,-");
   const std::string command = fmt::format("echo {} > /var/fdb/data/fdb.cluster && pkill fdbserver",
                                           is_plain ? connection : shell_quoted(connection));
   std::string probe;
@@ -57,14 +52,12 @@ std::vector<plan::Remedy> steps_for(const Cluster& cluster, const std::string& c
   steps.push_back(std::move(files));
   steps.push_back({"Update the ConfigMap, for pods that start later",
                    {},
-                   {fmt::format("{}patch configmap {} --type merge -p {}", kubectl,
-                                shell_quoted(config_map_name(cluster.name)),
-                                shell_quoted(fmt::format(R"({{"data":{{"cluster-file":"{}"}}}})",
-                                                         connection)))}});
+                   {patch("configmap " + shell_quoted(config_map_name(cluster.name)),
+                          fmt::format(R"({{"data":{{"cluster-file":"{}"}}}})", connection))}});
   steps.push_back(
       {"Update the connection string in the status",
        {},
-       {patch("--subresource=status ",
+       {patch(object + " --subresource=status",
               fmt::format(R"({{"status":{{"connectionString":"{}"}}}})", connection))}});
   // With no running pod there is nothing to ask, and the operator must stay paused.
   steps.push_back({"Wait until the database is available, and stop after 60 attempts",
@@ -73,7 +66,7 @@ std::vector<plan::Remedy> steps_for(const Cluster& cluster, const std::string& c
                                 "|| {{ echo 'The database is still unavailable; the operator stays "
                                 "paused.' >&2; exit 1; }}; sleep 5; done",
                                 probe.empty() ? "false" : probe)}});
-  steps.push_back({"Resume the operator", {}, {patch("", R"({"spec":{"skip":null}})")}});
+  steps.push_back({"Resume the operator", {}, {patch(object, R"({"spec":{"skip":null}})")}});
   return steps;
 }
 

@@ -32,13 +32,8 @@ void change_coordinators(World& world) {
   const CoordinatorCheck check = check_coordinators(world);
   world.pass.coordinators_deferred = !check.are_valid && !check.addresses_ready;
   if (check.are_valid || !check.addresses_ready) return;
-  if (!world.db.quorum_reachable) {
-    world.block(self, "coordinators", {},
-                "the database is not available: a majority of the coordinators is unreachable");
-    world.delay_pass(2);
-    return;
-  }
-  const auto choice = choose_coordinators(world);
+  const auto choice =
+      world.db.quorum_reachable ? choose_coordinators(world) : fail(unavailable_text(world.db));
   if (!choice) {
     world.block(self, "coordinators", {}, choice.error().message);
     world.delay_pass(2);

@@ -88,12 +88,8 @@ void update_config_map(World& world) {
     }
   }
   const auto& metadata = world.spec.config_map_metadata;
-  for (const auto& [key, value] : metadata) {
-    const auto old = world.config_map_metadata.find(key);
-    const bool is_there = old != world.config_map_metadata.end();
-    if (is_there && old->second == value) continue;
-    add_change(fields, "metadata." + key, is_there ? old->second : "", value);
-  }
+  for (const auto& [key, value] : metadata)
+    add_change(fields, "metadata." + key, lookup(world.config_map_metadata, key), value);
   const bool is_same = changes.empty() && fields.empty();
   const bool is_new = !world.has_config_map;
   world.config_map_metadata = metadata;

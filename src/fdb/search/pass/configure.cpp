@@ -54,11 +54,16 @@ std::optional<std::int64_t> bytes_to_move(const World& world, const DatabaseConf
 
 /// From 7.0 on the database keeps its storage engine while storage_migration_type is "disabled",
 /// which it is where nobody sets it; the operator asks again for ever.
-bool is_engine_refused(const World& world, const DatabaseConfiguration& live,
+bool is_engine_refused(World& world, const DatabaseConfiguration& live,
                        const DatabaseConfiguration& next) {
   if (live.storage_engine == next.storage_engine) return false;
   if (!release_of(world.status.running_version).has_migration_type) return false;
-  return migration_type(*world.db.configuration, next) == "disabled";
+  if (migration_type(*world.db.configuration, next) != "disabled") return false;
+  world.block(Reconciler::UpdateDatabaseConfiguration, "storage-migration", {},
+              fmt::format("the database rejects a change of its storage engine from {} to {} "
+                          "while storage_migration_type is disabled",
+                          live.storage_engine, next.storage_engine));
+  return true;
 }
 
 /// Why the servers that run now cannot hold the copies that the mode wants; empty: they can.
@@ -140,21 +145,10 @@ void configure_database(World& world) {
       comparable_configuration(*world.db.configuration, world.wanted_configuration);
   if (live == world.wanted_configuration) return;
   const Reconciler self = Reconciler::UpdateDatabaseConfiguration;
-  if (has_lag(world) ||
-      !passes(world, {self, world.options.flags.uptime_for_configuration, true, {}, true})) {
-    world.delay_pass(10);
-    return;
-  }
   const DatabaseConfiguration next = next_configuration(live, world.wanted_configuration);
-  if (is_engine_refused(world, live, next)) {
-    world.block(self, "storage-migration", {},
-                fmt::format("the database rejects a change of its storage engine from {} to {} "
-                            "while storage_migration_type is disabled",
-                            live.storage_engine, next.storage_engine));
-    world.delay_pass(10);
-    return;
-  }
-  if (!takes_lock(world, self, {})) {
+  if (has_lag(world) ||
+      !passes(world, {self, world.options.flags.uptime_for_configuration, true, {}, true}) ||
+      is_engine_refused(world, live, next) || !takes_lock(world, self, {})) {
     world.delay_pass(10);
     return;
   }

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/reserved_ids.hpp"
 #include "ballast/fdb/model/templates.hpp"
@@ -20,26 +21,17 @@ namespace {
 
 constexpr int kMostNumber = 99999;  ///< that the operator draws
 
-struct ClassState {
-  int unmarked = 0;
-  std::set<int> numbers;
-  std::vector<int> occupied;  ///< per logical domain
-};
-
-PerClass<ClassState> class_states(const World& world) {
-  PerClass<ClassState> states;
+/// The logical domains of `count` new groups of the class; empty without such domains.
+std::vector<int> new_domains(const World& world, ProcessClass c, int count) {
+  if (!world.spec.uses_distribution()) return {};
   const int domains = world.spec.fault_domain.distribution.domains;
+  std::vector<int> occupied(static_cast<std::size_t>(std::max(1, domains)), 0);
   for (const Member& group : world.groups) {
-    ClassState& state = states[index(group.process_class)];
-    state.numbers.insert(group.number);
-    if (group.is_marked()) continue;
-    ++state.unmarked;
-    if (!world.spec.uses_distribution() || !group.has_bound_domain) continue;
-    state.occupied.resize(static_cast<std::size_t>(std::max(1, domains)), 0);
-    const auto domain = domain_of_key(group.process_class, group.fault_domain);
-    if (domain && *domain < domains) ++state.occupied[static_cast<std::size_t>(*domain)];
+    if (group.process_class != c || group.is_marked() || !group.has_bound_domain) continue;
+    const auto domain = domain_of_key(c, group.fault_domain);
+    if (domain && *domain < domains) ++occupied[static_cast<std::size_t>(*domain)];
   }
-  return states;
+  return packing_places(occupied, count);
 }
 
 Member new_member(const World& world, ProcessClass c, int number) {
@@ -71,59 +63,41 @@ Pod pod_for(World& world, const Member& group) {
 }
 
 /// How the operator would pick the numbers of the new groups.
-std::vector<std::string> draws(const World& world, const PerClass<ClassState>& before) {
-  std::vector<std::string> lines;
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    const int missing = world.wanted[i] - before[i].unmarked;
-    if (missing <= 0) continue;
-    lines.push_back(fmt::format(
-        "{}: the operator draws {} number{} from 1 to {} at random, other than those of groups "
-        "that are there or leaving ({}); the lowest free ones stand for them here",
-        name(class_at(i)), missing, missing == 1 ? "" : "s", kMostNumber,
-        before[i].numbers.empty() ? std::string("none")
-                                  : fmt::format("{}", fmt::join(before[i].numbers, ", "))));
-  }
-  return lines;
+std::string draw_text(ProcessClass c, std::int64_t count, const std::set<int>& taken) {
+  return fmt::format(
+      "{}: the operator draws {} from 1 to {} at random, other than those of groups "
+      "that are there or leaving ({}); the lowest free ones stand for them here",
+      name(c), counted(count, "number"), kMostNumber, taken.empty() ? "none" : joined(taken, ", "));
 }
 
 }  // namespace
 
 void add_groups(World& world) {
   const PerClass<int> unmarked = world.counts().unmarked;
-  bool any_missing = false;
-  for (std::size_t i = 0; i < kClassCount; ++i)
-    any_missing = any_missing || unmarked[i] < world.wanted[i];
-  if (!any_missing) return;
-  PerClass<ClassState> states = class_states(world);
-  const PerClass<ClassState> before = states;
   std::vector<Member> added;
   std::map<std::string, std::string> places;
-  std::vector<std::string> ids;
+  std::vector<std::string> draws;
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const ProcessClass c = class_at(i);
-    ClassState& state = states[i];
-    const int missing = world.wanted[i] - state.unmarked;
+    const int missing = world.wanted[i] - unmarked[i];
     if (missing <= 0) continue;
-    std::vector<int> domains;
-    if (world.spec.uses_distribution()) {
-      state.occupied.resize(
-          static_cast<std::size_t>(std::max(1, world.spec.fault_domain.distribution.domains)), 0);
-      domains = packing_places(state.occupied, missing);
-    }
+    const std::set<int> taken = taken_numbers(world.groups, c);
+    const std::vector<int> domains = new_domains(world, c, missing);
+    if (world.options.ids == NewIds::RandomNote) draws.push_back(draw_text(c, missing, taken));
     int number = 0;
     for (int k = 0; k < missing; ++k) {
-      number = next_free_number(number, c, state.numbers, *world.snapshot, world.spec, world.db);
+      number = next_free_number(number, c, taken, *world.snapshot, world.spec, world.db);
       Member group = new_member(world, c, number);
       if (!domains.empty()) {
         group.fault_domain = domain_key(c, domains[static_cast<std::size_t>(k)]);
         group.has_bound_domain = true;
         places[group.id] = group.fault_domain;
       }
-      ids.push_back(group.id);
       added.push_back(std::move(group));
     }
   }
-  if (ids.empty()) return;
+  if (added.empty()) return;
+  std::vector<std::string> ids = mapped(added, &Member::id);
   world.add_groups(std::move(added));
   const std::string detail =
       places.empty() ? "count"
@@ -132,7 +106,7 @@ void add_groups(World& world) {
       world.emit(Reconciler::AddProcessGroups, Action::AddProcessGroup, std::move(ids), detail);
   step.reason = "count";
   step.because = "the spec needs more process groups than will remain";
-  if (world.options.ids == NewIds::RandomNote) step.listing = draws(world, before);
+  step.listing = std::move(draws);
 }
 
 void add_services(World& world) {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
@@ -39,8 +38,8 @@ struct ClassWork {
   std::vector<Member*> targets;
   int ongoing = 0;
   int valid = 0;
-  bool is_fresh = false;            ///< somebody has been missing for less than five minutes
-  std::optional<Time> fresh_until;  ///< when the last of them no longer counts as fresh
+  /// Set while a group has been missing for less than five minutes: when the last such time ends.
+  std::optional<Time> fresh_until;
   int budget = 0;
 };
 
@@ -57,15 +56,13 @@ PerClass<ClassWork> class_work(World& world) {
     own.valid -= group.is_leaving() || is_missing ? 1 : 0;
     if (group.is_leaving() || !is_missing) continue;
     const Time over = group.conditions.since(Condition::MissingProcesses) + kFreshMissing;
-    if (over <= world.now) continue;
-    own.is_fresh = true;
-    own.fresh_until = std::max(own.fresh_until.value_or(over), over);
+    if (over > world.now) own.fresh_until = std::max(own.fresh_until.value_or(over), over);
   }
   const int tolerance = world.spec.redundancy().fault_tolerance;
   for (std::size_t i = 0; i < kClassCount; ++i) {
     ClassWork& own = work[i];
     own.budget =
-        own.is_fresh ? 0 : std::max(0, own.valid + tolerance - world.wanted[i] - own.ongoing);
+        own.fresh_until ? 0 : std::max(0, own.valid + tolerance - world.wanted[i] - own.ongoing);
     if (world.is_seed()) own.budget = static_cast<int>(own.targets.size());
   }
   return work;
@@ -93,17 +90,16 @@ void add_bytes(const World& world, TraceStep& step, const std::vector<const Memb
 }
 
 /// Zones of a class that would be left, against the replicas that need them.
-bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, std::string& text) {
+std::string zone_shortage(const World& world, const std::vector<Member*>& leaving) {
   const int minimum = world.spec.redundancy().minimum_domains;
-  std::vector<const Member*> gone(leaving.begin(), leaving.end());
-  std::sort(gone.begin(), gone.end());
+  const std::set<const Member*> gone(leaving.begin(), leaving.end());
   for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
     if (!contains(leaving, c, &Member::process_class) || world.wanted[index(c)] == 0) continue;
     std::set<std::string_view> zones;
     std::set<std::string_view> before;
     for (const Member& group : world.groups) {
       if (group.process_class != c || group.is_excluded()) continue;
-      const bool goes_now = std::binary_search(gone.begin(), gone.end(), &group);
+      const bool goes_now = gone.contains(&group);
       if (group.is_marked() && group.has_excluded_process() && !goes_now) continue;
       // A group whose zone nobody tells has one of its own at best.
       const std::string& zone = group.fault_domain.empty() ? group.id : group.fault_domain;
@@ -119,12 +115,11 @@ bool has_zone_shortage(const World& world, const std::vector<Member*>& leaving, 
     }
     // What is short already gets no shorter by moves within it.
     if (static_cast<int>(zones.size()) < minimum && zones.size() < before.size()) {
-      text = fmt::format("only {} of class {} would be left, but {} replicas need {} zones",
+      return fmt::format("only {} of class {} would be left, but {} replicas need {} zones",
                          counted(zones.size(), "zone"), name(c), minimum, minimum);
-      return true;
     }
   }
-  return false;
+  return {};
 }
 
 /// The data halls that can hold the class, without the groups in `gone`. Under three_data_hall a
@@ -152,10 +147,10 @@ std::set<std::string> usable_halls(const World& world, ProcessClass c,
 }
 
 /// three_data_hall keeps data in three halls, and logs in two zones of each of two halls.
-bool has_hall_shortage(const World& world, const std::vector<Member*>& leaving, std::string& text) {
+std::string hall_shortage(const World& world, const std::vector<Member*>& leaving) {
   if (!world.db.configuration ||
       !redundancy_of(world.db.configuration->redundancy_mode).is_three_data_hall)
-    return false;
+    return {};
   for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
     const std::size_t needed = c == ProcessClass::Log ? 2 : 3;
     const auto after = usable_halls(world, c, {leaving.begin(), leaving.end()});
@@ -165,7 +160,7 @@ bool has_hall_shortage(const World& world, const std::vector<Member*>& leaving, 
       continue;
     for (const std::string& hall : usable_halls(world, c, {})) {
       if (hall.empty() || after.contains(hall)) continue;
-      text = c == ProcessClass::Log
+      return c == ProcessClass::Log
                  ? fmt::format(
                        "data hall {} would have log processes in fewer than 2 zones, but "
                        "three_data_hall needs 2 zones in each of 2 data halls",
@@ -174,44 +169,14 @@ bool has_hall_shortage(const World& world, const std::vector<Member*>& leaving, 
                        "data hall {} would have no storage process, but three_data_hall keeps one "
                        "replica in each of 3 data halls, so the exclusion would never finish",
                        hall);
-      return true;
     }
   }
-  return false;
+  return {};
 }
 
-/// What was looked at before an exclude, for the step to tell.
-struct Findings {
-  std::vector<std::string> checks;
-  std::optional<double> free_share;
-  double room = 0;  ///< bytes that the share is of
-  bool uses_slack = false;
-  std::string unserved;  ///< the zones that would be too few, if that is allowed
-};
-
-bool has_room(World& world, const std::vector<Member*>& leaving, Findings& findings) {
-  std::vector<const Member*> groups(leaving.begin(), leaving.end());
-  const SpaceCheck space = check_space(world, groups);
-  findings.checks = space.numbers;
-  if (space.is_checked) findings.free_share = space.ratio_b;
-  findings.room = space.room;
-  if (space.is_refused) {
-    world.block(Reconciler::ExcludeProcesses, "no-space", ids_of(leaving),
-                joined(space.numbers, "; "));
-    return false;
-  }
-  std::string shortage;
-  if (has_hall_shortage(world, leaving, shortage) || has_zone_shortage(world, leaving, shortage)) {
-    if (!world.options.allow_unsafe) {
-      world.block(Reconciler::ExcludeProcesses, "zone-shortage", ids_of(leaving), shortage);
-      return false;
-    }
-    findings.unserved = std::move(shortage);
-  }
-  return true;
-}
-
-void exclude_now(World& world, const std::vector<Member*>& leaving, Findings findings) {
+/// `space` and `shortage` are what the checks before the exclude found.
+void exclude_now(World& world, const std::vector<Member*>& leaving, const SpaceCheck& space,
+                 const std::string& shortage, bool uses_slack) {
   std::string command = "exclude no_wait";
   bool hits_coordinator = false;
   for (Member* group : leaving) {
@@ -228,14 +193,14 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, Findings fin
   step.because = "they are marked for removal; the database moves their data and roles away";
   step.commands = {command};
   step.needs_lock = world.spec.uses_locks;
-  step.checks = std::move(findings.checks);
-  step.free_share = findings.free_share;
-  if (findings.free_share) {
-    step.free_bytes = static_cast<std::int64_t>(findings.room * *findings.free_share);
-    step.free_bytes_required = static_cast<std::int64_t>(findings.room * kLeastFree);
+  step.checks = space.numbers;
+  if (space.is_checked) {
+    step.free_share = space.ratio_b;
+    step.free_bytes = static_cast<std::int64_t>(space.room * space.ratio_b);
+    step.free_bytes_required = static_cast<std::int64_t>(space.room * kLeastFree);
   }
-  step.uses_slack = findings.uses_slack;
-  step.unserved = std::move(findings.unserved);
+  step.uses_slack = uses_slack;
+  step.unserved = shortage;
   add_bytes(world, step, {leaving.begin(), leaving.end()});
   for (Member* group : leaving) {
     group->exclude_running = true;
@@ -250,6 +215,25 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, Findings fin
   } else {
     world.block(Reconciler::ExcludeProcesses, "coordinators", {}, choice.error().message);
   }
+}
+
+/// Excludes the groups if the database has room for their data and the lock is free.
+bool try_exclude(World& world, const std::vector<Member*>& leaving, bool uses_slack) {
+  const Reconciler self = Reconciler::ExcludeProcesses;
+  const SpaceCheck space = check_space(world, {leaving.begin(), leaving.end()});
+  std::string shortage = hall_shortage(world, leaving);
+  if (shortage.empty()) shortage = zone_shortage(world, leaving);
+  if (space.is_refused) {
+    world.block(self, "no-space", ids_of(leaving), joined(space.numbers, "; "));
+  } else if (!shortage.empty() && !world.options.allow_unsafe) {
+    world.block(self, "zone-shortage", ids_of(leaving), shortage);
+  } else if (!takes_lock(world, self, ids_of(leaving))) {
+    world.delay_pass(10);
+  } else {
+    exclude_now(world, leaving, space, shortage, uses_slack);
+    return true;
+  }
+  return false;
 }
 
 struct Admission {
@@ -295,7 +279,7 @@ std::string unschedulable(const World& world, const PerClass<ClassWork>& work) {
 }
 
 std::string budget_text(const World& world, ProcessClass c, const ClassWork& own) {
-  if (own.is_fresh)
+  if (own.fresh_until)
     return fmt::format(
         "{}: no exclusion starts while a process group has been missing its processes for less "
         "than 5 min",
@@ -317,8 +301,7 @@ void hold(World& world, const PerClass<ClassWork>& work, const Admission& admiss
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const ClassWork& own = work[i];
     if (own.targets.empty()) continue;
-    if (own.budget == 0 && own.fresh_until)
-      until = std::max(until.value_or(*own.fresh_until), *own.fresh_until);
+    if (own.budget == 0) until = std::max(until, own.fresh_until);
     if (own.budget < static_cast<int>(own.targets.size()))
       observed += (observed.empty() ? "" : "; ") + budget_text(world, class_at(i), own);
     waits_for_world = waits_for_world || own.ongoing > 0;
@@ -362,16 +345,8 @@ void exclude_processes(World& world) {
     return;
   }
   const Admission admission = admit(world, work);
-  if (!admission.chosen.empty()) {
-    Findings findings;
-    if (!has_room(world, admission.chosen, findings)) return;
-    findings.uses_slack = admission.uses_slack;
-    if (!takes_lock(world, Reconciler::ExcludeProcesses, ids_of(admission.chosen))) {
-      world.delay_pass(10);
-      return;
-    }
-    exclude_now(world, admission.chosen, std::move(findings));
-  }
+  if (!admission.chosen.empty() && !try_exclude(world, admission.chosen, admission.uses_slack))
+    return;
   if (admission.held.empty()) return;
   world.delay_pass(admission.chosen.empty() ? 2 : 300);
   hold(world, work, admission);

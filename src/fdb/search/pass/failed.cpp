@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -50,41 +51,26 @@ std::optional<Condition> failure(const World& world, const Member& group, bool t
   return std::nullopt;
 }
 
-/// Groups that will be replaced unless they recover: time alone makes the operator act.
-class Patience {
- public:
-  void add(const World& world, const Member& group, bool taints_allowed) {
-    // A pod that is on its way up ends what the group lacks.
-    if (group.pod_created) return;
-    for (const Condition condition : group.conditions.list()) {
-      const auto seconds = patience_for(world, condition, taints_allowed);
-      if (!seconds) continue;
-      const Time over = group.conditions.since(condition) + *seconds + 1;
-      if (!until_ || over < *until_) {
-        groups_.clear();
-        names_.clear();
-        until_ = over;
-        seconds_ = *seconds;
-      }
-      if (over > *until_) continue;
-      if (groups_.empty() || groups_.back() != group.id) groups_.push_back(group.id);
-      names_.insert(std::string(name(condition)));
-    }
-  }
-  /// The first of them, as a wait.
-  void tell(World& world) const {
-    if (!until_) return;
-    world.wait(
-        Reconciler::ReplaceFailedProcessGroups, "failure-detection", seconds_, groups_, until_,
-        fmt::format("{}: the operator replaces them unless they recover", fmt::join(names_, ", ")));
-  }
-
- private:
-  std::vector<std::string> groups_;
-  std::set<std::string> names_;
-  std::optional<Time> until_;
-  std::int64_t seconds_ = 0;
+/// Groups that will be replaced at one time unless they recover: time alone makes the operator act.
+struct Due {
+  std::int64_t seconds = 0;
+  std::vector<std::string> groups{};
+  std::set<std::string_view> conditions{};
 };
+
+void add_due(std::map<Time, Due>& times, const World& world, const Member& group,
+             bool taints_allowed) {
+  // A pod that is on its way up ends what the group lacks.
+  if (group.pod_created) return;
+  for (const Condition condition : group.conditions.list()) {
+    const auto seconds = patience_for(world, condition, taints_allowed);
+    if (!seconds) continue;
+    const Time over = group.conditions.since(condition) + *seconds + 1;
+    Due& due = times.try_emplace(over, Due{*seconds}).first->second;
+    if (due.groups.empty() || due.groups.back() != group.id) due.groups.push_back(group.id);
+    due.conditions.insert(name(condition));
+  }
+}
 
 class Budget {
  public:
@@ -141,7 +127,7 @@ void replace_failed(World& world) {
   std::vector<std::string> marked;
   std::vector<Condition> reasons;
   bool has_more = false;
-  Patience patience;
+  std::map<Time, Due> times;
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
     if (group.is_marked() || contains(world.spec.buggify.crash_loop, group.id)) continue;
@@ -151,7 +137,7 @@ void replace_failed(World& world) {
     if (skips && !is_tolerant) continue;
     if (!condition) {
       Budget rest = budget;
-      if (rest.take(group)) patience.add(world, group, taints_allowed);
+      if (rest.take(group)) add_due(times, world, group, taints_allowed);
       continue;
     }
     if (!budget.take(group)) {
@@ -164,10 +150,13 @@ void replace_failed(World& world) {
     append_once(reasons, *condition);
   }
   if (has_more) world.delay_pass(300);
-  if (marked.empty()) {
-    patience.tell(world);
-    return;
+  if (marked.empty() && !times.empty()) {
+    const auto& [until, due] = *times.begin();
+    world.wait(Reconciler::ReplaceFailedProcessGroups, "failure-detection", due.seconds, due.groups,
+               until,
+               joined(due.conditions, ", ") + ": the operator replaces them unless they recover");
   }
+  if (marked.empty()) return;
   world.release_gate(Reconciler::ReplaceFailedProcessGroups, "failure-detection");
   TraceStep& step = world.emit(Reconciler::ReplaceFailedProcessGroups, Action::MarkForRemoval,
                                std::move(marked), "failed");

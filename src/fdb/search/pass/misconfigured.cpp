@@ -2,10 +2,10 @@
 // Which pods can only be replaced, and how many at once.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
 #include <utility>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
@@ -32,77 +32,54 @@ bool security_differs(const Pod& pod, const PodTemplate& wanted) {
   if (pod.fs_group != wanted.fs_group ||
       pod.fs_group_change_policy != wanted.fs_group_change_policy)
     return true;
+  const auto effective = [](const Container& own, const auto& of_pod) {
+    return std::pair(own.run_as_user ? own.run_as_user : of_pod.run_as_user,
+                     own.run_as_group ? own.run_as_group : of_pod.run_as_group);
+  };
   for (const Container& now : pod.containers) {
     for (const Container& other : wanted.containers) {
-      if (now.name != other.name) continue;
-      const auto effective = [](const auto& own, const auto& of_pod) { return own ? own : of_pod; };
-      if (effective(now.run_as_user, pod.run_as_user) !=
-              effective(other.run_as_user, wanted.run_as_user) ||
-          effective(now.run_as_group, pod.run_as_group) !=
-              effective(other.run_as_group, wanted.run_as_group)) {
-        return true;
-      }
+      if (now.name == other.name && effective(now, pod) != effective(other, wanted)) return true;
     }
   }
   return false;
 }
 
-/// Marks with the same reason are one step of the plan.
-class Marks {
- public:
-  explicit Marks(World& world) : world_(world) {}
-  void add(Member& group, const std::string& reason) {
-    mark(world_, group);
-    auto known = std::ranges::find(reasons_, reason, [](const auto& entry) { return entry.first; });
-    if (known == reasons_.end()) known = reasons_.insert(reasons_.end(), {reason, {}});
-    known->second.push_back(group.id);
+/// Why the group is replaced, as a sentence.
+std::string because(const World& world, const std::string& reason, const Member& group) {
+  if (reason == "servers-per-pod") {
+    const char* field =
+        group.process_class == ProcessClass::Storage ? "storageServersPerPod" : "logServersPerPod";
+    return fmt::format("servers per pod: {} -> {} (spec.{})", group.pod->servers,
+                       world.spec.density(group.process_class), field);
   }
-  void emit() {
-    for (auto& [reason, ids] : reasons_) {
-      const std::string first = ids.front();
-      TraceStep& step = world_.emit(Reconciler::ReplaceMisconfiguredProcessGroups,
-                                    Action::MarkForRemoval, std::move(ids), reason);
-      step.reason = reason;
-      if (!reason.starts_with("fault-domain-")) {
-        step.changes = pod_changes(world_, step.targets);
-        for (plan::Change& change : volume_changes(world_, step.targets))
-          add_change(step.changes, change.path, change.from, change.to);
-      }
-      step.because = because(reason, first);
-    }
+  if (reason == "pvc-spec") {
+    const std::int64_t has = group.volume ? group.volume->request_bytes : 0;
+    const std::int64_t wanted = world.spec.of(group.process_class).volume.bytes;
+    return fmt::format(
+        "the PVC template has changed{}, and the operator never modifies an existing PVC",
+        has == wanted ? "" : fmt::format(" ({} -> {})", size_text(has), size_text(wanted)));
   }
+  static const std::map<std::string, std::string> kTexts = {
+      {"node-selector", "nodeSelector differs between the pod and spec.processes"},
+      {"update-strategy",
+       "the pod spec differs, and the update strategy replaces pods of this class"},
+      {"fault-domain-rebalance",
+       "another fault domain would have fewer than its share of process groups"},
+      {"fault-domain-over-max", "the fault domain has more than its share of process groups"},
+      {"fault-domain-dropped", "the fault domain is no longer needed"},
+      {"fault-domain-unbound", "the process group has no logical fault domain"}};
+  return lookup(kTexts, reason, "the pod cannot be changed in place: " + reason);
+}
 
- private:
-  [[nodiscard]] std::string because(const std::string& reason, const std::string& id) const {
-    const Member& group = *world_.find(id);
-    if (reason == "servers-per-pod") {
-      const char* field = group.process_class == ProcessClass::Storage ? "storageServersPerPod"
-                                                                       : "logServersPerPod";
-      return fmt::format("servers per pod: {} -> {} (spec.{})", group.pod->servers,
-                         world_.spec.density(group.process_class), field);
-    }
-    if (reason == "pvc-spec") {
-      const std::int64_t has = group.volume ? group.volume->request_bytes : 0;
-      const std::int64_t wanted = world_.spec.processes[index(group.process_class)].volume.bytes;
-      return fmt::format(
-          "the PVC template has changed{}, and the operator never modifies an existing PVC",
-          has == wanted ? "" : fmt::format(" ({} -> {})", size_text(has), size_text(wanted)));
-    }
-    static const std::map<std::string, std::string> kTexts = {
-        {"node-selector", "nodeSelector differs between the pod and spec.processes"},
-        {"update-strategy",
-         "the pod spec differs, and the update strategy replaces pods of this class"},
-        {"fault-domain-rebalance",
-         "another fault domain would have fewer than its share of process groups"},
-        {"fault-domain-over-max", "the fault domain has more than its share of process groups"},
-        {"fault-domain-dropped", "the fault domain is no longer needed"},
-        {"fault-domain-unbound", "the process group has no logical fault domain"}};
-    return lookup(kTexts, reason, "the pod cannot be changed in place: " + reason);
-  }
+/// The marked groups by their reason, in the order of the marks. Each reason is a step of the plan.
+using Marks = std::vector<std::pair<std::string, std::vector<std::string>>>;
 
-  World& world_;
-  std::vector<std::pair<std::string, std::vector<std::string>>> reasons_;
-};
+void add_mark(World& world, Marks& marks, Member& group, const std::string& reason) {
+  mark(world, group);
+  auto* known = find_by(marks, reason, &Marks::value_type::first);
+  if (known == nullptr) known = &marks.emplace_back(reason, std::vector<std::string>());
+  known->second.push_back(group.id);
+}
 
 void pack_domains(World& world, Marks& marks, int& budget) {
   if (!world.spec.uses_distribution()) return;
@@ -118,7 +95,7 @@ void pack_domains(World& world, Marks& marks, int& budget) {
     for (const PackingVictim& victim : packing_victims(members, world.wanted[i], domains)) {
       if (budget <= 0) return;
       --budget;
-      marks.add(*world.find(victim.id), std::string(code(victim.reason)));
+      add_mark(world, marks, *world.find(victim.id), std::string(code(victim.reason)));
     }
   }
 }
@@ -130,12 +107,11 @@ std::vector<std::string> replacement_differences(const World& world, const Membe
   if (!group.pod) return reasons;
   const Pod& pod = *group.pod;
   const ClusterSpec& spec = world.spec;
-  const ProcessSettings& wanted = spec.processes[index(group.process_class)];
+  const ProcessSettings& wanted = spec.of(group.process_class);
   if (is_stateful(group.process_class) && group.volume) {
-    const std::string& running =
-        group.volume->is_assumed
-            ? world.snapshot->spec.processes[index(group.process_class)].volume.hash
-            : group.volume->spec_hash;
+    const std::string& running = group.volume->is_assumed
+                                     ? world.snapshot->spec.of(group.process_class).volume.hash
+                                     : group.volume->spec_hash;
     if (running != wanted.volume.hash) reasons.emplace_back("pvc-spec");
   }
   if (group.volume && !group.volume->is_assumed && group.volume->name != volume_name(pod.name))
@@ -185,17 +161,26 @@ void replace_misconfigured(World& world) {
     for (const std::size_t i : world.departing())
       budget -= world.groups[i].is_being_removed() ? 1 : 0;
   }
-  Marks marks(world);
+  Marks marks;
   for (Member& group : world.groups) {
     if (budget <= 0) break;
     if (group.is_marked()) continue;
     const std::string reason = replacement_reason(world, group);
     if (reason.empty()) continue;
     --budget;
-    marks.add(group, reason);
+    add_mark(world, marks, group, reason);
   }
   pack_domains(world, marks, budget);
-  marks.emit();
+  for (const auto& [reason, ids] : marks) {
+    TraceStep& step = world.emit(Reconciler::ReplaceMisconfiguredProcessGroups,
+                                 Action::MarkForRemoval, ids, reason);
+    step.reason = reason;
+    step.because = because(world, reason, *world.find(ids.front()));
+    if (reason.starts_with("fault-domain-")) continue;
+    step.changes = pod_changes(world, step.targets);
+    for (const plan::Change& change : volume_changes(world, step.targets))
+      append_once(step.changes, change);
+  }
 }
 
 }  // namespace ballast::fdb

@@ -102,12 +102,10 @@ constexpr std::array<Reconcile, 20> kSeed = {update_status,
 /// waits for it.
 void forget_timed_waits(World& world) {
   const Time next_pass = world.now + world.pass.requeue();
-  const auto rest =
-      std::remove_if(world.first_open_step(), world.steps.end(), [&](const TraceStep& step) {
-        return is_open_wait(step) && step.pass == world.pass.number &&
-               step.gate != "exclude-budget" && !(step.until && *step.until <= next_pass);
-      });
-  world.steps.erase(rest, world.steps.end());
+  world.drop_waits([&](const TraceStep& step) {
+    return step.pass == world.pass.number && step.gate != "exclude-budget" &&
+           !(step.until && *step.until <= next_pass);
+  });
 }
 
 /// What the snapshot found under way and the world finishes after this pass is told as a wait.

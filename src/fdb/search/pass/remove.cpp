@@ -9,6 +9,7 @@
 #include <set>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -30,14 +31,14 @@ bool has_leftovers(const Member& group) {
          (group.has_service && !group.pod_deleted);
 }
 
-/// Groups that are excluded but that buggify keeps.
-void hold_back(World& world, std::vector<Member*>& ready) {
-  const auto& names = world.spec.buggify.block_removal;
-  const auto is_kept = [&](const Member* group) { return contains(names, group->id); };
-  const std::vector<Member*> kept = filtered(ready, is_kept);
+/// Takes the groups that must stay out of `groups`, and reports them as blocked.
+template <class Predicate>
+void hold_back(World& world, std::vector<Member*>& groups, Predicate is_kept, const char* gate,
+               const char* text) {
+  const std::vector<Member*> kept = filtered(groups, is_kept);
   if (kept.empty()) return;
-  world.block(kRemover, "block-removal", ids_of(kept), "buggify.blockRemoval prevents its removal");
-  std::erase_if(ready, is_kept);
+  world.block(kRemover, gate, ids_of(kept), text);
+  std::erase_if(groups, is_kept);
 }
 
 std::string_view zone_of(const Member* group) {
@@ -49,14 +50,8 @@ std::string_view largest_zone(const std::vector<Member*>& groups) {
   std::unordered_map<std::string_view, int> count;
   count.reserve(groups.size());
   for (const Member* group : groups) ++count[zone_of(group)];
-  std::string_view best;
-  int most = 0;
-  for (const auto& [zone, size] : count) {
-    if (size < most || (size == most && zone > best)) continue;
-    best = zone;
-    most = size;
-  }
-  return best;
+  const auto rank = [](const auto& entry) { return std::pair(-entry.second, entry.first); };
+  return std::ranges::min_element(count, {}, rank)->first;
 }
 
 std::string all_zones(const std::vector<Member*>& groups) {
@@ -86,19 +81,12 @@ std::vector<Member*> removal_batch(World& world, const std::vector<Member*>& rea
   return chosen;
 }
 
-void delete_resources(World& world, const std::vector<Member*>& chosen, const std::string& zone) {
-  std::vector<Member*> deletable;
-  std::vector<std::string> isolated;
-  for (Member* group : chosen) {
-    if (group->pod && group->pod->is_isolated) {
-      isolated.push_back(group->id);
-    } else {
-      deletable.push_back(group);
-    }
-  }
-  if (!isolated.empty())
-    world.block(kRemover, "isolated", isolated,
-                "the annotation isolate-process-group prevents the deletion of the pods");
+void delete_resources(World& world, std::vector<Member*> deletable, const std::string& zone) {
+  const auto is_isolated = [](const Member* group) {
+    return group->pod && group->pod->is_isolated;
+  };
+  hold_back(world, deletable, is_isolated, "isolated",
+            "the annotation isolate-process-group prevents the deletion of the pods");
   if (deletable.empty()) return;
   world.release(kRemover, "between-removals", world.spec.automation.wait_between_removals_seconds);
   world.release(kRemover, "recovery-age", world.options.flags.recovery_for_exclusion);
@@ -195,8 +183,12 @@ void remove_groups(World& world) {
   if (std::ranges::none_of(world.departing(), is_marked)) return;
   Removals work = collect_removals(world);
   if (!verify_exclusions(world, work)) return;
-  hold_back(world, work.ready);
-  hold_back(world, work.terminating);
+  const auto is_kept = [&](const Member* group) {
+    return contains(world.spec.buggify.block_removal, group->id);
+  };
+  for (auto* groups : {&work.ready, &work.terminating})
+    hold_back(world, *groups, is_kept, "block-removal",
+              "buggify.blockRemoval prevents its removal");
   std::vector<Member*>& terminating = work.terminating;
   if (work.ready.empty() && terminating.empty()) {
     if (!work.waiting.empty()) world.end_pass(15);

@@ -69,11 +69,7 @@ std::optional<Version> reported_version(const World& world) {
     }
     if (number != nullptr) ++*number;
   });
-  std::optional<Version> most;
-  for (const auto& [version, sum] : servers) {
-    if (!most || sum >= servers.at(*most)) most = version;
-  }
-  return most;
+  return most_common(servers);
 }
 
 }  // namespace
@@ -145,10 +141,8 @@ void remove_incompatible_processes(World& world) {
     if (!group.pod || group.pod_created || group.was_touched || !group.processes.empty()) continue;
     if (group.pod->version.empty() || group.pod->version == to_string(world.status.running_version))
       continue;
-    const bool reported = std::any_of(
-        world.db.incompatible_connections.begin(), world.db.incompatible_connections.end(),
-        [&](const Address& a) { return contains(group.addresses, a.host); });
-    if (!reported) continue;
+    const auto is_own = [&](const Address& a) { return contains(group.addresses, a.host); };
+    if (std::ranges::none_of(world.db.incompatible_connections, is_own)) continue;
     group.pod_deleted = true;
     wrong.push_back(group.id);
   }
@@ -170,13 +164,9 @@ void generate_cluster_file(World& world) {
   // Servers do not run yet: pods stand for them.
   World pods = world;
   for (Member& group : pods.groups) {
-    if (!group.pod || group.pod_created || group.is_marked()) continue;
-    if (group.processes.empty()) {
-      start_processes(pods, group);
-      for (Process& process : group.processes) {
-        if (process.zone.empty()) process.zone = own_zone(group.id);
-      }
-    }
+    if (!group.pod || group.pod_created || group.is_marked() || !group.processes.empty()) continue;
+    start_processes(pods, group);
+    for (Process& process : group.processes) process.zone = zone_or_own(group);
   }
   // The first three do for three data halls; the rest follows once the halls are known.
   if (pods.spec.redundancy().is_three_data_hall) pods.spec.database.redundancy_mode = "double";

@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "ballast/core/listed.hpp"
-#include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/gate.hpp"
 #include "parts.hpp"
 
@@ -29,30 +29,31 @@ constexpr std::string_view kReconciled =
 
 constexpr std::string_view kStatus = "fdbcli --exec 'status json'";
 
-/// Groups of the snapshot by their IDs, others by their classes.
-struct Targets {
-  std::vector<std::string> ids;
-  std::set<std::string> new_classes;
-};
-
 class GateWriter {
  public:
-  GateWriter(const Cluster& snapshot, GroupClasses& classes, const std::vector<TraceStep>& steps)
+  GateWriter(const Cluster& snapshot, const std::vector<TraceStep>& steps)
       : snapshot_(snapshot),
-        classes_(classes),
-        kubectl_("kubectl -n " + shell_word(snapshot.name_space)),
-        object_(kubectl_ + " get foundationdbcluster " + shell_word(snapshot.name) + " -o json") {
+        classes_(snapshot),
+        kube_(snapshot.name_space),
+        object_(kube_.get("foundationdbcluster", snapshot.name)) {
     for (const ProcessGroup& group : snapshot.groups) {
       if (!group.is_marked()) ++staying_[std::string(name(group.process_class))];
     }
-    for (const TraceStep& step : steps) {
-      if (step.action == Action::MarkForRemoval || step.action == Action::DeleteResources)
-        removed_.insert(step.targets.begin(), step.targets.end());
-    }
+    removed_ = targets_of(steps, [](const TraceStep& step) {
+      return step.action == Action::MarkForRemoval || step.action == Action::DeleteResources;
+    });
   }
 
   std::vector<plan::Gate> gates_of(const TraceStep& step) {
-    targets_ = split(step);
+    ids_.clear();
+    new_classes_.clear();
+    for (const std::string& id : step.targets) {
+      if (snapshot_.find(id) != nullptr) {
+        ids_.push_back(id);
+      } else if (std::string of = classes_.of(id); !of.empty()) {
+        new_classes_.insert(std::move(of));
+      }
+    }
     add_gates_of(step);
     return std::exchange(gates_, {});
   }
@@ -82,7 +83,8 @@ class GateWriter {
         return free_of({"MissingPod", "PodPending", "MissingProcesses"},
                        "runs and reports to the database");
       case Action::DeletePod:
-        return old_pods_are_gone();
+        return require_of_groups("the old pods of " + names() + " are gone", list_of("pod"),
+                                 fmt::format("{} | all({})", own_items(), is_new_pod()));
       case Action::SyncPodConfig:
         files_differ();
         return free_of({"IncorrectConfigMap"}, "has the new configuration");
@@ -99,11 +101,15 @@ class GateWriter {
         new_connection_string();
         return coordinators_are_well();
       case Action::DeleteResources:
-        return resources_are_gone();
+        return require_of_groups("the pods and PVCs of " + names() + " are gone",
+                                 list_of("pod,pvc"), own_items() + " | length == 0");
       case Action::Include:
         return included(step);
       case Action::DropProcessGroup:
-        return forgotten();
+        return require_of_groups(
+            "the status no longer lists " + names(), object_,
+            fmt::format("[.status.processGroups[].processGroupID | select({})] | length == 0",
+                        is_target(".")));
       default:
         return;
     }
@@ -139,59 +145,46 @@ class GateWriter {
   }
 
  private:
-  [[nodiscard]] Targets split(const TraceStep& step) const {
-    Targets targets;
-    for (const std::string& id : step.targets) {
-      if (snapshot_.find(id) != nullptr) {
-        targets.ids.push_back(id);
-      } else if (std::string of = classes_.of(id); !of.empty()) {
-        targets.new_classes.insert(std::move(of));
-      }
-    }
-    return targets;
-  }
   void require(std::string text, std::string_view source, std::string_view filter) {
     gates_.push_back(plan::json_gate(std::move(text), source, filter));
   }
-  [[nodiscard]] std::string names() const { return listed(targets_.ids, 3); }
+  /// A condition on the step's known groups. It is left out if there are none.
+  void require_of_groups(std::string text, std::string_view source, std::string_view filter) {
+    if (!ids_.empty()) require(std::move(text), source, filter);
+  }
+  /// A jq condition: the value at `path` is the ID of one of the step's known groups.
+  [[nodiscard]] std::string is_target(std::string_view path) const {
+    return fmt::format("{} as $i | {} | index($i)", path, plan::jq_list(ids_));
+  }
+  [[nodiscard]] std::string names() const { return listed(ids_, 3); }
 
   [[nodiscard]] std::string list_of(std::string_view kinds) const {
-    return fmt::format("{} get {} -l {} -o json", kubectl_, kinds, label_selector(snapshot_));
-  }
-
-  [[nodiscard]] std::string id_label() const {
-    const auto& labels = snapshot_.spec.id_labels;
-    return fmt::format(
-        ".metadata.labels[{}]",
-        plan::jq_text(labels.empty() ? "foundationdb.org/fdb-process-group-id" : labels.front()));
+    return fmt::format("{}get {} -l {} -o json", kube_.kubectl(), kinds, label_selector(snapshot_));
   }
 
   /// A jq list of the listed objects that belong to the step's known groups.
   [[nodiscard]] std::string own_items() const {
-    return fmt::format("[.items[] | select({} as $i | {} | index($i))]", id_label(),
-                       plan::jq_list(targets_.ids));
+    const auto& labels = snapshot_.spec.id_labels;
+    const std::string label =
+        labels.empty() ? "foundationdb.org/fdb-process-group-id" : labels.front();
+    return "[.items[] | select(" + is_target(".metadata.labels[" + plan::jq_text(label) + "]") +
+           ")]";
   }
 
   /// A jq condition on a pod: it was created after the step's pods in the snapshot.
   [[nodiscard]] std::string is_new_pod() const {
     Time newest = 0;
-    for (const std::string& id : targets_.ids) {
+    for (const std::string& id : ids_) {
       const auto& pod = snapshot_.find(id)->pod;
       if (pod) newest = std::max(newest, pod->created.value_or(snapshot_.now - 1));
     }
     return ".metadata.creationTimestamp > " + plan::jq_text(kube::format_time(newest));
   }
 
-  void old_pods_are_gone() {
-    if (targets_.ids.empty()) return;
-    require("the old pods of " + names() + " are gone", list_of("pod"),
-            fmt::format("{} | all({})", own_items(), is_new_pod()));
-  }
-
   void new_pods_run() {
     // A script that starts late would never see the pod of a group that is removed afterwards.
-    const auto staying = std::ranges::count_if(
-        targets_.ids, [&](const std::string& id) { return !removed_.contains(id); });
+    const auto staying =
+        std::ranges::count_if(ids_, [&](const std::string& id) { return !removed_.contains(id); });
     if (staying == 0) return;
     require("the new pods of " + names() + " run", list_of("pod"),
             fmt::format(R"({} | map(select({} and .status.phase == "Running")) | length >= {})",
@@ -200,7 +193,7 @@ class GateWriter {
 
   void files_differ() {
     std::set<std::string> hashes;
-    for (const std::string& id : targets_.ids) {
+    for (const std::string& id : ids_) {
       const auto& pod = snapshot_.find(id)->pod;
       if (pod && !pod->config_hash.empty() && !pod->outdated_seen) hashes.insert(pod->config_hash);
     }
@@ -214,13 +207,12 @@ class GateWriter {
 
   void restarted() {
     // The status has a clock of its own. Without it, the time of the snapshot may be made up.
-    if (targets_.ids.empty() || !snapshot_.database.timestamp) return;
-    require("the processes of " + names() + " have restarted", kStatus,
-            fmt::format(
-                ".client.database_status.available and (.client.timestamp as $now | "
-                "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
-                "$now - .uptime_seconds >= {}] | all)",
-                plan::jq_list(targets_.ids), *snapshot_.database.timestamp));
+    if (!snapshot_.database.timestamp) return;
+    require_of_groups(
+        "the processes of " + names() + " have restarted", kStatus,
+        fmt::format(".client.database_status.available and (.client.timestamp as $now | "
+                    "[.cluster.processes[] | select({}) | $now - .uptime_seconds >= {}] | all)",
+                    is_target(".locality.instance_id"), *snapshot_.database.timestamp));
   }
 
   void configured() {
@@ -274,8 +266,7 @@ class GateWriter {
     }
     const std::string& map = step.targets.front();
     if (!filters.empty()) {
-      require(fmt::format("ConfigMap {} has changed", map),
-              kubectl_ + " get configmap " + shell_word(map) + " -o json",
+      require(fmt::format("ConfigMap {} has changed", map), kube_.get("configmap", map),
               fmt::format("{}", fmt::join(filters, " and ")));
     }
     require("ConfigMap " + map + " is up to date", object_,
@@ -283,18 +274,16 @@ class GateWriter {
   }
 
   void marked() {
-    for (const std::string& id : targets_.ids) --staying_[classes_.of(id)];
-    if (targets_.ids.empty()) return;
-    require(
+    for (const std::string& id : ids_) --staying_[classes_.of(id)];
+    require_of_groups(
         names() + ": marked for removal, or already removed", object_,
-        fmt::format("[.status.processGroups[] | select(.processGroupID as $i | {} | index($i)) | "
-                    ".removalTimestamp != null] | all",
-                    plan::jq_list(targets_.ids)));
+        fmt::format("[.status.processGroups[] | select({}) | .removalTimestamp != null] | all",
+                    is_target(".processGroupID")));
   }
 
   void added(const TraceStep& step) {
     for (const std::string& id : step.targets) ++staying_[classes_.of(id)];
-    for (const std::string& of : targets_.new_classes) {
+    for (const std::string& of : new_classes_) {
       const int count = staying_[of];
       require(fmt::format("{} of class {} will remain",
                           counted(std::int64_t{count}, "process group"), of),
@@ -315,21 +304,18 @@ class GateWriter {
                       "length == 0",
                       which, plan::jq_list(conditions)));
     };
-    if (!targets_.ids.empty())
-      add(names(),
-          fmt::format(".processGroupID as $i | {} | index($i)", plan::jq_list(targets_.ids)));
-    for (const std::string& of : targets_.new_classes)
+    if (!ids_.empty()) add(names(), is_target(".processGroupID"));
+    for (const std::string& of : new_classes_)
       add("class " + of, ".processClass == " + plan::jq_text(of));
   }
 
   /// Excluded, and no server holds data or the log any more.
   void excluded(const TraceStep& step) {
-    if (targets_.ids.empty() || !excludes_servers(step)) return;
-    require(names() + ": excluded and empty, or already removed", kStatus,
-            fmt::format(
-                "[.cluster.processes[] | select(.locality.instance_id as $i | {} | index($i)) | "
-                ".excluded == true and ([.roles[]?.role] | all(. == \"coordinator\"))] | all",
-                plan::jq_list(targets_.ids)));
+    if (!excludes_servers(step)) return;
+    require_of_groups(names() + ": excluded and empty, or already removed", kStatus,
+                      fmt::format("[.cluster.processes[] | select({}) | .excluded == true and "
+                                  "([.roles[]?.role] | all(. == \"coordinator\"))] | all",
+                                  is_target(".locality.instance_id")));
   }
 
   void coordinators_are_well() {
@@ -337,12 +323,6 @@ class GateWriter {
             ".client.coordinators.quorum_reachable == true and ([.cluster.processes[] | "
             "select(.excluded == true) | .roles[]? | select(.role == \"coordinator\")] | length == "
             "0)");
-  }
-
-  void resources_are_gone() {
-    if (targets_.ids.empty()) return;
-    require("the pods and PVCs of " + names() + " are gone", list_of("pod,pvc"),
-            own_items() + " | length == 0");
   }
 
   /// The command is "include A B ...".
@@ -360,21 +340,13 @@ class GateWriter {
                         plan::jq_list(words)));
   }
 
-  void forgotten() {
-    if (targets_.ids.empty()) return;
-    require(
-        "the status no longer lists " + names(), object_,
-        fmt::format("[.status.processGroups[].processGroupID | select(. as $i | {} | index($i))] | "
-                    "length == 0",
-                    plan::jq_list(targets_.ids)));
-  }
-
   const Cluster& snapshot_;
-  GroupClasses& classes_;
-  std::string kubectl_;
+  GroupClasses classes_;
+  operators::KubeGates kube_;
   std::string object_;                  ///< prints the cluster's object
   std::map<std::string, int> staying_;  ///< groups that are not marked, by class
-  Targets targets_;                     ///< of the step at hand
+  std::vector<std::string> ids_;        ///< the targets of the step at hand that the snapshot has
+  std::set<std::string> new_classes_;   ///< the classes of its other targets
   std::vector<plan::Gate> gates_;       ///< of the step at hand
   std::set<std::string> removed_;       ///< by any step of the plan
   bool has_new_files_ = false;          ///< an earlier step changed a file that every pod has
@@ -385,8 +357,7 @@ class GateWriter {
 void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,
                plan::Plan& plan) {
   if (plan.steps.empty()) return;
-  GroupClasses classes(snapshot);
-  GateWriter writer(snapshot, classes, simulation.steps);
+  GateWriter writer(snapshot, simulation.steps);
   std::size_t n = 0;
   for (const TraceStep& step : simulation.steps) {
     if (step.action != Action::Blocked) plan.steps[n++].done_when = writer.gates_of(step);

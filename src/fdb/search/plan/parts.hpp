@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,15 @@ class GroupClasses {
 /// Step `i` of the trace, without number and phase; `wave` is the one it belongs to.
 plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,
                      const std::vector<TraceStep>& steps, std::size_t i, int wave);
+/// The targets of the steps that satisfy `fits`, each once.
+template <class Fits>
+std::set<std::string> targets_of(const std::vector<TraceStep>& steps, Fits fits) {
+  std::set<std::string> ids;
+  for (const TraceStep& step : steps) {
+    if (fits(step)) ids.insert(step.targets.begin(), step.targets.end());
+  }
+  return ids;
+}
 /// The argument of `kubectl -l` that selects the cluster's pods and PVCs, quoted for the shell.
 std::string label_selector(const Cluster& snapshot);
 

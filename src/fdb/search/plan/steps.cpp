@@ -126,7 +126,8 @@ plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,
   out.reason.code = step.reason.empty() ? std::string(name(step.action)) : step.reason;
   out.reason.text = step.because;
   if (step.action == Action::Wait) {
-    out.waits_for.push_back(gate_of(step, seconds_waited(steps, i)));
+    out.cost.seconds_at_least = seconds_waited(steps, i);
+    out.waits_for.push_back(gate_of(step, out.cost.seconds_at_least));
     out.reason.code = step.gate;
     out.reason.text = wait_reason(step);
   }
@@ -138,7 +139,6 @@ plan::Step plan_step(const Cluster& snapshot, GroupClasses& classes,
   }
   add_commands(snapshot, step, out);
   out.cost.bytes = step.bytes;
-  if (step.action == Action::Wait) out.cost.seconds_at_least = seconds_waited(steps, i);
   out.detail = step.detail == step.reason ? std::string() : step.detail;
   for (const std::string& check : step.checks)
     out.detail += (out.detail.empty() ? "" : "; ") + check;

@@ -46,9 +46,11 @@ Value configuration_value(const DatabaseConfiguration& configuration) {
   return value;
 }
 
-/// Pods and processes of each class that has any.
+/// Pods and processes of each class that has any, and the state of the database.
 template <class Groups>
-void set_classes(const Groups& groups, Value& map) {
+Value summary_of(const Groups& groups, const ClusterStatus& status, const Database& database,
+                 const DatabaseConfiguration& wanted, const Version& version) {
+  Value map = Value::map();
   PerClass<int> pods{};
   PerClass<int> processes{};
   for (const auto& group : groups) {
@@ -60,10 +62,6 @@ void set_classes(const Groups& groups, Value& map) {
     if (pods[i] == 0) continue;
     map.set(name(class_at(i)), ValueMap{{"pods", pods[i]}, {"processes", processes[i]}});
   }
-}
-
-void set_status(const ClusterStatus& status, const Database& database,
-                const DatabaseConfiguration& wanted, Value& map) {
   const auto address_of = [](const CoordinatorState& one) { return to_string(one.address); };
   map.set("coordinators", value_list(database.coordinators, address_of))
       .set("storage_servers_per_disk", value_list(status.storage_densities))
@@ -75,6 +73,8 @@ void set_status(const ClusterStatus& status, const Database& database,
     map.set("configuration",
             configuration_value(comparable_configuration(*database.configuration, wanted)));
   }
+  map.set("version", to_string(version));
+  return map;
 }
 
 /// What there is: process groups with their class, node and volume.
@@ -96,15 +96,11 @@ Value objects_value(const std::vector<ProcessGroup>& groups) {
 void add_summaries(const Cluster& snapshot, const ClusterSpec& desired,
                    const Simulation& simulation, plan::Plan& plan) {
   const DatabaseConfiguration wanted = normalised_configuration(desired);
-  plan.before = Value::map();
-  set_classes(snapshot.groups, plan.before);
-  set_status(snapshot.status, snapshot.database, wanted, plan.before);
-  plan.before.set("version", to_string(snapshot.spec.version));
+  const World& end = simulation.world;
+  plan.before = summary_of(snapshot.groups, snapshot.status, snapshot.database, wanted,
+                           snapshot.spec.version);
+  plan.after = summary_of(end.groups, end.status, end.db, wanted, desired.version);
   plan.objects = objects_value(snapshot.groups);
-  plan.after = Value::map();
-  set_classes(simulation.world.groups, plan.after);
-  set_status(simulation.world.status, simulation.world.db, wanted, plan.after);
-  plan.after.set("version", to_string(desired.version));
 }
 
 }  // namespace ballast::fdb

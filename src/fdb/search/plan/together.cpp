@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/search/check/second_opinion.hpp"
@@ -27,20 +28,21 @@ struct Place {
   int turn = 0;
   std::size_t object = 0;
   int number = 0;  ///< in the plan of its object
+  const TraceStep* step = nullptr;
 };
 
 class Merger {
  public:
   Merger(const std::vector<ObjectWish>& wishes, const JointSimulation& joint,
          std::vector<plan::Plan> plans)
-      : wishes_(wishes), joint_(joint), plans_(std::move(plans)), numbers_(plans_.size()) {
-    for (const ObjectWish& wish : wishes_)
+      : joint_(joint), plans_(std::move(plans)), numbers_(plans_.size()) {
+    for (const ObjectWish& wish : wishes)
       names_.push_back(wish.snapshot->name_space + "/" + wish.snapshot->name);
   }
 
   plan::Plan run(const std::vector<Place>& places) {
-    for (const Place& place : places)
-      numbers_[place.object][place.number] = static_cast<int>(&place - places.data()) + 1;
+    int number = 0;
+    for (const Place& place : places) numbers_[place.object][place.number] = ++number;
     take_head();
     int last_turn = 0;
     for (const Place& place : places) {
@@ -81,9 +83,8 @@ class Merger {
   }
 
   void follow(std::optional<int>& step, std::size_t object) const {
-    if (!step) return;
-    const auto found = numbers_[object].find(*step);
-    step = found == numbers_[object].end() ? std::nullopt : std::optional(found->second);
+    const int number = lookup(numbers_[object], step.value_or(0));
+    step = number == 0 ? std::nullopt : std::optional(number);
   }
 
   void take_step(const Place& place) {
@@ -100,17 +101,13 @@ class Merger {
   }
 
   void take_warning(plan::Warning warning, std::size_t object) {
-    std::vector<int> steps;
-    for (const int step : warning.steps) {
-      const auto found = numbers_[object].find(step);
-      if (found != numbers_[object].end()) steps.push_back(found->second);
-    }
-    warning.steps = std::move(steps);
-    const auto same = std::ranges::find_if(merged_.warnings, [&](const plan::Warning& other) {
+    for (int& step : warning.steps) step = lookup(numbers_[object], step);
+    std::erase(warning.steps, 0);
+    plan::Warning* same = find_where(merged_.warnings, [&](const plan::Warning& other) {
       return other.code == warning.code && other.text == warning.text &&
              other.subject == warning.subject;
     });
-    if (same == merged_.warnings.end()) {
+    if (same == nullptr) {
       merged_.warnings.push_back(std::move(warning));
     } else {
       append_all(same->steps, warning.steps);
@@ -176,7 +173,6 @@ class Merger {
     take_summary(merged_.after, own.after, names_[i]);
   }
 
-  const std::vector<ObjectWish>& wishes_;
   const JointSimulation& joint_;
   std::vector<plan::Plan> plans_;
   std::vector<std::map<int, int>> numbers_;  ///< of each plan: old number -> new number
@@ -190,8 +186,8 @@ JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions
   const JointSimulation joint = simulate_together(wishes, options);
   JointPlan result;
   std::vector<plan::Plan> plans;
-  std::vector<std::pair<Place, const TraceStep*>> order;
-  std::vector<const TraceStep*> dead_ends;
+  std::vector<Place> places;
+  std::vector<TraceStep> dead_ends;
   for (std::size_t i = 0; i < wishes.size(); ++i) {
     const ObjectWish& wish = wishes[i];
     const Simulation& simulation = joint.objects[i];
@@ -202,21 +198,17 @@ JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions
     int number = 0;
     for (const TraceStep& step : simulation.steps) {
       if (step.action == Action::Blocked) {
-        dead_ends.push_back(&step);
+        dead_ends.push_back(step);
         continue;
       }
       const auto pass = static_cast<std::size_t>(std::max(1, step.pass)) - 1;
       const int turn = pass < joint.turns[i].size() ? joint.turns[i][pass] : 0;
-      order.push_back({{turn, i, ++number}, &step});
+      places.push_back({turn, i, ++number, &step});
     }
   }
-  std::ranges::stable_sort(order, {}, [](const auto& entry) { return entry.first.turn; });
-  std::vector<Place> places;
-  for (const auto& [place, step] : order) {
-    places.push_back(place);
-    result.trace.push_back(*step);
-  }
-  for (const TraceStep* step : dead_ends) result.trace.push_back(*step);
+  std::ranges::stable_sort(places, {}, &Place::turn);
+  result.trace = mapped(places, [](const Place& place) { return *place.step; });
+  append_all(result.trace, dead_ends);
   result.plan = Merger(wishes, joint, std::move(plans)).run(places);
   return result;
 }

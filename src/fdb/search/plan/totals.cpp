@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
 
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -18,16 +17,12 @@ namespace {
 /// Whatever order data takes: what the snapshot stores on groups that leave is copied once at
 /// least.
 std::int64_t stored_on_leaving(const Cluster& snapshot, const Simulation& simulation) {
-  std::set<std::string> leaving;
-  for (const TraceStep& step : simulation.steps) {
-    if (step.moves_data && step.action == Action::Exclude)
-      leaving.insert(step.targets.begin(), step.targets.end());
-  }
-  std::int64_t sum = 0;
-  for (const ProcessGroup& group : snapshot.groups) {
-    if (leaving.contains(group.id)) sum += group.stored_bytes().value_or(0);
-  }
-  return sum;
+  const auto leaving = targets_of(simulation.steps, [](const TraceStep& step) {
+    return step.moves_data && step.action == Action::Exclude;
+  });
+  return sum_of(snapshot.groups, [&](const ProcessGroup& group) {
+    return leaving.contains(group.id) ? group.stored_bytes().value_or(0) : 0;
+  });
 }
 
 /// Bytes that all steps together move, and at least what the snapshot stores on groups that leave;
@@ -86,25 +81,12 @@ plan::Peak peak_of(const Footprint& moment, int step) {
 plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
                        const Simulation& simulation) {
   plan::Totals totals;
-  std::set<std::string> added;
-  std::set<std::string> removed;
-  std::set<std::string> replaced;
-  std::set<std::string> restarted;
-  std::set<std::string> recreated;
   plan::Peak peak;
   int peak_pass = 0;
   int n = 0;
   for (const TraceStep& step : simulation.steps) {
     if (step.action == Action::Blocked) continue;
     ++n;
-    const auto into = [&](std::set<std::string>& set) {
-      set.insert(step.targets.begin(), step.targets.end());
-    };
-    if (step.action == Action::AddProcessGroup) into(added);
-    if (step.action == Action::DeleteResources) into(removed);
-    if (step.action == Action::MarkForRemoval && step.reason != "shrink") into(replaced);
-    if (step.action == Action::KillProcesses) into(restarted);
-    if (step.action == Action::DeletePod) into(recreated);
     // All steps of a pass share its footprint; the pods are what fills it.
     const bool is_higher = step.footprint.pods > peak.pods.value_or(0);
     const bool is_cause = step.footprint.pods == peak.pods.value_or(0) && step.pass == peak_pass &&
@@ -116,11 +98,17 @@ plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
   totals.phases = simulation.passes;
   totals.bytes = total_bytes(snapshot, simulation, rebalance_bytes(snapshot, desired, simulation));
   totals.seconds_at_least = simulation.world.now - snapshot.now;
-  totals.added = std::ssize(added);
-  totals.removed = std::ssize(removed);
-  totals.replaced = std::ssize(replaced);
-  totals.restarted = std::ssize(restarted);
-  totals.recreated = std::ssize(recreated);
+  const auto count = [&](Action action) {
+    return std::ssize(targets_of(simulation.steps, [action](const TraceStep& step) {
+      // What a shrink marks is not replaced.
+      return step.action == action && step.reason != "shrink";
+    }));
+  };
+  totals.added = count(Action::AddProcessGroup);
+  totals.removed = count(Action::DeleteResources);
+  totals.replaced = count(Action::MarkForRemoval);
+  totals.restarted = count(Action::KillProcesses);
+  totals.recreated = count(Action::DeletePod);
   if (peak.pods) totals.peak = peak;
   return totals;
 }
@@ -145,32 +133,23 @@ void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
 }
 
 void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::Plan& plan) {
-  plan::Queue replacements;
-  replacements.name = "replacements";
-  if (const auto& limit = desired.automation.max_concurrent_replacements)
-    replacements.limit = *limit;
-  plan::Queue deletions;
-  deletions.name = "deletions";
+  plan::Queue replacements{"replacements", desired.automation.max_concurrent_replacements, 0, {}};
+  plan::Queue deletions{"deletions", std::nullopt, 0, {}};
+  const auto enqueue = [](plan::Queue& queue, const TraceStep& step, bool is_running) {
+    if (is_running) {
+      queue.running += std::ssize(step.targets);
+    } else {
+      append_all(queue.waiting, step.targets);
+    }
+  };
   int first_mark = 0;
-  bool has_deleted = false;
   for (const TraceStep& step : simulation.steps) {
-    if (step.action == Action::MarkForRemoval &&
-        step.reconciler == Reconciler::ReplaceMisconfiguredProcessGroups) {
-      if (first_mark == 0) first_mark = step.pass;
-      if (step.pass == first_mark) {
-        replacements.running += static_cast<std::int64_t>(step.targets.size());
-      } else {
-        append_all(replacements.waiting, step.targets);
-      }
-    }
-    if (step.action == Action::DeleteResources) {
-      if (!has_deleted) {
-        deletions.running = static_cast<std::int64_t>(step.targets.size());
-      } else {
-        append_all(deletions.waiting, step.targets);
-      }
-      has_deleted = true;
-    }
+    if (step.action == Action::DeleteResources) enqueue(deletions, step, deletions.running == 0);
+    if (step.reconciler != Reconciler::ReplaceMisconfiguredProcessGroups ||
+        step.action != Action::MarkForRemoval)
+      continue;
+    if (first_mark == 0) first_mark = step.pass;
+    enqueue(replacements, step, step.pass == first_mark);
   }
   if (!replacements.waiting.empty()) {
     plan.notes.push_back(
@@ -183,7 +162,7 @@ void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::
                           "that a later wave replaces, and then move again"});
   }
   if (first_mark != 0 || replacements.limit) plan.queues.push_back(std::move(replacements));
-  if (has_deleted) plan.queues.push_back(std::move(deletions));
+  if (deletions.running > 0) plan.queues.push_back(std::move(deletions));
 }
 
 }  // namespace ballast::fdb

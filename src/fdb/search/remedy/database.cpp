@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/units.hpp"
@@ -96,9 +97,7 @@ std::vector<RemedyEdit> with_exclusion(const RemedyContext& context) {
   const auto is_skipped = [&](const std::string& id) { return contains(skipped, id); };
   if (std::ranges::none_of(context.dead_end.targets, is_skipped)) return {};
   std::vector<std::string> all = context.desired.groups_to_remove;
-  for (const std::string& id : skipped) {
-    if (!contains(all, id)) all.push_back(id);
-  }
+  for (const std::string& id : skipped) append_once(all, id);
   return {spec_edit("remove them with exclusion, which moves their data and the coordinators first",
                     Loss::None, "",
                     {"processGroupsToRemoveWithoutExclusion=null",

@@ -11,12 +11,10 @@
 namespace ballast::fdb {
 namespace {
 
-std::vector<std::string> with_number(const std::vector<std::string>& templates, int number) {
-  std::vector<std::string> texts;
-  for (std::string text : templates) {
+std::vector<std::string> with_number(std::vector<std::string> texts, int number) {
+  for (std::string& text : texts) {
     if (const auto at = text.find("{}"); at != std::string::npos)
       text.replace(at, 2, std::to_string(number));
-    texts.push_back(std::move(text));
   }
   return texts;
 }
@@ -38,24 +36,23 @@ struct Tried {
 };
 
 Tried try_out(const RemedyContext& context, const RemedyEdit& edit) {
-  const std::string text = edit.cost.empty() ? edit.text : edit.text + "; cost: " + edit.cost;
-  if (!edit.apply) return {{text, edit.set, edit.commands}, false};
+  plan::Remedy remedy = operators::worded(edit);
+  if (!edit.apply) return {remedy, false};
   std::string gate;
   for (int number = edit.from + 1; number <= edit.most; ++number) {
     const auto stuck = stuck_at(context, edit, number);
-    if (!stuck) {
-      return {{text, with_number(edit.set, number), with_number(edit.commands, number)}, true};
-    }
+    if (!stuck)
+      return {{remedy.text, with_number(edit.set, number), with_number(edit.commands, number)},
+              true};
     gate = *stuck;
   }
-  const std::string note =
-      edit.counts ? fmt::format(" (still blocked by {} with every number that was tried)", gate)
-                  : fmt::format(" (then blocked by {})", gate);
+  remedy.text += edit.counts
+                     ? fmt::format(" (still blocked by {} with every number that was tried)", gate)
+                     : fmt::format(" (then blocked by {})", gate);
   // No number works: none is told.
   const auto has_number = [](const std::string& line) {
     return line.find("{}") != std::string::npos;
   };
-  plan::Remedy remedy{text + note, edit.set, edit.commands};
   std::erase_if(remedy.set, has_number);
   std::erase_if(remedy.commands, has_number);
   return {std::move(remedy), false};

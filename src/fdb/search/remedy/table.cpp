@@ -26,15 +26,10 @@ constexpr int kDoublings = 4;   ///< of volumes and of passes
 constexpr int kHallHosts = 9;   ///< one coordinator each, three in a hall
 constexpr std::size_t kHalls = 3;
 
-class Table {
+class Table : RemedyContext {
  public:
   explicit Table(const RemedyContext& context)
-      : snapshot_(context.snapshot),
-        desired_(context.desired),
-        options_(context.options),
-        world_(context.simulation.world),
-        dead_end_(context.dead_end),
-        edits_(database_remedies(context)) {}
+      : RemedyContext(context), edits_(database_remedies(context)) {}
 
   std::vector<RemedyEdit> edits() {
     struct Line {
@@ -65,9 +60,9 @@ class Table {
          {"generations", &Table::wait},
          {"lag", &Table::wait}}};
     for (const Line& line : kLines) {
-      if (line.gate == dead_end_.gate) (this->*line.collect)();
+      if (line.gate == dead_end.gate) (this->*line.collect)();
     }
-    if (dead_end_.gate == "unschedulable")
+    if (dead_end.gate == "unschedulable")
       advise("add or free nodes that match the pod template, or relax its requests and rules");
     return std::move(edits_);
   }
@@ -91,90 +86,91 @@ class Table {
     edit.apply = [apply](Trial& trial, int n) { apply(trial.spec, n); };
     edit.counts = true;
     edit.from = from;
-    edit.most = std::min(from + kMostTries, from + 1 + static_cast<int>(snapshot_.groups.size()));
+    edit.most = std::min(from + kMostTries, from + 1 + static_cast<int>(snapshot.groups.size()));
     edits_.push_back(std::move(edit));
   }
   void count_class(ProcessClass c, std::string text) {
-    count(fmt::format("processCounts.{}", name(c)), std::move(text),
-          wanted_pods(desired_)[index(c)], [c](ClusterSpec& s, int n) { s.counts[index(c)] = n; });
+    count(fmt::format("processCounts.{}", name(c)), std::move(text), wanted_pods(desired)[index(c)],
+          [c](ClusterSpec& s, int n) { s.counts[index(c)] = n; });
     costs(Loss::Effort, "more pods, and capacity for them");
   }
   void count_classes(const std::string& text) {
     for (std::size_t i = 0; i < kClassCount; ++i) {
-      if ((dead_end_.classes & class_bit(class_at(i))) != 0) count_class(class_at(i), text);
+      if ((dead_end.classes & class_bit(class_at(i))) != 0) count_class(class_at(i), text);
     }
   }
   void remove_groups(std::string text, std::string_view field, std::vector<std::string> ids,
                      std::vector<std::string> ClusterSpec::*list) {
     add(std::move(text), fmt::format("{}=[{}]", field, fmt::join(ids, ",")),
         [ids, list](ClusterSpec& s) { append_all(s.*list, ids); });
+  }
+  void replace_groups(std::string text, const std::vector<std::string>& ids) {
+    if (ids.empty()) return;
+    remove_groups(std::move(text), "processGroupsToRemove", ids, &ClusterSpec::groups_to_remove);
     costs(Loss::Effort, "their data is copied to other processes");
   }
 
-  void budget() {
-    const Automation& rules = desired_.automation;
-    count("automationOptions.replacements.maxConcurrentReplacements",
-          "replace more failed process groups at once", rules.replacements.max_concurrent,
+  void count_failed(std::string text) {
+    count("automationOptions.replacements.maxConcurrentReplacements", std::move(text),
+          desired.automation.replacements.max_concurrent,
           [](ClusterSpec& s, int n) { s.automation.replacements.max_concurrent = n; });
+  }
+  void count_replacements(std::string text) {
+    count("automationOptions.maxConcurrentReplacements", std::move(text),
+          desired.automation.max_concurrent_replacements.value_or(0),
+          [](ClusterSpec& s, int n) { s.automation.max_concurrent_replacements = n; });
+  }
+
+  void budget() {
+    count_failed("replace more failed process groups at once");
     costs(Loss::Effort, "more data is copied at the same time");
-    if (rules.max_concurrent_replacements) {
-      count("automationOptions.maxConcurrentReplacements", "replace more process groups at once",
-            *rules.max_concurrent_replacements,
-            [](ClusterSpec& s, int n) { s.automation.max_concurrent_replacements = n; });
+    if (desired.automation.max_concurrent_replacements) {
+      count_replacements("replace more process groups at once");
       costs(Loss::Effort, "more data is copied at the same time");
     }
     count_classes("add process groups of the class first");
   }
 
   void replacement_budget() {
-    count("automationOptions.maxConcurrentReplacements", "allow a few replacements at a time",
-          desired_.automation.max_concurrent_replacements.value_or(0),
-          [](ClusterSpec& s, int n) { s.automation.max_concurrent_replacements = n; });
+    count_replacements("allow a few replacements at a time");
     costs(Loss::Effort, "their data is copied");
   }
 
   void unhealthy() {
-    const Replacements& rules = desired_.automation.replacements;
+    const Replacements& rules = desired.automation.replacements;
     if (!rules.enabled) {
       add("let the operator replace failed process groups",
           "automationOptions.replacements.enabled=true",
           [](ClusterSpec& s) { s.automation.replacements.enabled = true; });
       costs(Loss::Effort, "the data of failed process groups is re-replicated");
     } else if (rules.max_concurrent <= 0) {
-      count("automationOptions.replacements.maxConcurrentReplacements",
-            "let the operator replace failed process groups", rules.max_concurrent,
-            [](ClusterSpec& s, int n) { s.automation.replacements.max_concurrent = n; });
+      count_failed("let the operator replace failed process groups");
     }
-    remove_groups("replace the process groups now", "processGroupsToRemove", dead_end_.targets,
-                  &ClusterSpec::groups_to_remove);
+    replace_groups("replace the process groups now", dead_end.targets);
     wait();
   }
 
   void unschedulable() {
-    std::vector<std::string> pending;
-    for (const ProcessGroup& group : snapshot_.groups) {
-      const bool is_meant = (dead_end_.classes & class_bit(group.process_class)) != 0;
-      if (is_meant && !group.is_marked() && group.pod && !group.pod->unschedulable.empty())
-        pending.push_back(group.id);
-    }
-    advise("free capacity for the pods: " + dead_end_.observed);
-    if (!pending.empty()) {
-      remove_groups("remove the pending process groups, so that the operator creates new ones",
-                    "processGroupsToRemove", pending, &ClusterSpec::groups_to_remove);
-    }
+    const auto is_pending = [&](const ProcessGroup& group) {
+      const bool is_meant = (dead_end.classes & class_bit(group.process_class)) != 0;
+      return is_meant && !group.is_marked() && group.pod && !group.pod->unschedulable.empty();
+    };
+    advise("free capacity for the pods: " + dead_end.observed);
+    replace_groups("remove the pending process groups, so that the operator creates new ones",
+                   filtered(snapshot.groups, is_pending, &ProcessGroup::id));
   }
 
   void address() {
-    const auto& is_full = snapshot_.database.full_replication;
-    if (!is_full.value_or(true) || lacks_fault_tolerance(world_)) return;
-    const int tolerance = desired_.redundancy().fault_tolerance;
+    const auto& is_full = snapshot.database.full_replication;
+    if (!is_full.value_or(true) || lacks_fault_tolerance(simulation.world)) return;
+    const int tolerance = desired.redundancy().fault_tolerance;
     remove_groups(
         is_full
             ? fmt::format("remove without exclusion, which is safe here, because the data is fully "
                           "replicated and the fault tolerance is {}",
                           tolerance)
             : "remove without exclusion, but only if you know that the data is fully replicated",
-        "processGroupsToRemoveWithoutExclusion", dead_end_.targets,
+        "processGroupsToRemoveWithoutExclusion", dead_end.targets,
         &ClusterSpec::groups_to_remove_without_exclusion);
     costs(Loss::Redundancy, "their data has one replica fewer until it is re-replicated");
     edits_.back().is_alternative = true;
@@ -182,7 +178,7 @@ class Table {
 
   [[nodiscard]] std::set<std::string> zone_names() const {
     std::set<std::string> zones;
-    for (const ProcessGroup& group : snapshot_.groups) {
+    for (const ProcessGroup& group : snapshot.groups) {
       if (is_stateful(group.process_class) && !group.fault_domain.empty())
         zones.insert(group.fault_domain);
     }
@@ -190,20 +186,20 @@ class Table {
   }
 
   void coordinators() {
-    const std::string& key = desired_.fault_domain.key;
-    const bool own_zones = !options_.existing_zones &&
+    const std::string& key = desired.fault_domain.key;
+    const bool own_zones = !options.existing_zones &&
                            (key == "kubernetes.io/hostname" || key == "foundationdb.org/none");
     if (own_zones) {
       count_class(ProcessClass::Log, "add log pods, each in its own zone");
       count_class(ProcessClass::Storage, "add storage pods, each in its own zone");
     }
-    if (!desired_.coordinator_selection.empty()) {
+    if (!desired.coordinator_selection.empty()) {
       add("allow coordinators in every class that has a volume", "coordinatorSelection=null",
           [](ClusterSpec& s) { s.coordinator_selection.clear(); });
       costs(Loss::Wish, "coordinatorSelection no longer applies");
     }
-    if (desired_.database.redundancy_mode != "triple") return;
-    const int available = static_cast<int>(stateful_hosts(snapshot_).size());
+    if (desired.database.redundancy_mode != "triple") return;
+    const int available = static_cast<int>(stateful_hosts(snapshot).size());
     add(fmt::format("use double redundancy, which needs 3 coordinators in 3 zones (three_data_hall "
                     "with hosts as fault domains needs {} hosts: {} available, {} spare)",
                     kHallHosts, available, std::max(0, available - kHallHosts)),
@@ -219,8 +215,8 @@ class Table {
     count_class(ProcessClass::Storage, "add storage pods to hold the data");
     larger_volumes();
     const auto groups = static_cast<int>(
-        std::ranges::count(snapshot_.groups, ProcessClass::Storage, &ProcessGroup::process_class));
-    if (wanted_pods(desired_)[index(ProcessClass::Storage)] < groups) {
+        std::ranges::count(snapshot.groups, ProcessClass::Storage, &ProcessGroup::process_class));
+    if (wanted_pods(desired)[index(ProcessClass::Storage)] < groups) {
       add("keep the current number of storage pods",
           fmt::format("processCounts.storage={}", groups),
           [groups](ClusterSpec& s) { s.counts[index(ProcessClass::Storage)] = groups; });
@@ -229,7 +225,7 @@ class Table {
   }
 
   void larger_volumes() {
-    const ProcessSettings& now = desired_.processes[index(ProcessClass::Storage)];
+    const ProcessSettings& now = desired.processes[index(ProcessClass::Storage)];
     if (now.volume.bytes <= 0) return;
     const std::string scope = now.volume_is_general ? "general" : "storage";
     for (int i = 1; i <= kDoublings; ++i) {
@@ -251,9 +247,9 @@ class Table {
   }
 
   void zones() {
-    if (desired_.uses_distribution()) {
+    if (desired.uses_distribution()) {
       count("faultDomain.distribution.desiredFaultDomains", "use more fault domains",
-            desired_.fault_domain.distribution.domains,
+            desired.fault_domain.distribution.domains,
             [](ClusterSpec& s, int n) { s.fault_domain.distribution.domains = n; });
       costs(Loss::Effort, "pods are replaced, and their data is copied");
     }
@@ -277,7 +273,7 @@ class Table {
 
   void unavailable_zones() {
     count("maxZonesWithUnavailablePods", "accept more zones with unavailable pods",
-          desired_.max_unavailable_zones.value_or(0),
+          desired.max_unavailable_zones.value_or(0),
           [](ClusterSpec& s, int n) { s.max_unavailable_zones = n; });
     costs(Loss::Redundancy,
           "the operator continues while more zones are down, and another one could fail");
@@ -287,14 +283,14 @@ class Table {
   template <class Apply>
   void change_pods(std::string text, std::string_view command, std::string cost, Apply apply) {
     RemedyEdit edit = advice(std::move(text));
-    for (const std::string& id : dead_end_.targets) {
-      const ProcessGroup* group = snapshot_.find(id);
+    for (const std::string& id : dead_end.targets) {
+      const ProcessGroup* group = snapshot.find(id);
       if (group == nullptr || !group->pod) continue;
-      edit.commands.push_back(fmt::format(fmt::runtime(command), shell_word(snapshot_.name_space),
+      edit.commands.push_back(fmt::format(fmt::runtime(command), shell_word(snapshot.name_space),
                                           shell_word(group->pod->name)));
     }
     if (edit.commands.empty()) return;
-    edit.apply = [ids = dead_end_.targets, apply](Trial& trial, int) {
+    edit.apply = [ids = dead_end.targets, apply](Trial& trial, int) {
       for (ProcessGroup& group : trial.snapshot.groups) {
         if (group.pod && contains(ids, group.id)) apply(*group.pod);
       }
@@ -330,9 +326,9 @@ class Table {
   }
 
   void clients() {
-    std::set<std::string> names(desired_.automation.ignored_log_groups.begin(),
-                                desired_.automation.ignored_log_groups.end());
-    for (const auto& client : unsupported_clients(world_)) names.insert(client.second);
+    std::set<std::string> names(desired.automation.ignored_log_groups.begin(),
+                                desired.automation.ignored_log_groups.end());
+    for (const auto& client : unsupported_clients(simulation.world)) names.insert(client.second);
     const std::vector<std::string> list(names.begin(), names.end());
     add("upgrade these clients first, or ignore them if you know that they are not needed",
         fmt::format("automationOptions.ignoreLogGroupsForUpgrade=[{}]", fmt::join(list, ",")),
@@ -341,7 +337,7 @@ class Table {
   }
 
   void downgrade() {
-    const Version running = snapshot_.status.running_version;
+    const Version running = snapshot.status.running_version;
     add("stay on the running version", "version=" + to_string(running),
         [running](ClusterSpec& s) { s.version = running; });
     costs(Loss::Wish, "the version does not change");
@@ -350,7 +346,7 @@ class Table {
   void passes() {
     RemedyEdit edit = advice("allow more reconciles");
     edit.commands = {"hfdb plan --max-passes {}"};
-    const int done = std::max(1, world_.passes);
+    const int done = std::max(1, simulation.world.passes);
     edit.apply = [](Trial& trial, int n) { trial.options.max_passes = n; };
     for (int i = 1; i <= kDoublings; ++i) {
       edit.from = (done << i) - 1;
@@ -360,15 +356,11 @@ class Table {
   }
 
   void dead_groups() {
-    std::vector<std::string> dead;
-    for (const ProcessGroup& group : snapshot_.groups) {
-      if (!group.is_marked() && group.processes.empty() && snapshot_.given.database)
-        dead.push_back(group.id);
-    }
-    if (!dead.empty()) {
-      remove_groups("remove the process groups that do not report to the database",
-                    "processGroupsToRemove", dead, &ClusterSpec::groups_to_remove);
-    }
+    const auto is_dead = [&](const ProcessGroup& group) {
+      return !group.is_marked() && group.processes.empty() && snapshot.given.database;
+    };
+    replace_groups("remove the process groups that do not report to the database",
+                   filtered(snapshot.groups, is_dead, &ProcessGroup::id));
     wait();
   }
 
@@ -380,11 +372,6 @@ class Table {
         "the output of status details in fdbcli");
   }
 
-  const Cluster& snapshot_;
-  const ClusterSpec& desired_;
-  const PlanOptions& options_;
-  const World& world_;
-  const TraceStep& dead_end_;
   std::vector<RemedyEdit> edits_;
 };
 

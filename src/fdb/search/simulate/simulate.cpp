@@ -161,16 +161,11 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
     }
     run_pass(world);
     const bool happened = settle(world);
-    if (world.pass.made_progress || happened) {
-      if (world.scheduling.blocks(world, world.now + world.pass.requeue())) break;
-      world.now += world.pass.requeue();
-      end_waits(world);
-      continue;
-    }
-    const auto next = next_opening(world);
+    const Time requeued = world.now + world.pass.requeue();
+    const auto next = world.pass.made_progress || happened ? requeued : next_opening(world);
     if (world.scheduling.blocks(world, next) || !next) break;
     // Nobody looks sooner than the operator asked for.
-    world.now = std::max(*next, world.now + world.pass.requeue());
+    world.now = std::max(*next, requeued);
     end_waits(world);
   }
   end_waits(world);

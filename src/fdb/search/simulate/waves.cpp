@@ -29,30 +29,22 @@ std::string peak_text(const Footprint& peak) {
                      room_text(peak));
 }
 
-std::string unknown_text(std::string_view what, std::int64_t pods) {
-  return fmt::format("{} of {} unknown", what, counted(pods, "pod"));
-}
-
 }  // namespace
 
 void raise(Footprint& peak, const Footprint& other) {
-  for (const auto figure :
-       {&Footprint::pods, &Footprint::cpu_milli, &Footprint::cpu_unknown_pods,
-        &Footprint::memory_bytes, &Footprint::memory_unknown_pods, &Footprint::volume_bytes})
-    peak.*figure = std::max(peak.*figure, other.*figure);
+  for (const auto sum : kFootprintSums) peak.*sum = std::max(peak.*sum, other.*sum);
   for (std::size_t i = 0; i < kClassCount; ++i)
     peak.pods_of_class[i] = std::max(peak.pods_of_class[i], other.pods_of_class[i]);
 }
 
 std::string room_text(const Footprint& room) {
   std::vector<std::string> parts;
-  if (room.cpu_unknown_pods == 0 || room.cpu_unknown_pods < room.pods)
-    parts.push_back(plain(static_cast<double>(room.cpu_milli) / 1000) + " CPU");
-  if (room.cpu_unknown_pods > 0) parts.push_back(unknown_text("CPU", room.cpu_unknown_pods));
-  if (room.memory_unknown_pods == 0 || room.memory_unknown_pods < room.pods)
-    parts.push_back(size_text(room.memory_bytes) + " memory");
-  if (room.memory_unknown_pods > 0)
-    parts.push_back(unknown_text("memory", room.memory_unknown_pods));
+  const auto add = [&](const std::string& amount, const std::string& what, std::int64_t unknown) {
+    if (unknown == 0 || unknown < room.pods) parts.push_back(amount + " " + what);
+    if (unknown > 0) parts.push_back(what + " of " + counted(unknown, "pod") + " unknown");
+  };
+  add(plain(static_cast<double>(room.cpu_milli) / 1000), "CPU", room.cpu_unknown_pods);
+  add(size_text(room.memory_bytes), "memory", room.memory_unknown_pods);
   parts.push_back(size_text(room.volume_bytes) + " volumes");
   return fmt::format("{}", fmt::join(parts, ", "));
 }

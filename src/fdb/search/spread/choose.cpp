@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
+#include <string_view>
+#include <tuple>
 
 namespace ballast::fdb {
 namespace {
@@ -35,13 +37,10 @@ bool fits(const std::vector<Field>& fields, const Candidate& candidate) {
 }
 
 bool raise_a_limit(std::vector<Field>& fields) {
-  for (auto field = fields.rbegin(); field != fields.rend(); ++field) {
-    if (field->limit < field->hard) {
-      ++field->limit;
-      return true;
-    }
-  }
-  return false;
+  const auto field =
+      std::find_if(fields.rbegin(), fields.rend(), [](const Field& f) { return f.limit < f.hard; });
+  if (field != fields.rend()) ++field->limit;
+  return field != fields.rend();
 }
 
 }  // namespace
@@ -50,16 +49,11 @@ Result<std::vector<std::size_t>> choose(const std::vector<Candidate>& candidates
                                         const ChooseRules& rules) {
   std::vector<std::size_t> order(candidates.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::stable_sort(order.begin(), order.end(), [&](std::size_t x, std::size_t y) {
-    const Candidate& a = candidates[x];
-    const Candidate& b = candidates[y];
-    if (!rules.primary_data_center.empty()) {
-      const bool in_a = a.data_center == rules.primary_data_center;
-      const bool in_b = b.data_center == rules.primary_data_center;
-      if (in_a != in_b) return in_a;
-    }
-    if (a.priority != b.priority) return a.priority > b.priority;
-    return a.id < b.id;
+  const std::string& primary = rules.primary_data_center;
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) {
+    const Candidate& one = candidates[i];
+    const bool is_elsewhere = !primary.empty() && one.data_center != primary;
+    return std::tuple(is_elsewhere, -std::int64_t{one.priority}, std::string_view(one.id));
   });
   std::vector<Field> fields = fields_of(rules, count);
   std::vector<std::size_t> chosen;

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
 
@@ -26,48 +27,16 @@ std::optional<int> rounds_of(Mode mode, int zones, int groups) {
 
 /// Pods of one domain on one host that the packing leaves in place.
 struct Tenant {
-  std::size_t class_row = 0;
-  std::size_t domain_row = 0;
+  SpreadDomain* domain = nullptr;
+  std::size_t position = 0;  ///< of the domain within its class
   std::vector<std::string> groups;
 };
 
 /// Whose pods should stay: more of them, then the lower index, then the earlier class.
-bool keeps_host(const Tenant& a, const Tenant& b) {
-  if (a.groups.size() != b.groups.size()) return a.groups.size() > b.groups.size();
-  if (a.domain_row != b.domain_row) return a.domain_row < b.domain_row;
-  return a.class_row < b.class_row;
-}
-
-using Tenants = std::map<std::string, std::vector<Tenant>>;  ///< by host
-
-void add_tenants(const Spread& spread, std::size_t class_row,
-                 const std::map<std::string, std::string>& hosts, Tenants& tenants) {
-  const auto& domains = spread.classes[class_row].domains;
-  const auto& victims = spread.classes[class_row].victims;
-  for (std::size_t row = 0; row < domains.size(); ++row) {
-    std::map<std::string, Tenant> here;
-    for (const std::string& id : domains[row].groups) {
-      const auto host = hosts.find(id);
-      if (host == hosts.end() || contains(victims, id, &SpreadVictim::id)) continue;
-      Tenant& tenant = here[host->second];
-      tenant.class_row = class_row;
-      tenant.domain_row = row;
-      tenant.groups.push_back(id);
-    }
-    for (auto& [host, tenant] : here) tenants[host].push_back(std::move(tenant));
-  }
-}
-
-void note_shares(Spread& spread, const Tenants& tenants) {
-  for (const auto& [host, all] : tenants) {
-    const Tenant& keeper = *std::ranges::min_element(all, keeps_host);
-    const std::string& with = spread.classes[keeper.class_row].domains[keeper.domain_row].key;
-    for (const Tenant& tenant : all) {
-      if (&tenant == &keeper) continue;
-      spread.classes[tenant.class_row].domains[tenant.domain_row].shares.push_back(
-          {host, with, tenant.groups});
-    }
-  }
+const Tenant& keeper_of(const std::vector<Tenant>& tenants) {
+  return *std::ranges::min_element(tenants, {}, [](const Tenant& tenant) {
+    return std::pair(-std::ssize(tenant.groups), tenant.position);
+  });
 }
 
 }  // namespace
@@ -81,12 +50,8 @@ void add_rounds(SpreadClass& row, const std::vector<const ProcessGroup*>& groups
   }
   zones.erase("");
   row.counts_hosts = pods_given;
-  int zones_after = 0;
-  int groups_after = 0;
-  for (const SpreadDomain& domain : row.domains) {
-    groups_after += domain.after;
-    if (domain.after > 0) ++zones_after;
-  }
+  const int zones_after = sum_of(row.domains, [](const auto& d) { return d.after > 0 ? 1 : 0; });
+  const int groups_after = sum_of(row.domains, &SpreadDomain::after);
   const auto fill = [&](Mode mode, SpreadRounds& rounds) {
     rounds.before =
         rounds_of(mode, static_cast<int>(zones.size()), static_cast<int>(groups.size()));
@@ -99,17 +64,29 @@ void add_rounds(SpreadClass& row, const std::vector<const ProcessGroup*>& groups
 
 void add_shared_hosts(Spread& spread, const Cluster& cluster) {
   std::map<std::string, std::string> hosts;
-  for (const ProcessGroup& group : cluster.groups) {
-    if (const std::string& host = host_of(group); !host.empty()) hosts.emplace(group.id, host);
+  for (const ProcessGroup& group : cluster.groups) hosts.emplace(group.id, host_of(group));
+  // With scope class, only the domains of one class compete for a host.
+  std::map<std::pair<std::string, ProcessClass>, std::vector<Tenant>> by_host;
+  for (SpreadClass& row : spread.classes) {
+    const ProcessClass scope = spread.options.by_class ? row.process_class : ProcessClass::Unset;
+    for (std::size_t i = 0; i < row.domains.size(); ++i) {
+      for (const std::string& id : row.domains[i].groups) {
+        const std::string host = lookup(hosts, id);
+        if (host.empty() || contains(row.victims, id, &SpreadVictim::id)) continue;
+        std::vector<Tenant>& tenants = by_host[{host, scope}];
+        if (tenants.empty() || tenants.back().domain != &row.domains[i])
+          tenants.push_back({&row.domains[i], i, {}});
+        tenants.back().groups.push_back(id);
+      }
+    }
   }
-  Tenants tenants;
-  for (std::size_t row = 0; row < spread.classes.size(); ++row) {
-    add_tenants(spread, row, hosts, tenants);
-    if (!spread.options.by_class) continue;
-    note_shares(spread, tenants);
-    tenants.clear();
+  for (const auto& [place, tenants] : by_host) {
+    const Tenant& keeper = keeper_of(tenants);
+    for (const Tenant& tenant : tenants) {
+      if (&tenant != &keeper)
+        tenant.domain->shares.push_back({place.first, keeper.domain->key, tenant.groups});
+    }
   }
-  note_shares(spread, tenants);
 }
 
 }  // namespace ballast::fdb

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/search/spread/packing.hpp"
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
@@ -21,73 +22,13 @@ bool leaves_before(const PackingMember& a, const PackingMember& b) {
   return a.number != b.number ? a.number > b.number : a.id > b.id;
 }
 
-class Packer {
- public:
-  Packer(const std::vector<PackingMember>& members, int wanted, int domains)
-      : members_(members),
-        gone_(members.size(), false),
-        load_(static_cast<std::size_t>(domains), 0) {
-    minimum_ = wanted / domains;
-    maximum_ = (wanted + domains - 1) / domains;
-    wanted_ = wanted;
-  }
-
-  std::vector<PackingVictim> run() {
-    drop_misplaced();
-    while (const auto fullest = fullest_above(maximum_))
-      take_from(*fullest, PackingReason::OverMaximum);
-    const auto shortfall = [&](int load) { return std::max(0, minimum_ - load); };
-    // The new groups that are still to come cannot fill every domain.
-    while (sum_of(load_, shortfall) > std::max(0, wanted_ - sum_of(load_))) {
-      const auto fullest = fullest_above(minimum_);
-      if (!fullest) break;
-      take_from(*fullest, PackingReason::Rebalance);
-    }
-    return std::move(victims_);
-  }
-
- private:
-  void drop_misplaced() {
-    for (std::size_t i = 0; i < members_.size(); ++i) {
-      const auto& domain = members_[i].domain;
-      if (domain && *domain < static_cast<int>(load_.size())) {
-        ++load_[static_cast<std::size_t>(*domain)];
-        continue;
-      }
-      gone_[i] = true;
-      victims_.push_back(
-          {members_[i].id, domain ? PackingReason::Dropped : PackingReason::Unbound});
-    }
-  }
-
-  [[nodiscard]] std::optional<std::size_t> fullest_above(int bound) const {
-    std::optional<std::size_t> best;
-    for (std::size_t z = 0; z < load_.size(); ++z) {
-      if (load_[z] > bound && (!best || load_[z] >= load_[*best])) best = z;
-    }
-    return best;
-  }
-
-  void take_from(std::size_t domain, PackingReason reason) {
-    std::optional<std::size_t> victim;
-    for (std::size_t i = 0; i < members_.size(); ++i) {
-      if (gone_[i] || members_[i].domain != static_cast<int>(domain)) continue;
-      if (!victim || leaves_before(members_[i], members_[*victim])) victim = i;
-    }
-    if (!victim) return;
-    gone_[*victim] = true;
-    --load_[domain];
-    victims_.push_back({members_[*victim].id, reason});
-  }
-
-  const std::vector<PackingMember>& members_;
-  std::vector<bool> gone_;
-  std::vector<int> load_;
-  std::vector<PackingVictim> victims_;
-  int minimum_ = 0;
-  int maximum_ = 0;
-  int wanted_ = 0;
-};
+/// An unknown size or age equals every other. That is no order unless it is unknown for all.
+template <class T>
+void forget_unless_complete(std::vector<PackingMember>& members,
+                            std::optional<T> PackingMember::*field) {
+  if (!contains(members, std::nullopt, field)) return;
+  for (PackingMember& member : members) (member.*field).reset();
+}
 
 }  // namespace
 
@@ -100,19 +41,39 @@ std::string_view code(PackingReason reason) {
 
 std::vector<PackingVictim> packing_victims(const std::vector<PackingMember>& members, int wanted,
                                            int domains) {
-  // An unknown size or age equals every other. That is no order unless it is unknown for all.
   std::vector<PackingMember> compared = members;
-  const auto all_know = [&](auto field) {
-    return std::all_of(members.begin(), members.end(),
-                       [field](const PackingMember& m) { return (m.*field).has_value(); });
-  };
-  const bool sizes = all_know(&PackingMember::stored_bytes);
-  const bool ages = all_know(&PackingMember::created);
+  forget_unless_complete(compared, &PackingMember::stored_bytes);
+  forget_unless_complete(compared, &PackingMember::created);
+  std::vector<PackingVictim> victims;
+  std::vector<std::vector<PackingMember>> bins(static_cast<std::size_t>(domains));
   for (PackingMember& member : compared) {
-    if (!sizes) member.stored_bytes.reset();
-    if (!ages) member.created.reset();
+    if (member.domain && *member.domain < domains) {
+      bins[static_cast<std::size_t>(*member.domain)].push_back(std::move(member));
+    } else {
+      victims.push_back(
+          {member.id, member.domain ? PackingReason::Dropped : PackingReason::Unbound});
+    }
   }
-  return Packer(compared, std::max(0, wanted), domains).run();
+  const auto load = [](const auto& bin) { return static_cast<int>(bin.size()); };
+  // Of equally full domains, the one with the highest index gives up a group.
+  const auto fullest = [&] {
+    return std::ranges::max_element(bins.rbegin(), bins.rend(), {}, load);
+  };
+  const auto take_from = [&](std::vector<PackingMember>& bin, PackingReason reason) {
+    const auto victim = std::ranges::min_element(bin, leaves_before);
+    victims.push_back({victim->id, reason});
+    bin.erase(victim);
+  };
+  wanted = std::max(0, wanted);
+  const int minimum = wanted / domains;
+  const int maximum = (wanted + domains - 1) / domains;
+  while (load(*fullest()) > maximum) take_from(*fullest(), PackingReason::OverMaximum);
+  const auto shortfall = [&](const auto& bin) { return std::max(0, minimum - load(bin)); };
+  // The new groups that are still to come cannot fill every domain.
+  while (sum_of(bins, shortfall) > std::max(0, wanted - sum_of(bins, load)) &&
+         load(*fullest()) > minimum)
+    take_from(*fullest(), PackingReason::Rebalance);
+  return victims;
 }
 
 std::vector<int> packing_places(std::vector<int> occupied, int count) {

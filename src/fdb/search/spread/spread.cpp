@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
+#include <span>
 
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -19,26 +21,18 @@ namespace {
 using Groups = std::vector<const ProcessGroup*>;
 
 void add_domains(SpreadClass& row, const Groups& groups, int wanted_domains) {
-  std::set<int> indices;
-  for (int z = 0; z < wanted_domains; ++z) indices.insert(z);
+  std::map<int, SpreadDomain> domains;
+  for (int z = 0; z < wanted_domains; ++z) domains.try_emplace(z);
   for (const ProcessGroup* group : groups) {
-    if (const auto domain = bound_domain(*group)) indices.insert(*domain);
+    const auto z = bound_domain(*group);
+    (z ? domains[*z].groups : row.unbound).push_back(group->id);
+    if (z && !host_of(*group).empty()) append_once(domains[*z].hosts, host_of(*group));
   }
-  for (const int z : indices) {
-    SpreadDomain domain;
+  for (auto& [z, domain] : domains) {
     domain.key = domain_key(row.process_class, z);
-    std::set<std::string> hosts;
-    for (const ProcessGroup* group : groups) {
-      if (bound_domain(*group) != z) continue;
-      domain.groups.push_back(group->id);
-      if (const std::string& host = host_of(*group); !host.empty()) hosts.insert(host);
-    }
-    domain.hosts.assign(hosts.begin(), hosts.end());
     domain.before = static_cast<int>(domain.groups.size());
+    std::ranges::sort(domain.hosts);
     row.domains.push_back(std::move(domain));
-  }
-  for (const ProcessGroup* group : groups) {
-    if (!bound_domain(*group)) row.unbound.push_back(group->id);
   }
 }
 
@@ -55,19 +49,14 @@ void add_victims(SpreadClass& row, const Groups& groups, int domains) {
 
 void add_newcomers(SpreadClass& row, const Cluster& cluster, const ClusterSpec& spec, int domains) {
   const ProcessClass c = row.process_class;
-  std::set<int> taken;
-  for (const ProcessGroup& group : cluster.groups) {
-    if (group.process_class == c) taken.insert(group.number);
-  }
-  int number = 0;
-  std::vector<int> occupied(static_cast<std::size_t>(domains), 0);
-  int staying = 0;
-  for (int z = 0; z < domains; ++z) {
-    const SpreadDomain& domain = row.domains[static_cast<std::size_t>(z)];
+  const auto wanted_domains = std::span(row.domains).first(static_cast<std::size_t>(domains));
+  std::vector<int> occupied = mapped(wanted_domains, [&](const SpreadDomain& domain) {
     const auto leaving = std::ranges::count(row.victims, domain.key, &SpreadVictim::from);
-    occupied[static_cast<std::size_t>(z)] = domain.before - static_cast<int>(leaving);
-    staying += occupied[static_cast<std::size_t>(z)];
-  }
+    return domain.before - static_cast<int>(leaving);
+  });
+  const int staying = sum_of(occupied);
+  const std::set<int> taken = taken_numbers(cluster.groups, c);
+  int number = 0;
   for (const int z : packing_places(occupied, row.wanted - staying)) {
     ++occupied[static_cast<std::size_t>(z)];
     number = next_free_number(number, c, taken, cluster, spec, cluster.database);
@@ -78,8 +67,7 @@ void add_newcomers(SpreadClass& row, const Cluster& cluster, const ClusterSpec& 
     // Fullest, of equals the highest index, as for a replacement.
     --*std::max_element(occupied.rbegin(), occupied.rend());
   }
-  for (int z = 0; z < domains; ++z)
-    row.domains[static_cast<std::size_t>(z)].after = occupied[static_cast<std::size_t>(z)];
+  for (std::size_t z = 0; z < occupied.size(); ++z) row.domains[z].after = occupied[z];
 }
 
 SpreadClass spread_class(const Cluster& cluster, const ClusterSpec& desired, ProcessClass c,

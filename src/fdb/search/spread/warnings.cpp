@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "ballast/fdb/search/spread/parts.hpp"
 
@@ -13,28 +14,18 @@ constexpr std::string_view kHostname = "kubernetes.io/hostname";
 
 /// Different physical domains that the anti-affinity asks for.
 int needed_places(const Spread& spread) {
-  int sum = 0;
-  int most = 0;
+  int places = 0;
   for (const SpreadClass& row : spread.classes) {
     const int needed = std::min(spread.options.domains, row.wanted);
-    sum += needed;
-    most = std::max(most, needed);
+    places = spread.options.by_class ? std::max(places, needed) : places + needed;
   }
-  return spread.options.by_class ? most : sum;
+  return places;
 }
 
 void warn_of_tolerance(Spread& spread, const ClusterSpec& desired) {
   const Redundancy redundancy = desired.redundancy();
-  const int domains = spread.options.domains;
-  const int comfortable = redundancy.minimum_domains + redundancy.fault_tolerance;
-  if (domains < comfortable) {
-    spread.warnings.push_back(
-        {"zone-shortage", false,
-         fmt::format(
-             "{} fault domains are fewer than the minimum of {} plus the fault tolerance of {}. "
-             "After the loss of one domain, the data cannot be fully replicated again",
-             domains, redundancy.minimum_domains, redundancy.fault_tolerance)});
-  }
+  if (std::string text = domain_shortage(redundancy, spread.options.domains); !text.empty())
+    spread.warnings.push_back({"zone-shortage", false, std::move(text)});
   int zones = 0;
   for (const SpreadClass& row : spread.classes) {
     if (!desired.is_eligible_coordinator(row.process_class)) continue;
@@ -89,6 +80,14 @@ void warn_of_shared_hosts(Spread& spread) {
 }
 
 }  // namespace
+
+std::string domain_shortage(const Redundancy& redundancy, int domains) {
+  if (domains >= redundancy.minimum_domains + redundancy.fault_tolerance) return {};
+  return fmt::format(
+      "{} fault domains are fewer than the minimum of {} plus the fault tolerance of {}. "
+      "After the loss of one domain, the data cannot be fully replicated again",
+      domains, redundancy.minimum_domains, redundancy.fault_tolerance);
+}
 
 void add_warnings(Spread& spread, const Cluster& cluster, const ClusterSpec& desired) {
   warn_of_tolerance(spread, desired);

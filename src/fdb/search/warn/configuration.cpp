@@ -14,24 +14,19 @@ namespace ballast::fdb {
 
 namespace {
 
-bool names_any(const std::vector<std::string>& names, const TraceStep& step) {
-  return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
-    return name == "*" || contains(step.targets, name);
-  });
-}
-
 /// Pods that are made with orders not to run: the plan takes them as running.
 void tell_buggified(WarningList& list) {
   const auto tell = [&list](const std::vector<std::string>& names, std::string_view field,
                             std::string_view what) {
     const auto steps = list.steps_with([&](const TraceStep& step) {
-      return step.action == Action::CreatePod && names_any(names, step);
+      const auto is_target = [&](const auto& id) {
+        return id == "*" || contains(step.targets, id);
+      };
+      return step.action == Action::CreatePod && std::ranges::any_of(names, is_target);
     });
-    if (steps.empty()) return;
-    list.add("buggify", plan::Severity::Note,
-             fmt::format("buggify.{} lists {}, so {}. The plan treats the pods as running", field,
-                         fmt::join(names, ", "), what),
-             steps);
+    list.add_for(steps, "buggify", plan::Severity::Note,
+                 fmt::format("buggify.{} lists {}, so {}. The plan treats the pods as running",
+                             field, fmt::join(names, ", "), what));
   };
   tell(list.desired.buggify.no_schedule, "noSchedule", "the pods stay Pending");
   tell(list.desired.buggify.crash_loop, "crashLoop", "the pods crash repeatedly");
@@ -71,7 +66,7 @@ void warn_of_configuration(WarningList& list) {
                  ". The database becomes unavailable. First add the zones or data halls (dataHall, "
                  "or locality_data_hall in customParameters) and wait until all processes report "
                  "them. Then change redundancy_mode in a second edit.",
-             list.steps_with([&](const TraceStep& other) { return &other == &step; }));
+             {list.number_of(step)});
   }
   if (!list.desired.automation.configure_database || !list.desired.automation.kill_processes) {
     list.add("config-disabled", plan::Severity::Warning,
@@ -86,22 +81,19 @@ void warn_of_configuration(WarningList& list) {
     list.add("block-removal", plan::Severity::Warning,
              fmt::format("buggify.blockRemoval prevents the removal of {}",
                          fmt::join(list.desired.buggify.block_removal, ", ")));
-  if (!list.desired.buggify.ignore_during_restart.empty() &&
-      !list.steps_of(Action::KillProcesses).empty()) {
-    list.add(
-        "buggify", plan::Severity::Warning,
+  if (const auto& ignored = list.desired.buggify.ignore_during_restart; !ignored.empty()) {
+    list.add_for(
+        list.steps_of(Action::KillProcesses), "buggify", plan::Severity::Warning,
         fmt::format("buggify.ignoreDuringRestart skips {}, so the old command line stays in use",
-                    fmt::join(list.desired.buggify.ignore_during_restart, ", ")),
-        list.steps_of(Action::KillProcesses));
+                    fmt::join(ignored, ", ")));
   }
-  if (list.desired.ignore_upgradability && list.snapshot.status.running_version.is_known() &&
-      list.desired.version < list.snapshot.status.running_version &&
-      !is_protocol_compatible(list.desired.version, list.snapshot.status.running_version)) {
+  const Version& running = list.snapshot.status.running_version;
+  if (list.desired.ignore_upgradability && list.desired.version < running && running.is_known() &&
+      !is_protocol_compatible(list.desired.version, running)) {
     list.add("downgrade", plan::Severity::Danger,
              fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
                          "version may be unable to read the files of the newer one.",
-                         to_string(list.snapshot.status.running_version),
-                         to_string(list.desired.version)));
+                         to_string(running), to_string(list.desired.version)));
   }
   tell_buggified(list);
   for (const TraceStep& step : list.simulation.steps) {

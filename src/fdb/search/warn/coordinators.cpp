@@ -7,6 +7,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
@@ -51,16 +52,14 @@ std::vector<std::string> churned_groups(const WarningList& list) {
 }
 
 /// Classes with volumes of which the plan replaces no group.
-std::vector<ProcessClass> quiet_classes(const WarningList& list) {
+std::set<ProcessClass> quiet_classes(const WarningList& list) {
   ClassSet replaced = 0;
-  PerClass<int> count{};
   for (const TraceStep& step : list.simulation.steps)
     replaced |= step.action == Action::MarkForRemoval ? step.classes : 0;
-  for (const ProcessGroup& group : list.snapshot.groups) ++count[index(group.process_class)];
-  std::vector<ProcessClass> quiet;
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    if (is_stateful(class_at(i)) && count[i] > 0 && (replaced & class_bit(class_at(i))) == 0)
-      quiet.push_back(class_at(i));
+  std::set<ProcessClass> quiet;
+  for (const ProcessGroup& group : list.snapshot.groups) {
+    const ProcessClass c = group.process_class;
+    if (is_stateful(c) && (replaced & class_bit(c)) == 0) quiet.insert(c);
   }
   return quiet;
 }
@@ -76,13 +75,11 @@ std::optional<std::string> better_selection(const WarningList& list, std::size_t
       return step.action == Action::ChangeCoordinators;
     });
     if (other.ending == Ending::Blocked || fewer.size() >= changes || fewer.empty()) continue;
-    std::vector<std::string> entries;
-    for (const auto& [selected, priority] : spec.coordinator_selection)
-      entries.push_back(
-          fmt::format("{{processClass: {}, priority: {}}}", name(selected), priority));
-    return fmt::format("coordinatorSelection=[{}] ({} change{}, to {})", fmt::join(entries, ", "),
-                       fewer.size(), fewer.size() == 1 ? "" : "s",
-                       fmt::join(fewer.back().targets, ", "));
+    const std::string entries = joined(spec.coordinator_selection, ", ", [](const auto& entry) {
+      return fmt::format("{{processClass: {}, priority: {}}}", name(entry.first), entry.second);
+    });
+    return fmt::format("coordinatorSelection=[{}] ({}, to {})", entries,
+                       counted(fewer.size(), "change"), fmt::join(fewer.back().targets, ", "));
   }
   return std::nullopt;
 }

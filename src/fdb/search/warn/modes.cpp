@@ -36,11 +36,8 @@ void warn_of_modes(WarningList& list) {
                step.targets.front());
     }
   }
-  if (!list.steps_of(Action::MarkForRemoval).empty()) {
-    list.add("mark-is-permanent", plan::Severity::Warning,
-             "Reverting the spec does not bring back groups that are marked for removal.",
-             list.steps_of(Action::MarkForRemoval));
-  }
+  list.add_for(list.steps_of(Action::MarkForRemoval), "mark-is-permanent", plan::Severity::Warning,
+               "Reverting the spec does not bring back groups that are marked for removal.");
 }
 
 }  // namespace ballast::fdb

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
@@ -20,17 +21,13 @@ bool causes_recovery(const TraceStep& step) {
 }
 
 void warn_of_pauses(WarningList& list) {
-  if (const auto kills = list.steps_of(Action::KillProcesses); !kills.empty())
-    list.add("bounce-all", plan::Severity::Warning, "All affected processes restart at once.",
-             kills);
+  list.add_for(list.steps_of(Action::KillProcesses), "bounce-all", plan::Severity::Warning,
+               "All affected processes restart at once.");
   const auto recoveries = list.steps_with(causes_recovery);
-  if (!recoveries.empty()) {
-    list.add("recovery", plan::Severity::Note,
-             fmt::format("{} step{} a recovery, which pauses writes for a few seconds{}",
-                         recoveries.size(), recoveries.size() == 1 ? " causes" : "s cause",
-                         recoveries.size() == 1 ? "" : " each time"),
-             recoveries);
-  }
+  list.add_for(recoveries, "recovery", plan::Severity::Note,
+               fmt::format("{} step{} a recovery, which pauses writes for a few seconds{}",
+                           recoveries.size(), recoveries.size() == 1 ? " causes" : "s cause",
+                           recoveries.size() == 1 ? "" : " each time"));
   const std::int64_t total = list.simulation.world.now - list.snapshot.now;
   if (total > kLongWait) {
     list.add("long-wait", plan::Severity::Note,
@@ -44,33 +41,22 @@ void warn_of_exclusions(WarningList& list) {
     if (!step.stopped_by.empty()) stops.insert(step.stopped_by);
     return !step.stopped_by.empty();
   });
-  if (!stopped.empty()) {
-    list.add("transaction-class-blocks", plan::Severity::Note,
-             fmt::format("While class {} has too few healthy processes, the operator excludes "
-                         "nothing, not even storage processes.",
-                         fmt::join(stops, ", ")),
-             stopped);
-  }
+  list.add_for(stopped, "transaction-class-blocks", plan::Severity::Note,
+               fmt::format("While class {} has too few healthy processes, the operator excludes "
+                           "nothing, not even storage processes.",
+                           fmt::join(stops, ", ")));
   const auto early = list.steps_with([](const TraceStep& step) { return step.uses_slack; });
-  if (!early.empty()) {
-    list.add("early-exclusion", plan::Severity::Note,
-             fmt::format("Exclusions can start while up to {} of the desired process groups (the "
-                         "fault tolerance) do not report yet.",
-                         list.desired.redundancy().fault_tolerance),
-             early);
-  }
+  list.add_for(early, "early-exclusion", plan::Severity::Note,
+               fmt::format("Exclusions can start while up to {} of the desired process groups (the "
+                           "fault tolerance) do not report yet.",
+                           list.desired.redundancy().fault_tolerance));
 }
 
 void warn_of_tls(WarningList& list) {
   const bool now = list.snapshot.spec.enable_tls;
   const bool wished = list.desired.enable_tls;
   if (now == wished) return;
-  bool shapes_differ = false;
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    shapes_differ = shapes_differ || effective_pod_shape(list.snapshot.spec, class_at(i)) !=
-                                         effective_pod_shape(list.desired, class_at(i));
-  }
-  if (shapes_differ) {
+  if (contains(changed_pod_shapes(list.snapshot.spec, list.desired), true)) {
     list.add("tls-and-pods", plan::Severity::Danger,
              "TLS and the pod templates change in one edit. The pods are updated only after the "
              "TLS conversion, but the processes need the certificates before it. Roll out the "

@@ -79,14 +79,13 @@ void unseen_exclusions(WarningList& list) {
   }
 }
 
-void shrink_victim(WarningList& list, const std::string& id, int step) {
+/// Why the shrink should not have taken this group; empty if it is a good choice.
+std::string shrink_danger(const WarningList& list, const std::string& id) {
   const ProcessGroup* group = list.snapshot.find(id);
   if (group == nullptr) {
-    list.add("shrink-marks-silent", plan::Severity::Danger,
-             id + " is new and does not report yet, so shrinking another class marks it for "
-                  "removal. Make the two changes one after the other",
-             {step}, id);
-    return;
+    return id +
+           " is new and does not report yet, so shrinking another class marks it for "
+           "removal. Make the two changes one after the other";
   }
   const bool shrinks = wanted_pods(list.desired)[index(group->process_class)] <
                        unmarked_counts(list.snapshot.groups)[index(group->process_class)];
@@ -99,34 +98,32 @@ void shrink_victim(WarningList& list, const std::string& id, int step) {
       text += fmt::format(
           " for {}", age(list.snapshot.now - group->conditions.since(Condition::MissingProcesses)));
     }
-    list.add("shrink-marks-silent", plan::Severity::Danger,
-             text + ". Wait until it reports before you shrink the cluster", {step}, id);
-    return;
+    return text + ". Wait until it reports before you shrink the cluster";
   }
+  if (group->conditions.any()) return {};
   for (const ProcessGroup& sick : list.snapshot.groups) {
-    if (sick.process_class != group->process_class || sick.is_marked() || sick.id == id ||
-        group->conditions.any())
-      continue;
+    if (sick.process_class != group->process_class || sick.is_marked()) continue;
     if (list.simulation.world.find(sick.id) == nullptr) continue;
     for (const Condition c : sick.conditions.list()) {
       if (!triggers_replacement(c)) continue;
       const auto bytes = group->stored_bytes();
-      list.add(
-          "shrink-marks-silent", plan::Severity::Danger,
-          fmt::format("{} (healthy, {} to move) is removed, while {} ({} for {}) stays. To remove "
-                      "the unhealthy one instead, add processGroupsToRemove: [{}] to the same edit",
-                      id, bytes ? size_text(*bytes) : "an unknown amount of data", sick.id, name(c),
-                      age(list.snapshot.now - sick.conditions.since(c)), sick.id),
-          {step}, id);
-      return;
+      return fmt::format(
+          "{} (healthy, {} to move) is removed, while {} ({} for {}) stays. To remove "
+          "the unhealthy one instead, add processGroupsToRemove: [{}] to the same edit",
+          id, bytes ? size_text(*bytes) : "an unknown amount of data", sick.id, name(c),
+          age(list.snapshot.now - sick.conditions.since(c)), sick.id);
     }
   }
+  return {};
 }
 
 void shrink_silent(WarningList& list) {
   for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::MarkForRemoval || step.reason != "shrink") continue;
-    for (const std::string& id : step.targets) shrink_victim(list, id, list.number_of(step));
+    for (const std::string& id : step.targets) {
+      if (const std::string text = shrink_danger(list, id); !text.empty())
+        list.add("shrink-marks-silent", plan::Severity::Danger, text, {list.number_of(step)}, id);
+    }
   }
 }
 

@@ -40,15 +40,9 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
       list.options.profile != Profile::Today)
     return;
   const Footprint now = make_world(list.snapshot, list.desired, list.options).latest_footprint;
-  Footprint most = now;
-  for (const Wave& wave : waves_of(list.simulation)) raise(most, wave.peak);
-  Footprint more;
-  more.pods = most.pods - now.pods;
-  more.cpu_milli = most.cpu_milli - now.cpu_milli;
-  more.cpu_unknown_pods = most.cpu_unknown_pods - now.cpu_unknown_pods;
-  more.memory_bytes = most.memory_bytes - now.memory_bytes;
-  more.memory_unknown_pods = most.memory_unknown_pods - now.memory_unknown_pods;
-  more.volume_bytes = most.volume_bytes - now.volume_bytes;
+  Footprint more = now;
+  for (const Wave& wave : waves_of(list.simulation)) raise(more, wave.peak);
+  for (const auto sum : kFootprintSums) more.*sum -= now.*sum;
   if (more.pods <= 0) return;
   list.add("unbounded-replacement", plan::Severity::Warning,
            fmt::format("maxConcurrentReplacements is not set, so old and new pods run at the same "
@@ -71,15 +65,6 @@ void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
            fmt::format("The setting is in processes.general, so it affects the classes {}.",
                        fmt::join(hit, ", ")),
            misfits.steps);
-}
-
-void warn_of_new_ids(WarningList& list) {
-  const auto adds = list.steps_of(Action::AddProcessGroup);
-  if (adds.empty()) return;
-  list.add(
-      "random-ids", plan::Severity::Note,
-      "The IDs of new process groups are placeholders, because the operator picks random numbers.",
-      adds);
 }
 
 void warn_of_named(WarningList& list) {
@@ -153,10 +138,8 @@ void warn_of_lacking_nodes(WarningList& list) {
       append_once(steps, list.number_of(step));
     }
   }
-  if (steps.empty()) return;
-  list.add("replacement-unschedulable", plan::Severity::Warning,
-           "these pods cannot be scheduled, and their replacements may not be either: " + text,
-           std::move(steps));
+  list.add_for(steps, "replacement-unschedulable", plan::Severity::Warning,
+               "these pods cannot be scheduled, and their replacements may not be either: " + text);
 }
 
 }  // namespace
@@ -170,7 +153,9 @@ void warn_of_replacements(WarningList& list) {
              "The operator never resizes a PVC, so a volume change replaces the process groups.",
              misfits.steps);
   }
-  warn_of_new_ids(list);
+  list.add_for(
+      list.steps_of(Action::AddProcessGroup), "random-ids", plan::Severity::Note,
+      "The IDs of new process groups are placeholders, because the operator picks random numbers.");
   warn_of_named(list);
   warn_of_claims(list);
   warn_of_pod_and_knob(list);

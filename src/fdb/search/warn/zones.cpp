@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "ballast/fdb/search/spread/parts.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
 namespace ballast::fdb {
@@ -24,28 +25,20 @@ void warn_of_unsafe_exclusions(WarningList& list) {
 void warn_of_zones(WarningList& list) {
   warn_of_unsafe_exclusions(list);
   const Redundancy redundancy = list.desired.redundancy();
-  if (list.desired.uses_distribution() &&
-      list.desired.fault_domain.distribution.domains <
-          redundancy.minimum_domains + redundancy.fault_tolerance) {
-    list.add(
-        "zone-shortage", plan::Severity::Warning,
-        fmt::format("{} fault domains are fewer than the minimum of {} plus the fault tolerance of "
-                    "{}. After the loss of one domain, the data cannot be fully replicated again",
-                    list.desired.fault_domain.distribution.domains, redundancy.minimum_domains,
-                    redundancy.fault_tolerance));
-  }
+  const Distribution& packing = list.desired.fault_domain.distribution;
+  if (const auto text = domain_shortage(redundancy, packing.domains);
+      packing.enabled && !text.empty())
+    list.add("zone-shortage", plan::Severity::Warning, text);
   const auto& database = list.snapshot.database.configuration;
-  if (!database ||
-      coordinator_count(redundancy, list.desired.database.usable_regions) <=
-          coordinator_count(redundancy_of(database->redundancy_mode), database->usable_regions)) {
+  const int wanted = coordinator_count(redundancy, list.desired.database.usable_regions);
+  if (!database || wanted <= coordinator_count(redundancy_of(database->redundancy_mode),
+                                               database->usable_regions))
     return;
-  }
   std::set<std::string> reporting;
   for (const ProcessGroup& group : list.snapshot.groups) {
     if (is_stateful(group.process_class) && !group.processes.empty())
       reporting.insert(group.fault_domain);
   }
-  const int wanted = coordinator_count(redundancy, list.desired.database.usable_regions);
   if (static_cast<int>(reporting.size()) < wanted) {
     list.add("zone-shortage", plan::Severity::Warning,
              fmt::format("{} coordinators need {} zones, but only {} zones report now. New pods "

@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
@@ -37,44 +38,39 @@ void compare(Changes& changes, const std::string& prefix, const Fields& before,
 
 Fields fields_of(const Pairs& pairs) { return {pairs.begin(), pairs.end()}; }
 
-/// Where a template of the class is written.
-std::string template_path(ProcessClass c, bool is_general, std::string_view what) {
-  return fmt::format("spec.processes.{}.{}.", is_general ? "general" : name(c), what);
+/// Where the pod template or the volume template of the class is written.
+std::string template_path(const ClusterSpec& spec, ProcessClass c, bool of_volume) {
+  const bool is_general = of_volume ? spec.of(c).volume_is_general : spec.of(c).pod_is_general;
+  return fmt::format("spec.processes.{}.{}.", is_general ? "general" : name(c),
+                     of_volume ? "volumeClaimTemplate" : "podTemplate");
 }
 
 /// Settings of the whole cluster that stand in every pod.
+ValueMap pod_settings(const ClusterSpec& spec) {
+  return {{"spec.version", to_string(spec.version)},
+          {"spec.imageType", to_string(spec.image_type)},
+          {"image of foundationdb", spec.main_image},
+          {"image of foundationdb-kubernetes-sidecar", spec.sidecar_image},
+          {"spec.routing.publicIPSource", to_string(spec.routing.public_ip_source)},
+          {"spec.routing.podIPFamily", spec.routing.ip_family},
+          {"spec.routing.defineDNSLocalityFields", spec.routing.dns_localities},
+          {"spec.routing.useDNSInClusterFile", spec.routing.dns_in_cluster_file},
+          {"spec.routing.headlessService", spec.routing.headless_service},
+          {"spec.routing.dnsDomain", spec.routing.dns_domain},
+          {"spec.faultDomain.key", spec.fault_domain.key},
+          {"spec.faultDomain.value", spec.fault_domain.value},
+          {"spec.faultDomain.valueFrom", spec.fault_domain.value_from},
+          {"spec.faultDomain.distribution.enabled", spec.uses_distribution()},
+          {"spec.useExplicitListenAddress", spec.explicit_listen_address},
+          {"spec.logGroup", spec.log_group},
+          {"spec.processGroupIDPrefix", spec.group_prefix},
+          {"spec.trustedCAs", spec.trusted_cas.size()}};
+}
+
 void compare_settings(Changes& changes, const ClusterSpec& before, const ClusterSpec& after) {
-  add_change(changes, "spec.version", to_string(before.version), to_string(after.version));
-  add_change(changes, "spec.imageType", to_string(before.image_type), to_string(after.image_type));
-  add_change(changes, "image of foundationdb", before.main_image, after.main_image);
-  add_change(changes, "image of foundationdb-kubernetes-sidecar", before.sidecar_image,
-             after.sidecar_image);
-  add_change(changes, "spec.routing.publicIPSource", to_string(before.routing.public_ip_source),
-             to_string(after.routing.public_ip_source));
-  add_change(changes, "spec.routing.podIPFamily", before.routing.ip_family,
-             after.routing.ip_family);
-  add_change(changes, "spec.routing.defineDNSLocalityFields", before.routing.dns_localities,
-             after.routing.dns_localities);
-  add_change(changes, "spec.routing.useDNSInClusterFile", before.routing.dns_in_cluster_file,
-             after.routing.dns_in_cluster_file);
-  add_change(changes, "spec.routing.headlessService", before.routing.headless_service,
-             after.routing.headless_service);
-  add_change(changes, "spec.routing.dnsDomain", before.routing.dns_domain,
-             after.routing.dns_domain);
-  add_change(changes, "spec.faultDomain.key", before.fault_domain.key, after.fault_domain.key);
-  add_change(changes, "spec.faultDomain.value", before.fault_domain.value,
-             after.fault_domain.value);
-  add_change(changes, "spec.faultDomain.valueFrom", before.fault_domain.value_from,
-             after.fault_domain.value_from);
-  const Distribution& old_packing = before.fault_domain.distribution;
-  const Distribution& packing = after.fault_domain.distribution;
-  add_change(changes, "spec.faultDomain.distribution.enabled", old_packing.enabled,
-             packing.enabled);
-  add_change(changes, "spec.useExplicitListenAddress", before.explicit_listen_address,
-             after.explicit_listen_address);
-  add_change(changes, "spec.logGroup", before.log_group, after.log_group);
-  add_change(changes, "spec.processGroupIDPrefix", before.group_prefix, after.group_prefix);
-  add_change(changes, "spec.trustedCAs", before.trusted_cas.size(), after.trusted_cas.size());
+  const Value old = pod_settings(before);
+  for (const auto& [path, value] : pod_settings(after))
+    add_change(changes, path, *old.find(path), value);
   compare(changes, "spec.labels.matchLabels.", fields_of(before.match_labels),
           fields_of(after.match_labels));
 }
@@ -88,7 +84,7 @@ void compare_pod(Changes& changes, const World& world, const Member& group) {
   const Pod& pod = *group.pod;
   const ClusterSpec& spec = world.spec;
   const ProcessSettings& wanted = spec.processes[index(group.process_class)];
-  const std::string path = template_path(group.process_class, wanted.pod_is_general, "podTemplate");
+  const std::string path = template_path(spec, group.process_class, false);
   if (pod.servers != spec.density(group.process_class)) {
     add_change(changes, density_path(group.process_class), pod.servers,
                spec.density(group.process_class));
@@ -120,15 +116,18 @@ Changes collect(const World& world, const std::vector<std::string>& groups,
   return changes;
 }
 
-/// Calls `of_class` for the first group of each class only.
+/// Calls `of_class` once for each class of the groups, with the path of its template and its
+/// settings before and after the edit.
 template <class Collect>
-Changes collect_classes(const World& world, const std::vector<std::string>& groups,
+Changes collect_classes(const World& world, const std::vector<std::string>& groups, bool of_volume,
                         const Collect& of_class) {
   ClassSet seen = 0;
   return collect(world, groups, [&](Changes& changes, const Member& group) {
-    if ((seen & class_bit(group.process_class)) != 0) return;
-    seen |= class_bit(group.process_class);
-    of_class(changes, group.process_class);
+    const ProcessClass c = group.process_class;
+    if ((seen & class_bit(c)) != 0) return;
+    seen |= class_bit(c);
+    of_class(changes, template_path(world.spec, c, of_volume), world.snapshot->spec.of(c),
+             world.spec.of(c));
   });
 }
 
@@ -154,19 +153,15 @@ Value text_or_null(std::string_view text) {
 
 void add_change(Changes& changes, std::string path, Value from, Value to) {
   if (from == to) return;
-  plan::Change change{std::move(path), std::move(from), std::move(to)};
-  if (!contains(changes, change)) changes.push_back(std::move(change));
+  append_once(changes, {std::move(path), std::move(from), std::move(to)});
 }
 
 Changes pod_changes(const World& world, const std::vector<std::string>& groups) {
-  const ClusterSpec& before = world.snapshot->spec;
-  Changes changes = collect_classes(world, groups, [&](Changes& list, ProcessClass c) {
-    const ProcessSettings& a = before.processes[index(c)];
-    const ProcessSettings& b = world.spec.processes[index(c)];
-    compare(list, template_path(c, b.pod_is_general, "podTemplate") + "spec.", a.pod.fields,
-            b.pod.fields);
-  });
-  compare_settings(changes, before, world.spec);
+  const auto of_class = [](Changes& list, const auto& path, const auto& a, const auto& b) {
+    compare(list, path + "spec.", a.pod.fields, b.pod.fields);
+  };
+  Changes changes = collect_classes(world, groups, false, of_class);
+  compare_settings(changes, world.snapshot->spec, world.spec);
   for (const std::string& id : groups) {
     const Member* group = world.find(id);
     if (group != nullptr && group->pod && !group->is_new) compare_pod(changes, world, *group);
@@ -175,40 +170,31 @@ Changes pod_changes(const World& world, const std::vector<std::string>& groups) 
 }
 
 Changes volume_changes(const World& world, const std::vector<std::string>& groups) {
-  Changes changes = collect_classes(world, groups, [&](Changes& list, ProcessClass c) {
-    const ProcessSettings& a = world.snapshot->spec.processes[index(c)];
-    const ProcessSettings& b = world.spec.processes[index(c)];
-    compare(list, template_path(c, b.volume_is_general, "volumeClaimTemplate") + "spec.",
-            a.volume.fields, b.volume.fields);
-  });
+  const auto of_class = [](Changes& list, const auto& path, const auto& a, const auto& b) {
+    compare(list, path + "spec.", a.volume.fields, b.volume.fields);
+  };
+  Changes changes = collect_classes(world, groups, true, of_class);
   if (!changes.empty()) return changes;
   // The specs agree: the claims were made from an older one.
   return collect(world, groups, [&](Changes& list, const Member& group) {
     if (!group.volume || group.volume->is_assumed) return;
-    const ProcessSettings& wanted = world.spec.processes[index(group.process_class)];
-    add_change(list,
-               template_path(group.process_class, wanted.volume_is_general, "volumeClaimTemplate") +
-                   "spec.resources.requests.storage",
-               group.volume->request_bytes, wanted.volume.bytes);
+    const ProcessClass c = group.process_class;
+    add_change(list, template_path(world.spec, c, true) + "spec.resources.requests.storage",
+               group.volume->request_bytes, world.spec.of(c).volume.bytes);
   });
 }
 
 Changes metadata_changes(const World& world, const std::vector<std::string>& groups,
                          bool of_volumes) {
-  return collect_classes(world, groups, [&](Changes& list, ProcessClass c) {
-    const ProcessSettings& a = world.snapshot->spec.processes[index(c)];
-    const ProcessSettings& b = world.spec.processes[index(c)];
-    const std::string path = of_volumes
-                                 ? template_path(c, b.volume_is_general, "volumeClaimTemplate")
-                                 : template_path(c, b.pod_is_general, "podTemplate");
-    const auto add = [&](const char* key, const Pairs& before, const Pairs& after) {
-      compare(list, path + "metadata." + key + ".", fields_of(before), fields_of(after));
+  const auto of_class = [&](Changes& list, const auto& path, const auto& a, const auto& b) {
+    const auto add = [&](const auto& before, const auto& after) {
+      compare(list, path + "metadata.labels.", fields_of(before.labels), fields_of(after.labels));
+      compare(list, path + "metadata.annotations.", fields_of(before.annotations),
+              fields_of(after.annotations));
     };
-    add("labels", of_volumes ? a.volume.labels : a.pod.labels,
-        of_volumes ? b.volume.labels : b.pod.labels);
-    add("annotations", of_volumes ? a.volume.annotations : a.pod.annotations,
-        of_volumes ? b.volume.annotations : b.pod.annotations);
-  });
+    of_volumes ? add(a.volume, b.volume) : add(a.pod, b.pod);
+  };
+  return collect_classes(world, groups, of_volumes, of_class);
 }
 
 Changes command_changes(World& world, const std::vector<std::string>& groups) {

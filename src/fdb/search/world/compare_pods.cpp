@@ -24,7 +24,7 @@ std::string wanted_image(const ClusterSpec& spec, const Container& templated) {
 /// Something in the pod that its own spec would have made otherwise. The sidecar's image is no such
 /// thing: upgrades change it in place.
 bool contradicts(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
-  const PodTemplate& wanted = spec.processes[index(c)].pod;
+  const PodTemplate& wanted = spec.of(c).pod;
   // Kubernetes may add selectors and requests, so only those that the template sets are compared.
   if (!std::ranges::includes(pod.node_selector, wanted.node_selector) ||
       pod.image_type != spec.image_type)
@@ -68,10 +68,8 @@ std::optional<std::string> variable(const Container* container, std::string_view
 
 void hear_container(Testimony& testimony, const Container& now, const ClusterSpec& old_spec,
                     const ClusterSpec& new_spec, ProcessClass c) {
-  const Container* old =
-      find_by(old_spec.processes[index(c)].pod.containers, now.name, &Container::name);
-  const Container* wanted =
-      find_by(new_spec.processes[index(c)].pod.containers, now.name, &Container::name);
+  const Container* old = find_by(old_spec.of(c).pod.containers, now.name, &Container::name);
+  const Container* wanted = find_by(new_spec.of(c).pod.containers, now.name, &Container::name);
   if (old == nullptr || wanted == nullptr) return;
   if (!now.image.empty() && now.name != kSidecar)
     testimony.hear(now.image, wanted_image(old_spec, *old), wanted_image(new_spec, *wanted));
@@ -149,8 +147,8 @@ void hear_whole_pod(Testimony& testimony, const ProcessGroup& group, const Clust
   // Kubernetes fills in defaults: a pod of the old template shows a default that the wish spells
   // out, and has another hash all the same.
   if (!is_noted(group, Condition::IncorrectPodSpec)) return;
-  const PodFields& before = old.processes[index(group.process_class)].pod.fields;
-  const PodFields& after = wanted.processes[index(group.process_class)].pod.fields;
+  const PodFields& before = old.of(group.process_class).pod.fields;
+  const PodFields& after = wanted.of(group.process_class).pod.fields;
   for (const PodFields* side : {&before, &after}) {
     for (const auto& [path, value] : *side) {
       if (path.ends_with(".image")) continue;  // templates have it without its tag
@@ -233,12 +231,7 @@ bool metadata_differs(const World& world, const Member& group, const Volume& vol
 }  // namespace
 
 void compare_specs(World& world) {
-  PerClass<bool> shape_differs{};
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    const ProcessClass c = class_at(i);
-    shape_differs[i] =
-        effective_pod_shape(world.snapshot->spec, c) != effective_pod_shape(world.spec, c);
-  }
+  const PerClass<bool> shape_differs = changed_pod_shapes(world.snapshot->spec, world.spec);
   const bool has_annotations = std::ranges::any_of(
       world.groups, [](const Member& group) { return group.pod && group.pod->has_node_note; });
   for (Member& group : world.groups) {

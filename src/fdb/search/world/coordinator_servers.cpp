@@ -31,8 +31,8 @@ HardLimits coordinator_limits(const World& world) {
 
 std::string dns_of(const World& world, const Member& group) {
   const Cluster& cluster = *world.snapshot;
-  return pod_name(cluster.name, group.process_class, group.number) + "." + cluster.name + "." +
-         cluster.name_space + ".svc." + world.spec.routing.dns_domain;
+  return cluster.dns_name(pod_name(cluster.name, group.process_class, group.number),
+                          world.spec.routing);
 }
 
 std::string dns_of(const World& world, const Server& server) {

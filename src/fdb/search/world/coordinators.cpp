@@ -26,23 +26,16 @@ std::string written_host(const World& world, const Address& address, const Serve
   return contains(connection->coordinators, named) ? named.host : address.host;
 }
 
-/// Adds up coordinators of each value of a locality. A value that is not told counts nowhere.
-class Tally {
- public:
-  explicit Tally(std::optional<int> limit) : limit_(limit) {}
-  void add(const std::string& value) {
-    if (!value.empty()) ++counts_[value];
+/// The number of servers with each value of a locality. A value that is not known counts nowhere.
+std::map<std::string, int> tally(const std::vector<Server>& servers,
+                                 std::string Process::*locality) {
+  std::map<std::string, int> counts;
+  for (const Server& server : servers) {
+    if (server.process != nullptr) ++counts[server.process->*locality];
   }
-  [[nodiscard]] bool exceeds_limit() const {
-    return limit_ &&
-           std::ranges::any_of(counts_, [&](const auto& entry) { return entry.second > *limit_; });
-  }
-  [[nodiscard]] std::size_t size() const { return counts_.size(); }
-
- private:
-  std::optional<int> limit_;
-  std::map<std::string, int> counts_;
-};
+  counts.erase("");
+  return counts;
+}
 
 /// What is wrong with one coordinator; empty: nothing.
 std::string problem_of(const World& world, const Address& address, const Server& server) {
@@ -130,9 +123,6 @@ CoordinatorCheck check_coordinators(const World& world) {
   CoordinatorCheck check;
   const Holders known = holders(world);
   const HardLimits limits = coordinator_limits(world);
-  Tally zones(limits.zone);
-  Tally centers(limits.data_center);
-  Tally halls(limits.data_hall);
   const auto complain = [&check](std::string problem) {
     check.are_valid = false;
     if (check.problem.empty()) check.problem = std::move(problem);
@@ -150,20 +140,21 @@ CoordinatorCheck check_coordinators(const World& world) {
     }
     if (std::string problem = problem_of(world, address, server); !problem.empty())
       complain(std::move(problem));
-    zones.add(server.process->zone);
-    centers.add(server.process->data_center);
-    halls.add(server.process->data_hall);
   }
-  if (zones.exceeds_limit()) complain("too many coordinators in one zone");
+  const auto exceeds = [&](std::string Process::*locality, std::optional<int> limit) {
+    const auto is_above = [&](const auto& entry) { return entry.second > *limit; };
+    return limit && std::ranges::any_of(tally(known.wanted, locality), is_above);
+  };
+  if (exceeds(&Process::zone, limits.zone)) complain("too many coordinators in one zone");
   // Without a status, the data centers of other clusters' coordinators are only placeholders.
   const bool knows_centers = std::ranges::none_of(world.db.foreign, &ForeignProcess::is_assumed);
-  if (knows_centers && centers.exceeds_limit())
+  if (knows_centers && exceeds(&Process::data_center, limits.data_center))
     complain("too many coordinators in one data center");
-  if (halls.exceeds_limit()) complain("too many coordinators in one data hall");
+  if (exceeds(&Process::data_hall, limits.data_hall))
+    complain("too many coordinators in one data hall");
   const int wanted = wanted_coordinators(world);
-  if (static_cast<int>(zones.size()) != wanted) {
-    complain(
-        fmt::format("the coordinators are in {} zones, but {} are required", zones.size(), wanted));
+  if (const auto zones = std::ssize(tally(known.wanted, &Process::zone)); zones != wanted) {
+    complain(fmt::format("the coordinators are in {} zones, but {} are required", zones, wanted));
   } else if (static_cast<int>(world.db.coordinators.size()) != wanted) {
     complain(fmt::format("there are {} coordinators, but {} are required",
                          world.db.coordinators.size(), wanted));

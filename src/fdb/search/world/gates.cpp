@@ -37,12 +37,6 @@ TraceStep new_step(const World& world, Reconciler reconciler, Action action,
   return step;
 }
 
-/// A wait is reported once, at the last pass that gets no further.
-bool replaces_wait(const TraceStep& wait, const TraceStep& earlier) {
-  return earlier.reconciler == wait.reconciler && earlier.gate == wait.gate &&
-         earlier.required == wait.required && std::ranges::includes(wait.targets, earlier.targets);
-}
-
 }  // namespace
 
 TraceStep& World::emit(Reconciler reconciler, Action action, std::vector<std::string> targets,
@@ -70,7 +64,12 @@ void World::wait(Reconciler reconciler, std::string gate, std::int64_t required,
   if (step.targets.empty() && !tells_always) return;  // nothing is held up
   step.serial = ++serial;
   if (captures.wanted.contains(serial)) captures.after_pass.insert(serial);
-  record_open_wait(std::move(step), replaces_wait);
+  // A wait is reported once, at the last pass that gets no further.
+  drop_waits([&](const TraceStep& earlier) {
+    return earlier.reconciler == reconciler && earlier.gate == step.gate &&
+           earlier.required == required && std::ranges::includes(step.targets, earlier.targets);
+  });
+  record(std::move(step));
 }
 
 void World::look_again(std::string gate, std::optional<Time> until) {

@@ -210,11 +210,7 @@ bool PodScheduling::blocks(World& world, std::optional<Time> next) const {
   world.pass.blocks.clear();
   world.pass.waits.clear();
   // The plan ends here, so it does not wait for the operator to replace the Pending pods.
-  const auto awaits_replacement = [](const TraceStep& step) {
-    return step.action == Action::Wait && step.gate == "failure-detection" && !step.is_released;
-  };
-  world.steps.erase(std::remove_if(world.first_open_step(), world.steps.end(), awaits_replacement),
-                    world.steps.end());
+  world.drop_waits([](const TraceStep& step) { return step.gate == "failure-detection"; });
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const auto& [id, pending] : pending_) by_reason[pending.reason].push_back(id);
   for (auto& [reason, ids] : by_reason) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Sizes that the database does not tell per server.
 #include "ballast/fdb/search/world/sizes.hpp"
-
-#include <algorithm>
+#include "ballast/core/collect.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -15,22 +14,18 @@ bool is_storage(const ProcessGroup& group) {
 bool share_out(std::vector<Member>& groups, const std::optional<std::int64_t>& total,
                std::optional<std::int64_t> Process::*figure) {
   if (!total || *total < 0) return false;
-  std::int64_t servers = 0;
+  const std::int64_t servers = sum_of(groups, [](const Member& group) {
+    return is_storage(group) ? std::ssize(group.processes) : 0;
+  });
   bool lacks_any = false;
-  for (const Member& group : groups) {
-    if (!is_storage(group)) continue;
-    servers += static_cast<std::int64_t>(group.processes.size());
-    lacks_any = lacks_any || std::any_of(group.processes.begin(), group.processes.end(),
-                                         [&](const Process& p) { return !(p.*figure); });
-  }
-  if (!lacks_any) return false;
   for (Member& group : groups) {
-    if (!is_storage(group)) continue;
     for (Process& process : group.processes) {
-      if (!(process.*figure)) process.*figure = *total / servers;
+      if (!is_storage(group) || process.*figure) continue;
+      process.*figure = *total / servers;
+      lacks_any = true;
     }
   }
-  return true;
+  return lacks_any;
 }
 
 }  // namespace

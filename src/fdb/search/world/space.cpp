@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/model/release.hpp"
@@ -39,11 +40,7 @@ bool holds_storage(const Member& group) {
 }  // namespace
 
 SpaceCheck check_space(const World& world, const std::vector<const Member*>& leaving) {
-  std::vector<const Member*> gone = leaving;
-  std::sort(gone.begin(), gone.end());
-  const auto is_gone = [&gone](const Member& group) {
-    return std::binary_search(gone.begin(), gone.end(), &group);
-  };
+  const std::set<const Member*> gone(leaving.begin(), leaving.end());
   SpaceCheck check;
   double smallest = 1;
   double used_all = 0;
@@ -57,9 +54,9 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
     const int count = static_cast<int>(group.processes.size());
     check.processes += count;
     const bool leaves =
-        is_gone(group) ||
+        gone.contains(&group) ||
         (group.is_marked() && (group.is_excluded() || group.processes.front().is_excluded));
-    concerns_storage = concerns_storage || is_gone(group);
+    concerns_storage = concerns_storage || gone.contains(&group);
     check.excluded += leaves ? count : 0;
     const auto used = group.used_bytes();
     const Disk disk = disk_of(group);

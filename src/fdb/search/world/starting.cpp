@@ -20,8 +20,7 @@ std::optional<std::int64_t> disk_total(const World& world, const Member& group) 
 
 /// A hall that the node decides is not known beforehand and stands for one of its own.
 std::string hall_of(const World& world, const Member& group) {
-  for (const std::string& parameter :
-       world.spec.processes[index(group.process_class)].custom_parameters) {
+  for (const std::string& parameter : world.spec.of(group.process_class).custom_parameters) {
     constexpr std::string_view kFront = "locality_data_hall=";
     if (parameter.rfind(kFront, 0) != 0) continue;
     const std::string value = parameter.substr(kFront.size());
@@ -45,11 +44,6 @@ std::string next_address(Member& group) {
   return group.pods_started == 1
              ? "<ip of " + pod.name + ">"
              : "<ip of " + pod.name + " made " + std::to_string(group.pods_started) + " times>";
-}
-
-std::string dns_name(const World& world, const Member& group) {
-  return group.pod->name + "." + world.snapshot->name + "." + world.snapshot->name_space + ".svc." +
-         world.spec.routing.dns_domain;
 }
 
 /// The name comes from the environment of the pod, which a restart does not change.
@@ -144,7 +138,7 @@ void restart(World& world, Member& group) {
     process.command_line.clear();
     take_localities(world, group, process);
     if (world.spec.routing.dns_localities && knows_own_name(world, group))
-      process.dns_name = dns_name(world, group);
+      process.dns_name = world.snapshot->dns_name(group.pod->name, world.spec.routing);
     set_addresses(world, group, process);
   }
 }
@@ -163,7 +157,8 @@ void start_processes(World& world, Member& group) {
     process.machine = pod.node;
     process.data_center = world.spec.data_center;
     process.data_hall = hall_of(world, group);
-    if (world.spec.routing.dns_localities) process.dns_name = dns_name(world, group);
+    if (world.spec.routing.dns_localities)
+      process.dns_name = world.snapshot->dns_name(pod.name, world.spec.routing);
     process.version =
         to_string(world.is_upgrading ? world.status.running_version : world.spec.version);
     process.started = world.now;

@@ -24,8 +24,8 @@ void bind_domain(Member& group) {
   group.has_bound_domain = bound_domain(group).has_value();
 }
 
-std::vector<int> densities(const World& world, bool logs) {
-  std::set<int> found;
+/// The densities of the storage pods or the log pods, together with those of `found`.
+std::vector<int> densities(const World& world, bool logs, std::set<int> found = {}) {
   for (const Member& group : world.groups) {
     const bool fits =
         logs ? is_log_class(group.process_class) : group.process_class == ProcessClass::Storage;
@@ -39,17 +39,10 @@ std::vector<int> densities(const World& world, bool logs) {
 void complete_status(World& world) {
   const ClusterSpec& old = world.snapshot->spec;
   ClusterStatus& status = world.status;
-  const auto add = [](std::vector<int> list, int value) {
-    if (!contains(list, value)) list.push_back(value);
-    std::sort(list.begin(), list.end());
-    return list;
-  };
-  if (status.storage_densities.empty()) {
-    status.storage_densities = add(densities(world, false), old.density(ProcessClass::Storage));
-  }
-  if (status.log_densities.empty()) {
-    status.log_densities = add(densities(world, true), old.density(ProcessClass::Log));
-  }
+  if (status.storage_densities.empty())
+    status.storage_densities = densities(world, false, {old.density(ProcessClass::Storage)});
+  if (status.log_densities.empty())
+    status.log_densities = densities(world, true, {old.density(ProcessClass::Log)});
   if (status.image_types.empty()) {
     std::set<ImageType> types = {old.image_type};
     for (const Member& group : world.groups) {
@@ -95,9 +88,8 @@ void count(Footprint& sum, const Member& group, const Cluster& snapshot, int sig
   sum.pods += sign;
   sum.pods_of_class[index(group.process_class)] += sign;
   const auto& own = group.pod->containers;
-  count_requests(
-      sum, own.empty() ? snapshot.spec.processes[index(group.process_class)].pod.containers : own,
-      sign);
+  count_requests(sum, own.empty() ? snapshot.spec.of(group.process_class).pod.containers : own,
+                 sign);
 }
 
 /// The keys that are there. What a template says is compared through the specs, the rest as it is.
@@ -105,11 +97,8 @@ void adopt_config_map(World& world, const std::map<std::string, std::string>& fo
   std::erase_if(world.config_map, [&](const auto& e) { return !found.contains(e.first); });
   for (const auto& [key, value] : found) {
     const bool is_verbatim = key == "cluster-file" || key == "running-version";
-    if (is_verbatim) {
-      world.config_map[key] = value;
-    } else {
-      world.config_map.insert({key, std::string()});
-    }
+    std::string& entry = world.config_map[key];
+    if (is_verbatim) entry = value;
   }
 }
 

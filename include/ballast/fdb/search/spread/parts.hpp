@@ -23,6 +23,8 @@ void add_rounds(SpreadClass& row, const std::vector<const ProcessGroup*>& groups
                 const Automation& automation, bool pods_given);
 /// Finds hosts of two domains and says whose pods should move.
 void add_shared_hosts(Spread& spread, const Cluster& cluster);
+/// Says so if there are too few domains to survive the loss of one; empty otherwise.
+std::string domain_shortage(const Redundancy& redundancy, int domains);
 void add_warnings(Spread& spread, const Cluster& cluster, const ClusterSpec& desired);
 
 }  // namespace ballast::fdb

@@ -2,6 +2,7 @@
 // What the simulated operator does, before it becomes a plan.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -101,6 +102,10 @@ struct Footprint {
   std::int64_t volume_bytes = 0;
   PerClass<int> pods_of_class{};
 };
+
+inline constexpr std::array kFootprintSums{
+    &Footprint::pods,         &Footprint::cpu_milli,           &Footprint::cpu_unknown_pods,
+    &Footprint::memory_bytes, &Footprint::memory_unknown_pods, &Footprint::volume_bytes};
 
 struct ServerLayout {
   std::string process_id;

@@ -31,6 +31,11 @@ class WarningList {
     if (!subject.empty()) warning.subject = {"process_group", subject, ""};
     found_.push_back(std::move(warning));
   }
+  /// Adds the warning only if there are such steps.
+  void add_for(std::vector<int> steps, std::string code, plan::Severity severity,
+               std::string text) {
+    if (!steps.empty()) add(std::move(code), severity, std::move(text), std::move(steps));
+  }
   /// Number of each step of the trace in the plan; 0 for dead ends.
   [[nodiscard]] const std::vector<int>& numbers() const { return numbers_; }
   /// `step` must be an element of simulation.steps.
