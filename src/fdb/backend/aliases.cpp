@@ -63,13 +63,18 @@ void rename(Tree& spec, const Rename& alias, const ReadContext& context) {
   }
 }
 
+/// Moves `key` of the mapping `parent` to the path `to`. A value that is there already wins.
+void move_option(Tree& spec, const std::string& parent, const std::string& key,
+                 const std::string& to, const ReadContext& context) {
+  auto value = take_key(spec.find(parent), key);
+  if (!value) return;
+  set_default(spec, to, std::move(*value));
+  note_alias(context, parent + "." + key, "spec." + to);
+}
+
 void resolve_options(Tree& spec, const ReadContext& context) {
-  for (const std::string key : {"distributionConfig", "DistributionConfig", "Distribution"}) {
-    auto value = take_key(spec.find("faultDomain"), key);
-    if (!value) continue;
-    set_default(spec, "faultDomain.distribution", std::move(*value));
-    note_alias(context, "faultDomain." + key, "spec.faultDomain.distribution");
-  }
+  for (const char* key : {"distributionConfig", "DistributionConfig", "Distribution"})
+    move_option(spec, "faultDomain", key, "faultDomain.distribution", context);
   if (const auto old = take_key(&spec, "updatePodsByReplacement")) {
     set_default(spec, "automationOptions.podUpdateStrategy",
                 Tree::string(is_true(&*old) ? "Replace" : "Delete", old->place()));
@@ -81,16 +86,10 @@ void resolve_options(Tree& spec, const ReadContext& context) {
     note_alias(context, "automationOptions.deletePods", "spec.automationOptions.deletionMode");
   }
   if (!value_at(spec, {"services"}).is_map()) return;
-  auto services = take_key(&spec, "services");
-  Tree& routing = map_at(spec, "routing");
-  for (const Rename& alias :
-       {Rename{"headless", "headlessService"}, {"publicIPSource", "publicIPSource"}}) {
-    auto value = take_key(&*services, alias.from);
-    if (!value) continue;
-    set_default(routing, alias.to, std::move(*value));
-    note_alias(context, fmt::format("services.{}", alias.from),
-               fmt::format("spec.routing.{}", alias.to));
-  }
+  map_at(spec, "routing");
+  move_option(spec, "services", "headless", "routing.headlessService", context);
+  move_option(spec, "services", "publicIPSource", "routing.publicIPSource", context);
+  spec.erase("services");
 }
 
 void move_pod_part(Tree& spec, std::string_view key, const ReadContext& context) {

@@ -68,10 +68,8 @@ void assume_processes(const Cluster& cluster, ProcessGroup& group) {
     process.data_center = cluster.spec.data_center;
     process.data_hall = cluster.spec.data_hall;
     process.is_excluded = group.is_excluded();
-    if (cluster.spec.routing.dns_localities) {
-      process.dns_name = group.pod->name + "." + cluster.name + "." + cluster.name_space + ".svc." +
-                         cluster.spec.routing.dns_domain;
-    }
+    if (cluster.spec.routing.dns_localities)
+      process.dns_name = cluster.dns_name(group.pod->name, cluster.spec.routing);
     if (!host.empty()) process.addresses = addresses_of(cluster.status.required, host, i);
     group.processes.push_back(std::move(process));
   }
@@ -152,37 +150,36 @@ void assume_exclusions(Cluster& cluster) {
   }
 }
 
+/// Records that two inputs contradict each other.
+void disagree(Cluster& cluster, std::string text) {
+  cluster.disagreements.push_back({"status-disagrees", std::move(text)});
+}
+
 void note_counts(Cluster& cluster) {
-  if (!cluster.status.counts) return;
-  PerClass<int> groups{};
-  for (const ProcessGroup& group : cluster.groups) ++groups[index(group.process_class)];
-  for (std::size_t i = 0; i < kClassCount; ++i) {
+  for (std::size_t i = 0; cluster.status.counts && i < kClassCount; ++i) {
     const int noted = (*cluster.status.counts)[i];
-    if (noted == groups[i]) continue;
-    cluster.disagreements.push_back(
-        {"status-disagrees",
-         fmt::format("status.processCounts has {} of class {}, but {} were found", noted,
-                     name(class_at(i)), groups[i])});
+    const auto found =
+        std::ranges::count(cluster.groups, class_at(i), &ProcessGroup::process_class);
+    if (noted == found) continue;
+    disagree(cluster, fmt::format("status.processCounts has {} of class {}, but {} were found",
+                                  noted, name(class_at(i)), found));
   }
 }
 
 void note_disagreements(Cluster& cluster) {
-  const auto note = [&](std::string text) {
-    cluster.disagreements.push_back({"status-disagrees", std::move(text)});
-  };
   for (const ProcessGroup& group : cluster.groups) {
-    if (cluster.given.pods && !group.pod && !group.is_leaving()) note(group.id + " has no pod");
-    if (cluster.given.volumes && is_stateful(group.process_class) && !group.volume &&
-        !group.is_leaving()) {
-      note(group.id + " has no PVC");
-    }
-    if (knows_processes(cluster) && group.processes.empty() && !group.is_leaving())
-      note(group.id + " does not report to the database");
+    if (group.is_leaving()) continue;
+    if (cluster.given.pods && !group.pod) disagree(cluster, group.id + " has no pod");
+    if (cluster.given.volumes && is_stateful(group.process_class) && !group.volume)
+      disagree(cluster, group.id + " has no PVC");
+    if (knows_processes(cluster) && group.processes.empty())
+      disagree(cluster, group.id + " does not report to the database");
   }
   for (const CoordinatorState& coordinator : cluster.database.coordinators) {
     if (!is_known(cluster, coordinator.address) && !cluster.groups.empty() &&
         cluster.database.lists_processes)
-      note("coordinator " + to_string(coordinator.address) + " is not a process of the database");
+      disagree(cluster, "coordinator " + to_string(coordinator.address) +
+                            " is not a process of the database");
   }
 }
 
@@ -220,23 +217,19 @@ void note_foreign(Cluster& cluster, const std::set<std::string>& of_peers) {
                                             : fmt::format("{} ({})", address, other.group));
   }
   if (!places.empty()) {
-    int sum = 0;
-    std::string parts;
-    for (const auto& [place, count] : places) {
-      sum += count;
-      if (!place.empty())
-        parts += fmt::format("{}{} in {}", parts.empty() ? "" : ", ", count, place);
-    }
+    const int sum = sum_of(places, [](const auto& place) { return place.second; });
+    places.erase("");
+    const std::string parts = joined(places, ", ", [](const auto& place) {
+      return fmt::format("{} in {}", place.second, place.first);
+    });
     cluster.notes.push_back(
         {"foreign-processes",
          fmt::format("{} processes of the database belong to other FoundationDBClusters{}", sum,
                      parts.empty() ? "" : ": " + parts)});
   }
   if (strangers.empty()) return;
-  cluster.disagreements.push_back(
-      {"status-disagrees",
-       fmt::format("{} process{} no known instance_id: {}", strangers.size(),
-                   strangers.size() == 1 ? " has" : "es have", listed(strangers, 3))});
+  disagree(cluster, fmt::format("{} process{} no known instance_id: {}", strangers.size(),
+                                strangers.size() == 1 ? " has" : "es have", listed(strangers, 3)));
 }
 
 void assume_absent(Cluster& cluster) {

@@ -54,11 +54,10 @@ void assume_connection_string(Cluster& cluster) {
   ConnectionString connection{cluster.name, "assumed", {}};
   std::ranges::replace(connection.name, '-', '_');
   for (const ProcessGroup* group : candidates) {
-    const std::string dns =
-        fmt::format("{}.{}.{}.svc.{}", pod_name(cluster.name, group->process_class, group->number),
-                    cluster.name, cluster.name_space, spec.routing.dns_domain);
+    const std::string pod = pod_name(cluster.name, group->process_class, group->number);
     connection.coordinators.push_back(
-        {spec.routing.dns_in_cluster_file ? dns : group->addresses.front(),
+        {spec.routing.dns_in_cluster_file ? cluster.dns_name(pod, spec.routing)
+                                          : group->addresses.front(),
          spec.enable_tls ? tls_port(1) : plain_port(1), spec.enable_tls});
   }
   cluster.status.connection_string = to_string(connection);

@@ -8,6 +8,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/canonical.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "object_fields.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -15,12 +16,13 @@ namespace {
 constexpr std::string_view kDefaultSize = "128G";
 constexpr doc::Canonical kSame{.amounts_below = "resources", .amount = &kube::canonical_quantity};
 
-/// Takes over the keys that are there.
-void take(doc::Tree& into, std::initializer_list<std::string_view> keys, const doc::Tree& from) {
+/// The keys of `from` that are set, in the order of `keys`.
+doc::Tree part_of(const doc::Tree& from, const std::vector<std::string_view>& keys) {
+  doc::Tree part = doc::Tree::map();
   for (const std::string_view key : keys) {
-    const doc::Tree* value = from.find(key);
-    if (value != nullptr && !value->is_null()) into.set(key, *value);
+    if (const doc::Tree& value = value_at(from, {key}); !value.is_null()) part.set(key, value);
   }
+  return part;
 }
 
 const doc::Tree* requested(const doc::Tree* claim_spec) {
@@ -96,15 +98,8 @@ std::string volume_hash(const doc::Tree* claim_spec) {
   doc::Tree& resources = map_at(spec, "resources");
   if (is_zero_or_missing(requested(&spec)))
     map_at(resources, "requests").set("storage", doc::Tree::string(std::string(kDefaultSize)));
-  doc::Tree amounts = doc::Tree::map();
-  take(amounts, {"limits", "requests"}, resources);
-  spec.set("resources", std::move(amounts));
-  doc::Tree told = doc::Tree::map();
-  take(told,
-       {"accessModes", "selector", "resources", "volumeName", "storageClassName", "volumeMode",
-        "dataSource", "dataSourceRef", "volumeAttributesClassName"},
-       doc::canonical(spec, kSame));
-  return sha256_hex(doc::emit_json(told) + "\n");
+  resources = part_of(resources, {"limits", "requests"});
+  return sha256_hex(doc::emit_json(part_of(doc::canonical(spec, kSame), kClaimKeys)) + "\n");
 }
 
 std::int64_t volume_bytes(const doc::Tree* claim_spec) {

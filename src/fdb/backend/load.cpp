@@ -72,7 +72,7 @@ class Loader {
     }
     std::optional<Tree> status;
     if (request_.status) {
-      auto list = status_documents(*request_.status);
+      auto list = documents_from(read_status_file(*request_.status), *request_.status);
       if (list.size() == 1) status = std::move(list.front());
       if (list.size() > 1) errors_.add("F001", "", "expected one document", list[1].place());
     }
@@ -112,21 +112,19 @@ class Loader {
   }
 
   std::vector<Tree> documents(const std::string& file) {
-    errors_.rank(file);
     return documents_from(kube::load_documents(file), file);
   }
 
-  std::vector<Tree> desired_documents(const std::string& file) {
-    errors_.rank(file);
+  Result<std::vector<Tree>> read_desired_file(const std::string& file) {
     auto text = read_input(file);
-    if (!text) return documents_from(tl::unexpected(text.error()), file);
+    if (!text) return tl::unexpected(text.error());
     const std::string name = file == "-" ? "standard input" : file;
-    for (Remark& one : doc::drop_repeated_keys(*text, name))
-      result_.snapshot.assumptions.push_back(std::move(one));
-    return documents_from(kube::parse_documents(*text, name), file);
+    append_all(result_.snapshot.assumptions, doc::drop_repeated_keys(*text, name));
+    return kube::parse_documents(*text, name);
   }
 
   std::vector<Tree> documents_from(Result<std::vector<Tree>> read, const std::string& file) {
+    errors_.rank(file);
     if (!read) {
       Error error = read.error();
       if (error.place.file.empty()) error.place.file = file;
@@ -141,10 +139,9 @@ class Loader {
   }
 
   /// fdbcli and kubectl may print messages around the JSON. The operator skips them, too.
-  std::vector<Tree> status_documents(const std::string& file) {
-    errors_.rank(file);
+  static Result<std::vector<Tree>> read_status_file(const std::string& file) {
     auto text = read_input(file);
-    if (!text) return documents_from(tl::unexpected(text.error()), file);
+    if (!text) return tl::unexpected(text.error());
     auto read = kube::parse_documents(*text, file);
     const bool is_status =
         read && !read->empty() &&
@@ -162,7 +159,7 @@ class Loader {
           read = std::move(cut);
       }
     }
-    return documents_from(std::move(read), file);
+    return read;
   }
 
   /// An object without a namespace belongs to whichever namespace it is applied to.
@@ -334,7 +331,7 @@ class Loader {
   void use_reported_health(const Tree& object) {
     Cluster& cluster = result_.snapshot;
     const Tree* health = object.at({"status", "health"});
-    if (health == nullptr || !health->is_map() || !cluster.status.is_configured) return;
+    if (!or_null(health).is_map() || !cluster.status.is_configured) return;
     const bool is_available = is_true(health->find("available"));
     const bool is_replicated = is_true(health->find("fullReplication"));
     if (is_available && is_replicated) return;
@@ -364,12 +361,7 @@ class Loader {
         if (const auto version = parse_version(process.version)) ++votes[*version];
       }
     }
-    Version best = result_.snapshot.spec.version;
-    int most = 0;
-    for (const auto& [version, count] : votes) {
-      if (count >= most) best = version, most = count;
-    }
-    return best;
+    return most_common(votes).value_or(result_.snapshot.spec.version);
   }
 
   void read_desired(const Tree& object) {
@@ -415,8 +407,7 @@ class Loader {
     if (result_.snapshot.is_v1beta1 || request_.is_seed) return;
     check_crd_limits(spec, stored, context);
     check_operator_limits(spec, context);
-    const auto accepted = stored == nullptr ? decltype(pod_specs_without_containers(spec))()
-                                            : pod_specs_without_containers(*stored);
+    const auto accepted = pod_specs_without_containers(or_null(stored));
     for (const auto& [path, place] : pod_specs_without_containers(spec)) {
       if (contains(accepted, path, &std::pair<std::string, Place>::first)) continue;
       // --set and patches are shorthand for an edit, so they only get a reminder.
@@ -480,7 +471,7 @@ class Loader {
   }
 
   std::optional<Tree> read_wish(const Tree& current, const std::string& file) {
-    auto all = desired_documents(file);
+    auto all = documents_from(read_desired_file(file), file);
     if (!errors_.empty()) return std::nullopt;
     auto objects = kube::flatten_lists(std::move(all));
     if (std::ranges::any_of(objects, [](const Tree& o) { return o.find("kind") != nullptr; })) {
@@ -498,9 +489,8 @@ class Loader {
       }
       object = std::move(*applied);
       resolve_aliases(*object, context_);
-      if (const Tree* generation = object->at({"metadata", "generation"})) {
-        result_.desired_generation = generation->as_int().value_or(result_.desired_generation);
-      }
+      if (const auto generation = value_at(*object, {"metadata", "generation"}).as_int())
+        result_.desired_generation = *generation;
       return *object->find("spec");
     }
     if (objects.size() != 1 || !objects.front().is_map()) {
@@ -577,10 +567,7 @@ tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
   }
   const LoadRequest expanded = with_saved_input(request, *saved);
   auto loaded = Loader(expanded).run();
-  if (loaded) {
-    auto& assumptions = loaded->snapshot.assumptions;
-    assumptions.insert(assumptions.end(), saved->assumptions.begin(), saved->assumptions.end());
-  }
+  if (loaded) append_all(loaded->snapshot.assumptions, saved->assumptions);
   return loaded;
 }
 

@@ -25,6 +25,20 @@ inline std::string label(const kube::ObjectMeta& metadata, const std::string& ke
   return lookup(metadata.labels, key, lookup(metadata.labels, older));
 }
 
+/// Reports a name that is no process class as an error at `place`.
+inline std::optional<ProcessClass> read_class(const std::string& name, const std::string& path,
+                                              const Place& place, const ReadContext& context) {
+  const auto c = parse_process_class(name);
+  if (!c) context.errors->add("F008", path, quoted(name) + ": expected a process class", place);
+  return c;
+}
+
+/// The fields of a volume claim's spec, in the order in which the operator hashes them.
+inline const std::vector<std::string_view> kClaimKeys{
+    "accessModes", "selector",         "resources",
+    "volumeName",  "storageClassName", "volumeMode",
+    "dataSource",  "dataSourceRef",    "volumeAttributesClassName"};
+
 /// Reads the security context of a pod spec into a Pod or a PodTemplate.
 template <class Target>
 void read_security(const doc::Tree& spec, Target& target) {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "ballast/fdb/backend/readers.hpp"
+#include "object_fields.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -115,17 +116,8 @@ const Keys* known_keys(std::string_view parent, bool is_in_container) {
                            "tcpSocket",
                            "terminationGracePeriodSeconds",
                            "timeoutSeconds"};
-  static const Keys kClaimSpec{"accessModes",
-                               "dataSource",
-                               "dataSourceRef",
-                               "resources",
-                               "selector",
-                               "storageClassName",
-                               "volumeAttributesClassName",
-                               "volumeMode",
-                               "volumeName"};
   if (parent == "podTemplate") return &pod_spec_keys();
-  if (parent == "volumeClaimTemplate") return &kClaimSpec;
+  if (parent == "volumeClaimTemplate") return &kClaimKeys;
   if (parent == "container") return &kContainer;
   if (parent == "resources") return &kResources;
   if (parent == "affinity") return &kAffinity;

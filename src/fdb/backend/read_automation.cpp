@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // `spec.automationOptions`.
-#include <algorithm>
 #include <array>
 #include <charconv>
-#include <iterator>
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/find.hpp"
 #include "spec_parts.hpp"
 
 namespace ballast::fdb {
@@ -16,39 +15,35 @@ using doc::Tree;
 
 const std::vector<std::string_view> kModes = {"All", "Zone", "ProcessGroup", "None"};
 
-/// Nanoseconds as a whole number, or a text such as 5m, 1h30m, 90s.
+/// The seconds of a text such as 5m, 1h30m, 90s.
+std::optional<double> parse_duration(std::string_view text) {
+  constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>(
+      {{"ms", 0.001}, {"h", 3600}, {"m", 60}, {"s", 1}});
+  double total = 0;
+  do {
+    double value = 0;
+    const auto read =
+        std::from_chars(text.data(), text.data() + text.size(), value, std::chars_format::fixed);
+    text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
+    const auto* unit = find_where(kUnits, [&](const auto& u) { return text.starts_with(u.first); });
+    if (read.ec != std::errc() || value < 0 || unit == nullptr) return std::nullopt;
+    total += value * unit->second;
+    text.remove_prefix(unit->first.size());
+  } while (!text.empty());
+  return total;
+}
+
+/// Nanoseconds as a whole number, or a duration as text.
 void read_duration(MapReader& reader, std::string_view key, std::int64_t& seconds) {
   const Tree* node = reader.raw(key);
   if (node == nullptr) return;
   if (const auto nanos = node->as_int()) {
     seconds = *nanos / 1'000'000'000;
-    return;
-  }
-  const std::string text = node->is_scalar() ? node->text() : "";
-  double total = 0;
-  std::string_view rest = text;
-  bool is_good = !text.empty();
-  while (is_good && !rest.empty()) {
-    double value = 0;
-    const auto read =
-        std::from_chars(rest.data(), rest.data() + rest.size(), value, std::chars_format::fixed);
-    is_good = read.ec == std::errc() && value >= 0;
-    if (!is_good) break;
-    rest.remove_prefix(static_cast<std::size_t>(read.ptr - rest.data()));
-    constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>(
-        {{"ms", 0.001}, {"h", 3600}, {"m", 60}, {"s", 1}});
-    const auto* const unit = std::ranges::find_if(
-        kUnits, [&](const auto& entry) { return rest.starts_with(entry.first); });
-    is_good = unit != std::end(kUnits);
-    if (!is_good) break;
-    total += value * unit->second;
-    rest.remove_prefix(unit->first.size());
-  }
-  if (is_good && total < 1e12) {
-    seconds = static_cast<std::int64_t>(total);
+  } else if (const auto total = parse_duration(node->text()); total && *total < 1e12) {
+    seconds = static_cast<std::int64_t>(*total);
   } else {
     reader.complain("F015", *node, key,
-                    quoted(text) + ": expected a duration such as 5m, or nanoseconds");
+                    quoted(node->text()) + ": expected a duration such as 5m, or nanoseconds");
   }
 }
 

@@ -196,9 +196,8 @@ class ObjectReader {
 
   /// A missing hash says something only where other pods have one.
   void mark_missing_hashes() {
-    const bool any =
-        std::any_of(cluster_.groups.begin(), cluster_.groups.end(),
-                    [](const ProcessGroup& g) { return g.pod && g.pod->has_config_hash; });
+    const bool any = std::ranges::any_of(
+        cluster_.groups, [](const ProcessGroup& g) { return g.pod && g.pod->has_config_hash; });
     if (any) return;
     for (ProcessGroup& group : cluster_.groups) {
       if (group.pod) group.pod->has_config_hash = true;

@@ -154,8 +154,7 @@ Pod pod_of(const Tree& object, const ObjectMeta& metadata, ProcessClass c,
   pod.name = metadata.name;
   pod.node = text_at(object, {"spec", "nodeName"});
   pod.created = kube::parse_time(metadata.creation_timestamp);
-  if (!metadata.deletion_timestamp.empty())
-    pod.terminating_since = kube::parse_time(metadata.deletion_timestamp);
+  pod.terminating_since = kube::parse_time(metadata.deletion_timestamp);
   pod.is_held = !items_of(object.at({"metadata", "finalizers"})).empty();
   read_phase(object, pod);
   const std::string path = "Pod/" + metadata.name;
@@ -163,9 +162,8 @@ Pod pod_of(const Tree& object, const ObjectMeta& metadata, ProcessClass c,
       read_containers(object.at({"spec", "containers"}), path + ".spec.containers", context);
   pod.init_containers = read_containers(object.at({"spec", "initContainers"}),
                                         path + ".spec.initContainers", context);
-  for (const auto& [key, value] : entries_of(object.at({"spec", "nodeSelector"})))
-    pod.node_selector.emplace_back(key, value.text());
-  std::ranges::sort(pod.node_selector);
+  const auto selector = kube::read_texts(object.at({"spec", "nodeSelector"}));
+  pod.node_selector.assign(selector.begin(), selector.end());
   read_security(value_at(object, {"spec"}), pod);
   pod.labels.assign(metadata.labels.begin(), metadata.labels.end());
   pod.annotations.assign(metadata.annotations.begin(), metadata.annotations.end());

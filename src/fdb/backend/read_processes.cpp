@@ -41,20 +41,16 @@ Pairs plain_environment(const Tree& container) {
   return env;
 }
 
-std::int64_t quantity(const Tree* node, const std::string& path, const ReadContext& context,
-                      bool in_milli) {
-  if (node == nullptr || node->is_null()) return 0;
-  const auto value = kube::parse_quantity(node->is_scalar() ? node->text() : "", node->place());
-  if (!value) {
-    context.errors->add("F015", path, value.error().message, node->place());
-    return 0;
-  }
-  return in_milli ? value->milli : value->value();
+kube::Quantity quantity(const Tree* node, const std::string& path, const ReadContext& context) {
+  if (or_null(node).is_null()) return {};
+  const auto value = kube::parse_quantity(node->text(), node->place());
+  if (!value) context.errors->add("F015", path, value.error().message, node->place());
+  return value.value_or(kube::Quantity{});
 }
 
 void fill_resources(Tree& container, std::string_view cpu, std::string_view memory) {
   Tree& resources = map_at(container, "resources");
-  // An emptymapping is kept, which is how a spec turns the defaults off.
+  // An empty mapping is kept, which is how a spec turns the defaults off.
   if (!value_at(resources, {"requests"}).is_map()) {
     resources.set("requests", Tree::map({{"cpu", Tree::string(std::string(cpu))},
                                          {"memory", Tree::string(std::string(memory))}}));
@@ -146,12 +142,10 @@ PodTemplate read_template(const Tree* node, const std::string& path, const Clust
   PodTemplate result;
   MapReader reader(node, path, context);
   MapReader metadata = read_metadata(reader, result);
-  const Tree* given = reader.raw("spec");
-  MapReader checked(given, path + ".spec", context);
-  checked.pairs("nodeSelector", result.node_selector);
-  check_images(given, path + ".spec", context);
-  Tree known = Tree::map();
-  if (given != nullptr && given->is_map()) known = known_pod_spec(*given, path + ".spec", context);
+  MapReader given(reader.raw("spec"), path + ".spec", context);
+  given.pairs("nodeSelector", result.node_selector);
+  check_images(given.node(), given.path(), context);
+  Tree known = given.node() ? known_pod_spec(*given.node(), given.path(), context) : Tree::map();
   metadata.finish();
   reader.finish();
   const Tree written = without_empty_fields(with_defaults(std::move(known), cluster.image_type));
@@ -170,15 +164,14 @@ VolumeTemplate read_volume(const Tree* node, const std::string& path, const Read
   VolumeTemplate result;
   MapReader reader(node, path, context);
   MapReader metadata = read_metadata(reader, result);
-  const Tree* spec = reader.raw("spec");
-  MapReader checked(spec, path + ".spec", context);
-  quantity(checked.map("resources").map("requests").raw("storage"),
-           path + ".spec.resources.requests.storage", context, false);
+  MapReader spec(reader.raw("spec"), path + ".spec", context);
+  quantity(spec.map("resources").map("requests").raw("storage"),
+           path + ".spec.resources.requests.storage", context);
   metadata.finish();
   reader.ignore({"apiVersion", "kind", "status"});
   reader.finish();
-  Tree known = Tree::map();
-  if (spec != nullptr && spec->is_map()) known = known_claim_spec(*spec, path + ".spec", context);
+  const Tree known =
+      spec.node() ? known_claim_spec(*spec.node(), spec.path(), context) : Tree::map();
   result.hash = volume_hash(&known);
   result.bytes = volume_bytes(&known);
   result.fields = leaves_of(known);
@@ -194,13 +187,12 @@ void check_parameters(const Tree* node, const std::vector<std::string>& paramete
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     const Place& place = i < node->items().size() ? node->items()[i].place() : node->place();
     const std::string parameter = parameter_name(parameters[i]);
-    if (contains(names, parameter))
-      context.errors->add("F010", path,
-                          quoted(parameters[i]) + ": the parameter is set more than once", place);
+    const auto reject = [&](const char* why) {
+      context.errors->add("F010", path, quoted(parameters[i]) + ": " + why, place);
+    };
+    if (contains(names, parameter)) reject("the parameter is set more than once");
     if (parameter == "datadir" || is_monitor_option(parameter))
-      context.errors->add(
-          "F010", path,
-          quoted(parameters[i]) + ": this parameter cannot be set in customParameters", place);
+      reject("this parameter cannot be set in customParameters");
     names.push_back(parameter);
   }
 }
@@ -233,19 +225,17 @@ std::string trimmed_parameter(const Tree& item) {
   return parameter_name(text) + "=" + parameter_name(text.substr(equals + 1));
 }
 
-void settle_class(ProcessSettings& settings, const Entry& own, const Entry& general,
-                  const ClusterSpec& cluster, const ReadContext& context) {
+ProcessSettings settings_of(const Entry& own, const Entry& general, const ClusterSpec& cluster,
+                            const ReadContext& context) {
   // Problems were recorded once where the text stands; here they would repeat for each class.
   operators::Diagnostics dropped;
   const ReadContext quiet{&dropped, nullptr, nullptr, context.codes};
-  settings.pod_is_general = own.pod == nullptr;
-  settings.volume_is_general = own.volume == nullptr;
-  settings.pod =
-      read_template(own.pod != nullptr ? own.pod : general.pod, own.path, cluster, quiet);
-  settings.volume =
-      read_volume(own.volume != nullptr ? own.volume : general.volume, own.path, quiet);
-  settings.custom_parameters = mapped(
-      items_of(own.parameters != nullptr ? own.parameters : general.parameters), trimmed_parameter);
+  const auto chosen = [&](const Tree* Entry::*part) { return (own.*part ? own : general).*part; };
+  return {.pod = read_template(chosen(&Entry::pod), own.path, cluster, quiet),
+          .volume = read_volume(chosen(&Entry::volume), own.path, quiet),
+          .custom_parameters = mapped(items_of(chosen(&Entry::parameters)), trimmed_parameter),
+          .pod_is_general = own.pod == nullptr,
+          .volume_is_general = own.volume == nullptr};
 }
 
 }  // namespace
@@ -271,14 +261,11 @@ std::vector<Container> read_containers(const doc::Tree* list, const std::string&
     Container container;
     if (const Tree* name = node.find("name")) container.name = name->text();
     if (const Tree* image = node.find("image")) container.image = image->text();
-    const Tree* requests = node.at({"resources", "requests"});
-    container.has_resources = requests != nullptr && requests->is_map();
-    if (container.has_resources) {
-      container.cpu_milli =
-          quantity(requests->find("cpu"), path + ".resources.requests.cpu", context, true);
-      container.memory_bytes =
-          quantity(requests->find("memory"), path + ".resources.requests.memory", context, false);
-    }
+    const Tree& requests = value_at(node, {"resources", "requests"});
+    const std::string below = path + ".resources.requests.";
+    container.has_resources = requests.is_map();
+    container.cpu_milli = quantity(requests.find("cpu"), below + "cpu", context).milli;
+    container.memory_bytes = quantity(requests.find("memory"), below + "memory", context).value();
     container.run_as_user = value_at(node, {"securityContext", "runAsUser"}).as_int();
     container.run_as_group = value_at(node, {"securityContext", "runAsGroup"}).as_int();
     container.env = plain_environment(node);
@@ -293,13 +280,8 @@ void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadCon
   PerClass<Entry> own;
   for (const auto& [key, value] : entries_of(reader.node())) {
     if (key == "general") continue;
-    const auto c = parse_process_class(key);
-    if (!c) {
-      context.errors->add("F008", "spec.processes." + key,
-                          quoted(key) + ": expected a process class", value.place());
-      continue;
-    }
-    own[index(*c)] = read_entry(&value, "spec.processes." + key, context);
+    if (const auto c = read_class(key, "spec.processes." + key, value.place(), context))
+      own[index(*c)] = read_entry(&value, "spec.processes." + key, context);
   }
   const auto check = [&](const Entry& entry) {
     if (entry.pod != nullptr) read_template(entry.pod, entry.path + ".podTemplate", spec, context);
@@ -308,15 +290,9 @@ void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadCon
   };
   check(general);
   for (const Entry& entry : own) check(entry);
-  ProcessSettings shared;
-  settle_class(shared, Entry{}, general, spec, context);
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    if (own[i].path.empty()) {
-      spec.processes[i] = shared;
-    } else {
-      settle_class(spec.processes[i], own[i], general, spec, context);
-    }
-  }
+  const ProcessSettings shared = settings_of(Entry{}, general, spec, context);
+  for (std::size_t i = 0; i < kClassCount; ++i)
+    spec.processes[i] = own[i].path.empty() ? shared : settings_of(own[i], general, spec, context);
 }
 
 }  // namespace ballast::fdb

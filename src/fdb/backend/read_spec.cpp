@@ -8,8 +8,10 @@
 
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/canonical.hpp"
+#include "ballast/fdb/model/counts.hpp"
 #include "ballast/kube/objects.hpp"
 #include "crd.hpp"
+#include "object_fields.hpp"
 #include "spec_parts.hpp"
 
 namespace ballast::fdb {
@@ -24,12 +26,8 @@ std::string json_or_empty(const Tree* node) {
 
 void read_counts(MapReader reader, ClusterSpec& spec) {
   for (const auto& [key, value] : entries_of(reader.node())) {
-    const auto c = parse_process_class(key);
-    if (!c) {
-      reader.complain("F008", value, key, quoted(key) + ": expected a process class");
-      continue;
-    }
-    reader.integer(key, spec.counts[index(*c)], -1, kMostOfARole);
+    if (const auto c = read_class(key, reader.path_of(key), value.place(), reader.context()))
+      reader.integer(key, spec.counts[index(*c)], -1, kMostOfARole);
   }
 }
 
@@ -39,8 +37,10 @@ struct ImageConfig {
   std::string tag;
 };
 
-std::vector<ImageConfig> read_image_configs(MapReader& reader) {
-  std::vector<ImageConfig> configs;
+/// The image of a container for the spec's version. `base` and `suffix` are the defaults.
+std::string read_image(MapReader& reader, const ClusterSpec& spec, const std::string& base,
+                       const std::string& suffix) {
+  ImageConfig image;
   for (MapReader& entry : reader.maps("imageConfigs")) {
     ImageConfig config;
     entry.any_text("version", config.version);
@@ -48,16 +48,7 @@ std::vector<ImageConfig> read_image_configs(MapReader& reader) {
     if (entry.raw("baseImage") != nullptr) entry.text("baseImage", config.base.emplace());
     if (entry.raw("tagSuffix") != nullptr) entry.any_text("tagSuffix", config.suffix.emplace());
     entry.finish();
-    configs.push_back(std::move(config));
-  }
-  return configs;
-}
-
-std::string image_for(const std::vector<ImageConfig>& configs, const ClusterSpec& spec,
-                      const std::string& base, const std::string& suffix) {
-  // Later entries fill what earlier ones left open.
-  ImageConfig image;
-  for (const ImageConfig& config : configs) {
+    // Later entries fill what earlier ones left open.
     if (!config.version.empty() && config.version != to_string(spec.version)) continue;
     if (!image.base) image.base = config.base;
     if (!image.suffix) image.suffix = config.suffix;
@@ -74,26 +65,20 @@ void read_images(MapReader& reader, ClusterSpec& spec, bool is_v1beta1) {
   MapReader sidecar = reader.map("sidecarContainer");
   main.boolean("enableTls", spec.enable_tls);
   main.text("peerVerificationRules", spec.peer_verification_rules);
-  const std::vector<ImageConfig> main_images = read_image_configs(main);
-  const std::vector<ImageConfig> sidecar_images = read_image_configs(sidecar);
-  sidecar.ignore(
-      {"enableTls", "peerVerificationRules", "enableLivenessProbe", "enableReadinessProbe"});
+  const bool is_split = spec.image_type == ImageType::Split;
+  spec.main_image = read_image(
+      main, spec, is_split ? "foundationdb/foundationdb" : "foundationdb/fdb-kubernetes-monitor",
+      "");
+  spec.sidecar_image =
+      read_image(sidecar, spec, "foundationdb/foundationdb-kubernetes-sidecar", "-1");
+  if (!is_split) spec.sidecar_image = spec.main_image;
+  spec.sidecar_settings = json_or_empty(reader.raw("sidecarVariables"));
+  for (const std::string_view key :
+       {"enableTls", "peerVerificationRules", "enableLivenessProbe", "enableReadinessProbe"})
+    spec.sidecar_settings += "|" + json_or_empty(sidecar.raw(key));
   main.ignore({"enableLivenessProbe", "enableReadinessProbe"});  // The operator never reads them.
   main.finish();
   sidecar.finish();
-  const bool is_split = spec.image_type == ImageType::Split;
-  spec.main_image =
-      image_for(main_images, spec,
-                is_split ? "foundationdb/foundationdb" : "foundationdb/fdb-kubernetes-monitor", "");
-  spec.sidecar_image = is_split ? image_for(sidecar_images, spec,
-                                            "foundationdb/foundationdb-kubernetes-sidecar", "-1")
-                                : spec.main_image;
-  std::string settings = json_or_empty(reader.raw("sidecarVariables"));
-  for (const std::string_view key :
-       {"enableTls", "peerVerificationRules", "enableLivenessProbe", "enableReadinessProbe"}) {
-    settings += "|" + json_or_empty(sidecar.raw(key));
-  }
-  spec.sidecar_settings = settings;
   const auto is_on = [&](std::string_view key, bool fallback) {
     return or_null(sidecar.raw(key)).as_bool().value_or(fallback);
   };
@@ -126,13 +111,12 @@ void read_selection(MapReader& reader, ClusterSpec& spec) {
 }
 
 void read_locks(MapReader reader, ClusterSpec& spec) {
-  const bool is_set = reader.has("disableLocks");
-  bool disabled = false;
-  reader.boolean("disableLocks", disabled);
   const bool is_shared = spec.fault_domain.zone_count.value_or(1) > 1 ||
                          spec.database.regions.size() > 1 ||
                          spec.database.redundancy_mode == "three_data_hall";
-  spec.uses_locks = is_set ? !disabled : is_shared;
+  bool disabled = !is_shared;
+  reader.boolean("disableLocks", disabled);
+  spec.uses_locks = !disabled;
   reader.integer("lockDurationMinutes", spec.lock_minutes, 0);
   reader.ignore({"lockKeyPrefix"});
   for (MapReader& entry : reader.maps("denyList")) {
@@ -256,17 +240,11 @@ DatabaseConfiguration read_configuration(const doc::Tree* node, std::string path
   reader.text("storage_engine", base.storage_engine);
   reader.integer("usable_regions", base.usable_regions, 0, 2);
   reader.integer("storage", base.storage, -1, kMostOfARole);
-  reader.integer("logs", base.logs, -1, kMostOfARole);
   // A count that is reported must not be mixed with counts that come from the spec.
   if (is_live &&
       (reader.has("proxies") || reader.has("commit_proxies") || reader.has("grv_proxies")))
     base.proxies = base.commit_proxies = base.grv_proxies = 0;
-  reader.integer("proxies", base.proxies, -1, kMostOfARole);
-  reader.integer("commit_proxies", base.commit_proxies, -1, kMostOfARole);
-  reader.integer("grv_proxies", base.grv_proxies, -1, kMostOfARole);
-  reader.integer("resolvers", base.resolvers, -1, kMostOfARole);
-  reader.integer("log_routers", base.log_routers, -1, kMostOfARole);
-  reader.integer("remote_logs", base.remote_logs, -1, kMostOfARole);
+  for (const auto& [key, count] : kRoleCounts) reader.integer(key, base.*count, -1, kMostOfARole);
   for (const std::string_view knob :
        {"log_spill", "log_version", "storage_migration_type", "perpetual_storage_wiggle",
         "perpetual_storage_wiggle_locality", "perpetual_storage_wiggle_engine"}) {

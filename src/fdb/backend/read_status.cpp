@@ -13,6 +13,7 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/kube/object.hpp"
+#include "object_fields.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -68,17 +69,17 @@ void read_group(MapReader reader, ProcessGroup& group, Time now) {
   }
   reader.text("faultDomain", group.fault_domain);
   reader.boolean("exclusionSkipped", group.exclusion_skipped);
-  if (const Tree* node = reader.raw("removalTimestamp"))
-    group.marked = read_time(*node, reader.path_of("removalTimestamp"), context);
-  if (const Tree* node = reader.raw("exclusionTimestamp"))
-    group.excluded = read_time(*node, reader.path_of("exclusionTimestamp"), context);
-  bool removed = false;
-  bool excluded = false;
-  reader.boolean("remove", removed);
-  reader.boolean("excluded", excluded);
-  group.marked_time_unknown = (removed && !group.marked) || (excluded && !group.excluded);
-  if (removed && !group.marked) group.marked = now;
-  if (excluded && !group.excluded) group.excluded = now;
+  // Older operators wrote a flag instead of the time.
+  const auto read_mark = [&](std::string_view key, std::string_view flag, std::optional<Time>& at) {
+    if (const Tree* node = reader.raw(key)) at = read_time(*node, reader.path_of(key), context);
+    bool is_set = false;
+    reader.boolean(flag, is_set);
+    if (!is_set || at) return;
+    at = now;
+    group.marked_time_unknown = true;
+  };
+  read_mark("removalTimestamp", "remove", group.marked);
+  read_mark("exclusionTimestamp", "excluded", group.excluded);
   read_conditions(reader.raw("processGroupConditions"), group,
                   reader.path_of("processGroupConditions"), context);
   reader.ignore({"processGroupID", "processClass"});
@@ -113,14 +114,10 @@ void add_group(const Tree& node, const std::string& id, const Place& place, cons
   MapReader reader(&node, path, context);
   std::string class_name = parsed->class_name;
   reader.text("processClass", class_name);
-  const auto c = parse_process_class(class_name);
-  if (!c) {
-    const Tree* at = node.find("processClass");
-    context.errors->add("F008", path + ".processClass",
-                        quoted(class_name) + ": expected a process class",
-                        at == nullptr ? place : at->place());
-    return;
-  }
+  const Tree* written = node.find("processClass");
+  const auto c =
+      read_class(class_name, path + ".processClass", written ? written->place() : place, context);
+  if (!c) return;
   ProcessGroup group = new_group(id, *c);
   read_group(std::move(reader), group, cluster.now);
   cluster.groups.push_back(std::move(group));
@@ -176,8 +173,13 @@ ProcessGroup* old_group(Cluster& cluster, const std::string& name) {
   return c ? &group_for(cluster, id, *c) : nullptr;
 }
 
-void note_old(const ReadContext& context, std::string_view field, std::string_view into) {
-  context.note("alias", fmt::format("status.{} is read as {}", field, into));
+/// A field of older operators, with a note of what it is read as. Null unless it is of that kind.
+const Tree* old_field(MapReader& reader, std::string_view field, Tree::Kind kind,
+                      std::string_view into) {
+  const Tree* node = reader.raw(field);
+  if (or_null(node).kind() != kind) return nullptr;
+  reader.context().note("alias", fmt::format("status.{} is read as {}", field, into));
+  return node;
 }
 
 void mark_old(ProcessGroup& group, const std::string& address, bool is_complete, Time now) {
@@ -190,14 +192,11 @@ void mark_old(ProcessGroup& group, const std::string& address, bool is_complete,
 }
 
 void read_pending_removals(MapReader& reader, Cluster& cluster) {
-  if (const Tree* node = reader.raw("pendingRemovals"); node != nullptr && node->is_map()) {
-    note_old(reader.context(), "pendingRemovals", "marks");
-    for (const auto& [id, value] : node->entries()) {
-      ProcessGroup* group = old_group(cluster, id);
-      if (group == nullptr) continue;
+  for (const auto& [id, value] :
+       entries_of(old_field(reader, "pendingRemovals", Tree::Kind::Map, "marks"))) {
+    if (ProcessGroup* group = old_group(cluster, id))
       mark_old(*group, text_at(value, {"address"}), is_true(value.find("exclusionComplete")),
                cluster.now);
-    }
   }
   for (const auto& [pod, address] : entries_of(reader.raw("pendingRemovalsByPod"))) {
     if (ProcessGroup* group = old_group(cluster, pod))
@@ -207,10 +206,8 @@ void read_pending_removals(MapReader& reader, Cluster& cluster) {
 
 void read_old_conditions(MapReader& reader, Cluster& cluster) {
   const auto with_time = [&](std::string_view field, Condition condition) {
-    const Tree* node = reader.raw(field);
-    if (node == nullptr || !node->is_map()) return;
-    note_old(reader.context(), field, name(condition));
-    for (const auto& [key, when] : node->entries()) {
+    for (const auto& [key, when] :
+         entries_of(old_field(reader, field, Tree::Kind::Map, name(condition)))) {
       ProcessGroup* group = old_group(cluster, key);
       const auto time = read_time(when, reader.path_of(field), reader.context());
       if (group == nullptr || !time) continue;
@@ -220,10 +217,8 @@ void read_old_conditions(MapReader& reader, Cluster& cluster) {
     }
   };
   const auto listed = [&](std::string_view field, Condition condition) {
-    const Tree* node = reader.raw(field);
-    if (node == nullptr || !node->is_list()) return;
-    note_old(reader.context(), field, std::string(name(condition)) + " with an unknown start time");
-    for (const Tree& item : node->items()) {
+    const std::string into = std::string(name(condition)) + " with an unknown start time";
+    for (const Tree& item : items_of(old_field(reader, field, Tree::Kind::List, into))) {
       if (ProcessGroup* group = old_group(cluster, item.text()))
         group->conditions.set(condition, cluster.now);
     }
@@ -271,35 +266,30 @@ void read_generations(MapReader& reader, Cluster& cluster) {
 }
 
 void read_old_counts(MapReader& reader, ClusterStatus& status) {
-  const Tree* node = reader.raw("processCounts");
-  if (node == nullptr || !node->is_map()) return;
-  note_old(reader.context(), "processCounts", "a consistency check of the process groups");
-  PerClass<int> counts{};
-  for (const auto& [key, value] : node->entries()) {
-    const auto c = parse_process_class(key);
-    const auto count = value.as_int();
-    if (!c || !count || *count < 0 || *count > 1'000'000) {
-      reader.complain(!c ? "F008" : "F005", value, "processCounts." + key,
-                      quoted(c ? value.text() : key) +
-                          (c ? ": expected a number of groups" : ": expected a process class"));
-      continue;
+  const Tree* node = old_field(reader, "processCounts", Tree::Kind::Map,
+                               "a consistency check of the process groups");
+  if (node != nullptr) status.counts.emplace();
+  for (const auto& [key, value] : entries_of(node)) {
+    const std::string field = "processCounts." + key;
+    const auto c = read_class(key, reader.path_of(field), value.place(), reader.context());
+    const std::int64_t count = value.as_int().value_or(-1);
+    if (c && count >= 0 && count <= 1'000'000) {
+      (*status.counts)[index(*c)] = static_cast<int>(count);
+    } else if (c) {
+      reader.complain("F005", value, field, quoted(value.text()) + ": expected a number of groups");
     }
-    counts[index(*c)] = static_cast<int>(*count);
   }
-  status.counts = counts;
 }
 
 void read_fields(MapReader& reader, Cluster& cluster) {
   ClusterStatus& status = cluster.status;
   std::string running;
   reader.any_text("runningVersion", running);
-  if (!running.empty()) {
-    if (const auto version = parse_version(running)) {
-      status.running_version = *version;
-    } else {
-      reader.complain("F006", *reader.raw("runningVersion"), "runningVersion",
-                      quoted(running) + ": expected x.y.z");
-    }
+  if (const auto version = parse_version(running)) {
+    status.running_version = *version;
+  } else if (!running.empty()) {
+    reader.complain("F006", *reader.raw("runningVersion"), "runningVersion",
+                    quoted(running) + ": expected x.y.z");
   }
   reader.boolean("configured", status.is_configured);
   reader.text("connectionString", status.connection_string);
