@@ -22,18 +22,16 @@ std::string line(std::string_view word, std::string_view text) {
 }
 
 std::string listed(const std::vector<std::string>& texts) {
+  if (texts.empty()) return "none";
   const std::string text = joined(std::span(texts).first(std::min(kTold, texts.size())), "; ");
   return texts.size() > kTold ? fmt::format("{} and {} more", text, texts.size() - kTold) : text;
 }
 
 std::string exclusion_text(const RunningExclusion& exclusion) {
   std::string text = exclusion.id + ": ";
-  if (exclusion.is_complete) {
-    text += "complete";
-  } else {
-    text += exclusion.bytes_left ? size_text(*exclusion.bytes_left) + " left"
-                                 : "an unknown amount of data left";
-  }
+  const std::string left =
+      exclusion.bytes_left ? size_text(*exclusion.bytes_left) : "an unknown amount of data";
+  text += exclusion.is_complete ? "complete" : left + " left";
   return exclusion.is_marked ? text : text + ", not marked for removal";
 }
 
@@ -97,13 +95,9 @@ std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
                                  analysis.is_well() ? "healthy" : "needs attention");
   text += database_lines(analysis);
   text += line("reconciled", reconciled_text(analysis));
-  text += line("unhealthy", analysis.unhealthy.empty() ? "none" : listed(analysis.unhealthy));
-  text += line("terminating", analysis.terminating.empty()
-                                  ? "none"
-                                  : listed(mapped(analysis.terminating, &terminating_text)));
-  text += line("exclusions", analysis.exclusions.empty()
-                                 ? "none"
-                                 : listed(mapped(analysis.exclusions, &exclusion_text)));
+  text += line("unhealthy", listed(analysis.unhealthy));
+  text += line("terminating", listed(mapped(analysis.terminating, &terminating_text)));
+  text += line("exclusions", listed(mapped(analysis.exclusions, &exclusion_text)));
   if (!analysis.maintenance_zone.empty())
     text += line("maintenance", "zone " + analysis.maintenance_zone);
   return text + "\n" + class_table(analysis);

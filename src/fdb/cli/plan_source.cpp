@@ -15,14 +15,6 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
-ClusterSpec wish_of(const Loaded& loaded, const Settings& settings) {
-  if (!settings.drain.is_empty()) {
-    return with_removals(loaded.desired,
-                         groups_of(select_groups(loaded.snapshot, settings.drain, settings.plan)));
-  }
-  return loaded.desired;
-}
-
 /// The way back from a plan that does nothing, blocked or not.
 plan::Plan nothing_to_take_back(plan::Plan plan) {
   plan::Plan back;
@@ -59,8 +51,9 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   if (!settings.peers.empty()) return plan_of_several(settings, is_rollback);
   const auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  auto planned = checked_plan(loaded->snapshot, wish_of(*loaded, settings), settings.plan,
-                              loaded->desired_generation);
+  const auto drained = groups_of(select_groups(loaded->snapshot, settings.drain, settings.plan));
+  auto planned = checked_plan(loaded->snapshot, with_removals(loaded->desired, drained),
+                              settings.plan, loaded->desired_generation);
   if (planned && is_rollback) {
     if (planned->plan.steps.empty()) return nothing_to_take_back(std::move(planned->plan));
     const Cluster end = end_of(loaded->snapshot, planned->simulation.world);

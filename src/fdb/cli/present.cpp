@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
@@ -145,12 +146,9 @@ std::vector<std::string> drain_commands(const Cluster& snapshot,
 
 std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& parts,
                        const std::vector<std::string>& ids) {
-  std::vector<std::string> selected;
-  selected.reserve(parts.size());
-  for (const DrainPart& part : parts) {
-    selected.push_back(part.option == "--condition" ? "the process groups with " + part.text
-                                                    : part.text);
-  }
+  const auto selected = mapped(parts, [](const DrainPart& part) {
+    return part.option == "--condition" ? "the process groups with " + part.text : part.text;
+  });
   return fmt::format("Drain {} of {} (namespace {}): replace {}.", ballast::listed(selected, 3),
                      snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
 }

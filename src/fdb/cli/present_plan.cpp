@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
-#include <memory>
 #include <utility>
 
 #include "ballast/core/version.hpp"
@@ -42,35 +41,26 @@ Value shaping_options(const Settings& settings) {
   return options;
 }
 
-/// Number of the last step that is no dead end, and its serial number; 0 and 0 where there is none.
-std::pair<int, int> last_step(const std::vector<TraceStep>& steps, std::optional<int> stop_after) {
-  std::pair<int, int> last{0, 0};
-  for (const TraceStep& step : steps) {
-    if (step.action == Action::Blocked || (stop_after && last.first == *stop_after)) continue;
-    last = {last.first + 1, step.serial};
-  }
-  return last;
-}
-
 /// Writes the three files of the state after the wished step.
 tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
                                                         const ClusterSpec& desired,
                                                         const Settings& settings,
                                                         const Simulation& simulation) {
-  const auto [number, serial] = last_step(simulation.steps, settings.stop_after);
-  if (settings.stop_after && number < *settings.stop_after) {
+  const auto is_step = [](const TraceStep& step) { return step.action != Action::Blocked; };
+  const std::vector<int> serials = filtered(simulation.steps, is_step, &TraceStep::serial);
+  if (settings.stop_after > std::ssize(serials)) {
     return operators::refusal({"F018", "--stop-after",
                                fmt::format("{}: the plan has {}", *settings.stop_after,
-                                           counted(static_cast<std::size_t>(number), "step"))});
+                                           counted(serials.size(), "step"))});
   }
-  World last = simulation.world;
-  settle_restarts(last);
-  std::shared_ptr<const World> state = std::make_shared<World>(std::move(last));
+  World state = simulation.world;
+  settle_restarts(state);
   if (settings.stop_after) {
-    const Simulation again = simulate(loaded.snapshot, desired, settings.plan, {serial});
-    state = again.world.captures.taken.at(serial);
+    const int serial = serials.at(static_cast<std::size_t>(*settings.stop_after) - 1);
+    state = *simulate(loaded.snapshot, desired, settings.plan, {serial})
+                 .world.captures.taken.at(serial);
   }
-  const StateFiles files = state_files(loaded, *state);
+  const StateFiles files = state_files(loaded, state);
   const Status written =
       operators::write_folder(settings.write_state, {{"cluster.yaml", files.cluster},
                                                      {"kube.json", files.objects},

@@ -26,21 +26,14 @@ Tree expression(std::string_view key, std::string_view operation, std::string_vi
   return node;
 }
 
-Tree term(std::string_view topology_key, Tree selector) {
-  Tree node = entry("topologyKey", text(topology_key));
-  node.set("labelSelector", std::move(selector));
-  return node;
-}
-
-Tree preferred(Tree pod_affinity_term) {
-  Tree node = entry("weight", Tree::integer(1));
-  node.set("podAffinityTerm", std::move(pod_affinity_term));
-  return entry("preferredDuringSchedulingIgnoredDuringExecution", Tree::list({std::move(node)}));
-}
-
-Tree required(Tree bare_term) {
-  return entry("requiredDuringSchedulingIgnoredDuringExecution",
-               Tree::list({std::move(bare_term)}));
+/// The pod affinity or anti-affinity that has one term.
+Tree rule(const Spread& spread, Tree selector, bool is_required) {
+  Tree term = Tree::map(
+      {{"topologyKey", text(spread.topology_key)}, {"labelSelector", std::move(selector)}});
+  if (is_required)
+    return entry("requiredDuringSchedulingIgnoredDuringExecution", Tree::list({term}));
+  Tree weighted = Tree::map({{"weight", Tree::integer(1)}, {"podAffinityTerm", std::move(term)}});
+  return entry("preferredDuringSchedulingIgnoredDuringExecution", Tree::list({weighted}));
 }
 
 }  // namespace
@@ -49,7 +42,7 @@ Tree spread_affinity(const Spread& spread, const Cluster& cluster, ProcessClass 
                      std::string_view key) {
   Tree labels = entry(kKeyLabel, text(key));
   labels.set(kClusterLabel, text(cluster.name));
-  Tree together = term(spread.topology_key, entry("matchLabels", std::move(labels)));
+  Tree together = rule(spread, entry("matchLabels", std::move(labels)), false);
 
   // Exists: a pod from before the packing has no key and must not repel the new ones.
   Tree expressions =
@@ -57,12 +50,9 @@ Tree spread_affinity(const Spread& spread, const Cluster& cluster, ProcessClass 
                   expression(kClusterLabel, "In", cluster.name)});
   if (spread.options.by_class)
     expressions.items().push_back(expression(kClassLabel, "In", name(c)));
-  Tree apart = term(spread.topology_key, entry("matchExpressions", std::move(expressions)));
+  Tree apart = rule(spread, entry("matchExpressions", expressions), spread.options.is_required);
 
-  Tree affinity = entry("podAffinity", preferred(std::move(together)));
-  affinity.set("podAntiAffinity", spread.options.is_required ? required(std::move(apart))
-                                                             : preferred(std::move(apart)));
-  return affinity;
+  return Tree::map({{"podAffinity", std::move(together)}, {"podAntiAffinity", std::move(apart)}});
 }
 
 }  // namespace ballast::fdb

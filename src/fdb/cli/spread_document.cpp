@@ -12,73 +12,43 @@ Value shares_of(const SpreadDomain& domain) {
   });
 }
 
-report::DataTable classes_table(const Spread& spread) {
-  report::DataTable table{
+std::vector<report::DataTable> tables_of(const Spread& spread, const Cluster& cluster) {
+  report::DataTable classes{
       "classes",
       {"class", "groups", "wanted", "minimum", "maximum", "unbound", "marked", "shrink",
        "rounds_before_count", "removal_rounds_before", "removal_rounds_after",
        "recreation_rounds_before", "recreation_rounds_after"},
       {}};
-  for (const SpreadClass& row : spread.classes) {
-    table.rows.push_back({std::string(name(row.process_class)), row.present(), row.wanted,
-                          row.minimum, row.maximum, text_list(row.unbound), text_list(row.marked),
-                          row.shrink, row.counts_hosts ? "hosts" : "fault domains",
-                          value_or_null(row.removal.before), value_or_null(row.removal.after),
-                          value_or_null(row.recreation.before),
-                          value_or_null(row.recreation.after)});
-  }
-  return table;
-}
-
-report::DataTable domains_table(const Spread& spread) {
-  report::DataTable table{
+  report::DataTable domains{
       "domains", {"class", "domain", "before", "after", "groups", "hosts", "shares"}, {}};
+  report::DataTable replaced{"replaced", {"class", "id", "from", "reason", "stored_bytes"}, {}};
+  report::DataTable added{"added", {"class", "id", "to"}, {}};
+  // What a pod of each domain that is in use gets.
+  report::DataTable pods{"pods", {"class", "domain", "labels", "zone_id", "affinity"}, {}};
   for (const SpreadClass& row : spread.classes) {
+    const std::string_view c = name(row.process_class);
+    classes.rows.push_back(
+        {c, row.present(), row.wanted, row.minimum, row.maximum, text_list(row.unbound),
+         text_list(row.marked), row.shrink, row.counts_hosts ? "hosts" : "fault domains",
+         value_or_null(row.removal.before), value_or_null(row.removal.after),
+         value_or_null(row.recreation.before), value_or_null(row.recreation.after)});
     for (const SpreadDomain& domain : row.domains) {
-      table.rows.push_back({std::string(name(row.process_class)), domain.key, domain.before,
-                            domain.after, text_list(domain.groups),
-                            spread.hosts_known ? text_list(domain.hosts) : Value(),
-                            spread.hosts_known ? shares_of(domain) : Value()});
-    }
-  }
-  return table;
-}
-
-report::DataTable replaced_table(const Spread& spread) {
-  report::DataTable table{"replaced", {"class", "id", "from", "reason", "stored_bytes"}, {}};
-  for (const SpreadClass& row : spread.classes) {
-    for (const SpreadVictim& victim : row.victims) {
-      table.rows.push_back({std::string(name(row.process_class)), victim.id,
-                            victim.from.empty() ? Value() : Value(victim.from),
-                            std::string(code(victim.reason)), value_or_null(victim.stored_bytes)});
-    }
-  }
-  return table;
-}
-
-report::DataTable added_table(const Spread& spread) {
-  report::DataTable table{"added", {"class", "id", "to"}, {}};
-  for (const SpreadClass& row : spread.classes) {
-    for (const SpreadNewcomer& newcomer : row.newcomers)
-      table.rows.push_back({std::string(name(row.process_class)), newcomer.id, newcomer.to});
-  }
-  return table;
-}
-
-/// What a pod of each domain that is in use gets.
-report::DataTable pods_table(const Spread& spread, const Cluster& cluster) {
-  report::DataTable table{"pods", {"class", "domain", "labels", "zone_id", "affinity"}, {}};
-  for (const SpreadClass& row : spread.classes) {
-    for (const SpreadDomain& domain : row.domains) {
+      domains.rows.push_back({c, domain.key, domain.before, domain.after, text_list(domain.groups),
+                              spread.hosts_known ? text_list(domain.hosts) : Value(),
+                              spread.hosts_known ? shares_of(domain) : Value()});
       if (domain.after == 0) continue;
-      Value labels = Value::map();
-      labels.set("foundationdb.org/distribution-key", domain.key);
-      table.rows.push_back(
-          {std::string(name(row.process_class)), domain.key, std::move(labels), domain.key,
+      pods.rows.push_back(
+          {c, domain.key, ValueMap{{"foundationdb.org/distribution-key", domain.key}}, domain.key,
            spread_affinity(spread, cluster, row.process_class, domain.key).to_value()});
     }
+    for (const SpreadVictim& victim : row.victims) {
+      replaced.rows.push_back({c, victim.id, victim.from.empty() ? Value() : Value(victim.from),
+                               code(victim.reason), value_or_null(victim.stored_bytes)});
+    }
+    for (const SpreadNewcomer& newcomer : row.newcomers)
+      added.rows.push_back({c, newcomer.id, newcomer.to});
   }
-  return table;
+  return {classes, domains, replaced, added, pods};
 }
 
 }  // namespace
@@ -101,8 +71,7 @@ report::Document spread_document(const Spread& spread, const Cluster& cluster) {
     document.findings.push_back(
         {warning.is_danger ? Severity::Error : Severity::Warning, warning.code, warning.text});
   }
-  document.tables = {classes_table(spread), domains_table(spread), replaced_table(spread),
-                     added_table(spread), pods_table(spread, cluster)};
+  document.tables = tables_of(spread, cluster);
   return document;
 }
 

@@ -6,6 +6,7 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/cli/spread_report.hpp"
@@ -13,19 +14,6 @@
 
 namespace ballast::fdb {
 namespace {
-
-std::string none_or_counted(std::size_t n, std::string_view thing) {
-  return n == 0 ? fmt::format("no {}", thing) : counted(n, thing);
-}
-
-struct Row {
-  std::string domain;
-  int before = 0;
-  int after = 0;
-  std::string groups;
-  std::string hosts;
-  std::string remark;
-};
 
 /// A class's table and the lines below it.
 class ClassBlock {
@@ -57,23 +45,20 @@ class ClassBlock {
   }
 
   void add_head() {
-    const int present = row_.present();
-    const std::string wanted =
-        present == row_.wanted ? "" : fmt::format(" ({} desired)", row_.wanted);
-    out_ +=
-        fmt::format("{}: {} group{}{} over {} domain{}, min {}, max {}, {}\n",
-                    name(row_.process_class), present, present == 1 ? "" : "s", wanted,
-                    spread_.options.domains, spread_.options.domains == 1 ? "" : "s", row_.minimum,
-                    row_.maximum, none_or_counted(row_.victims.size(), "replacement"));
+    const std::int64_t present = row_.present();
+    out_ += fmt::format(
+        "{}: {}{} over {}, min {}, max {}, {}\n", name(row_.process_class),
+        counted(present, "group"),
+        present == row_.wanted ? "" : fmt::format(" ({} desired)", row_.wanted),
+        counted(std::int64_t{spread_.options.domains}, "domain"), row_.minimum, row_.maximum,
+        row_.victims.empty() ? "no replacement" : counted(row_.victims.size(), "replacement"));
   }
 
   [[nodiscard]] std::string group_list(const std::vector<std::string>& groups,
                                        std::string_view key) const {
-    std::vector<std::string> parts;
-    for (const std::string& id : groups) {
-      const bool leaves = contains(row_.victims, id, &SpreadVictim::id);
-      parts.push_back(leaves ? id + " (removed)" : id);
-    }
+    std::vector<std::string> parts = mapped(groups, [&](const std::string& id) {
+      return contains(row_.victims, id, &SpreadVictim::id) ? id + " (removed)" : id;
+    });
     for (const SpreadNewcomer& newcomer : row_.newcomers) {
       if (newcomer.to == key) parts.push_back(newcomer.id + " (new)");
     }
@@ -94,41 +79,25 @@ class ClassBlock {
   }
 
   void add_table() {
-    std::vector<Row> rows;
+    const auto counts = [](auto before, auto after) {
+      return fmt::format("{:>6}  {:>5}", before, after);
+    };
+    std::vector<std::vector<std::string>> lines{
+        {"domain", counts("before", "after"), "groups", "hosts", ""}};
     for (const SpreadDomain& domain : row_.domains) {
-      rows.push_back({domain.key, domain.before, domain.after,
-                      group_list(domain.groups, domain.key), host_list(domain), remark_of(domain)});
+      lines.push_back({domain.key, counts(domain.before, domain.after),
+                       group_list(domain.groups, domain.key), host_list(domain),
+                       remark_of(domain)});
     }
     if (!row_.unbound.empty()) {
-      rows.push_back({"unbound", static_cast<int>(row_.unbound.size()), 0,
-                      group_list(row_.unbound, "unbound"), "", ""});
+      lines.push_back(
+          {"unbound", counts(row_.unbound.size(), 0), group_list(row_.unbound, "unbound"), "", ""});
     }
-    const auto width = [&rows](const std::string& head, auto field) {
-      std::size_t most = head.size();
-      for (const Row& row : rows) most = std::max(most, (row.*field).size());
-      return most;
-    };
-    const std::size_t domain_width = width("domain", &Row::domain);
-    const std::size_t group_width = width("groups", &Row::groups);
-    const std::size_t host_width = width("hosts", &Row::hosts);
-    const bool counts = changes();
-    add_line({pad_right("domain", domain_width), counts ? "before  after" : "",
-              pad_right("groups", group_width), "hosts"});
-    for (const Row& row : rows) {
-      add_line({pad_right(row.domain, domain_width),
-                counts ? fmt::format("{:>6}  {:>5}", row.before, row.after) : "",
-                pad_right(row.groups, group_width), pad_right(row.hosts, host_width), row.remark});
+    for (std::vector<std::string>& cells : lines) {
+      cells.front().insert(0, "  ");
+      if (!changes()) cells.erase(cells.begin() + 1);
     }
-  }
-
-  /// Cells two blanks apart, empty ones left out, nothing at the end.
-  void add_line(const std::vector<std::string>& cells) {
-    std::string line;
-    for (const std::string& cell : cells) {
-      if (!cell.empty()) line += "  " + cell;
-    }
-    line.resize(line.find_last_not_of(' ') + 1);
-    out_ += line + "\n";
+    out_ += without_trailing_blanks(aligned_columns(lines));
   }
 
   /// One line for victims of the same domain and reason that follow each other; returns the
@@ -194,12 +163,11 @@ class ClassBlock {
   void add_rounds() {
     const std::string removal = rounds_text(spread_.removal_mode, row_.removal);
     const std::string recreation = rounds_text(spread_.deletion_mode, row_.recreation);
-    if (removal == recreation) {
-      out_ += fmt::format("  rounds to remove or recreate every pod of the class, {}\n", removal);
-    } else {
-      out_ += fmt::format("  rounds to remove every pod of the class, {}\n", removal);
-      out_ += fmt::format("  rounds to recreate every pod of the class, {}\n", recreation);
-    }
+    const auto add = [&](std::string_view verb, const std::string& rounds) {
+      out_ += fmt::format("  rounds to {} every pod of the class, {}\n", verb, rounds);
+    };
+    add(removal == recreation ? "remove or recreate" : "remove", removal);
+    if (removal != recreation) add("recreate", recreation);
   }
 
   const Spread& spread_;
@@ -213,16 +181,12 @@ std::string header(const Spread& spread, const Cluster& cluster) {
                   cluster.name_space, cluster.name, spread.options.domains,
                   spread.options.is_required ? "required" : "preferred",
                   spread.options.by_class ? "class" : "cluster", kube::format_time(cluster.now));
-  const int replacements = spread.replacements();
-  text += replacements == 0
-              ? "nothing to replace"
-              : none_or_counted(static_cast<std::size_t>(replacements), "replacement") +
-                    ", the fewest possible";
+  const std::int64_t replacements = spread.replacements();
+  if (replacements == 0) return text + "nothing to replace\n";
   const auto bytes = spread.bytes();
-  if (replacements > 0)
-    text += bytes ? fmt::format(", {} to move", size_text(*bytes))
-                  : ", an unknown amount of data to move";
-  return text + "\n";
+  return text + fmt::format("{}, the fewest possible, {} to move\n",
+                            counted(replacements, "replacement"),
+                            bytes ? size_text(*bytes) : "an unknown amount of data");
 }
 
 std::string waits(const Spread& spread) {

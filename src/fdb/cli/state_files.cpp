@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
@@ -20,20 +21,14 @@ using doc::Tree;
 /// same placeholder, whatever else there is.
 class Concrete {
  public:
-  Tree of(const Tree& node) {
-    switch (node.kind()) {
-      case Tree::Kind::String:
-        return Tree::string(text(node.text()));
-      case Tree::Kind::List:
-        return doc::to_list(node.items(), [this](const Tree& item) { return of(item); });
-      case Tree::Kind::Map: {
-        Tree map = Tree::map();
-        for (const auto& [key, value] : node.entries()) map.entries().emplace_back(key, of(value));
-        return map;
-      }
-      default:
-        return node;
+  Tree of(Tree node) {
+    if (node.kind() == Tree::Kind::String) return Tree::string(text(node.text()));
+    if (node.is_list()) {
+      for (Tree& item : node.items()) item = of(std::move(item));
+    } else if (node.is_map()) {
+      for (Tree::Entry& entry : node.entries()) entry.second = of(std::move(entry.second));
     }
+    return node;
   }
 
  private:
@@ -44,10 +39,7 @@ class Concrete {
       const auto open = given.find('<', at);
       const auto close = open == std::string::npos ? open : given.find('>', open);
       if (close == std::string::npos) return result + given.substr(at);
-      const std::string name = given.substr(open + 1, close - open - 1);
-      result += given.substr(at, open - at);
-      const std::string other = replacement(name);
-      result += other.empty() ? given.substr(open, close - open + 1) : other;
+      result += given.substr(at, open - at) + replacement(given.substr(open + 1, close - open - 1));
       at = close + 1;
     }
   }
@@ -60,7 +52,7 @@ class Concrete {
     if (name.starts_with(kZone)) return "zone-of-" + name.substr(kZone.size());
     if (name.starts_with(kHall)) return "hall-of-" + name.substr(kHall.size());
     if (name == "new" || name == "random" || name == "unknown") return name;
-    return {};
+    return "<" + name + ">";
   }
 
   std::string address(const std::string& name) {
@@ -95,11 +87,9 @@ StateFiles state_files(const Loaded& loaded, const World& world) {
   if (loaded.desired_generation != 0)
     cluster.find("metadata")->set("generation", Tree::integer(loaded.desired_generation));
   cluster.find("status")->set("health", health_node(world));
-  StateFiles files;
-  files.cluster = doc::emit_yaml(concrete.of(cluster));
-  files.objects = report::value_to_json(concrete.of(objects_node(loaded, world)).to_value());
-  files.database = report::value_to_json(concrete.of(database_node(loaded, world)).to_value());
-  return files;
+  return {doc::emit_yaml(concrete.of(cluster)),
+          report::value_to_json(concrete.of(objects_node(loaded, world)).to_value()),
+          report::value_to_json(concrete.of(database_node(loaded, world)).to_value())};
 }
 
 }  // namespace ballast::fdb

@@ -30,6 +30,10 @@ using kube::put;
 using kube::text;
 using kube::texts;
 
+void annotate(Tree& object, std::string_view key, std::string_view value) {
+  map_at(map_at(object, "metadata"), "annotations").set(key, text(value));
+}
+
 class Objects {
  public:
   Objects(const Loaded& loaded, const World& world) : world_(world), cluster_(*world.snapshot) {
@@ -54,7 +58,8 @@ class Objects {
       if (group.volume) items.push_back(claim(group));
       if (group.has_service) items.push_back(service(group));
     }
-    if (world_.has_headless_service) items.push_back(headless_service());
+    if (world_.has_headless_service)
+      items.push_back(service(cluster_.name, texts(world_.spec.match_labels), "None"));
     if (world_.has_config_map) items.push_back(config_map());
     for (const Tree* other : others_) items.push_back(*other);
     return kube::list_of(std::move(items));
@@ -86,8 +91,7 @@ class Objects {
     set_deletion(node, pod.terminating_since, group.pod_deleted || group.resources_deleted);
     if (given == nullptr) return node;
     set_sidecar(node, pod);
-    if (has_copied_map(group))
-      map_at(map_at(node, "metadata"), "annotations").set(kConfigHash, text(map_hash(group)));
+    if (has_copied_map(group)) annotate(node, kConfigHash, map_hash(group));
     return node;
   }
 
@@ -116,7 +120,7 @@ class Objects {
         own.set(key, text(value));
     }
     metadata.set("labels", std::move(own));
-    metadata.set("annotations", pod_annotations(group));
+    annotate_pod(node, group);
     node.set("spec", pod_spec(group));
     node.set("status", pod_status(group));
     return node;
@@ -137,16 +141,15 @@ class Objects {
   }
 
   /// The hash stands for the operator's, which cannot be computed: equal for equal specs.
-  [[nodiscard]] Tree pod_annotations(const Member& group) const {
+  void annotate_pod(Tree& node, const Member& group) const {
     const Pod& pod = *group.pod;
-    Tree annotations = Tree::map();
-    const auto set = [&](std::string_view key, std::string value) {
-      annotations.set(std::string(kFront) + std::string(key), Tree::string(std::move(value)));
+    const auto set = [&](const char* key, const std::string& value) {
+      annotate(node, std::string(kFront) + key, value);
     };
     const ClusterSpec& spec = pod.spec_differs ? cluster_.spec : world_.spec;
     set("last-applied-spec", sha256_hex(pod_shape(spec, group.process_class) + group.id));
-    annotations.set(kConfigHash, text(has_copied_map(group) ? map_hash(group)
-                                                            : sha256_hex("outdated " + group.id)));
+    annotate(node, kConfigHash,
+             has_copied_map(group) ? map_hash(group) : sha256_hex("outdated " + group.id));
     if (!pod.node.empty()) set("current-node", pod.node);
     const bool by_service = pod.public_ip_source == IpSource::Service;
     set("public-ip-source", to_string(pod.public_ip_source));
@@ -156,9 +159,8 @@ class Objects {
     if (pod.is_isolated) set("isolate-process-group", "true");
     if (!pod.metadata_differs) {
       for (const auto& [key, value] : world_.spec.of(group.process_class).pod.annotations)
-        annotations.set(key, text(value));
+        annotate(node, key, value);
     }
-    return annotations;
   }
 
   [[nodiscard]] Tree pod_spec(const Member& group) const {
@@ -199,14 +201,13 @@ class Objects {
     const Pod& pod = *group.pod;
     Tree node = Tree::map({{"name", text(own.name)}});
     put(node, "image", image_of(pod, own));
-    Tree env = Tree::list();
-    for (const auto& [key, value] : own.env)
-      env.items().push_back(Tree::map({{"name", text(key)}, {"value", text(value)}}));
-    if (own.name == kMain && pod.servers > 1) {
-      env.items().push_back(Tree::map({{"name", text(servers_variable(group.process_class))},
-                                       {"value", text(std::to_string(pod.servers))}}));
-    }
-    if (!env.items().empty()) node.set("env", std::move(env));
+    Pairs env = own.env;
+    if (own.name == kMain && pod.servers > 1)
+      env.emplace_back(servers_variable(group.process_class), std::to_string(pod.servers));
+    const auto variable = [](const auto& entry) {
+      return Tree::map({{"name", text(entry.first)}, {"value", text(entry.second)}});
+    };
+    if (!env.empty()) node.set("env", doc::to_list(env, variable));
     if (own.has_resources) {
       node.set("resources",
                kube::requests({{"cpu", text(kube::format_cpu(own.cpu_milli))},
@@ -243,48 +244,36 @@ class Objects {
         volume.is_assumed ? nullptr : lookup(given_, {"PersistentVolumeClaim", volume.name});
     Tree node = given != nullptr ? *given : object("PersistentVolumeClaim", volume.name);
     if (given == nullptr) {
+      map_at(node, "metadata").set("labels", labels(group));
+      if (!volume.spec_hash.empty())
+        annotate(node, std::string(kFront) + "last-applied-spec", volume.spec_hash);
       const std::string size = kube::format_bytes(volume.request_bytes);
       node.set("spec", Tree::map({{"resources", kube::requests({{"storage", text(size)}})}}));
-      if (volume.capacity_bytes > 0) {
-        Tree capacity = Tree::map({{"storage", text(kube::format_bytes(volume.capacity_bytes))}});
-        node.set("status", Tree::map({{"capacity", std::move(capacity)}}));
-      }
-    }
-    Tree& metadata = *node.find("metadata");
-    if (given == nullptr) {
-      metadata.set("labels", labels(group));
-      if (!volume.spec_hash.empty())
-        map_at(metadata, "annotations")
-            .set(std::string(kFront) + "last-applied-spec", text(volume.spec_hash));
+      if (volume.capacity_bytes > 0)
+        put(map_at(map_at(node, "status"), "capacity"), "storage",
+            kube::format_bytes(volume.capacity_bytes));
     }
     if (!volume.metadata_differs) {
       for (const auto& [key, value] : world_.spec.of(group.process_class).volume.labels)
-        map_at(metadata, "labels").set(key, text(value));
+        map_at(map_at(node, "metadata"), "labels").set(key, text(value));
     }
     set_deletion(node, {}, group.resources_deleted || (volume.is_terminating && given == nullptr));
     return node;
   }
 
-  [[nodiscard]] Tree service(const Member& group) const {
-    const std::string name = pod_name(cluster_.name, group.process_class, group.number);
-    const Tree* given = lookup(given_, {"Service", name});
-    Tree node = given != nullptr ? *given : object("Service", name);
-    if (given == nullptr) {
-      node.find("metadata")->set("labels", labels(group));
-      const std::string ip =
-          group.service_ip.empty() ? "<ip of service " + name + ">" : group.service_ip;
-      node.set("spec", Tree::map({{"clusterIP", text(ip)}}));
-    }
-    set_deletion(node, std::nullopt, group.resources_deleted);
+  [[nodiscard]] Tree service(const std::string& name, Tree labels, std::string_view ip) const {
+    if (const Tree* given = lookup(given_, {"Service", name})) return *given;
+    Tree node = object("Service", name);
+    node.find("metadata")->set("labels", std::move(labels));
+    node.set("spec", Tree::map({{"clusterIP", text(ip)}}));
     return node;
   }
 
-  [[nodiscard]] Tree headless_service() const {
-    const Tree* given = lookup(given_, {"Service", cluster_.name});
-    if (given != nullptr) return *given;
-    Tree node = object("Service", cluster_.name);
-    node.find("metadata")->set("labels", texts(world_.spec.match_labels));
-    node.set("spec", Tree::map({{"clusterIP", text("None")}}));
+  [[nodiscard]] Tree service(const Member& group) const {
+    const std::string name = pod_name(cluster_.name, group.process_class, group.number);
+    const std::string& ip = group.service_ip;
+    Tree node = service(name, labels(group), ip.empty() ? "<ip of service " + name + ">" : ip);
+    set_deletion(node, std::nullopt, group.resources_deleted);
     return node;
   }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include <array>
 #include <utility>
 
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
+#include "ballast/fdb/model/counts.hpp"
 #include "ballast/kube/write.hpp"
 
 namespace ballast::fdb {
@@ -72,16 +72,8 @@ Tree configuration_node(const DatabaseConfiguration& configuration) {
                          {"usable_regions", Tree::integer(configuration.usable_regions)}});
   if (!configuration.regions.empty())
     node.set("regions", doc::to_list(configuration.regions, region_node));
-  const auto counts = std::to_array<std::pair<std::string_view, int>>(
-      {{"logs", configuration.logs},
-       {"proxies", configuration.proxies},
-       {"commit_proxies", configuration.commit_proxies},
-       {"grv_proxies", configuration.grv_proxies},
-       {"resolvers", configuration.resolvers},
-       {"log_routers", configuration.log_routers},
-       {"remote_logs", configuration.remote_logs}});
-  for (const auto& [key, count] : counts) {
-    if (count != 0) node.set(key, Tree::integer(count));
+  for (const auto& [key, count] : kRoleCounts) {
+    if (configuration.*count != 0) node.set(key, Tree::integer(configuration.*count));
   }
   for (const auto& [key, value] : configuration.knobs) {
     // The locality is a string even when it is "0". The other numeric settings are numbers.

@@ -92,12 +92,11 @@ class Run {
     if (first.fault == Fault::Usage)
       streams_.err(fmt::format("Run '{} --help' for the options and examples.\n", tool));
     if (!settings_.is_json()) return status;
-    std::vector<report::ListedError> errors;
-    errors.reserve(diagnostics.size());
-    for (const Diagnostic& one : diagnostics)
-      errors.push_back({one.code, one.path, one.message, one.place});
-    streams_.out(report::errors_to_json(fmt::format("{}", fmt::join(lines, "\n")), errors,
-                                        planner_.program.tool, status));
+    const auto errors = mapped(diagnostics, [](const Diagnostic& one) {
+      return report::ListedError{one.code, one.path, one.message, one.place};
+    });
+    streams_.out(
+        report::errors_to_json(joined(lines, "\n"), errors, planner_.program.tool, status));
     return status;
   }
 
