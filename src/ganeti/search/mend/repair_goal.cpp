@@ -60,6 +60,8 @@ class RepairGoal final : public Goal {
 
   [[nodiscard]] Deficit of_instance(InstanceId id, const State& state,
                                     const Placement& placement) const override {
+    // The repair asks this for every instance at every step, and most have no rule.
+    if (cluster_[id].rules.empty() && !cluster_.rules.limits_nodes) return {};
     std::int64_t count = misplaced(id, placement);
     for (const RuleId rule : cluster_[id].rules)
       count += broken_pairs_of(id, rule, state, placement);

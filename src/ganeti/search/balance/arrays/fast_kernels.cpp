@@ -194,6 +194,32 @@ BALLAST_WIDE_VECTORS double candidate_sum(const CandidateJob& job, const double*
   return (sums[0] + sums[1]) + (sums[2] + sums[3]);
 }
 
+BALLAST_WIDE_VECTORS OpenTargets open_targets(const RowJob& job, std::uint32_t* out) {
+  OpenTargets open;
+  for (std::size_t t0 = 0; t0 < job.stride; t0 += kLanes) {
+    if (job.blocks[t0 / kLanes] > job.most) continue;
+    ++open.blocks;
+    // A test for each target would be mispredicted so often that all roots of a block cost less.
+    double above[kLanes] = {};
+    for (std::size_t i = 0; i < job.root_count; ++i) {
+      const RowJob::Root root = job.roots[i];
+      // GCC would unroll this loop first, and then not vectorize it.
+#pragma GCC unroll 1
+      for (std::size_t j = 0; j < kLanes; ++j) {
+        const double change = root.channel.change(root.lean[t0 + j], root.scale[t0 + j]);
+        above[j] += root.channel.deviation(change) - (root.slope * change + root.intercept);
+      }
+    }
+    for (std::size_t j = 0; j < kLanes; ++j) {
+      const double entry = job.entries[t0 + j];
+      const double refined = entry + above[j] - job.tolerance;
+      out[open.count] = static_cast<std::uint32_t>(t0 + j);
+      open.count += (refined > entry ? refined : entry) > job.most ? 0 : 1;
+    }
+  }
+  return open;
+}
+
 BALLAST_WIDE_VECTORS Extent extent_of(const double* values, std::size_t stride) {
   double sum[kLanes] = {};
   double squares[kLanes] = {};

@@ -3,6 +3,7 @@
 // model is known here.
 #pragma once
 
+#include <array>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
@@ -103,6 +104,35 @@ struct CandidateJob {
   }
 };
 double candidate_sum(const CandidateJob& job, const double* node_lean, const double* node_scale);
+
+/// How many chords of a row give way to their roots.
+inline constexpr std::size_t kRoots = 2;
+
+/// The bounds of one instance and kind of move, by target.
+struct RowJob {
+  /// A channel's exact deviation, and the chord that stands for it in the row.
+  struct Root {
+    double slope = 0;
+    double intercept = 0;
+    const double* lean = nullptr;  ///< by target
+    const double* scale = nullptr;
+    CandidateJob::OfChannel channel{};
+  };
+  std::size_t stride = 0;
+  const double* entries = nullptr;  ///< by target
+  const double* blocks = nullptr;   ///< the least of each kLanes entries
+  double most = 0;                  ///< the largest bound that can still win
+  double tolerance = 0;
+  std::array<Root, kRoots> roots{};
+  std::size_t root_count = 0;
+};
+struct OpenTargets {
+  std::size_t count = 0;
+  std::size_t blocks = 0;  ///< how many blocks were evaluated
+};
+/// Writes to `out` the targets whose bound stays within `most` with the roots instead of the
+/// chords. `out` has `stride` elements, and may get positions of the padding.
+OpenTargets open_targets(const RowJob& job, std::uint32_t* out);
 
 /// Sum, sum of squares and largest magnitude of values[0 .. stride) (a multiple of 8), summed in
 /// lanes.

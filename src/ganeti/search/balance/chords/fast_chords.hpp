@@ -22,8 +22,7 @@ struct Chord {
 /// Mostly those of the numbers of primaries and of disks, whose deviations are small beside what
 /// one move does.
 struct LoosestChords {
-  static constexpr std::size_t kCount = 2;
-  std::array<Chord, kCount> chords{};
+  std::array<Chord, kRoots> chords{};
 
   void see(Chord chord) {
     for (Chord& kept : chords) {
@@ -32,37 +31,15 @@ struct LoosestChords {
   }
 };
 
-/// How far the roots are above these chords, for the moves of one job.
-class AboveChords {
- public:
-  AboveChords(const LoosestChords& loosest, const Arrays& arrays, const CandidateJob& job) {
-    for (const Chord& chord : loosest.chords) {
-      if (chord.sag == 0) break;
-      const std::size_t c = chord.channel;
-      roots_[count_++] = {chord, &arrays.lean[c * arrays.stride], &arrays.scale[c * arrays.stride],
-                          job.channel(c)};
-    }
+/// The roots that replace these chords, for the moves of one job.
+inline void add_roots(RowJob& row, const LoosestChords& loosest, const Arrays& arrays,
+                      const CandidateJob& job) {
+  for (const Chord& chord : loosest.chords) {
+    if (chord.sag == 0) break;
+    const std::size_t c = chord.channel;
+    row.roots[row.root_count++] = {chord.slope, chord.intercept, &arrays.lean[c * arrays.stride],
+                                   &arrays.scale[c * arrays.stride], job.channel(c)};
   }
-
-  [[nodiscard]] double at(std::size_t target) const {
-    double above = 0;
-    for (std::size_t i = 0; i < count_; ++i) {
-      const auto& [chord, lean, scale, channel] = roots_[i];
-      const double change = channel.change(lean[target], scale[target]);
-      above += channel.deviation(change) - (chord.slope * change + chord.intercept);
-    }
-    return above;
-  }
-
- private:
-  struct Root {
-    Chord chord;
-    const double* lean = nullptr;  ///< by target
-    const double* scale = nullptr;
-    CandidateJob::OfChannel channel{};
-  };
-  std::array<Root, LoosestChords::kCount> roots_;
-  std::size_t count_ = 0;
-};
+}
 
 }  // namespace ballast::ganeti::fast

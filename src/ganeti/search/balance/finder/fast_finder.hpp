@@ -67,6 +67,7 @@ class FastFinder final : public StepFinder {
     std::int64_t irregular = 0;  ///< by how much their number has changed
     std::vector<Entry> open_blocks;
     std::vector<Candidate> candidates;
+    std::vector<std::uint32_t> open_targets;
     std::size_t equals =
         0;  ///< candidates of this step that have proved no better than what there was
     std::optional<TiedTotals> tied;     ///< once they are many

@@ -18,8 +18,9 @@ constexpr std::array kAllKinds{Failover,           FailoverToAny,  ReplaceSecond
                                ReplaceAndFailover, ReplacePrimary, FailoverAndReplace};
 /// What looking at one instance's row costs besides its entries, in entries.
 constexpr std::size_t kWorkOfEntry = 64;
-/// What AboveChords costs for one target.
-constexpr std::size_t kWorkOfRoots = 4;
+/// What open_targets costs for one block of targets. A lower value keeps the chords in use when the
+/// gain cache is already faster.
+constexpr std::size_t kWorkOfBlock = 64;
 /// What the bound of one candidate costs.
 constexpr std::size_t kWorkOfCandidate = 32;
 /// What rebuilding costs for one kind of move of one instance, in entries.
@@ -143,26 +144,20 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
   const SourcePlace& place = places_[index];
   const Bounds::Row row =
       bounds_.row(blocks_[block_of_[index]].box, kind, movable.source.relaxed[index_of(kind)]);
-  const double base = bounds_.base(index, kind);
-  const AboveChords above(bounds_.loosest(kind), builder_.arrays(), job);
+  const double most = can_ignore_peers_
+                          ? limit_.load(std::memory_order_relaxed) - bounds_.base(index, kind)
+                          : kInfinity;
+  const Arrays& arrays = builder_.arrays();
+  RowJob row_job{arrays.stride, row.entries, row.blocks, most, tolerance_};
+  add_roots(row_job, bounds_.loosest(kind), arrays, job);
+  scratch.open_targets.resize(arrays.stride);
+  const OpenTargets open = open_targets(row_job, scratch.open_targets.data());
+  scratch.work += open.blocks * kWorkOfBlock;
   const SecondaryTies::Set lost = kind == ReplaceSecondary ? lost_ties(index, 0, scratch) : 0;
-  const std::size_t count = layout_.targets.size();
-  for (std::size_t t0 = 0; t0 < count; t0 += kTargetBlock) {
-    const double most =
-        can_ignore_peers_ ? limit_.load(std::memory_order_relaxed) - base : kInfinity;
-    if (row.blocks[t0 / kTargetBlock] > most) continue;
-    scratch.work += kTargetBlock;
-    const std::size_t end = std::min(count, t0 + kTargetBlock);
-    for (std::size_t t = t0; t < end; ++t) {
-      if (row.entries[t] > most) continue;
-      if (static_cast<std::int32_t>(t) == place.primary ||
-          static_cast<std::int32_t>(t) == place.secondary)
-        continue;
-      if (lost != 0 && scratch.ties->contains(lost, index, t)) continue;
-      scratch.work += kWorkOfRoots;
-      if (row.entries[t] + above.at(t) - tolerance_ > most) continue;
-      add(t);
-    }
+  for (const std::uint32_t t : std::span(scratch.open_targets).first(open.count)) {
+    const bool is_own = std::cmp_equal(t, place.primary) || std::cmp_equal(t, place.secondary);
+    if (t >= arrays.count || is_own) continue;
+    if (lost == 0 || !scratch.ties->contains(lost, index, t)) add(t);
   }
 }
 

@@ -90,12 +90,23 @@ class WayFinder {
       way_.pop_back();
       return true;
     };
-    const std::vector<NodeId> few =
-        goes_anywhere ? std::vector<NodeId>() : targets_among(scope_.targets, cleared);
-    const std::int64_t evaluated = sample_moves(
-        scope_.cluster, trial_.state(), scope_.options, id,
-        {goes_anywhere ? scope_.targets : std::span(few), pass_.width, visit, is_wanted});
+    std::vector<NodeId> few;
+    std::span<const NodeId> targets;
+    if (can_afford_target(id, cost)) {
+      if (!goes_anywhere) few = targets_among(scope_.targets, cleared);
+      targets = goes_anywhere ? scope_.targets : std::span(few);
+    }
+    const std::int64_t evaluated = sample_moves(scope_.cluster, trial_.state(), scope_.options, id,
+                                                {targets, pass_.width, visit, is_wanted});
     work_ -= evaluated;
+  }
+
+  /// A move costs the same for every target, so one test can rule them all out.
+  [[nodiscard]] bool can_afford_target(InstanceId id, const WayCost& cost) const {
+    const MoveKinds kinds = move_kinds(scope_.cluster, trial_.state(), scope_.options, id);
+    return std::ranges::any_of(kinds.per_target(), [&](MoveKind kind) {
+      return is_worth(cost_with(scope_.cluster, cost, {id, {kind, NodeId()}}));
+    });
   }
 
   /// Makes the last move of the way, looks at what may come of it, and takes it back.
