@@ -44,7 +44,8 @@ std::string smallest_change_lines(const Explanation& explanation, const Blockers
   if (explanation.change) {
     const SingleChange& change = *explanation.change;
     std::string text = fmt::format("Smallest change that allows it: {}", change.text);
-    if (change.copied_mib > 0) text += fmt::format(" ({} MiB to copy)", change.copied_mib);
+    if (change.copied_mib > 0)
+      text += fmt::format(" ({} to copy)", size_text(change.copied_mib * kBytesPerMib));
     text += fmt::format("; the score would be {}\n", fixed(change.score, 4));
     for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
     return text;

@@ -54,7 +54,8 @@ Obstacles obstacles_of(const Cluster& cluster, const State& state, const Balance
   if (is_mirrored && options.restricted_migration)
     list.push_back("fewer kinds of moves are tried (--restricted-migration)");
   if (is_mirrored && (placement.secondary.is_none() || cluster[placement.secondary].is_offline)) {
-    list.push_back("it cannot fail over, because its secondary is offline or missing");
+    list.push_back(
+        "its secondary is offline or missing, so every move starts with a new secondary");
   }
   return list;
 }

@@ -3,16 +3,11 @@
 #include "ballast/core/bytes.hpp"
 
 #include "ballast/ganeti/moves/node_ops.hpp"
-#include "ballast/ganeti/moves/soft_rules.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
-#include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/plan/exposure.hpp"
+#include "soft_limits.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 
@@ -31,10 +26,12 @@ class WatchedState final : public plan::ReplayState {
   std::optional<plan::Problem> apply(const plan::Step& step) override {
     const auto resolved = state_.resolver().resolve(step);
     Value before = resolved ? touched_figures(*resolved) : Value();
-    auto warning = resolved ? against_policy(step, *resolved) : std::nullopt;
+    auto violation = resolved ? soft_violation(state_.cluster(), state_.state(), step.n, *resolved)
+                              : std::nullopt;
     auto problem = state_.apply(step);
     if (problem) return problem;
-    if (warning) warnings_.push_back(std::move(*warning));
+    if (violation) violations_.push_back(std::move(*violation));
+    for (SoftViolation& one : violations_) update_duration(state_.cluster(), state_.state(), one);
     figures_.emplace(step.n, std::pair{std::move(before), touched_figures(*resolved)});
     look_for_gaps(step.n);
     return problem;
@@ -46,7 +43,8 @@ class WatchedState final : public plan::ReplayState {
 
   void describe(plan::Plan& plan) {
     std::vector<plan::Step>& steps = plan.steps;
-    std::ranges::move(warnings_, std::back_inserter(plan.warnings));
+    for (const SoftViolation& violation : violations_)
+      plan.warnings.push_back(warning_of(state_.cluster(), violation));
     for (plan::Step& step : steps) {
       const auto known = figures_.find(step.n);
       if (known == figures_.end()) continue;
@@ -62,27 +60,6 @@ class WatchedState final : public plan::ReplayState {
     int step;
     plan::Unprotected unprotected;
   };
-
-  /// Told before the step is made: the rule's figures are those of the move.
-  [[nodiscard]] std::optional<plan::Warning> against_policy(const plan::Step& step,
-                                                            const ResolvedStep& resolved) const {
-    if (resolved.instance.is_none() || resolved.tier) return std::nullopt;
-    const Cluster& cluster = state_.cluster();
-    const auto no = soft_refusal(cluster, state_.state(), resolved.instance, resolved.move);
-    if (!no) return std::nullopt;
-    const Instance& instance = cluster[resolved.instance];
-    // A move of several operations runs the instance on its secondary for a while.
-    const Value* primary = step.to.find("primary");
-    const bool is_passing = no->rule == Rule::ExclusionTag && primary != nullptr &&
-                            !no->node.is_none() && *primary != Value(cluster[no->node].name);
-    return plan::Warning{"AGAINST_POLICY",
-                         plan::Severity::Warning,
-                         fmt::format("moving {} {}exceeds a soft limit: {}", instance.name,
-                                     is_passing ? "temporarily " : "",
-                                     refusal_text(cluster, state_.state(), instance, *no)),
-                         {step.n},
-                         {"instance", instance.name, ""}};
-  }
 
   [[nodiscard]] bool lacks_n1(NodeId id) const {
     return !state_.cluster()[id].is_offline && state_.state()[id].fails_n1;
@@ -132,7 +109,7 @@ class WatchedState final : public plan::ReplayState {
   std::set<NodeId> failing_at_start_;
   std::map<NodeId, std::size_t> open_;
   std::vector<Gap> gaps_;
-  std::vector<plan::Warning> warnings_;
+  std::vector<SoftViolation> violations_;
 };
 
 }  // namespace

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "soft_limits.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/ganeti/moves/soft_rules.hpp"
+#include "ballast/ganeti/words/refusal_text.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+/// Whether the node exceeds the limit now. The result is empty for limits that are not followed.
+std::optional<bool> is_exceeded(const Cluster& cluster, const State& state,
+                                const SoftViolation& violation) {
+  const NodeId id = violation.refusal.node;
+  if (id.is_none()) return std::nullopt;
+  const NodeState& node = state[id];
+  switch (violation.refusal.rule) {
+    case Rule::NPlusOne:
+      return node.fails_n1;
+    case Rule::CpuRatio:
+      return node.cpu_ratio > cluster[id].vcpu_ratio;
+    case Rule::ExclusionTag:
+      return state[violation.instance].primary == id &&
+             std::ranges::any_of(node.primary_tags, [&](const auto& tag) {
+               return tag.second > 1 &&
+                      contains(cluster[violation.instance].exclusion_tags, tag.first);
+             });
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace
+
+std::optional<SoftViolation> soft_violation(const Cluster& cluster, const State& state, int step,
+                                            const ResolvedStep& resolved) {
+  if (resolved.instance.is_none() || resolved.tier) return std::nullopt;
+  const auto refusal = soft_refusal(cluster, state, resolved.instance, resolved.move);
+  if (!refusal) return std::nullopt;
+  return SoftViolation{step, resolved.instance, *refusal,
+                       refusal_text(cluster, state, cluster[resolved.instance], *refusal)};
+}
+
+void update_duration(const Cluster& cluster, const State& state, SoftViolation& violation) {
+  using Duration = SoftViolation::Duration;
+  if (violation.duration == Duration::Temporary) return;
+  if (const auto exceeded = is_exceeded(cluster, state, violation))
+    violation.duration = *exceeded ? Duration::Lasting : Duration::Temporary;
+}
+
+plan::Warning warning_of(const Cluster& cluster, const SoftViolation& violation) {
+  using Duration = SoftViolation::Duration;
+  const std::string& name = cluster[violation.instance].name;
+  return {
+      "AGAINST_POLICY",
+      plan::Severity::Warning,
+      fmt::format("moving {} {}exceeds a soft limit{}: {}", name,
+                  violation.duration == Duration::Temporary ? "temporarily " : "",
+                  violation.duration == Duration::Lasting ? ", and no later step fixes that" : "",
+                  violation.reason),
+      {violation.step},
+      {"instance", name, ""}};
+}
+
+}  // namespace ballast::ganeti
