@@ -33,8 +33,8 @@ std::string drain_to_text(const Drain& drain) {
                          {"class", Align::Left},
                          {"zone", Align::Left},
                          {"data", Align::Right},
-                         {"excluded_at", Align::Left},
-                         {"removed_at", Align::Left}},
+                         {"excluded", Align::Left},
+                         {"removed", Align::Left}},
                         rows};
   std::string text = without_trailing_blanks(table.render(" "));
   for (const plan::CodedText& note : drain_notes(drain)) text += "Note: " + note.text + "\n";

@@ -195,8 +195,8 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
     }
     if (!wanted.nodes.empty() || !wanted.node_labels.empty())
       opening.text +=
-          "The nodes are free once these groups are removed. Uncordon them after the "
-          "maintenance.\n";
+          "When these groups are removed (see hfdb groups), run kubectl drain for the other pods.\n"
+          "After the maintenance, run kubectl uncordon.\n";
     opening.text += "\n";
     return opening;
   };
