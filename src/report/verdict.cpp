@@ -51,6 +51,7 @@ constexpr auto kCautionCodes = std::to_array<std::pair<std::string_view, std::st
     {"fewer-copies", "the change lowers the number of replicas"},
     {"W-PD-SMALL", "with so few members, PD stops if one fails"},
     {"W-TIKV-BELOW-REPLICAS", "the spec has fewer TiKV stores than a Region has replicas"},
+    {"W-VERSION-PREFIX", "the new image probably does not exist"},
     {"W-DRAIN-NO-ROOM", "a removal may never finish"},
     {"W-CLASS-IGNORED", "the operator ignores a part of the change"},
     {"W-STORAGE-IGNORED", "the operator ignores a part of the change"},
@@ -261,6 +262,13 @@ std::string blocked_sentence(const plan::Plan& plan) {
       plan.steps.size());
 }
 
+/// Without the live state, htidb plans for a healthy cluster, and "Safe" depends on that.
+bool assumes_health(const plan::Plan& plan) {
+  constexpr auto kCodes = std::to_array<std::string_view>({"A-STORES", "A-MEMBERS", "A-PODS"});
+  return std::ranges::any_of(
+      plan.assumptions, [&](const plan::CodedText& one) { return contains(kCodes, one.code); });
+}
+
 void assess(const plan::Plan& plan, Verdict& verdict) {
   const Evidence found = evidence_of(plan);
   const auto warnings =
@@ -287,9 +295,10 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
     verdict.safety = Safety::Blocked;
     sentences.insert(sentences.begin(), blocked_sentence(plan));
   } else if (sentences.empty() && !plan.steps.empty()) {
-    sentences.push_back(fmt::format(
-        "Safe{}: {}.", warnings == 0 ? "" : ", with " + counted(std::int64_t{warnings}, "warning"),
-        join(found.assurances, "; ")));
+    sentences.push_back(
+        fmt::format("Safe{}{}: {}.", assumes_health(plan) ? " on a healthy cluster" : "",
+                    warnings == 0 ? "" : ", with " + counted(std::int64_t{warnings}, "warning"),
+                    join(found.assurances, "; ")));
   }
   if (!found.outage.empty()) {
     // "It" needs the database of an assurance before it.

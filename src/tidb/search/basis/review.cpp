@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/tidb/search/basis/versions.hpp"
 
 namespace ballast::tidb {
 
@@ -172,6 +173,20 @@ void note_rebalancing(const Input& input, Outcome& outcome) {
   }
 }
 
+/// PingCAP's image tags start with "v", and the operator uses the version as the tag.
+void check_version_prefix(const Input& input, Outcome& outcome) {
+  for (const SetSpec& spec : all_sets(input.desired)) {
+    const LiveSet* live = input.live.find(spec.component, spec.name);
+    if (live == nullptr || !live->spec.version.starts_with('v')) continue;
+    if (spec.version.starts_with('v') || !parse_version(spec.version)) continue;
+    return add_warning(
+        outcome, "W-VERSION-PREFIX", live->statefulset,
+        fmt::format("version {0} has no leading v, unlike {1}. If no image has this tag, the first "
+                    "restarted pod does not start again. Did you mean v{0}?",
+                    spec.version, live->spec.version));
+  }
+}
+
 plan::Warning warning_of(const Edit& edit) {
   plan::Warning warning = plan::unplanned_change(edit.code, edit.path, edit.text);
   warning.severity = edit.kind == Edit::Kind::InPlace ? Severity::Note : severity_of(edit.code);
@@ -208,6 +223,7 @@ void review(const Input& input, Outcome& outcome) {
     block_at(outcome, is_blocked ? outcome.steps.size() : 0, std::move(block), std::move(remedy));
     is_blocked = true;
   }
+  check_version_prefix(input, outcome);
   note_rebalancing(input, outcome);
 }
 
