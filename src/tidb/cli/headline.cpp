@@ -179,19 +179,12 @@ class Ailments {
 Counts count(const Outcome& outcome) {
   Counts counts;
   for (const Line& step : outcome.steps) {
-    if (step.action == Action::CreateStatefulSet) {
-      ++counts.created;
-      counts.added += step.count;
-    } else if (step.action == Action::DeleteStatefulSet) {
-      ++counts.deleted;
-      counts.removed += step.count;
-    }
+    if (step.action == Action::CreateStatefulSet) counts.added += step.count;
+    if (step.action == Action::DeleteStatefulSet) counts.removed += step.count;
     if (step.action == Action::ScaleOut) counts.added += step.replicas_after - step.replicas_before;
     if (step.action == Action::ScaleIn) ++counts.removed;
     if (step.action == Action::RestartPod) ++counts.restarted;
-    if (step.action == Action::Blocked) ++counts.blocked;
     if (!is_step(step)) continue;
-    ++counts.steps;
     counts.bytes += step.bytes.value_or(0);
     counts.bytes_known = counts.bytes_known && step.bytes.has_value();
     for (const plan::Wait& wait : step.waits) counts.seconds += wait.seconds_at_least.value_or(0);

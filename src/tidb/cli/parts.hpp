@@ -23,13 +23,9 @@ namespace ballast::tidb {
 
 /// What the steps of a plan come to.
 struct Counts {
-  std::int64_t created = 0;  // sets
-  std::int64_t added = 0;    // pods
+  std::int64_t added = 0;  // pods
   std::int64_t removed = 0;
   std::int64_t restarted = 0;
-  std::int64_t deleted = 0;  // sets
-  std::int64_t blocked = 0;
-  std::int64_t steps = 0;
   std::int64_t bytes = 0;
   std::int64_t seconds = 0;
   bool bytes_known = true;
