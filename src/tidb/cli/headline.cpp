@@ -221,12 +221,17 @@ std::string headline(const Input& input, const Outcome& outcome, const plan::Pla
   const std::string ill = join(Ailments(input, outcome).find(), "; ");
   const std::string refused = join(never_reached(outcome), ", ");
   const std::string never =
-      refused.empty() ? "" : fmt::format(" The storage change of {} is never applied.", refused);
+      refused.empty() ? "" : fmt::format(" The existing volumes of {} do not change.", refused);
   const std::string unhealthy = ill.empty() ? "" : fmt::format(" Unhealthy now: {}.", ill);
   if (!outcome.steps.empty())
     return goal_text(input, outcome, plan) + never + without_end(outcome) + unhealthy;
+  if (!refused.empty()) {
+    return fmt::format(
+        "The existing volumes of {} do not change, so the desired state is not reached.{}", refused,
+        unhealthy);
+  }
   if (is_short_of_wish(outcome))
-    return "No steps, but the desired state is not reached: see the warnings." + never + unhealthy;
+    return "No steps, but the desired state is not reached: see the warnings." + unhealthy;
   if (!ill.empty()) return fmt::format("No steps, but the cluster is unhealthy: {}.", ill);
   const auto& suspended = input.live.suspended;
   return fmt::format(
