@@ -60,7 +60,7 @@ class Summariser {
     add_texts(plan_.later, "Later");
     add_texts(plan_.assumptions, "Assumed");
     add_warnings(plan::Severity::Note, "Note", Safety::Safe, out_.remarks);
-    add_texts(plan_.notes, "Note");
+    add_notes();
     add_omitted();
     if (plan_.system == plan::System::Ganeti) shorten_names();
     return std::move(out_);
@@ -183,6 +183,21 @@ class Summariser {
         groups.add(text.code, {label, with_code(plan_, text.text, text.code)});
     }
     groups.move_to(out_.remarks, 4);
+  }
+
+  /// The commands that start a drain are never grouped, because none of them may be left out.
+  void add_notes() {
+    std::vector<plan::CodedText> notes;
+    Remark start{"To start", "run these commands"};
+    for (const plan::CodedText& note : plan_.notes) {
+      if (note.code == "drain-start" && note.text.starts_with(kStartNote)) {
+        start.lines.push_back({note.text.substr(kStartNote.size()), true});
+      } else {
+        notes.push_back(note);
+      }
+    }
+    if (!start.lines.empty()) out_.start.push_back(std::move(start));
+    add_texts(notes, "Note");
   }
 
   /// Like htools, leave out the domain that all nodes share. Commands keep it.

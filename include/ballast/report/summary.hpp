@@ -26,6 +26,9 @@ struct Remark {
   Safety level = Safety::Safe;  ///< decides the colour
 };
 
+/// A note with the code `drain-start` has this text, followed by one command.
+inline constexpr std::string_view kStartNote = "To start the drain, run: ";
+
 struct Summary {
   Verdict verdict;
   std::vector<Remark> alerts;  ///< dangers, blocks, warnings and risks; repeated ones are grouped
@@ -33,6 +36,7 @@ struct Summary {
   Outline outline;
   std::vector<Remark> remarks;  ///< what is left out, what is assumed, notes
   std::string omitted;          ///< "Not shown: ..."; empty if no step or note is hidden
+  std::vector<Remark> start;    ///< the commands with which the user starts the plan, if it has any
 };
 
 Summary summary_of(const plan::Plan& plan);

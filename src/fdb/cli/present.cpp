@@ -17,6 +17,7 @@
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/simulate/simulate.hpp"
 #include "ballast/plan/gate.hpp"
+#include "ballast/report/summary.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -191,7 +192,7 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
         drain_notes(drain), drain_goal(loaded.snapshot, parts, ids)};
     for (const std::string& command : drain_commands(loaded.snapshot, parts, wanted, desired)) {
       opening.text += "  " + command + "\n";
-      opening.notes.push_back({"drain-start", "To start the drain, run: " + command});
+      opening.notes.push_back({"drain-start", std::string(report::kStartNote) + command});
     }
     if (!wanted.nodes.empty() || !wanted.node_labels.empty())
       opening.text +=

@@ -12,8 +12,8 @@ namespace {
 
 /// In bytes, before escaping, which at most doubles a text.
 constexpr std::size_t kLongestText = 600;
-/// Four lists of this size, the verdict and the footer stay below kMostCommentBytes.
-constexpr std::size_t kMostListBytes = 12'000;
+/// Five lists of this size, the verdict and the footer stay below kMostCommentBytes.
+constexpr std::size_t kMostListBytes = 10'000;
 
 std::string clipped(std::string_view text) {
   std::string line = one_line(text);
@@ -63,6 +63,7 @@ std::string plan_to_comment(const plan::Plan& plan) {
     *part = clipped(*part);
   std::string text = verdict_markdown(verdict, "###");
   add_list(text, "Dangers and warnings", remark_items(summary.alerts));
+  add_list(text, "Commands", remark_items(summary.start));
   std::vector<std::string> items;
   for (const std::string& change : summary.changes)
     items.push_back(fmt::format("- {}\n", escaped(clipped(change))));

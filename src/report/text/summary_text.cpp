@@ -23,6 +23,7 @@ class SummaryPrinter {
     paragraph("", summary.verdict.assessment, 2, ink_of(summary.verdict.safety));
     paragraph("", summary.verdict.effort, 2);
     print_remarks(summary.alerts);
+    print_remarks(summary.start);
     if (!summary.changes.empty()) heading("Changes:");
     for (const std::string& change : summary.changes) paragraph("  ", change, 6);
     print_outline(summary.outline, plan.steps.size());
