@@ -8,6 +8,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/doc/access.hpp"
 #include "crd.hpp"
 
 namespace ballast::fdb {

@@ -17,6 +17,7 @@
 #include "ballast/doc/repeated_keys.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/model/server_config.hpp"
 #include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/kube/apply.hpp"

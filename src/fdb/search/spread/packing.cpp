@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/search/spread/packing.hpp"
 #include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 
 #include <algorithm>
