@@ -16,28 +16,30 @@ namespace {
 using Reconcile = void (*)(World&);
 
 /// Between the update of the status and the removals.
-constexpr std::array<Reconcile, 22> kBeforeRemoval = {update_config_map,
-                                                      check_client_compatibility,
-                                                      delete_buggified_pods,
-                                                      delete_terminal_pods,
-                                                      replace_misconfigured,
-                                                      replace_failed,
-                                                      add_groups,
-                                                      add_services,
-                                                      add_volumes,
-                                                      add_pods,
-                                                      generate_cluster_file,
-                                                      remove_incompatible_processes,
-                                                      update_sidecars,
-                                                      update_pod_config,
-                                                      update_metadata,
-                                                      configure_database,
-                                                      choose_removals,
-                                                      exclude_processes,
-                                                      change_coordinators,
-                                                      bounce_processes,
-                                                      check_maintenance,
-                                                      update_pods};
+constexpr auto kBeforeRemoval = std::to_array<Reconcile>({
+    update_config_map,
+    check_client_compatibility,
+    delete_buggified_pods,
+    delete_terminal_pods,
+    replace_misconfigured,
+    replace_failed,
+    add_groups,
+    add_services,
+    add_volumes,
+    add_pods,
+    generate_cluster_file,
+    remove_incompatible_processes,
+    update_sidecars,
+    update_pod_config,
+    update_metadata,
+    configure_database,
+    choose_removals,
+    exclude_processes,
+    change_coordinators,
+    bounce_processes,
+    check_maintenance,
+    update_pods,
+});
 
 /// The flow of the first design: marks before the config map, coordinators before the exclude.
 void move_coordinators_first(World& world) {
@@ -77,26 +79,28 @@ void update_config_map_late(World& world) {
   if (std::ranges::none_of(world.groups, &Member::is_leaving)) update_config_map(world);
 }
 
-constexpr std::array<Reconcile, 20> kSeed = {update_status,
-                                             replace_misconfigured,
-                                             replace_failed,
-                                             update_config_map_late,
-                                             add_groups,
-                                             add_services,
-                                             add_volumes,
-                                             add_pods,
-                                             generate_cluster_file,
-                                             update_sidecars,
-                                             update_pod_config,
-                                             update_metadata,
-                                             configure_database,
-                                             choose_removals,
-                                             move_coordinators_first,
-                                             exclude_when_ready,
-                                             bounce_processes,
-                                             update_pods,
-                                             confirm_exclusions,
-                                             remove_groups};
+constexpr auto kSeed = std::to_array<Reconcile>({
+    update_status,
+    replace_misconfigured,
+    replace_failed,
+    update_config_map_late,
+    add_groups,
+    add_services,
+    add_volumes,
+    add_pods,
+    generate_cluster_file,
+    update_sidecars,
+    update_pod_config,
+    update_metadata,
+    configure_database,
+    choose_removals,
+    move_coordinators_first,
+    exclude_when_ready,
+    bounce_processes,
+    update_pods,
+    confirm_exclusions,
+    remove_groups,
+});
 
 /// A gate that time opens is told only at a pass that gets no further, or whose own requeue is what
 /// waits for it.
