@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/model/version.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/release.hpp"
 
 #include <cstddef>
@@ -17,9 +14,14 @@ std::optional<Version> parse_version(std::string_view text) {
     if (candidate == 0) return std::nullopt;
     text = text.substr(0, suffix);
   }
-  const auto parts = mapped(split(text, '.'), parse_count<int>);
-  if (parts.size() != 3 || contains(parts, std::nullopt)) return std::nullopt;
-  return Version{*parts[0], *parts[1], *parts[2], candidate};
+  const auto first = text.find('.');
+  const auto last = text.rfind('.');
+  if (first == last) return std::nullopt;
+  const auto major = parse_count<int>(text.substr(0, first));
+  const auto minor = parse_count<int>(text.substr(first + 1, last - first - 1));
+  const auto patch = parse_count<int>(text.substr(last + 1));
+  if (!major || !minor || !patch) return std::nullopt;
+  return Version{*major, *minor, *patch, candidate};
 }
 
 std::string to_string(const Version& version) {

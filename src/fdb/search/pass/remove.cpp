@@ -9,7 +9,6 @@
 #include <set>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -50,8 +49,14 @@ std::string_view largest_zone(const std::vector<Member*>& groups) {
   std::unordered_map<std::string_view, int> count;
   count.reserve(groups.size());
   for (const Member* group : groups) ++count[zone_of(group)];
-  const auto rank = [](const auto& entry) { return std::pair(-entry.second, entry.first); };
-  return std::ranges::min_element(count, {}, rank)->first;
+  std::string_view best;
+  int most = 0;
+  for (const auto& [zone, size] : count) {
+    if (size < most || (size == most && zone > best)) continue;
+    best = zone;
+    most = size;
+  }
+  return best;
 }
 
 std::string all_zones(const std::vector<Member*>& groups) {
