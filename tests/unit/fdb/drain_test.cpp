@@ -53,8 +53,8 @@ TEST_CASE(
   CHECK(drain.weak_moments[2].more_may_fail == -1);
   CHECK(
       drain_to_text(drain) ==
-      "  group     class   zone   data excluded_at removed_at\n"
-      "  storage-1 storage zone-1    ? never       step 3\n"
+      "  group     class   zone   data excluded removed\n"
+      "  storage-1 storage zone-1    ? never    step 3\n"
       "Note: after step 1: storage-3 down while still holding data (1 zone); further zones that "
       "may "
       "fail: 0\n"
