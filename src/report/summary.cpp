@@ -8,6 +8,7 @@
 #include <map>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"
@@ -42,6 +43,22 @@ std::string with_steps(std::string text, const std::vector<int>& steps) {
 std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
   const bool shows_code = shows_codes(plan.system) && !code.empty() && !text.empty();
   return shows_code ? fmt::format("{} [{}]", text, code) : text.empty() ? code : text;
+}
+
+/// No step lists a number of pods as a changed field. A blocked plan may stop at any number.
+std::vector<plan::Change> pod_count_changes(const plan::Plan& plan) {
+  std::vector<plan::Change> changes;
+  const auto* before = plan.before.get<ValueMap>();
+  if (before == nullptr || !plan.blocked.empty()) return changes;
+  const std::string_view key = plan.system == plan::System::Fdb ? "pods" : "replicas";
+  for (const auto& [set, values] : *before) {
+    const Value* after = plan.after.find(set);
+    const Value* from = values.find(key);
+    const Value* to = after == nullptr ? nullptr : after->find(key);
+    if (from == nullptr || to == nullptr || *from == *to) continue;
+    changes.push_back({set.substr(0, set.rfind("/default")) + " pods", *from, *to});
+  }
+  return changes;
 }
 
 class Summariser {
@@ -169,7 +186,8 @@ class Summariser {
   void add_changes() {
     constexpr std::size_t kMostChanges = 8;
     if (plan_.system == plan::System::Ganeti) return;
-    const std::vector<plan::Change> fields = plan::changed_fields(plan_);
+    std::vector<plan::Change> fields = pod_count_changes(plan_);
+    append_all(fields, plan::changed_fields(plan_));
     const std::size_t shown = fields.size() > kMostChanges ? kMostChanges - 1 : fields.size();
     for (std::size_t i = 0; i < shown; ++i) out_.changes.push_back(change_text(fields[i]));
     if (shown < fields.size())

@@ -269,10 +269,16 @@ bool assumes_health(const plan::Plan& plan) {
       plan.assumptions, [&](const plan::CodedText& one) { return contains(kCodes, one.code); });
 }
 
+std::string safe_text(std::string_view start, const plan::Plan& plan, const Evidence& found) {
+  const std::int64_t warnings =
+      std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
+  return fmt::format("{}{}{}: {}.", start, assumes_health(plan) ? " on a healthy cluster" : "",
+                     warnings == 0 ? "" : ", with " + counted(warnings, "warning"),
+                     join(found.assurances, "; "));
+}
+
 void assess(const plan::Plan& plan, Verdict& verdict) {
   const Evidence found = evidence_of(plan);
-  const auto warnings =
-      std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
   const bool is_blocked = plan.result == plan::Outcome::Blocked || !plan.blocked.empty();
   std::vector<std::string> sentences;
   const std::size_t dangers = dangers_of(plan).size();
@@ -293,12 +299,15 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
   }
   if (is_blocked) {
     verdict.safety = Safety::Blocked;
+    // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
+    if (sentences.empty() && plan.system != plan::System::Ganeti) {
+      sentences.emplace_back("Do not go ahead until that is resolved.");
+    } else if (sentences.empty() && !plan.steps.empty()) {
+      sentences.push_back(safe_text("The steps are safe", plan, found));
+    }
     sentences.insert(sentences.begin(), blocked_sentence(plan));
   } else if (sentences.empty() && !plan.steps.empty()) {
-    sentences.push_back(
-        fmt::format("Safe{}{}: {}.", assumes_health(plan) ? " on a healthy cluster" : "",
-                    warnings == 0 ? "" : ", with " + counted(std::int64_t{warnings}, "warning"),
-                    join(found.assurances, "; ")));
+    sentences.push_back(safe_text("Safe", plan, found));
   }
   if (!found.outage.empty()) {
     // "It" needs the database of an assurance before it.
@@ -338,6 +347,17 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
   return parts;
 }
 
+/// FoundationDB moves some data to new storage servers by itself, and no step shows that data.
+std::string rebalancing_text(const plan::Plan& plan) {
+  if (plan.system != plan::System::Fdb) return "";
+  const std::int64_t total = plan.totals.bytes.value_or(0);
+  std::int64_t rest = total;
+  for (const plan::Step& step : plan.steps)
+    rest -= std::clamp<std::int64_t>(step.cost.bytes.value_or(0), 0, rest);
+  if (rest == total) return " by rebalancing";
+  return rest > total / 100 ? fmt::format(" ({} of it by rebalancing)", size_text(rest)) : "";
+}
+
 std::string effort_of(const plan::Plan& plan) {
   if (plan.steps.empty()) return "";
   const auto& bytes = plan.totals.bytes;
@@ -352,7 +372,8 @@ std::string effort_of(const plan::Plan& plan) {
                           plan.system != plan::System::Ganeti && (!bytes || is_partial);
   std::vector<std::string> parts = work_counts(plan);
   if (has_bytes) {
-    parts.push_back(fmt::format("{}{} to copy", is_partial ? "at least " : "", size_text(*bytes)));
+    parts.push_back(fmt::format("{}{} to copy{}", is_partial ? "at least " : "", size_text(*bytes),
+                                rebalancing_text(plan)));
   } else {
     parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
   }

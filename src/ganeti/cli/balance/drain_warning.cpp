@@ -13,7 +13,10 @@ namespace ballast::ganeti::cli {
 
 void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const Part& part,
                               const Settings& settings, Output& output) {
-  if (settings.output.verbosity == 0) return;
+  // The summary already starts with these instances.
+  const bool is_in_summary =
+      settings.output.format == ballast::cli::PlanFormat::Brief && !settings.output.output_file;
+  if (settings.output.verbosity == 0 || is_in_summary) return;
   for (const NodeId id : part.nodes) {
     const Node& node = cluster[id];
     const bool is_named = std::ranges::any_of(

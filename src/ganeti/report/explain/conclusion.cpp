@@ -40,13 +40,22 @@ std::string answer_sentence(const Explanation& explanation) {
                      counted(all, "move"), of_count(allowed, "is", "are"));
 }
 
+/// A change that only allows a bad move must not read like advice.
+std::string_view comparison_text(const Explanation& explanation, double score) {
+  if (score >= explanation.score) return ", which is no better than now";
+  const auto& best = explanation.best_legal;
+  const bool is_worse = best && explanation.moves[*best].score <= score;
+  return is_worse ? ", which is no better than the best allowed move" : "";
+}
+
 std::string smallest_change_lines(const Explanation& explanation, const Blockers& blockers) {
   if (explanation.change) {
     const SingleChange& change = *explanation.change;
     std::string text = fmt::format("Smallest change that allows it: {}", change.text);
     if (change.copied_mib > 0)
       text += fmt::format(" ({} to copy)", size_text(change.copied_mib * kBytesPerMib));
-    text += fmt::format("; the score would be {}\n", fixed(change.score, 4));
+    text += fmt::format("; the score would be {}{}\n", fixed(change.score, 4),
+                        comparison_text(explanation, change.score));
     for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
     return text;
   }
@@ -86,8 +95,12 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
                       place_aliases(cluster, explanation.placement),
                       text_of(instance.disk_template), fixed(explanation.score, 4));
   if (explanation.best_legal) {
-    text += fmt::format("Best allowed move: {}\n",
-                        destination_text(cluster, explanation.moves[*explanation.best_legal]));
+    const ExplainedMove& best = explanation.moves[*explanation.best_legal];
+    text += fmt::format("Best allowed move: {}\n", destination_text(cluster, best));
+    if (best.score < explanation.score)
+      text +=
+          "  - a plan leaves this move out if moves of other instances gain more and make it "
+          "unnecessary\n";
   }
   if (!explanation.best_forbidden) return text;
   const ExplainedMove& best = explanation.moves[*explanation.best_forbidden];

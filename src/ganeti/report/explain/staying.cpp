@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/report/explain/staying.hpp"
 
+#include "ballast/core/decimal.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
+#include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
+#include "ballast/ganeti/words/names.hpp"
 
 #include <fmt/format.h>
 
@@ -42,7 +45,7 @@ Choice choose(const Cluster& cluster, const std::vector<ExplainedMove>& moves) {
   for (const ExplainedMove& move : moves) {
     if (!leaves(cluster, move)) continue;
     if (!move.refusal) {
-      if (choice.allowed == nullptr) choice.allowed = &move;
+      if (choice.allowed == nullptr || move.score < choice.allowed->score) choice.allowed = &move;
       continue;
     }
     ++choice.refused;
@@ -95,14 +98,30 @@ class Teller {
     }
   }
 
+  void add_unused_move(InstanceId id, const ExplainedMove& move, plan::Blocked& blocked) const {
+    blocked.gate = "plan_length";
+    const std::string target = place_aliases(cluster_, move.after);
+    const double now = ScoreSheet(cluster_, state_, part_.nodes).total();
+    if (move.score < now) {
+      blocked.text += fmt::format(
+          "it can move to {}, but the plan first reaches a limit on its steps, data or gain",
+          target);
+      return;
+    }
+    blocked.text += fmt::format("it can move to {}, but that would raise the score from {} to {}",
+                                target, fixed(now, 2), fixed(move.score.value_or(now), 2));
+    blocked.remedies.push_back(
+        {fmt::format("after these steps, run hbal --explain {} to see what forbids a better move",
+                     cluster_[id].alias),
+         {},
+         {}});
+  }
+
   void add_refusal(InstanceId id, plan::Blocked& blocked) const {
     const auto moves = explained_moves(cluster_, state_, part_, options_, id);
     const Choice choice = choose(cluster_, moves);
     if (choice.allowed != nullptr) {
-      blocked.gate = "plan_length";
-      blocked.text +=
-          fmt::format("the plan ends before this instance moves, although the move {} is allowed",
-                      moves_text(cluster_, choice.allowed->move, choice.allowed->after));
+      add_unused_move(id, *choice.allowed, blocked);
     } else if (choice.nearest != nullptr) {
       set_rule(blocked, cluster_, *choice.nearest->refusal);
       blocked.text += choice.nearest->why;
