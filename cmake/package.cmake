@@ -13,6 +13,11 @@ set(debian_files "${package_folder}/copyright" "${package_folder}/changelog.gz")
 install(FILES ${debian_files} DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/ballast" COMPONENT debian EXCLUDE_FROM_ALL)
 install(FILES ${debian_files} DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/libballast-dev" COMPONENT debian_dev EXCLUDE_FROM_ALL)
 install(FILES completions/_ballast DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions" COMPONENT debian EXCLUDE_FROM_ALL)
+# The hail allocator is linked into this directory, which does not exist without Ganeti.
+install(DIRECTORY DESTINATION lib/ganeti/iallocators COMPONENT debian EXCLUDE_FROM_ALL)
+# Ganeti has no /usr/bin/hail, so that name needs no diversion.
+file(CREATE_LINK ../lib/ballast/bin/hail "${package_folder}/hail" SYMBOLIC)
+install(FILES "${package_folder}/hail" DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT debian EXCLUDE_FROM_ALL)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_VERBATIM_VARIABLES ON)
@@ -26,8 +31,8 @@ be replaced or be converted, and prints a plan with reasons, costs and checks.
 
 This package TAKES OVER the names of Ganeti's htools as soon as it is
 installed: hbal, hcheck, hinfo, hroller, hscan, hspace, hsqueeze and the hail
-allocator. Ganeti's own programs remain as NAME.ganeti and get their names
-back when the package is removed. harep is not affected.]])
+allocator. Ganeti's own programs remain (run "HTOOLS=hbal hbal.ganeti") and get
+their names back when the package is removed. harep is not affected.]])
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_NAME libballast-dev)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SHLIBDEPS OFF)

@@ -84,6 +84,17 @@ def content_problems(package, libraries):
         yield "the description does not say that the package takes over the htools names"
 
 
+def problems_without_ganeti(folder, package):
+    """Users of hfdb and htidb have no Ganeti, and so none of its directories."""
+    root = Root(folder / "bare-root")
+    root.dpkg("-i", package)
+    yield from owner_problems(root, True, "without Ganeti")
+    if root.real("usr/bin/hail") is None:
+        yield "hail is not in /usr/bin"
+    root.dpkg("-r", "ballast")
+    yield from (f"left behind without Ganeti: {path.relative_to(root.folder)}" for path in root.folder.glob("usr/**/*"))
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     if not shutil.which("dpkg-shlibdeps"):
@@ -98,6 +109,7 @@ def main():
         problems += content_problems(package, libraries)
         if shutil.which("lintian"):
             problems += [line for line in run("lintian", "--fail-on", "none", package).splitlines() if line.startswith("E:")]
+        problems += problems_without_ganeti(folder, package)
         root = Root(folder / "root")
         root.dpkg("-i", ganeti_package(folder))
         root.dpkg("-i", package)
