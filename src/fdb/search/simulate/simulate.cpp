@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/search/simulate/parts.hpp"
 
 #include <fmt/format.h>
@@ -100,6 +101,17 @@ void give_up(World& world, int cap) {
               fmt::format("the operator has not finished after {} reconciles", cap));
 }
 
+bool block_on_unknown_mode(World& world) {
+  const auto& live = world.db.configuration;
+  if (!live || is_known_redundancy_mode(live->redundancy_mode)) return false;
+  world.block(
+      Reconciler::UpdateStatus, "redundancy-mode", {},
+      fmt::format("the database runs in redundancy mode {}, which the operator cannot record in "
+                  "its status. It reconciles nothing until you configure another mode",
+                  live->redundancy_mode));
+  return true;
+}
+
 Cluster end_of(const Cluster& snapshot, const World& world) {
   Cluster end = snapshot;
   end.spec = world.spec;
@@ -117,8 +129,9 @@ std::vector<std::string> remaining_differences(const World& world) {
   const PerClass<int> unmarked = unmarked_counts(world.groups);
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (unmarked[i] == world.wanted[i]) continue;
-    differences.push_back(fmt::format("only {} of {} process groups of class {} exist", unmarked[i],
-                                      world.wanted[i], name(class_at(i))));
+    differences.push_back(
+        fmt::format("class {} has {}, but the spec asks for {}", name(class_at(i)),
+                    counted(std::int64_t{unmarked[i]}, "process group"), world.wanted[i]));
   }
   if (!world.status.is_configured) differences.emplace_back("the database is not configured");
   if (configuration_differs(world))
@@ -145,15 +158,7 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
     return result;
   }
   const int cap = pass_cap(snapshot, options);
-  const auto& live = world.db.configuration;
-  const bool is_foreign_mode = live && !is_known_redundancy_mode(live->redundancy_mode);
-  if (is_foreign_mode) {
-    world.block(
-        Reconciler::UpdateStatus, "redundancy-mode", {},
-        fmt::format("the database runs in redundancy mode {}, which the operator cannot record in "
-                    "its status. It reconciles nothing until you configure another mode",
-                    live->redundancy_mode));
-  }
+  const bool is_foreign_mode = block_on_unknown_mode(world);
   while (!is_foreign_mode) {
     if (world.passes >= cap) {
       give_up(world, cap);

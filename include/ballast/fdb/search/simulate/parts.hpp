@@ -15,6 +15,9 @@ std::optional<Time> next_opening(const World& world);
 int pass_cap(const Cluster& snapshot, const PlanOptions& options);
 /// Ends the simulation for having made that many.
 void give_up(World& world, int cap);
+/// Blocks the simulation before its first reconcile if the operator does not know the database's
+/// redundancy mode, and returns whether it did.
+bool block_on_unknown_mode(World& world);
 
 /// A block that no reconciler has reported, at the end of the last pass.
 TraceStep final_block(const World& world, const std::string& gate, std::string observed);
