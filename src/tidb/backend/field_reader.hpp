@@ -70,7 +70,10 @@ inline std::int64_t replica_count(const doc::Tree& node, const std::string& path
                                   const std::string& found, Diagnostics& errors) {
   const auto number = node.as_int();
   if (number >= 0 && number <= kMostReplicas) return *number;
-  errors.add("E007", path, "replicas must be a whole number, 0 or more, found " + found,
+  errors.add("E007", path,
+             number > kMostReplicas
+                 ? fmt::format("at most {} replicas can be planned, found {}", kMostReplicas, found)
+                 : "replicas must be a whole number, 0 or more, found " + found,
              node.place());
   return 0;
 }

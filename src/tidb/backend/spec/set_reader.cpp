@@ -77,8 +77,7 @@ class SetReader {
   void replicas() {
     const Tree* node = find("replicas");
     if (node == nullptr) return missing("replicas");
-    const char* limit = node->as_int() > kMostReplicas ? " (at most 10000 can be planned)" : "";
-    set_.replicas = replica_count(*node, path("replicas"), shown(*node) + limit, errors_);
+    set_.replicas = replica_count(*node, path("replicas"), shown(*node), errors_);
   }
 
   void missing(std::string_view key) {
