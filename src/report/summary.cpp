@@ -7,8 +7,8 @@
 #include <array>
 #include <map>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"

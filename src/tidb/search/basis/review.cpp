@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/tidb/search/basis/end_state.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
 
 namespace ballast::tidb {
