@@ -14,7 +14,10 @@ namespace ballast::kube {
 namespace {
 
 std::string claim_key(const std::string& name_space, const std::string& claim) {
-  return name_space + "/" + claim;
+  std::string key;
+  key.reserve(name_space.size() + 1 + claim.size());
+  key.append(name_space).append("/").append(claim);
+  return key;
 }
 
 /// The requirement that ties a local volume to one node by host name or node name; null for zonal
@@ -98,6 +101,7 @@ VolumeBinder::VolumeBinder(std::shared_ptr<const SchedulingState> state)
 }
 
 const ExistingClaim* VolumeBinder::existing(const PodRules& pod, const ClaimRequest& claim) const {
+  if (index_->claims.empty()) return nullptr;
   const auto found = index_->claims.find(claim_key(pod.name_space, claim.name));
   return found == index_->claims.end() ? nullptr : found->second;
 }
@@ -111,11 +115,9 @@ std::optional<std::size_t> VolumeBinder::volume_of(const PodRules& pod,
     if (found != index_->by_name.end()) return found->second;
   }
   // A claimRef written by hand may lack the namespace.
-  for (const std::string& reference : {key, claim_key("", claim.name)}) {
-    const auto found = index_->by_claim.find(reference);
-    if (found != index_->by_claim.end()) return found->second;
-  }
-  return std::nullopt;
+  auto found = index_->by_claim.find(key);
+  if (found == index_->by_claim.end()) found = index_->by_claim.find(claim_key("", claim.name));
+  return found == index_->by_claim.end() ? std::nullopt : std::optional(found->second);
 }
 
 /// Whether the claim has a volume that the state does not list.

@@ -219,7 +219,7 @@ std::string without_end(const Outcome& outcome) {
 
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
   const std::string ill = join(Ailments(input, outcome).find(), "; ");
-  const std::string refused = join(never_reached(outcome), ", ");
+  const std::string refused = names_of(never_reached(outcome));
   const std::string never =
       refused.empty() ? "" : fmt::format(" The existing volumes of {} do not change.", refused);
   const std::string unhealthy = ill.empty() ? "" : fmt::format(" Unhealthy now: {}.", ill);

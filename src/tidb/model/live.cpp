@@ -14,15 +14,21 @@ namespace {
 constexpr auto kStates =
     std::to_array<std::string_view>({"Up", "Disconnected", "Down", "Offline", "Tombstone"});
 
+/// Pod names share a long prefix, so the last character tells most of them apart much sooner.
+bool is_same_pod(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && (a.empty() || a.back() == b.back()) && a == b;
+}
+
 /// The store that counts for a pod: a live one before a tombstone of its predecessor.
 template <class Stores>
 auto* best_store(Stores& stores, std::string_view pod, Membership kind = Membership::TikvStore) {
   decltype(&*stores.begin()) best = nullptr;
   for (auto& store : stores) {
-    if (kind != (store.tiflash ? Membership::TiflashStore : Membership::TikvStore) ||
-        store.pod != pod)
+    if (!is_same_pod(store.pod, pod) ||
+        kind != (store.tiflash ? Membership::TiflashStore : Membership::TikvStore))
       continue;
-    if (best == nullptr || best->state == StoreState::Tombstone) best = &store;
+    best = &store;
+    if (store.state != StoreState::Tombstone) break;
   }
   return best;
 }

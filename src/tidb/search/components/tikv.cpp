@@ -134,7 +134,8 @@ bool TikvRules::check_other_stores(const SetSpec& spec, const LivePod& pod) {
     return owns(store) && store.state != StoreState::Up && store.state != StoreState::Tombstone;
   };
   const auto down = std::ranges::find_if(live_.stores, is_down);
-  if (down != live_.stores.end() && input_.desired.check_stores_up && uses_partition()) {
+  if (down == live_.stores.end()) return true;
+  if (input_.desired.check_stores_up && uses_partition()) {
     if (!journal_.block_or_wait(
             at(spec.name, pod.name),
             {"B-STORES-NOT-UP",

@@ -24,10 +24,10 @@ bool TikvRules::before_sync() {
 
 /// A separate controller serves the pod annotation evict-leader, but only while every store is Up.
 void TikvRules::serve_eviction_annotation(const LiveSet& live, LivePod& pod) {
+  if (pod.asked_eviction.empty() && !contains(live_.asked_evictions, pod.name)) return;
   const Store* store = live_.store_of(pod.name);
   if (store == nullptr) return;
   if (pod.asked_eviction.empty()) {
-    if (!contains(live_.asked_evictions, pod.name)) return;
     Line& step = emit(Action::Wait, at(live.name, pod.name), "EVICTION_ASKED",
                       "the evict-leader annotation is gone, so the operator ends the eviction",
                       "eviction ends");

@@ -38,6 +38,7 @@ std::string ZoneFinder::of_node(const std::string& name) const {
 
 std::string ZoneFinder::of_store(const Store& store) const {
   if (!label_key_.empty() && store.labels.contains(label_key_)) return store.labels.at(label_key_);
+  if (!capacity_.is_active()) return "";
   for (const LiveSet& set : input_.live.of(Component::Tikv)) {
     if (const LivePod* pod = find_by(set.pods, store.pod, &LivePod::name))
       return of_node(pod->node);
