@@ -31,7 +31,7 @@ PLANS = [
     (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "Safe"),
     (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
     (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "Safe"),
-    (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "Safe"),
+    (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "Safe on a healthy cluster"),
     (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Caution: with so few members, PD stops if one fails"),
     (["htidb", "plan", *TIDB, "--set", "tidb.replicas=0"], "tidb pods 2 -> 0", "Caution: no TiDB server remains after step 2"),
     (["htidb", "plan", *TIDB, "--set", "tikv.replicas=2"], "tikv pods 3 -> 2", "Blocked"),
