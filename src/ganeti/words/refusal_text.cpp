@@ -206,6 +206,12 @@ class Teller {
         return fmt::format("a failover needs {}{} MiB of memory, but only {} MiB is unallocated{}",
                            more_than(), wanted(), available(), where());
       default:
+        if (wanted() == available()) {
+          return fmt::format(
+              "N+1: exactly {} MiB of memory would be unallocated{}, but Ganeti needs more than "
+              "that, because {}",
+              available(), where(), reservation_reason());
+        }
         return fmt::format(
             "N+1: only {} MiB of memory would be unallocated{}, but more than {} MiB is needed, "
             "because {}",

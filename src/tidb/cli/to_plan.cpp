@@ -159,7 +159,7 @@ void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
 }
 
 /// A plan without steps must not say "No changes" if the desired state differs.
-void flag_edits(const std::vector<Edit>& edits, plan::Plan& plan) {
+void flag_edits(const std::vector<Edit>& edits, bool keeps_volumes, plan::Plan& plan) {
   const auto paths_of = [&](Edit::Kind kind) {
     const auto is_meant = [&](const Edit& edit) { return edit.kind == kind; };
     return joined(filtered(edits, is_meant, &Edit::path), ", ", visible);
@@ -170,8 +170,15 @@ void flag_edits(const std::vector<Edit>& edits, plan::Plan& plan) {
     const std::string rest = plan.headline.starts_with("No changes") ? "" : " " + plan.headline;
     if (!in_place.empty()) {
       plan.result = plan::Outcome::Changes;
+      const bool is_only_storage =
+          keeps_volumes && std::ranges::all_of(edits, [](const Edit& edit) {
+            return edit.path.ends_with("storage") || edit.path.ends_with("storageClassName");
+          });
       plan.headline =
-          fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
+          is_only_storage
+              ? fmt::format("No pod restarts, and only pods that are added later get the new {}.{}",
+                            in_place, rest)
+              : fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
     } else if (!ignored.empty()) {
       plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);
     }
@@ -201,7 +208,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   add_events(input, outcome, plan);
   const Counts counts = count(outcome);
   plan.headline = headline(input, outcome, plan);
-  flag_edits(input.desired.edits, plan);
+  flag_edits(input.desired.edits, !never_reached(outcome).empty(), plan);
   plan.weakest = std::move(weakest);
   plan.before = sets_value(outcome, false);
   plan.after = sets_value(outcome, true);

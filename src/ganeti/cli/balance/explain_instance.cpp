@@ -8,6 +8,7 @@
 #include "ballast/ganeti/model/group_name.hpp"
 #include "ballast/ganeti/model/near_name.hpp"
 #include "ballast/ganeti/report/explain/place.hpp"
+#include "ballast/ganeti/search/balance/balance.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "explanation_page.hpp"
@@ -82,6 +83,15 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
   return deliver_document(document, page, how, output);
 }
 
+/// With placement rules the plan starts with a repair, so the greedy steps say nothing about it.
+std::optional<std::size_t> greedy_step(const Snapshot& snapshot, const Part& part,
+                                       const HbalSettings& settings, InstanceId id) {
+  if (!snapshot.cluster.rules.empty()) return std::nullopt;
+  const auto steps = balance(snapshot.cluster, snapshot.state, part, settings.balance).steps;
+  const auto first = std::ranges::find(steps, id, &BalanceStep::instance);
+  return first == steps.end() ? 0 : static_cast<std::size_t>(first - steps.begin()) + 1;
+}
+
 /// None: the text names no node and no group.
 std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& part,
                                           const HbalSettings& settings, const std::string& text,
@@ -117,8 +127,10 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
               {},
               Fault::Input}));
   }
-  const Explanation explanation =
+  Explanation explanation =
       explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
+  if (explanation.best_legal && !output.json())
+    explanation.greedy_step = greedy_step(snapshot, part, settings, explanation.instance);
   output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
                                            : explanation_summary(snapshot.cluster, explanation));
   OutputSettings how = settings.output;

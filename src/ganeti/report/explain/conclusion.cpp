@@ -40,6 +40,15 @@ std::string answer_sentence(const Explanation& explanation) {
                      counted(all, "move"), of_count(allowed, "is", "are"));
 }
 
+std::string plan_line(const Explanation& explanation) {
+  if (!explanation.greedy_step || !explanation.best_legal) return "";
+  if (*explanation.greedy_step > 0)
+    return fmt::format("The default plan moves it at step {}.\n", *explanation.greedy_step);
+  const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
+  return fmt::format("The default plan does not move it{}.\n",
+                     gains ? ": other moves gain more, and the plan ends after them" : "");
+}
+
 /// A change that only allows a bad move must not read like advice.
 std::string_view comparison_text(const Explanation& explanation, double score) {
   if (score >= explanation.score) return ", which is no better than now";
@@ -60,9 +69,14 @@ std::string smallest_change_lines(const Explanation& explanation, const Blockers
     return text;
   }
   if (blockers.changes.empty() || !blockers.is_all) return "No single change allows it.\n";
+  const double score = explanation.moves[*explanation.best_forbidden].score.value_or(0);
+  const std::string_view comparison = comparison_text(explanation, score);
+  const std::string outcome =
+      comparison.empty() ? ""
+                         : fmt::format("; the score would be {}{}", fixed(score, 4), comparison);
   if (blockers.changes.size() == 1)
-    return "Smallest change that allows it: " + blockers.changes.front() + "\n";
-  std::string text = "It needs all of these changes:\n";
+    return fmt::format("Smallest change that allows it: {}{}\n", blockers.changes.front(), outcome);
+  std::string text = fmt::format("It needs all of these changes{}:\n", outcome);
   for (const std::string& change : blockers.changes) text += fmt::format("  - {}\n", change);
   return text;
 }
@@ -91,16 +105,13 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
   const Instance& instance = cluster[explanation.instance];
   std::string text = explanation_headline(cluster, explanation) + "\n";
   for (const std::string& obstacle : explanation.obstacles) text += "  - " + obstacle + "\n";
+  text += plan_line(explanation);
   text += fmt::format("It is on {} with disk template {}. The score is {} now.\n",
                       place_aliases(cluster, explanation.placement),
                       text_of(instance.disk_template), fixed(explanation.score, 4));
   if (explanation.best_legal) {
-    const ExplainedMove& best = explanation.moves[*explanation.best_legal];
-    text += fmt::format("Best allowed move: {}\n", destination_text(cluster, best));
-    if (best.score < explanation.score)
-      text +=
-          "  - a plan leaves this move out if moves of other instances gain more and make it "
-          "unnecessary\n";
+    text += fmt::format("Best allowed move: {}\n",
+                        destination_text(cluster, explanation.moves[*explanation.best_legal]));
   }
   if (!explanation.best_forbidden) return text;
   const ExplainedMove& best = explanation.moves[*explanation.best_forbidden];

@@ -110,11 +110,12 @@ class Teller {
     }
     blocked.text += fmt::format("it can move to {}, but that would raise the score from {} to {}",
                                 target, fixed(now, 2), fixed(move.score.value_or(now), 2));
+    std::vector<std::string> commands = commands_of(cluster_, id, move.move, move.after);
+    for (std::string& command : commands) command.insert(0, "gnt-instance ");
     blocked.remedies.push_back(
-        {fmt::format("after these steps, run hbal --explain {} to see what forbids a better move",
-                     cluster_[id].alias),
+        {"if you accept that (a node may fail N+1), run this after the steps, and plan again",
          {},
-         {}});
+         std::move(commands)});
   }
 
   void add_refusal(InstanceId id, plan::Blocked& blocked) const {
