@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The text of --help.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <limits>

@@ -2,6 +2,7 @@
 #include "ballast/kubectl/run.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

@@ -10,6 +10,7 @@
 #include "ballast/tidb/cli/settings.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -6,6 +6,7 @@
 #include "ballast/core/value.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <functional>
 #include <optional>

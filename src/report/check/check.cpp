@@ -9,6 +9,7 @@
 #include "ballast/report/words.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 

@@ -9,6 +9,7 @@
 #include "ballast/report/outline.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -7,6 +7,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 #include <set>

@@ -2,6 +2,7 @@
 #include "reader.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 

@@ -13,6 +13,7 @@
 #include "ballast/plan/select.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

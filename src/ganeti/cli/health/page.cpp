@@ -9,6 +9,7 @@
 #include "ballast/ganeti/score/metrics.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 

@@ -2,6 +2,7 @@
 #include "ballast/ganeti/report/explain/tier.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
