@@ -6,6 +6,8 @@
 
 #include "ballast/ganeti/cli/options/values.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 

@@ -3,6 +3,8 @@
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/placement/zone.hpp"
 #include "rules.hpp"
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <map>
 #include <set>

@@ -4,6 +4,8 @@
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include "reconcilers.hpp"
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <set>
 
