@@ -34,6 +34,7 @@ double free_share(const Machine& node, const NodeLoad& load) {
 std::size_t spread_choice(const std::vector<Machine>& nodes, const std::vector<NodeLoad>& loads,
                           const std::vector<std::size_t>& feasible, const PodRules& pod,
                           const std::string& spread_key) {
+  if (feasible.size() == 1) return feasible.front();
   const auto domain = [&](std::size_t i) -> const std::string& {
     const auto label = nodes[i].labels.find(spread_key);
     return label == nodes[i].labels.end() ? nodes[i].name : label->second;
