@@ -21,6 +21,8 @@ constexpr std::size_t kWorkOfEntry = 64;
 /// What open_targets costs for one block of targets. A lower value keeps the chords in use when the
 /// gain cache is already faster.
 constexpr std::size_t kWorkOfBlock = 64;
+/// Exclusive storage has large ties, which the chords skip in bulk and the gain cache does not.
+constexpr std::size_t kWorkOfExclusiveBlock = 12;
 /// What the bound of one candidate costs.
 constexpr std::size_t kWorkOfCandidate = 32;
 /// What rebuilding costs for one kind of move of one instance, in entries.
@@ -149,11 +151,13 @@ void FastFinder::collect(const Entry& entry, Scratch& scratch) const {
                           : kInfinity;
   const Arrays& arrays = builder_.arrays();
   RowJob row_job{arrays.stride, row.entries, row.blocks, most, tolerance_};
-  add_roots(row_job, bounds_.loosest(kind), arrays, job);
+  const SecondaryTies::Set lost = kind == ReplaceSecondary ? lost_ties(index, 0, scratch) : 0;
+  // Most open targets of such a row belong to the lost tie, and need no roots.
+  if (lost == 0) add_roots(row_job, bounds_.loosest(kind), arrays, job);
   scratch.open_targets.resize(arrays.stride);
   const OpenTargets open = open_targets(row_job, scratch.open_targets.data());
-  scratch.work += open.blocks * kWorkOfBlock;
-  const SecondaryTies::Set lost = kind == ReplaceSecondary ? lost_ties(index, 0, scratch) : 0;
+  scratch.work +=
+      open.blocks * (layout_.has_exclusive_storage ? kWorkOfExclusiveBlock : kWorkOfBlock);
   for (const std::uint32_t t : std::span(scratch.open_targets).first(open.count)) {
     const bool is_own = std::cmp_equal(t, place.primary) || std::cmp_equal(t, place.secondary);
     if (t >= arrays.count || is_own) continue;
