@@ -158,7 +158,7 @@ class Search {
   bool write_template() {
     if (input_.current.claims != input_.desired.claims ||
         input_.current.is_parallel != input_.desired.is_parallel)
-      return block({"B-IMMUTABLE", set(), "claim templates and podManagementPolicy stay"});
+      return block({"B-IMMUTABLE", set(), "PVC templates and podManagementPolicy cannot change"});
     if (input_.current.pods == input_.desired.pods) return true;
     plan::Step& step =
         emit("update-template", set(), "TEMPLATE_CHANGED", "the pod template changes");
@@ -175,8 +175,8 @@ class Search {
                                                     : other < i || input_.desired.wants(other);
       if (state.is_ready || !holds) continue;
       if (!input_.asked.assume_healthy)
-        return block(
-            {"B-NOT-READY", pod(other), "Ready, before the next pod", "Ready", "not Ready"});
+        return block({"B-NOT-READY", pod(other), "it must be Ready before the next pod changes",
+                      "Ready", "not Ready"});
       wait(fmt::format("{} is Ready", pod(other).name));
       state.is_ready = true;
     }
@@ -188,7 +188,7 @@ class Search {
     const auto left = std::ranges::count_if(
         input_.pods, [i](const auto& one) { return one.first != i && one.second.is_ready; });
     if (left >= input_.least() || !input_.pods[i].is_ready) return true;
-    const std::string demand = "the budget's pods are there";
+    const std::string demand = "enough pods must stay Ready";
     return journal_.reject(
         {operators::to_blocked({"U-BUDGET", pod(i), demand, input_.least(), left})},
         {"U-BUDGET",

@@ -80,7 +80,8 @@ std::string changes_in_short(std::span<const Change> changes) {
   std::size_t rest = 0;
   for (const Change& change : changes) {
     std::string text = change_in_short(change);
-    if (contains(parts, text)) continue;
+    // The key of a list entry is already in its path: "env[LEVEL].name".
+    if (contains(parts, text) || (changes.size() > 1 && change.path.ends_with("].name"))) continue;
     if (parts.size() == kMostNamed) {
       ++rest;
     } else {

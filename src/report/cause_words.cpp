@@ -17,11 +17,16 @@ bool states_requirement(const plan::Plan& plan, const plan::Blocked& blocked) {
 std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   plan::Blocked cause{
       blocked.step, blocked.code, blocked.text, blocked.subject, {}, {}, {}, {}, {}};
-  // The headline names the cluster, unless the plan has several.
-  if (cause.subject.kind == "cluster" && plan.cluster.find("objects") == nullptr)
-    cause.subject = {};
+  // The headline names the cluster. If the plan has several, the text does.
+  if (cause.subject.kind == "cluster") cause.subject = {};
   if (states_requirement(plan, blocked))
     cause.text = value_text(blocked.required) + ": " + blocked.code;
+  // The verdict already says whether the operator or the planner stops.
+  const std::string mark = ": " + blocked.code + ": ";
+  if (const std::size_t at = cause.text.find(mark); at != std::string::npos) {
+    cause.text = cause.text.substr(at + mark.size()) + ": " + blocked.code;
+    if (cause.text.find(cause.subject.name) != std::string::npos) cause.subject = {};
+  }
   const std::string text = blocked_text(cause);
   const bool lacks_code = plan.system == plan::System::Fdb && !blocked.text.empty();
   return lacks_code ? coded_text(plan.system, {blocked.code, text}) : text;
@@ -33,9 +38,8 @@ std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocke
   if (!blocked.required.is_null() && !is_stated)
     lines.push_back("Required: " + value_text(blocked.required));
   if (!blocked.observed.is_null()) lines.push_back("Found: " + value_text(blocked.observed));
-  if (is_stated && blocked.code.starts_with("U-"))
-    lines.emplace_back(
-        "The operator would go ahead, but that is unsafe. --allow-unsafe shows its steps.");
+  if (plan.system == plan::System::Tidb && blocked.code.starts_with("U-"))
+    lines.emplace_back("The operator does not check this. --allow-unsafe shows what it would do.");
   return lines;
 }
 

@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <tuple>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"
@@ -18,6 +20,7 @@
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/short_names.hpp"
 #include "ballast/report/words.hpp"
+#include "concerns.hpp"
 #include "sentences.hpp"
 
 namespace ballast::report {
@@ -61,6 +64,59 @@ std::vector<plan::Change> pod_count_changes(const plan::Plan& plan) {
   return changes;
 }
 
+/// Whether the summary says the same as a cause or in its list of the instances that are shut down.
+bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
+  const bool follows_from_block = warning.code == "left-unhealthy" && !plan.blocked.empty();
+  return follows_from_block || warning.code == "STOPPED" || repeats_block(plan, warning);
+}
+
+/// Neighbouring warnings that differ only in their subject become one.
+std::vector<plan::Warning> merged_warnings(const plan::Plan& plan, plan::Severity severity) {
+  std::vector<plan::Warning> merged;
+  std::vector<std::string> names;
+  for (const plan::Warning& warning : plan.warnings) {
+    if (warning.severity != severity || is_said_elsewhere(plan, warning)) continue;
+    if (merged.empty() || merged.back().code != warning.code ||
+        merged.back().text != warning.text || merged.back().steps != warning.steps) {
+      merged.push_back(warning);
+      names.clear();
+    }
+    if (!warning.subject.name.empty()) names.push_back(warning.subject.name);
+    if (names.size() > 1) merged.back().subject = {"", listed(names), ""};
+  }
+  return merged;
+}
+
+struct SharedBlock {
+  plan::Blocked blocked;
+  std::vector<std::string> peers;  ///< the other clusters of the database with the same block
+};
+
+/// One outage of FoundationDB stops several reconcilers, or the operators of several clusters.
+std::vector<SharedBlock> distinct_blocks(const plan::Plan& plan) {
+  // In a plan of several clusters, each text starts with the name of its cluster.
+  const bool has_peers = plan.cluster.find("objects") != nullptr;
+  const auto cause_of = [&](const plan::Blocked& blocked) {
+    const bool is_shared = has_peers && blocked.subject.kind == "cluster";
+    return std::tuple(blocked.text.substr(is_shared ? blocked.text.find(' ') + 1 : 0),
+                      is_shared ? plan::Subject{} : blocked.subject, blocked.required,
+                      blocked.observed);
+  };
+  std::vector<SharedBlock> distinct;
+  for (const plan::Blocked& blocked : plan.blocked) {
+    const auto is_same = [&](const SharedBlock& known) {
+      return cause_of(known.blocked) == cause_of(blocked);
+    };
+    SharedBlock* same = plan.system == plan::System::Fdb ? find_where(distinct, is_same) : nullptr;
+    if (same == nullptr) {
+      distinct.push_back({blocked, {}});
+    } else if (same->blocked.subject != blocked.subject) {
+      append_once(same->peers, blocked.subject.name);
+    }
+  }
+  return distinct;
+}
+
 class Summariser {
  public:
   explicit Summariser(const plan::Plan& plan) : plan_(plan) {}
@@ -70,6 +126,7 @@ class Summariser {
     out_.outline = outline_of(plan_);
     add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
     add_blocks();
+    add_downtime();
     add_warnings(plan::Severity::Warning, "Warning", Safety::Caution, out_.alerts);
     add_risks();
     add_changes();
@@ -118,8 +175,7 @@ class Summariser {
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
                     std::vector<Remark>& into) {
     Groups groups;
-    for (plan::Warning warning : plan_.warnings) {
-      if (warning.severity != severity) continue;
+    for (plan::Warning warning : merged_warnings(plan_, severity)) {
       if (severity == plan::Severity::Note && is_hidden(warning.code)) continue;
       const bool is_unplanned = warning.subject.kind == plan::kUnplannedKind;
       if (warning.text.find(warning.subject.name) != std::string::npos) warning.subject = {};
@@ -141,16 +197,9 @@ class Summariser {
 
   void add_blocks() {
     Groups groups;
-    std::vector<plan::Blocked> shown;
-    for (const plan::Blocked& blocked : plan_.blocked) {
-      // One outage stops several reconcilers, and each of them reports it.
-      const auto is_same = [&](const plan::Blocked& other) {
-        return other.text == blocked.text && other.subject == blocked.subject &&
-               other.required == blocked.required && other.observed == blocked.observed;
-      };
-      if (std::ranges::any_of(shown, is_same)) continue;
-      if (plan_.system == plan::System::Fdb) shown.push_back(blocked);
+    for (const auto& [blocked, peers] : distinct_blocks(plan_)) {
       Remark remark{"Cause", cause_text(plan_, blocked), {}, Safety::Blocked};
+      if (!peers.empty()) remark.lines.push_back({"The same applies to " + listed(peers) + "."});
       // The cause of a Ganeti block already states its values.
       if (plan_.system != plan::System::Ganeti) {
         for (std::string& line : cause_values(plan_, blocked))
@@ -163,6 +212,13 @@ class Summariser {
       groups.add(blocked.code, std::move(remark));
     }
     groups.move_to(out_.alerts, 6);
+  }
+
+  void add_downtime() {
+    constexpr std::size_t kMostNames = 30;
+    const Downtime downtime = downtime_of(plan_);
+    if (downtime.names.empty()) return;
+    out_.alerts.push_back({"Downtime", listed(downtime.names, kMostNames), {}, Safety::Caution});
   }
 
   void add_risks() {
@@ -225,6 +281,7 @@ class Summariser {
       for (const auto& node : *before) nodes.push_back(node.first);
     }
     const ShortNames names(nodes);
+    out_.verdict.assessment = names.shorten(out_.verdict.assessment);
     for (OutlineItem& item : out_.outline.items) item.text = names.shorten(item.text);
     for (auto* remarks : {&out_.alerts, &out_.remarks}) {
       for (Remark& remark : *remarks) remark.text = names.shorten(remark.text);

@@ -7,12 +7,15 @@
 #include <array>
 #include <set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/words.hpp"
+#include "concerns.hpp"
+#include "effort.hpp"
 #include "exposures.hpp"
 #include "sentences.hpp"
 
@@ -42,22 +45,6 @@ std::string moment_of(const plan::Weakest& margin) {
 }
 
 constexpr std::string_view kLeavesFailingNode = "the plan leaves a node that fails N+1";
-constexpr std::string_view kEditedCode = "PLAN_EDITED";
-
-/// These are warnings and not dangers, but "Safe" would be the wrong word for their plans.
-constexpr auto kCautionCodes = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {kEditedCode, "the plan file was edited, so its safety is unknown"},
-    {"not-checked", "some preconditions were not checked, because an input is missing"},
-    {"fewer-copies", "the change lowers the number of replicas"},
-    {"W-PD-SMALL", "with so few members, PD stops if one fails"},
-    {"W-TIKV-BELOW-REPLICAS", "the spec has fewer TiKV stores than a Region has replicas"},
-    {"W-VERSION-PREFIX", "the new image probably does not exist"},
-    {"W-DRAIN-NO-ROOM", "a removal may never finish"},
-    {"W-CLASS-IGNORED", "the operator ignores a part of the change"},
-    {"W-STORAGE-IGNORED", "the operator ignores a part of the change"},
-    {"W-STORAGE-SHRINK", "the operator ignores a part of the change"},
-    {"RULE_BROKEN", "a placement rule is still broken afterwards"},
-});
 
 bool is_unassessed(std::string_view code) {
   constexpr auto kMarks =
@@ -71,11 +58,11 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.subject.kind == plan::kUnplannedKind || is_unassessed(warning.code))
       add_clause(found.cautions, unassessed);
-    // That some checks were skipped would only distract from a block.
-    if (warning.code == "not-checked" && !plan.blocked.empty()) continue;
-    for (const auto& [code, clause] : kCautionCodes) {
-      if (warning.code == code) add_clause(found.cautions, std::string(clause));
-    }
+    // These two would only distract from a block.
+    const bool distracts = warning.code == "not-checked" || warning.code == "W-TIKV-BELOW-REPLICAS";
+    if (distracts && !plan.blocked.empty()) continue;
+    if (const std::string_view clause = caution_clause(warning.code); !clause.empty())
+      add_clause(found.cautions, std::string(clause));
   }
   for (const auto* texts : {&plan.notes, &plan.assumptions}) {
     for (const plan::CodedText& text : *texts) {
@@ -84,54 +71,58 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
   }
 }
 
+void weigh_downtime(const plan::Plan& plan, Evidence& found) {
+  const Downtime downtime = downtime_of(plan);
+  const std::size_t all = downtime.names.size();
+  if (all == 0) return add_clause(found.assurances, "no instance is shut down");
+  const bool is_mixed = downtime.for_reboot > 0 && downtime.for_reboot < all;
+  found.cautions.push_back(fmt::format(
+      "{} {} temporarily shut down{}", counted(all, "instance"), of_count(all, "is", "are"),
+      is_mixed ? fmt::format(" ({} during a reboot, {} during a move)", downtime.for_reboot,
+                             all - downtime.for_reboot)
+               : ""));
+}
+
 void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
-  std::set<std::string_view> stopped;
-  std::set<std::string_view> halted;
+  weigh_downtime(plan, found);
   std::set<std::string_view> unmirrored;
   for (const plan::Step& step : plan.steps) {
-    if (step.action == "stop" || step.system.find("stopped_bytes") != nullptr)
-      stopped.insert(step.subject.name);
-    if (step.action == "stop") halted.insert(step.subject.name);
     for (const plan::Unprotected& loss : step.unprotected) {
-      const ExposureRow exposure = exposure_of(loss.what);
-      if (exposure.is_stopped) stopped.insert(loss.name);
       if (loss.what == plan::exposure::kNPlusOne) {
         add_clause(found.cautions, loss.until_step ? "a node temporarily fails N+1"
                                                    : std::string(kLeavesFailingNode));
       }
-      if (exposure.lacks_secondary) unmirrored.insert(loss.name);
+      if (exposure_of(loss.what).lacks_secondary) unmirrored.insert(loss.name);
     }
   }
-  if (stopped.empty()) {
-    found.assurances.emplace_back("no instance is shut down");
-  } else {
-    // The headline of a rolling reboot counts only the instances that stay on their node.
-    const std::size_t moved = halted.empty() ? 0 : stopped.size() - halted.size();
-    found.cautions.push_back(fmt::format(
-        "{} {} temporarily shut down{}", counted(stopped.size(), "instance"),
-        of_count(stopped.size(), "is", "are"),
-        moved == 0 ? "" : fmt::format(", including {} that cannot be moved while running", moved)));
-  }
+  if (plan.options.find("ignore-storage") != nullptr)
+    found.cautions.emplace_back("the storage units were not checked (--ignore-storage)");
   if (unmirrored.empty()) return;
   found.side_effects.push_back(fmt::format("{} temporarily {} no synchronized DRBD secondary.",
                                            counted(unmirrored.size(), "instance"),
                                            of_count(unmirrored.size(), "has", "have")));
 }
 
-/// The verdict must not hide that a node fails N+1 only because it did so before.
-void weigh_existing_failures(const plan::Plan& plan, Evidence& found) {
+bool fails_n_plus_one(const Value* node) {
+  const Value* passes = node == nullptr ? nullptr : node->find("n_plus_one");
+  return passes != nullptr && *passes == Value(false);
+}
+
+/// The nodes that fail N+1 at the end. Those that did so before count if the tool warns of them.
+void weigh_final_failures(const plan::Plan& plan, Evidence& found) {
   const auto* nodes = plan.after.get<ValueMap>();
-  const auto warning = std::ranges::find(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
-  if (nodes == nullptr || warning == plan.warnings.end()) return;
-  const auto failing = std::ranges::count_if(*nodes, [](const auto& node) {
-    const Value* passes = node.second.find("n_plus_one");
-    return passes != nullptr && *passes == Value(false);
-  });
-  if (failing == 0) return;
+  if (nodes == nullptr) return;
+  const bool counts_old = contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  std::int64_t old = 0;
+  std::int64_t fresh = 0;
+  for (const auto& [name, node] : *nodes) {
+    if (fails_n_plus_one(&node)) ++(fails_n_plus_one(plan.before.find(name)) ? old : fresh);
+  }
+  if (fresh == 0 && (old == 0 || !counts_old)) return;
   std::erase(found.cautions, std::string(kLeavesFailingNode));
-  found.cautions.push_back(fmt::format("{} {} N+1, and the plan does not fix that",
-                                       counted(std::int64_t{failing}, "node"),
-                                       of_count(failing, "fails", "fail")));
+  found.cautions.push_back(fmt::format(
+      "{} {} N+1{}", counted(old + fresh, "node"), of_count(old + fresh, "fails", "fail"),
+      fresh > 0 ? " after the plan" : ", and the plan does not fix that"));
 }
 
 void weigh_fdb(const plan::Plan& plan, Evidence& found) {
@@ -243,71 +234,68 @@ Evidence evidence_of(const plan::Plan& plan) {
     if (plan.system == plan::System::Tidb || plan.system == plan::System::Kubernetes)
       weigh_pods(plan, found);
   }
-  weigh_existing_failures(plan, found);
+  weigh_final_failures(plan, found);
   weigh_warnings(plan, found);
   weigh_risks(plan, found);
   return found;
 }
 
-std::string blocked_sentence(const plan::Plan& plan) {
-  if (plan.steps.empty()) return "Blocked: no step is possible. The cause is below.";
-  // A rolling reboot goes on around what cannot move.
-  if (plan.tool == "hroller") {
-    return fmt::format(
-        "Blocked in part: all steps can run, but {} cannot be moved away for the reboot.",
-        counted(plan.blocked.size(), "instance"));
+/// Without the live state, htidb assumes that the cluster is healthy, and "Safe" depends on that.
+std::string health_condition(const plan::Plan& plan) {
+  constexpr auto kParts = std::to_array<CodeClause>(
+      {{"A-MEMBERS", "PD members"}, {"A-STORES", "stores"}, {"A-PODS", "pods"}});
+  std::vector<std::string> assumed;
+  for (const auto& [code, part] : kParts) {
+    if (contains(plan.assumptions, code, &plan::CodedText::code)) assumed.emplace_back(part);
   }
-  return fmt::format(
-      "Blocked: the plan ends after step {} without reaching its goal (the cause is below).",
-      plan.steps.size());
-}
-
-/// Without the live state, htidb plans for a healthy cluster, and "Safe" depends on that.
-bool assumes_health(const plan::Plan& plan) {
-  constexpr auto kCodes = std::to_array<std::string_view>({"A-STORES", "A-MEMBERS", "A-PODS"});
-  return std::ranges::any_of(
-      plan.assumptions, [&](const plan::CodedText& one) { return contains(kCodes, one.code); });
+  if (assumed.size() == kParts.size()) return " on a healthy cluster";
+  return assumed.empty() ? "" : fmt::format(" if the {} are healthy", joined_with_and(assumed));
 }
 
 std::string safe_text(std::string_view start, const plan::Plan& plan, const Evidence& found) {
   const std::int64_t warnings =
       std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
-  return fmt::format("{}{}{}: {}.", start, assumes_health(plan) ? " on a healthy cluster" : "",
+  return fmt::format("{}{}{}: {}.", start, health_condition(plan),
                      warnings == 0 ? "" : ", with " + counted(warnings, "warning"),
                      join(found.assurances, "; "));
 }
 
+/// Empty if nothing is unsafe.
+std::string unsafe_sentence(const plan::Plan& plan, const Evidence& found) {
+  std::vector<std::string> clauses = danger_clauses(plan);
+  // Scripts written for earlier releases search the text for "danger:".
+  const std::string_view start = clauses.empty() ? "Not safe" : "Not safe. The danger";
+  append_all(clauses, found.unsafe);
+  return clauses.empty() ? "" : fmt::format("{}: {}.", start, join(clauses, "; "));
+}
+
 void assess(const plan::Plan& plan, Verdict& verdict) {
   const Evidence found = evidence_of(plan);
-  const bool is_blocked = plan.result == plan::Outcome::Blocked || !plan.blocked.empty();
+  const std::string blocked = blocked_sentence(plan);
+  const std::string unsafe = unsafe_sentence(plan, found);
+  const std::string cautions = join(found.cautions, "; ") + ".";
+  // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
+  const bool can_run = blocked.empty() || plan.system == plan::System::Ganeti;
   std::vector<std::string> sentences;
-  const std::size_t dangers = dangers_of(plan).size();
-  if (!found.unsafe.empty() || dangers > 0) {
-    verdict.safety = Safety::Unsafe;
-    sentences.push_back(found.unsafe.empty() ? "Not safe."
-                                             : "Not safe: " + join(found.unsafe, "; ") + ".");
-  }
-  // Scripts written for earlier releases search the text for "danger:".
-  if (dangers == 1) sentences.emplace_back("There is one danger: see below.");
-  if (dangers > 1)
-    sentences.push_back(fmt::format("There is more than one danger: see all {} below.", dangers));
-  if (!found.cautions.empty()) {
-    verdict.safety = std::max(verdict.safety, Safety::Caution);
-    // One verdict is enough, and the worst one comes first.
-    const bool is_worst = sentences.empty() && !is_blocked;
-    sentences.push_back((is_worst ? "Caution: " : "Also, ") + join(found.cautions, "; ") + ".");
-  }
-  if (is_blocked) {
+  if (!found.cautions.empty()) verdict.safety = Safety::Caution;
+  if (!unsafe.empty()) verdict.safety = Safety::Unsafe;
+  if (!blocked.empty()) {
     verdict.safety = Safety::Blocked;
-    // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-    if (sentences.empty() && plan.system != plan::System::Ganeti) {
+    sentences.push_back(blocked);
+  }
+  // One verdict is enough, so "Caution" does not follow a worse one.
+  if (!unsafe.empty() || !can_run) {
+    if (!unsafe.empty()) sentences.push_back(unsafe);
+    if (!found.cautions.empty()) sentences.push_back("Also, " + cautions);
+    if (unsafe.empty() && !plan.blocked.empty())
       sentences.emplace_back("Do not go ahead until that is resolved.");
-    } else if (sentences.empty() && !plan.steps.empty()) {
-      sentences.push_back(safe_text("The steps are safe", plan, found));
-    }
-    sentences.insert(sentences.begin(), blocked_sentence(plan));
-  } else if (sentences.empty() && !plan.steps.empty()) {
-    sentences.push_back(safe_text("Safe", plan, found));
+  } else if (!found.cautions.empty()) {
+    sentences.push_back((blocked.empty()      ? "Caution: "
+                         : plan.steps.empty() ? "Also, "
+                                              : "The steps can run, with caution: ") +
+                        cautions);
+  } else if (!plan.steps.empty()) {
+    sentences.push_back(safe_text(blocked.empty() ? "Safe" : "The steps are safe", plan, found));
   }
   if (!found.outage.empty()) {
     // "It" needs the database of an assurance before it.
@@ -317,78 +305,6 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
   }
   sentences.insert(sentences.end(), found.side_effects.begin(), found.side_effects.end());
   verdict.assessment = join(sentences, " ");
-}
-
-std::vector<std::string> work_counts(const plan::Plan& plan) {
-  const plan::Totals& totals = plan.totals;
-  std::vector<std::string> parts;
-  const auto add = [&](std::int64_t count, std::string_view noun, std::string_view verb) {
-    if (count > 0) parts.push_back(fmt::format("{} {}", counted(count, noun), verb));
-  };
-  if (plan.system == plan::System::Ganeti) {
-    return {fmt::format("{} in {}", counted(plan.steps.size(), "step"),
-                        counted(phases_of(plan).size(), phase_word(plan.system)))};
-  }
-  // hfdb counts a process group as replaced once it is marked, which a block may prevent.
-  if (plan.system == plan::System::Fdb && !plan.blocked.empty())
-    return {counted(plan.steps.size(), "step") + " before the block"};
-  // A replacement counts as added and as removed too.
-  const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));
-  const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {
-    return std::max(count.value_or(0), replaced) - replaced;
-  };
-  const std::string_view noun = plan.system == plan::System::Fdb ? "process group" : "pod";
-  add(replaced, noun, "replaced");
-  add(beyond_replaced(totals.added), noun, "added");
-  add(beyond_replaced(totals.removed), noun, "removed");
-  if (replaced == 0) add(totals.restarted.value_or(0), noun, "restarted");
-  add(totals.recreated.value_or(0), "pod", "recreated");
-  if (parts.empty()) parts.push_back(counted(plan.steps.size(), "step"));
-  return parts;
-}
-
-/// FoundationDB moves some data to new storage servers by itself, and no step shows that data.
-std::string rebalancing_text(const plan::Plan& plan) {
-  if (plan.system != plan::System::Fdb) return "";
-  const std::int64_t total = plan.totals.bytes.value_or(0);
-  std::int64_t rest = total;
-  for (const plan::Step& step : plan.steps)
-    rest -= std::clamp<std::int64_t>(step.cost.bytes.value_or(0), 0, rest);
-  if (rest == total) return " by rebalancing";
-  return rest > total / 100 ? fmt::format(" ({} of it by rebalancing)", size_text(rest)) : "";
-}
-
-std::string effort_of(const plan::Plan& plan) {
-  if (plan.steps.empty()) return "";
-  const auto& bytes = plan.totals.bytes;
-  // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
-  // moves to new stores in the background.
-  const bool is_partial =
-      plan.system == plan::System::Tidb &&
-      (contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
-       std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
-  const bool has_bytes = bytes.value_or(0) > 0;
-  const bool is_unknown = !has_bytes && plan.system != plan::System::Kubernetes &&
-                          plan.system != plan::System::Ganeti && (!bytes || is_partial);
-  std::vector<std::string> parts = work_counts(plan);
-  if (has_bytes) {
-    parts.push_back(fmt::format("{}{} to copy{}", is_partial ? "at least " : "", size_text(*bytes),
-                                rebalancing_text(plan)));
-  } else {
-    parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
-  }
-  // Only --rate gives a duration to a step that copies. A wait has one of its own.
-  const bool has_rate = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
-    return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
-  });
-  const bool omits_copying = is_unknown || (has_bytes && !has_rate);
-  const std::string work = join(parts, ", ");
-  if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
-    return fmt::format("{}. At least {}{}.", work, duration_text(seconds),
-                       omits_copying ? ", plus copying" : "");
-  }
-  return work + (has_bytes && !has_rate ? ". Add --rate to estimate the time."
-                                        : ". The time is not estimated.");
 }
 
 }  // namespace

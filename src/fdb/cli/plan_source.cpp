@@ -56,7 +56,9 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
                               settings.plan, loaded->desired_generation);
   if (planned && is_rollback) {
     if (planned->plan.steps.empty()) return nothing_to_take_back(std::move(planned->plan));
-    const Cluster end = end_of(loaded->snapshot, planned->simulation.world);
+    Cluster end = end_of(loaded->snapshot, planned->simulation.world);
+    // The status is simulated too, so it is not stale.
+    if (end.database.timestamp) end.database.timestamp = end.now;
     planned = checked_plan(end, loaded->snapshot.spec, settings.plan, loaded->desired_generation);
   }
   if (!planned) return tl::unexpected(operators::broken_lines(planned.error()));

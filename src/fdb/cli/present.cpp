@@ -150,8 +150,10 @@ std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& pa
   const auto selected = mapped(parts, [](const DrainPart& part) {
     return part.option == "--condition" ? "the process groups with " + part.text : part.text;
   });
-  return fmt::format("Drain {} of {} (namespace {}): replace {}.", ballast::listed(selected, 3),
-                     snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
+  return fmt::format(
+      "Drain {} of {} (namespace {}): replace {}.",
+      selected.size() == 2 ? selected[0] + " and " + selected[1] : ballast::listed(selected, 3),
+      snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
 }
 
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
@@ -188,7 +190,8 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   const auto preface = [&](const std::vector<TraceStep>& steps) -> Opening {
     const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
     Opening opening{
-        "Process groups to replace:\n" + drain_to_text(drain) + "\nTo start the drain, run:\n",
+        "Process groups to replace:\n" + drain_to_text(drain) +
+            "\nTo start the drain, run these commands. The removal cannot be cancelled.\n",
         drain_notes(drain), drain_goal(loaded.snapshot, parts, ids)};
     for (const std::string& command : drain_commands(loaded.snapshot, parts, wanted, desired)) {
       opening.text += "  " + command + "\n";

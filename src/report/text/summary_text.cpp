@@ -65,10 +65,11 @@ class SummaryPrinter {
   void print_outline(const Outline& outline, std::size_t steps) {
     if (outline.items.empty()) return;
     const bool has_gaps = outline.bookkeeping + outline.waits > 0;
-    heading(has_gaps ? fmt::format("Steps ({} in all; the missing numbers are {}):", steps,
-                                   outline.waits == 0         ? "bookkeeping"
-                                   : outline.bookkeeping == 0 ? "waits"
-                                                              : "bookkeeping and waits")
+    heading(has_gaps ? fmt::format(
+                           "Steps ({} in all; the numbers also count {}, not shown here):", steps,
+                           outline.waits == 0         ? "bookkeeping"
+                           : outline.bookkeeping == 0 ? "waits"
+                                                      : "bookkeeping and waits")
                      : "Steps:");
     std::size_t width = 0;
     for (const OutlineItem& item : outline.items) width = std::max(width, item.range().size());

@@ -11,6 +11,7 @@
 #include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changed_fields.hpp"
+#include "ballast/tidb/search/basis/changes.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -61,6 +62,16 @@ std::vector<std::string> size_changes(const Outcome& outcome, bool is_new) {
   return parts;
 }
 
+/// A blocked plan has no steps that would show these changes.
+std::vector<plan::Change> spec_changes(const Input& input) {
+  std::vector<plan::Change> changes;
+  for (const LiveSet& set : all_sets(input.live)) {
+    if (const SetSpec* desired = input.desired.find(set.component, set.name))
+      append_all(changes, template_changes(set.spec, *desired, input.desired.form));
+  }
+  return changes;
+}
+
 bool has_warning_code(const Outcome& outcome, std::string_view code) {
   return contains(outcome.warnings, code, &plan::Warning::code);
 }
@@ -85,6 +96,12 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
   if (has_warning_code(outcome, "W-SUSPEND")) return fmt::format("Suspend {}.", cluster);
   const std::vector<VersionMove> moves = version_moves(input);
   std::vector<plan::Change> fields = plan::changed_fields(plan);
+  if (fields.empty() && !plan.blocked.empty()) {
+    const plan::Subject& subject = plan.blocked.front().subject;
+    if (subject.kind == "field" && moves.empty() && sizes.empty())
+      return fmt::format("Change {} of {}.", subject.name, cluster);
+    fields = spec_changes(input);
+  }
   std::erase_if(fields, [&](const plan::Change& change) {
     return !moves.empty() && (change.path.ends_with("image") || change.path.ends_with("version"));
   });

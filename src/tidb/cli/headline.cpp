@@ -76,7 +76,7 @@ class Ailments {
       std::vector<std::string> names;
       for (const Store& store : input_.live.stores) {
         if (store.state == state && !store.tiflash && !store.peer)
-          names.push_back(fmt::format("{} of {}", store.id, store.pod));
+          names.push_back(fmt::format("store {} on {}", store.id, store.pod));
       }
       if (names.empty()) continue;
       found_.push_back(fmt::format("{} {} ({})", ballast::counted(names.size(), "store"),
@@ -95,7 +95,7 @@ class Ailments {
         return step.action == Action::ScaleIn && step.object == store.pod;
       });
       if (store.state == StoreState::Offline && !leaves)
-        names.push_back(fmt::format("{} of {}", store.id, store.pod));
+        names.push_back(fmt::format("store {} on {}", store.id, store.pod));
     }
     if (names.empty()) return;
     std::string text =
@@ -220,16 +220,10 @@ std::string without_end(const Outcome& outcome) {
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
   const std::string ill = join(Ailments(input, outcome).find(), "; ");
   const std::string refused = names_of(never_reached(outcome));
-  const std::string never =
-      refused.empty() ? "" : fmt::format(" The existing volumes of {} do not change.", refused);
   const std::string unhealthy = ill.empty() ? "" : fmt::format(" Unhealthy now: {}.", ill);
   if (!outcome.steps.empty())
-    return goal_text(input, outcome, plan) + never + without_end(outcome) + unhealthy;
-  if (!refused.empty()) {
-    return fmt::format(
-        "The existing volumes of {} do not change, so the desired state is not reached.{}", refused,
-        unhealthy);
-  }
+    return goal_text(input, outcome, plan) + without_end(outcome) + unhealthy;
+  if (!refused.empty()) return fmt::format("Change the volumes of {}.{}", refused, unhealthy);
   if (is_short_of_wish(outcome))
     return "No steps, but the desired state is not reached: see the warnings." + unhealthy;
   if (!ill.empty()) return fmt::format("No steps, but the cluster is unhealthy: {}.", ill);

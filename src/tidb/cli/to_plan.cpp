@@ -176,8 +176,8 @@ void flag_edits(const std::vector<Edit>& edits, bool keeps_volumes, plan::Plan& 
           });
       plan.headline =
           is_only_storage
-              ? fmt::format("No pod restarts, and only pods that are added later get the new {}.{}",
-                            in_place, rest)
+              ? fmt::format("{} Only pods that are added later get the new {}.", plan.headline,
+                            in_place)
               : fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
     } else if (!ignored.empty()) {
       plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);

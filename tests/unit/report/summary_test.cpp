@@ -41,8 +41,7 @@ TEST_CASE("a restart is safe only if Regions keep a majority") {
 }
 
 TEST_CASE("dangers, blocks and unplanned changes are never called safe") {
-  CHECK(verdict_of(test::dangerous_plan())
-            .assessment.starts_with("Not safe. There is one danger: see below."));
+  CHECK(verdict_of(test::dangerous_plan()).assessment.starts_with("Not safe. The danger: "));
   CHECK(verdict_of(test::blocked_plan()).safety == Safety::Blocked);
   plan::Plan plan = tikv_restart(2, 3);
   plan.warnings.push_back(plan::unplanned_change("X", "spec.pump", "it is not modelled"));
@@ -113,8 +112,7 @@ TEST_CASE("a comment stays below the limit, however large the plan and its texts
   }
   const std::string comment = plan_to_comment(plan);
   CHECK(comment.size() < kMostCommentBytes);
-  CHECK(comment.find("**Not safe. There is more than one danger: see all 300 below.**") !=
-        std::string::npos);
+  CHECK(comment.find("**Not safe. The danger: see below.**") != std::string::npos);
   CHECK(comment.find("#### Steps") != std::string::npos);
   const std::string cut = fit_to_comment(std::string(kMostCommentBytes, '\n'));
   CHECK(cut.size() < kMostCommentBytes);

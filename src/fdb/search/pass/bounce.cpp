@@ -126,10 +126,10 @@ bool are_all_ready(World& world, const Readiness& readiness, const std::vector<M
   if (ready >= expected) return true;
   if (readiness.missing.empty()) {
     world.block(
-        Reconciler::BounceProcesses, "all-processes-ready", ids_of(matches),
-        fmt::format("{} processes run, but {} are desired. The pods have a different number of "
-                    "processes than the spec, and they are not replaced during a version change",
-                    ready, expected));
+        Reconciler::BounceProcesses, "all-processes-ready", {},
+        fmt::format("the version and the number of processes cannot change in one edit. The "
+                    "upgrade waits for {} processes, but {} run, and no pod is replaced during it",
+                    expected, ready));
   } else {
     world.wait(Reconciler::BounceProcesses, "all-processes-ready", expected, readiness.missing,
                readiness.ignored_from, fmt::format("{} of {} processes are ready", ready, expected),

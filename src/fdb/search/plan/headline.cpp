@@ -6,10 +6,12 @@
 #include <numeric>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/fdb/search/plan/planner.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/plan/changed_fields.hpp"
@@ -20,7 +22,8 @@ namespace {
 std::string times(double ratio, std::string_view doubled, std::string_view halved) {
   if (ratio == 2) return std::string(doubled);
   if (ratio == 0.5) return std::string(halved);
-  return fmt::format("times {:.3g}", ratio);
+  return ratio < 1 ? fmt::format("divided by {:.3g}", 1 / ratio)
+                   : fmt::format("multiplied by {:.3g}", ratio);
 }
 
 std::string disk_text(std::int64_t bytes) {
@@ -115,7 +118,8 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
 }
 
 /// If no setting explains the plan, the reason of its first real step does.
-std::string cause_text(const std::string& cluster, const Simulation& simulation) {
+std::string cause_text(const std::string& cluster, const Simulation& simulation,
+                       const std::vector<FieldChange>& edits) {
   for (const TraceStep& step : simulation.steps) {
     if (step.action != Action::MarkForRemoval || step.because.empty()) continue;
     return fmt::format("Replace {} in {}: {}.", listed(step.targets, 3), cluster, step.because);
@@ -131,7 +135,8 @@ std::string cause_text(const std::string& cluster, const Simulation& simulation)
     if (!is_minor && !step.because.empty())
       return fmt::format("Reconcile {}: {}.", cluster, step.because);
   }
-  return fmt::format("Reconcile {} with its spec.", cluster);
+  if (edits.empty()) return fmt::format("Reconcile {} with its spec.", cluster);
+  return fmt::format("Change {} of {}.", listed(mapped(edits, &FieldChange::path), 2), cluster);
 }
 
 }  // namespace
@@ -157,7 +162,8 @@ std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
                        to_string(running), to_string(desired.version),
                        changes.empty() ? "" : " Also: " + changes + ".");
   }
-  if (changes.empty()) return cause_text(cluster, simulation);
+  if (changes.empty())
+    return cause_text(cluster, simulation, changed_fields(snapshot.spec, desired));
   return fmt::format("Change {}: {}.", cluster, changes);
 }
 

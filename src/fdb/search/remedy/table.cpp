@@ -36,7 +36,7 @@ class Table : RemedyContext {
       std::string_view gate;
       void (Table::*collect)();
     };
-    static constexpr std::array<Line, 22> kLines = {
+    static constexpr std::array<Line, 23> kLines = {
         {{"exclude-budget", &Table::budget},
          {"replacement-unschedulable", &Table::unschedulable},
          {"no-address", &Table::address},
@@ -52,6 +52,7 @@ class Table : RemedyContext {
          {"maintenance", &Table::maintenance},
          {"client-versions", &Table::clients},
          {"downgrade", &Table::downgrade},
+         {"all-processes-ready", &Table::separate_upgrade},
          {"no-convergence", &Table::passes},
          {"replacement-budget", &Table::replacement_budget},
          {"left-unhealthy", &Table::unhealthy},
@@ -341,6 +342,12 @@ class Table : RemedyContext {
     add("stay on the running version", "version=" + to_string(running),
         [running](ClusterSpec& s) { s.version = running; });
     costs(Loss::Wish, "the version does not change");
+  }
+
+  void separate_upgrade() {
+    const Version running = snapshot.status.running_version;
+    add("make the other changes first, and upgrade in a second edit",
+        "version=" + to_string(running), [running](ClusterSpec& s) { s.version = running; });
   }
 
   void passes() {

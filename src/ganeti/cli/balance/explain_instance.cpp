@@ -87,9 +87,11 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
 std::optional<std::size_t> greedy_step(const Snapshot& snapshot, const Part& part,
                                        const HbalSettings& settings, InstanceId id) {
   if (!snapshot.cluster.rules.empty()) return std::nullopt;
-  const auto steps = balance(snapshot.cluster, snapshot.state, part, settings.balance).steps;
-  const auto first = std::ranges::find(steps, id, &BalanceStep::instance);
-  return first == steps.end() ? 0 : static_cast<std::size_t>(first - steps.begin()) + 1;
+  const BalanceResult plan = balance(snapshot.cluster, snapshot.state, part, settings.balance);
+  const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
+  if (first != plan.steps.end()) return static_cast<std::size_t>(first - plan.steps.begin()) + 1;
+  // A plan that -l cuts short does not show whether the move would help.
+  return plan.stop == BalanceStop::LengthLimit ? std::nullopt : std::optional<std::size_t>(0);
 }
 
 /// None: the text names no node and no group.
@@ -129,7 +131,7 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   }
   Explanation explanation =
       explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
-  if (explanation.best_legal && !output.json())
+  if (explanation.best_legal && explanation.is_considered && !output.json())
     explanation.greedy_step = greedy_step(snapshot, part, settings, explanation.instance);
   output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
                                            : explanation_summary(snapshot.cluster, explanation));

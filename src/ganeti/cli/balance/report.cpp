@@ -108,7 +108,17 @@ plan::Plan BalanceReport::plan() const {
                                  settings_.balance.ignore_soft_errors);
   add_health_warnings(snapshot_, part_, settings_, plan);
   add_load_assumption(settings_, plan);
-  if (settings_.balance.evacuation) add_staying(plan);
+  if (settings_.balance.evacuation) {
+    add_staying(plan);
+  } else if (std::string left =
+                 staying_headline(snapshot_.cluster, snapshot_.state, result_.state, part_);
+             !left.empty()) {
+    plan.warnings.push_back({"LEFT_ON_OFFLINE",
+                             plan::Severity::Warning,
+                             std::move(left) + ". Add -E to see why",
+                             {},
+                             {}});
+  }
   plan.notes.insert(plan.notes.end(), notes_.begin(), notes_.end());
   add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);
   if (!blocked_.empty()) {

@@ -5,6 +5,7 @@
 #include "ballast/ganeti/cli/sources/allocator_source.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
+#include "ballast/ganeti/model/group_name.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
@@ -170,8 +171,16 @@ OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
     return tl::unexpected(limited.error());
   std::optional<std::string> group = settings.group;
   const Value* planned_group = plan.cluster.find("group");
-  if (!group && planned_group != nullptr && planned_group->is_string())
+  if (!group && planned_group != nullptr && planned_group->is_string()) {
     group = *planned_group->get<std::string>();
+    const auto is_planned = [&](const Group& known) { return is_called(known, *group); };
+    if (std::ranges::none_of(snapshot->cluster.groups, is_planned)) {
+      return tl::unexpected(output.fail_at(
+          {fmt::format("the plan is for the node group {}, which this snapshot does not have",
+                       quoted(*group)),
+           {}}));
+    }
+  }
   Part part = whole_part(snapshot->cluster);
   if (group) {
     const auto chosen = choose_group(*snapshot, group, output);

@@ -54,9 +54,8 @@ OrExit<void> write_page(const plan::Plan& plan, const std::string& file, Output&
 }
 
 OrExit<void> write_html(const std::string& page, const std::string& file, Output& output) {
-  if (const auto written = write_file_raw(file, page); !written) {
-    return tl::unexpected(output.fail_on_file(file, written.error()));
-  }
+  if (const Status written = write_file(file, page); !written)
+    return tl::unexpected(output.fail_at(written.error()));
   output.note(fmt::format("The report has been written to file '{}'\n", file));
   return {};
 }
@@ -77,8 +76,8 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
     if (auto written = write_page(plan, *how.report_file, output); !written) return written;
   }
   if (how.plan_file) {
-    if (const auto written = write_file_raw(*how.plan_file, report::plan_to_json(plan)); !written)
-      return tl::unexpected(output.fail_on_file(*how.plan_file, written.error()));
+    if (const Status written = write_file(*how.plan_file, report::plan_to_json(plan)); !written)
+      return tl::unexpected(output.fail_at(written.error()));
     output.note(fmt::format("The plan has been written to file '{}'\n", *how.plan_file));
   }
   if (how.metrics_file) {

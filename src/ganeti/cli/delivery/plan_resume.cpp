@@ -84,10 +84,13 @@ Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
   }
   plan::keep_steps(rest.plan, keep);
   rest.plan.headline.clear();
-  rest.plan.notes.push_back({"RESUMED", rest.done.empty()
-                                            ? nothing_made_text(plan)
-                                            : fmt::format("steps that are already done: {}",
-                                                          fmt::join(rest.done, ", "))});
+  rest.plan.notes.push_back(
+      {"RESUMED",
+       rest.done.empty()
+           ? nothing_made_text(plan)
+           : fmt::format(
+                 "these steps of the saved plan are done: {}. The others are numbered from 1 again",
+                 fmt::join(rest.done, ", "))});
   return rest;
 }
 
@@ -209,6 +212,19 @@ void tell_worth(std::optional<double> promised, plan::Plan& rest) {
        {}});
 }
 
+void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& derived) {
+  if (derived.steps.empty()) return;
+  const std::string part =
+      derived.steps.size() == saved.steps.size() ? "" : fmt::format("{} of ", derived.steps.size());
+  derived.headline = fmt::format("{} {}its {}", start, part, counted(saved.steps.size(), "step"));
+  if (derived.score) {
+    derived.headline +=
+        fmt::format("; the score goes from {} to {} (lower is better)",
+                    fixed(derived.score->before, 2), fixed(derived.score->after, 2));
+  }
+  derived.headline += ".";
+}
+
 }  // namespace
 
 PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, int made,
@@ -229,6 +245,7 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
     tell_worth(plan.score ? std::optional(plan.score->after) : std::nullopt, rest.plan);
     Worth(scene, rest.plan);
   }
+  set_headline("Resume the saved plan: run", plan, rest.plan);
   return std::move(rest.plan);
 }
 
@@ -262,18 +279,24 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
       numbers.insert(numbers.begin(), step.n);
   }
   auto problems = complete(*back, scene, start, scene.force);
-  if (problems.empty()) return back;
   // The state that the plan left may have been against policy itself: then so is the way back.
-  if (auto hard = complete(*back, scene, start, true); !hard.empty()) {
-    return tl::unexpected(renamed(std::move(hard), numbers));
+  if (!problems.empty()) {
+    if (auto hard = complete(*back, scene, start, true); !hard.empty())
+      return tl::unexpected(renamed(std::move(hard), numbers));
+    // With this option, hplan accepts the steps when it checks this plan.
+    if (!back->options.is_map()) back->options = Value::map();
+    back->options.set("ignore-soft-errors", true);
   }
+  set_headline("Undo the saved plan: revert", plan, *back);
   for (const plan::StepProblem& problem : problems) {
+    const std::string& text = problem.problem.text;
     const plan::Step& step = back->steps[static_cast<std::size_t>(problem.step) - 1];
-    back->warnings.push_back({"AGAINST_POLICY",
-                              plan::Severity::Warning,
-                              "without --ignore-soft-errors, this step " + problem.problem.text,
-                              {step.n},
-                              step.subject});
+    back->warnings.push_back(
+        {"AGAINST_POLICY",
+         plan::Severity::Warning,
+         "moving it back exceeds a soft limit" + text.substr(std::min(text.find(':'), text.size())),
+         {step.n},
+         step.subject});
   }
   return back;
 }

@@ -59,7 +59,7 @@ Finding not_evacuable(const Patient& patient, NodeId node, const StuckInstance& 
   finding.severity = Severity::Warning;
   finding.code = "node-not-evacuable";
   finding.text =
-      fmt::format("{} cannot be evacuated: no node can take {}", cluster[node].name, instance.name);
+      fmt::format("if {} fails, no node can take over {}", cluster[node].name, instance.name);
   if (why != nullptr) {
     finding.text += ": " + refusal_text(cluster, patient.state, instance, *why);
     finding.figures.set("wanted", why->wanted).set("available", why->available);

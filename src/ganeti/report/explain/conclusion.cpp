@@ -34,6 +34,10 @@ std::string answer_sentence(const Explanation& explanation) {
   }
   const auto allowed = std::ranges::count_if(
       explanation.moves, [](const ExplainedMove& move) { return !move.refusal; });
+  if (!explanation.is_considered) {
+    return fmt::format("is left in place with these options, although {} of {} would be allowed.",
+                       allowed, counted(all, "move"));
+  }
   const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
   return fmt::format("can move{}: {} of {} {} allowed.",
                      gains ? "" : ", but no allowed move improves the score", allowed,
@@ -45,8 +49,9 @@ std::string plan_line(const Explanation& explanation) {
   if (*explanation.greedy_step > 0)
     return fmt::format("The default plan moves it at step {}.\n", *explanation.greedy_step);
   const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
-  return fmt::format("The default plan does not move it{}.\n",
-                     gains ? ": other moves gain more, and the plan ends after them" : "");
+  return fmt::format(
+      "The default plan does not move it{}.\n",
+      gains ? ". It makes better moves first, and then this one no longer helps" : "");
 }
 
 /// A change that only allows a bad move must not read like advice.
@@ -85,7 +90,7 @@ struct RuleTally {
   Rule rule;
   const ExplainedMove* example;
   std::size_t moves = 0;
-  std::vector<std::string> nodes;  ///< the first is that of the example
+  std::vector<std::string> nodes;
 };
 
 }  // namespace
@@ -139,10 +144,9 @@ std::string grouped_reasons(const Cluster& cluster, const Explanation& explanati
   std::ranges::stable_sort(tallies, std::greater{}, &RuleTally::moves);
   std::string text = "\nWhy moves are forbidden:\n";
   for (const RuleTally& tally : tallies) {
-    text += fmt::format("  {}: {}\n", counted(tally.moves, "move"), tally.example->why);
-    if (tally.nodes.size() > 1)
-      text += fmt::format("    The same rule applies on {}.\n",
-                          listed(std::span(tally.nodes).subspan(1)));
+    const std::string where =
+        tally.nodes.size() > 1 ? fmt::format(" (on {}), for example", listed(tally.nodes)) : "";
+    text += fmt::format("  {}{}: {}\n", counted(tally.moves, "move"), where, tally.example->why);
   }
   return text;
 }

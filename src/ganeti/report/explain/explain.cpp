@@ -32,7 +32,7 @@ void add_standing_obstacles(const Cluster& cluster, const Placement& placement,
   } else if (is_split) {
     list.push_back("its nodes belong to different groups");
   } else if (!instance.is_movable) {
-    list.push_back("it is excluded, or not among the selected instances");
+    list.push_back("it is excluded (--exclude-instances), or not selected (--select-instances)");
   }
   if (!instance.auto_balance) list.push_back("auto_balance is off for it");
 }
@@ -77,6 +77,7 @@ class Explainer {
     result.placement = state_[id_];
     result.score = sheet_.total();
     result.obstacles = obstacles_of(cluster_, state_, options_, id_);
+    result.is_considered = is_considered(cluster_, state_, options_, id_);
     result.moves = all_moves();
     choose_best(result);
     if (result.best_forbidden) {

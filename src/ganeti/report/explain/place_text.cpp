@@ -66,8 +66,14 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
               rules_lines(*one.forbidden);
       continue;
     }
-    text += head + "stays: " +
+    text += head + "cannot leave in one move: " +
             (one.obstacles.empty() ? "there is no move to try" : join(one.obstacles, "; ")) + "\n";
+  }
+  if (all.size() > 1) {
+    leaving += fmt::format(
+        "Each move is checked alone. To see whether they fit together, plan the drain with -O {} "
+        "-E.\n",
+        cluster[node].alias);
   }
   return text + leaving;
 }

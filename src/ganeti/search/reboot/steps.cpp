@@ -67,7 +67,6 @@ class RebootWriter {
     std::ranges::move(blocked_, std::back_inserter(plan.blocked));
   }
   [[nodiscard]] std::size_t moved_count() const { return moved_.size(); }
-  [[nodiscard]] std::size_t stopped_count() const { return all_stopped_.size(); }
 
  private:
   plan::Step& add(plan::Step step, const std::string& code, std::string reason) {
@@ -261,7 +260,6 @@ class RebootWriter {
     const int n = next();
     numbers.push_back(n);
     stopped_.emplace_back(i, n);
-    all_stopped_.insert(i);
     add(stop_step(cluster_, trips_.state(), n, i), "STOP", reason);
   }
 
@@ -344,7 +342,6 @@ class RebootWriter {
   std::vector<plan::Blocked> blocked_;
   std::vector<int> asked_stops_;  ///< steps that stop instances because the options say so
   std::set<InstanceId> moved_;
-  std::set<InstanceId> all_stopped_;
   int phase_ = 0;
   int group_ = 0;
   int last_group_ = 0;
@@ -385,7 +382,7 @@ plan::Plan reboot_plan(const Cluster& cluster, const State& state, const Part& p
   plan.totals.moved = static_cast<std::int64_t>(writer->moved_count());
   count_reboots(plan);
   add_reboot_words(plan, cluster, state, part, found, options, first_only);
-  plan.headline = reboot_headline(plan, groups.size(), writer->stopped_count());
+  plan.headline = reboot_headline(plan, groups.size());
   (void)fill_states(plan, cluster, state, part, true);
   return plan;
 }

@@ -188,7 +188,7 @@ void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& sta
   }
 }
 
-std::string reboot_headline(const plan::Plan& plan, std::size_t groups, std::size_t stopped) {
+std::string reboot_headline(const plan::Plan& plan, std::size_t groups) {
   if (plan.steps.empty()) return "No node needs to be rebooted.";
   const auto count = [](std::optional<std::int64_t> number) {
     return static_cast<std::size_t>(number.value_or(0));
@@ -201,9 +201,6 @@ std::string reboot_headline(const plan::Plan& plan, std::size_t groups, std::siz
     text += fmt::format("; {} {} away and back", counted(moved, "instance"),
                         of_count(moved, "moves", "move"));
   }
-  if (stopped > 0)
-    text += fmt::format("; {} {} shut down", counted(stopped, "instance"),
-                        of_count(stopped, "is", "are"));
   return text + ".";
 }
 

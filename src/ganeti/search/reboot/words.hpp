@@ -36,6 +36,6 @@ void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& sta
                       const Part& part, const RebootPlan& found, const RebootOptions& options,
                       bool first_only);
 /// `plan` with its totals.
-std::string reboot_headline(const plan::Plan& plan, std::size_t groups, std::size_t stopped);
+std::string reboot_headline(const plan::Plan& plan, std::size_t groups);
 
 }  // namespace ballast::ganeti

@@ -128,33 +128,32 @@ void add_obstacles(plan::Plan& plan, const Cluster& cluster, const State& state,
   if (found.is_enough) return;
   plan::Blocked blocked;
   blocked.code = "NOT_ENOUGH_CAPACITY";
-  blocked.text = "even with all standby nodes powered on, " +
+  blocked.text = (found.nodes.empty() ? "" : "even with all standby nodes powered on, ") +
                  obstacle_text(found.cluster, found.balance.state, *found.shortage);
   blocked.subject = {"node", cluster[found.shortage->node].name, ""};
   if (found.enough_for) {
-    blocked.remedies.push_back({fmt::format("lower the requirement: the standby nodes are "
-                                            "enough for --minimal-resources={:.2f}",
-                                            *found.enough_for),
-                                {},
-                                {}});
+    blocked.remedies.push_back(
+        {fmt::format("lower the requirement: the nodes are enough for --minimal-resources={:.2f}",
+                     *found.enough_for),
+         {},
+         {}});
   }
   plan.blocked.push_back(std::move(blocked));
 }
 
-std::string headline_of(const SqueezePlan& found, const plan::Plan& plan) {
+std::string headline_of(const SqueezePlan& found) {
   const std::string nodes = counted(found.nodes.size(), "node");
   const std::string moves = counted(found.balance.steps.size(), "move");
   if (found.action == SqueezeAction::Nothing) return "No node needs to be powered on or off.";
   if (found.action == SqueezeAction::Squeeze)
     return found.balance.steps.empty() ? fmt::format("Power off {}.", nodes)
                                        : fmt::format("Power off {} after {}.", nodes, moves);
-  std::string text =
-      found.nodes.empty() ? "No standby node is available to power on" : "Power on " + nodes;
+  std::string text = found.nodes.empty()
+                         ? "The free capacity is too low, and there is no standby node to power on"
+                         : "Power on " + nodes;
   if (!found.balance.steps.empty())
-    text += (found.nodes.empty() ? "; make " : ", then make ") + moves;
-  text += ".";
-  if (!plan.blocked.empty()) text += " The free capacity is still too low afterwards.";
-  return text;
+    text += (found.nodes.empty() ? ". Rebalance with " : ", then rebalance with ") + moves;
+  return text + ".";
 }
 
 /// The last node that is on stays on. (The reference, which knows no master there, may name it.)
@@ -195,7 +194,7 @@ plan::Plan squeeze_plan(const Cluster& cluster, const State& state, SqueezePlan 
   plan.totals.bytes = 0;
   plan::renumber(plan);
   plan.totals.moved = static_cast<std::int64_t>(found.balance.steps.size());
-  plan.headline = headline_of(found, plan);
+  plan.headline = headline_of(found);
   (void)fill_states(plan, cluster, state, part, false);
   return plan;
 }

@@ -51,6 +51,7 @@ struct Explanation {
   /// The first step of the greedy plan that moves it, or 0 for none. The caller sets this, because
   /// it takes a whole plan.
   std::optional<std::size_t> greedy_step = {};
+  bool is_considered = true;  ///< false if balancing skips the instance; `obstacles` says why
 };
 
 /// Each move that the balancer could make of the instance, allowed or not, in its order.
