@@ -512,6 +512,9 @@ class Loader {
 
   void apply(Tree& holder, std::string assignment) {
     const std::string given = quoted(assignment);
+    // Plans print paths with this prefix, so users paste it.
+    constexpr std::string_view kPrefix = "spec.";
+    if (assignment.starts_with(kPrefix)) assignment.erase(0, kPrefix.size());
     assignment = current_path(assignment);
     set_paths_.push_back("spec." + assignment.substr(0, assignment.find('=')));
     const Status status = doc::set_path_below(holder, {"spec"}, assignment);
