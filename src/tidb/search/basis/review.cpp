@@ -188,6 +188,36 @@ void check_version_prefix(const Input& input, Outcome& outcome) {
   }
 }
 
+void check_version_tags(const Input& input, Outcome& outcome) {
+  for (const SetSpec& spec : all_sets(input.desired)) {
+    const LiveSet* live = input.live.find(spec.component, spec.name);
+    if (live == nullptr || !parse_version(live->spec.version)) continue;
+    if (spec.version.empty() || parse_version(spec.version)) continue;
+    return add_warning(outcome, "W-VERSION-UNKNOWN", live->statefulset,
+                       fmt::format("the tag {} is not a version, so it cannot be compared with {}",
+                                   spec.version, live->spec.version));
+  }
+}
+
+/// TiDB is upgraded after PD and TiKV, because it may need features of their new version.
+void check_version_skew(const Input& input, Outcome& outcome) {
+  const auto minor_of = [](const auto& version) { return std::pair(version[0], version[1]); };
+  for (const SetSpec& server : input.desired.of(Component::Tidb)) {
+    const LiveSet* live = input.live.find(server.component, server.name);
+    const auto version = parse_version(server.version);
+    if (live == nullptr || !version || live->spec.version == server.version) continue;
+    for (const SetSpec& base : all_sets(input.desired)) {
+      const Membership membership = row_of(base.component).membership;
+      if (membership != Membership::PdMember && membership != Membership::TikvStore) continue;
+      const auto other = parse_version(base.version);
+      if (!other || minor_of(*other) >= minor_of(*version)) continue;
+      return add_warning(outcome, "W-VERSION-SKEW", live->statefulset,
+                         fmt::format("{} is newer than the {} of {}. Upgrade PD and TiKV first",
+                                     server.version, base.version, base.statefulset));
+    }
+  }
+}
+
 plan::Warning warning_of(const Edit& edit) {
   plan::Warning warning = plan::unplanned_change(edit.code, edit.path, edit.text);
   warning.severity = edit.kind == Edit::Kind::InPlace ? Severity::Note : severity_of(edit.code);
@@ -225,6 +255,8 @@ void review(const Input& input, Outcome& outcome) {
     is_blocked = true;
   }
   check_version_prefix(input, outcome);
+  check_version_tags(input, outcome);
+  check_version_skew(input, outcome);
   note_rebalancing(input, outcome);
 }
 
