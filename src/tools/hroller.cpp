@@ -185,6 +185,9 @@ int run_hroller(const ballast::cli::Invocation& invocation, ballast::cli::Stream
     const int status = output.fail_with(text_of(*plan.failure), stuck);
     // Rules are our own, and so is what is said of them.
     if (!cluster.rules.empty() && !stuck.empty()) output.note(stuck + "\n");
+    // The default format must repeat the message of htools.
+    if (!has_graph && settings.output.format != ballast::cli::PlanFormat::Text)
+      output.note("No online node is selected. Check --node-tags, -G and -O.\n");
     return status;
   }
   if (settings.output.verbosity > 1) output.say(ganeti::cli::colouring_line(plan.colourings));
