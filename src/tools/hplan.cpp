@@ -3,6 +3,7 @@
 #include "ballast/cli/option_makers.hpp"
 #include "ballast/cli/plan_output.hpp"
 #include "ballast/cli/run_main.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
@@ -44,7 +45,7 @@ const cli::Usage& usage() {
        "  hplan check -L plan.json", "  # Write the remaining steps as a script.",
        "  hplan resume -L --shell --output rest.sh plan.json",
        "  # Print a plan as a pull-request comment.",
-       "  hplan show --markdown --summary plan.json"},
+       "  hplan show --format markdown --summary plan.json"},
       {{"show", "print the plan in any format"},
        {"check", "check whether the plan is still valid"},
        {"resume", "print the remaining steps"},
@@ -159,7 +160,20 @@ class Run {
                        ? ganeti::cli::remaining_plan(plan, *scene, wishes_.made, wishes_.is_strict)
                        : ganeti::cli::plan_back(plan, *scene, wishes_.made);
     if (derived) return cli::print_plan(std::move(*derived), wishes_.output, "hplan", streams_);
-    return stand_in_the_way(plan, *scene, std::move(derived.error()));
+    const int status = stand_in_the_way(plan, *scene, std::move(derived.error()));
+    if (command == "undo" && !wishes_.output.is_json()) hint_at_offline_nodes(plan, *scene);
+    return status;
+  }
+
+  void hint_at_offline_nodes(const plan::Plan& plan, const ganeti::cli::PlanScene& scene) {
+    for (const ganeti::Node& node : scene.snapshot.cluster.nodes) {
+      const auto left_node = [name = Value(node.name)](const plan::Step& step) {
+        const auto* from = step.from.get<ValueMap>();
+        return from != nullptr && contains(*from, name, &ValueMap::value_type::second);
+      };
+      if (node.is_offline && std::ranges::any_of(plan.steps, left_node))
+        streams_.err(fmt::format("Bring {} online, then run hplan undo again.\n", node.name));
+    }
   }
 
   int stand_in_the_way(const plan::Plan& plan, const ganeti::cli::PlanScene& scene,
@@ -197,6 +211,19 @@ class Run {
     const bool is_way_back = command == "undo";
     auto today = plan_today(plan, wishes_.operator_words, is_way_back);
     if (!today) return failure(today.error());
+    if (today->result == plan::Outcome::NoChange &&
+        may_lack_desired(plan, wishes_.operator_words)) {
+      if (is_way_back) {
+        return failure(
+            {"with these inputs, there is no change to undo. Give the inputs that the "
+             "plan was made from, including --desired",
+             {}});
+      }
+      streams_.err(
+          "hplan: warning: --desired was not given, so the spec in --current counts as the desired "
+          "state.\nIf the change has not been applied yet, give the plan's --desired file "
+          "again.\n");
+    }
     if (command == "check") return print_check(plan, report::check_against(plan, *today));
     plan::Plan printed = is_way_back ? std::move(*today) : plan::rest_of(plan, std::move(*today));
     const bool is_blocked = printed.result == plan::Outcome::Blocked;

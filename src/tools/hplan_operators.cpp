@@ -112,4 +112,15 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
   return std::move(*made);
 }
 
+bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& words) {
+  const auto names_desired = [](const std::string& word) {
+    return word.starts_with("--desired=") || word.starts_with("--set=");
+  };
+  if (plan.steps.empty() || plan.options.find("set") != nullptr ||
+      std::ranges::any_of(words, names_desired))
+    return false;
+  const auto today = plan_today(plan, words, false);
+  return today && today->result == plan::Outcome::NoChange;
+}
+
 }  // namespace ballast::tools

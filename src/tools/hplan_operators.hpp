@@ -19,4 +19,8 @@ void add_operator_options(std::vector<cli::Option>& options, std::vector<std::st
 Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::string>& words,
                               bool is_way_back);
 
+/// A plan records --set but not --desired. Without that file, the planner finds nothing to do even
+/// if the change was never applied.
+bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& words);
+
 }  // namespace ballast::tools
