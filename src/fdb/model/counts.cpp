@@ -2,6 +2,7 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/model/release.hpp"
+#include "go_string.hpp"
 
 #include <algorithm>
 #include <array>
@@ -101,7 +102,7 @@ int stateless_roles(const ClusterSpec& spec, const DatabaseConfiguration& roles)
 }
 
 std::string data_center_json(const DataCenter& dc) {
-  std::string text = R"({"id":")" + dc.id + "\"";
+  std::string text = "{\"id\":" + go_string(dc.id);
   if (dc.priority != 0) text += ",\"priority\":" + std::to_string(dc.priority);
   return text + (dc.is_satellite ? ",\"satellite\":1}" : "}");
 }
@@ -112,7 +113,7 @@ std::string region_json(const Region& region) {
   if (region.satellite_logs > 0)
     text += ",\"satellite_logs\":" + std::to_string(region.satellite_logs);
   if (!region.satellite_redundancy_mode.empty())
-    text += R"(,"satellite_redundancy_mode":")" + region.satellite_redundancy_mode + "\"";
+    text += ",\"satellite_redundancy_mode\":" + go_string(region.satellite_redundancy_mode);
   return text + "}";
 }
 

@@ -7,26 +7,12 @@
 #include <string_view>
 
 #include "ballast/core/contains.hpp"
-#include "ballast/core/json_string.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/fdb/model/identity.hpp"
+#include "go_string.hpp"
 
 namespace ballast::fdb {
 namespace {
-
-/// As Go's encoder writes a string: safe within HTML.
-std::string go_string(std::string_view text) {
-  return json_string(text, [](std::string& out, char32_t code, std::string_view bytes) {
-    if (code == U'\n' || code == U'\r' || code == U'\t') {
-      out += json_short_escape(code);
-    } else if (code < 0x20 || code == U'<' || code == U'>' || code == U'&' || code == 0x2028 ||
-               code == 0x2029) {
-      out += json_escape(code);
-    } else {
-      out += bytes;
-    }
-  });
-}
 
 /// One value of an argument, as the monitor of the unified image reads it.
 class Pieces {

@@ -107,6 +107,16 @@ TEST_CASE("process counts of a data center that is main and satellite") {
   }
 }
 
+TEST_CASE("the regions of a configuration are valid JSON for any data center ID") {
+  DatabaseConfiguration configuration;
+  configuration.regions = {region("a\"b\\c\n", {}, 0)};
+  configuration.regions.front().satellite_redundancy_mode = "one\"";
+  const std::string expected = R"([{"datacenters":[{"id":"a\"b\\c\n","priority":1}],)"
+                               R"("satellite_redundancy_mode":"one\""}])";
+  CHECK(configuration_fields(configuration).at("regions") == expected);
+  CHECK(configure_text(configuration, false).ends_with(" regions=" + expected));
+}
+
 TEST_CASE("choose spreads over zones, then raises the limit") {
   const std::vector<Candidate> candidates = {
       {"p1", "z1", "", "", 0, 0}, {"p2", "z1", "", "", 0, 1}, {"p3", "z2", "", "", 0, 2},
