@@ -49,10 +49,7 @@ std::string option_entry(const Option& option, std::string_view command) {
   if (command.empty() && !option.commands.empty())
     help = fmt::format("{}: {}", fmt::join(option.commands, ", "), help);
   if (option.range) help += range_text(*option.range);
-  const std::string head = "  " + spelling_of(option);
-  if (utf8_length(head) + 2 <= kHelpColumn)
-    return wrapped_lines(pad_right(head, kHelpColumn), help, kHelpColumn);
-  return head + "\n" + wrapped_lines(std::string(kHelpColumn, ' '), help, kHelpColumn);
+  return help_entry(spelling_of(option), help);
 }
 
 std::string option_sections(const std::vector<Option>& table, std::string_view command) {
@@ -92,6 +89,13 @@ std::string description_lines(const Usage& usage, std::string_view command) {
 }
 
 }  // namespace
+
+std::string help_entry(std::string_view name, std::string_view help) {
+  const std::string head = fmt::format("  {}", name);
+  if (utf8_length(head) + 2 <= kHelpColumn)
+    return wrapped_lines(pad_right(head, kHelpColumn), help, kHelpColumn);
+  return head + "\n" + wrapped_lines(std::string(kHelpColumn, ' '), help, kHelpColumn);
+}
 
 std::string help_text(const Usage& usage, const std::vector<Option>& options,
                       std::string_view command) {

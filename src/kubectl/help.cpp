@@ -3,17 +3,11 @@
 
 #include <fmt/format.h>
 
+#include "ballast/cli/options.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/wrap.hpp"
 
 namespace ballast::kubectl {
 namespace {
-
-constexpr std::size_t kHelpColumn = 34;
-
-std::string entry(const std::string& head, const std::string& help) {
-  return join(wrapped(pad_right("  " + head + "  ", kHelpColumn), help, kHelpColumn), "\n") + "\n";
-}
 
 std::string option_entry(const CLI::Option& option) {
   std::vector<std::string> names;
@@ -23,7 +17,7 @@ std::string option_entry(const CLI::Option& option) {
   // CLI11 appends a validator's description to the name of the value, after a colon.
   const std::string type = option.get_type_name();
   if (option.get_expected_max() > 0) head += "=" + type.substr(0, type.find(':'));
-  return entry(head, option.get_description());
+  return cli::help_entry(head, option.get_description());
 }
 
 }  // namespace
@@ -35,10 +29,10 @@ std::string help_text(const CLI::App& app) {
                   commands.empty() ? app.get_name() : "SUBCOMMAND", app.get_description());
   if (!commands.empty()) text += "\nSubcommands:\n";
   for (const CLI::App* command : commands)
-    text += entry(command->get_name(), command->get_description());
+    text += cli::help_entry(command->get_name(), command->get_description());
   for (const CLI::Option* option : app.get_options()) {
     if (option->get_positional())
-      text += "\nArgument:\n" + entry(option->get_name(), option->get_description());
+      text += "\nArgument:\n" + cli::help_entry(option->get_name(), option->get_description());
   }
   for (const std::string& group : app.get_groups()) {
     text += fmt::format("\n{}:\n", group);

@@ -91,6 +91,8 @@ bool is_given(const std::vector<Option>& options, const std::vector<std::string>
 /// Likewise: --json or --format json.
 bool is_json_wanted(const std::vector<Option>& options, const std::vector<std::string>& words);
 
+/// One entry of --help: the indented `name`, and `help` wrapped in a column beside or below it.
+std::string help_entry(std::string_view name, std::string_view help);
 /// Head, synopsis, subcommands, then one line per option: the reference's in the order of the
 /// table, the generic ones, ours by groups; the footer. With a subcommand: only what it takes.
 std::string help_text(const Usage& usage, const std::vector<Option>& options,
