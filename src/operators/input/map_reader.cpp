@@ -4,11 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/doc/access.hpp"
+#include "ballast/operators/input/missing.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -30,20 +31,42 @@ MapReader::MapReader(const doc::Tree* node, std::string path, const ReadContext&
     : node_(node), path_(std::move(path)), context_(context) {
   if (node_ != nullptr && node_->is_null()) node_ = nullptr;
   if (node_ != nullptr && !node_->is_map()) {
-    context_.errors->add(std::string(context_.codes.kind), path_,
-                         shown(*node_) + ": expected a mapping", node_->place());
+    reject(context_.codes.kind, "", shown(*node_) + ": expected a mapping");
     node_ = nullptr;
   }
 }
 
-const doc::Tree* MapReader::find(std::string_view key) const {
-  const doc::Tree* found = node_ == nullptr ? nullptr : node_->find(key);
-  return found == nullptr || found->is_null() ? nullptr : found;
+MapReader MapReader::lenient(const doc::Tree* node, std::string path, const ReadContext& context) {
+  MapReader reader(nullptr, std::move(path), context);
+  reader.node_ = node;
+  return reader;
+}
+
+std::string MapReader::string(std::string_view key, const std::string& fallback) const {
+  const std::string& found = value(key).text();
+  return found.empty() ? fallback : found;
+}
+
+bool MapReader::flag(std::string_view key, bool fallback) const {
+  return value(key).as_bool().value_or(fallback);
+}
+
+MapReader MapReader::child(std::string_view key) const {
+  return lenient(find(key), context_.errors == nullptr ? std::string() : path_of(key), context_);
+}
+
+std::vector<MapReader> MapReader::children(std::string_view key) const {
+  const std::vector<doc::Tree>& items = value(key).items();
+  std::vector<MapReader> readers;
+  readers.reserve(items.size());
+  for (const doc::Tree& item : items) readers.push_back(lenient(&item));
+  return readers;
 }
 
 const doc::Tree* MapReader::raw(std::string_view key) {
-  known_.emplace(key);
-  return find(key);
+  ignore({key});
+  const doc::Tree& found = value(key);
+  return found.is_null() ? nullptr : &found;
 }
 
 const doc::Tree* MapReader::raw(std::string_view key, Kind kind, std::string_view expected) {
@@ -61,7 +84,8 @@ std::vector<MapReader> MapReader::maps(std::string_view key) {
 }
 
 void MapReader::ignore(std::initializer_list<std::string_view> keys) {
-  for (const std::string_view key : keys) known_.emplace(key);
+  if (!reports_unknown_keys()) return;
+  for (const std::string_view key : keys) known_.emplace_back(key);
 }
 
 void MapReader::integer(std::string_view key, std::int64_t& out, std::int64_t least,
@@ -149,9 +173,9 @@ void MapReader::pairs(std::string_view key, Pairs& out) {
 }
 
 void MapReader::finish() {
-  if (node_ == nullptr) return;
+  if (node_ == nullptr || !reports_unknown_keys()) return;
   for (const auto& [key, value] : node_->entries()) {
-    if (known_.contains(key)) continue;
+    if (contains(known_, key)) continue;
     const std::string path = path_of(key);
     const std::string near = nearest(key);
     if (context_.unknown_keys != nullptr) context_.unknown_keys->push_back({path, near});
@@ -161,18 +185,38 @@ void MapReader::finish() {
 }
 
 std::string MapReader::nearest(std::string_view key) const {
-  const std::vector<std::string_view> known(known_.begin(), known_.end());
+  std::vector<std::string_view> known(known_.begin(), known_.end());
+  std::ranges::sort(known);  // A tie must not depend on the order of reading.
   return std::string(ballast::nearest(key, known).value_or(""));
 }
 
 std::string MapReader::path_of(std::string_view key) const {
   if (key.empty()) return path_;
-  return path_.empty() ? std::string(key) : path_ + "." + std::string(key);
+  std::string path;
+  path.reserve(path_.size() + 1 + key.size());
+  if (!path_.empty()) path.append(path_).push_back('.');
+  path += key;
+  return path;
 }
 
 void MapReader::complain(std::string_view code, const doc::Tree& at, std::string_view key,
                          std::string message) const {
+  assert(context_.errors != nullptr);
   context_.errors->add(std::string(code), path_of(key), std::move(message), at.place());
+}
+
+void MapReader::reject(std::string_view code, std::string_view key, std::string message) const {
+  const doc::Tree* at = key.empty() ? nullptr : find(key);
+  complain(code, or_null(at == nullptr ? node_ : at), key, std::move(message));
+}
+
+void MapReader::missing(std::string_view code, std::initializer_list<std::string_view> keys,
+                        std::string message, std::string advice) const {
+  assert(context_.errors != nullptr);
+  add_missing_at(
+      *context_.errors,
+      {std::string(code), path_.empty() ? "-" : path_, std::move(message), std::move(advice)},
+      or_null(node_), keys);
 }
 
 }  // namespace ballast::operators

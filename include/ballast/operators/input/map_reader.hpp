@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Typed reading of a mapping: each key once, every problem recorded, keys that nobody asked for
-// reported at the end.
+// Typed reading of a mapping. The strict functions report each wrong value, and finish() reports
+// the keys that none of them read. The lenient functions treat a wrong value as absent.
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <limits>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "ballast/core/remark.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/operators/input/diagnostics.hpp"
 
@@ -56,8 +57,28 @@ class MapReader {
   /// A node that is absent or null reads as an empty mapping; anything but a mapping
   /// is an error.
   MapReader(const doc::Tree* node, std::string path, const ReadContext& context);
+  /// Anything but a mapping reads as an empty one, and node() still returns it. Without a context,
+  /// the reader and its children build no paths and cannot report errors.
+  static MapReader lenient(const doc::Tree* node, std::string path = {},
+                           const ReadContext& context = {});
 
-  [[nodiscard]] bool has(std::string_view key) const { return find(key) != nullptr; }
+  // The lenient functions. They report nothing, and they do not make a key known to finish().
+
+  [[nodiscard]] bool has(std::string_view key) const { return !value(key).is_null(); }
+  /// Unlike has() and raw(), this also finds a key whose value is null.
+  [[nodiscard]] const doc::Tree* find(std::string_view key) const {
+    return node_ == nullptr ? nullptr : node_->find(key);
+  }
+  [[nodiscard]] const doc::Tree& value(std::string_view key) const { return or_null(find(key)); }
+  /// The text of any scalar, or `fallback` if that is empty or absent.
+  [[nodiscard]] std::string string(std::string_view key, const std::string& fallback = {}) const;
+  [[nodiscard]] bool flag(std::string_view key, bool fallback = false) const;
+  [[nodiscard]] MapReader child(std::string_view key) const;
+  /// The items of a list, without a context, because lists can be long.
+  [[nodiscard]] std::vector<MapReader> children(std::string_view key) const;
+
+  // The strict functions.
+
   /// The raw node; the key counts as known. Null counts as absent.
   const doc::Tree* raw(std::string_view key);
   /// The same, but a node of another kind is an error and reads as absent.
@@ -95,16 +116,24 @@ class MapReader {
   [[nodiscard]] const doc::Tree* node() const { return node_; }
   void complain(std::string_view code, const doc::Tree& at, std::string_view key,
                 std::string message) const;
+  /// Complains at the value of `key`, or at the mapping if `key` is empty or absent.
+  void reject(std::string_view code, std::string_view key, std::string message) const;
+  /// Reports that a path of keys is absent, and names a key that looks like a typo for it. If there
+  /// is no such key, `advice` follows the message.
+  void missing(std::string_view code, std::initializer_list<std::string_view> keys,
+               std::string message, std::string advice = {}) const;
   [[nodiscard]] const ReadContext& context() const { return context_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
  private:
-  [[nodiscard]] const doc::Tree* find(std::string_view key) const;
+  [[nodiscard]] bool reports_unknown_keys() const {
+    return context_.notes != nullptr || context_.unknown_keys != nullptr;
+  }
   [[nodiscard]] std::string nearest(std::string_view key) const;
   const doc::Tree* node_ = nullptr;
   std::string path_;
   ReadContext context_;
-  std::set<std::string, std::less<>> known_;
+  std::vector<std::string> known_;  ///< stays empty unless reports_unknown_keys()
 };
 
 }  // namespace ballast::operators
