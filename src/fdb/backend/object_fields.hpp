@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/object.hpp"
 
@@ -25,11 +24,11 @@ inline std::string label(const kube::ObjectMeta& metadata, const std::string& ke
   return lookup(metadata.labels, key, lookup(metadata.labels, older));
 }
 
-/// Reports a name that is no process class as an error at `place`.
-inline std::optional<ProcessClass> read_class(const std::string& name, const std::string& path,
-                                              const Place& place, const ReadContext& context) {
+/// Reports a name that is no process class as an error about `key`, at the node `at`.
+inline std::optional<ProcessClass> read_class(const std::string& name, const MapReader& reader,
+                                              std::string_view key, const doc::Tree& at) {
   const auto c = parse_process_class(name);
-  if (!c) context.errors->add("F008", path, quoted(name) + ": expected a process class", place);
+  if (!c) reader.complain("F008", at, key, quoted(name) + ": expected a process class");
   return c;
 }
 
@@ -39,18 +38,22 @@ inline const std::vector<std::string_view> kClaimKeys{
     "volumeName",  "storageClassName", "volumeMode",
     "dataSource",  "dataSourceRef",    "volumeAttributesClassName"};
 
-/// Reads the security context of a pod spec into a Pod or a PodTemplate.
+/// Reads the containers and the security context of a pod spec into a Pod or a PodTemplate.
 template <class Target>
-void read_security(const doc::Tree& spec, Target& target) {
-  const doc::Tree& security = value_at(spec, {"securityContext"});
-  target.run_as_user = value_at(security, {"runAsUser"}).as_int();
-  target.run_as_group = value_at(security, {"runAsGroup"}).as_int();
-  target.fs_group = value_at(security, {"fsGroup"}).as_int();
-  target.fs_group_change_policy = text_at(security, {"fsGroupChangePolicy"});
+void read_pod_spec(const MapReader& spec, Target& target) {
+  const auto containers = [&](std::string_view key) {
+    return read_containers(spec.find(key), spec.path_of(key), spec.context());
+  };
+  target.containers = containers("containers");
+  target.init_containers = containers("initContainers");
+  const MapReader security = spec.child("securityContext");
+  target.run_as_user = security.value("runAsUser").as_int();
+  target.run_as_group = security.value("runAsGroup").as_int();
+  target.fs_group = security.value("fsGroup").as_int();
+  target.fs_group_change_policy = security.string("fsGroupChangePolicy");
 }
 
-/// The pod as the object shows it; what cannot be read is told to the context.
-Pod pod_of(const doc::Tree& object, const kube::ObjectMeta& metadata, ProcessClass c,
-           const ReadContext& context);
+/// The pod that the object describes. Values that cannot be read are reported through `object`.
+Pod pod_of(const MapReader& object, const kube::ObjectMeta& metadata, ProcessClass c);
 
 }  // namespace ballast::fdb

@@ -42,8 +42,8 @@ void read_duration(MapReader& reader, std::string_view key, std::int64_t& second
   } else if (const auto total = parse_duration(node->text()); total && *total < 1e12) {
     seconds = static_cast<std::int64_t>(*total);
   } else {
-    reader.complain("F015", *node, key,
-                    quoted(node->text()) + ": expected a duration such as 5m, or nanoseconds");
+    reader.reject("F015", key,
+                  quoted(node->text()) + ": expected a duration such as 5m, or nanoseconds");
   }
 }
 
@@ -57,8 +57,8 @@ void read_taint_limit(MapReader& reader, Replacements& rules) {
   if (rules.max_tainted_is_percent) text.remove_suffix(1);
   const auto value = whole_number(text);
   if (!value || *value < 0 || *value > 1'000'000) {
-    reader.complain("F015", *node, kKey,
-                    quoted(node->text()) + ": expected a number of fault domains or a percentage");
+    reader.reject("F015", kKey,
+                  quoted(node->text()) + ": expected a number of fault domains or a percentage");
     return;
   }
   rules.max_tainted_domains = static_cast<int>(*value);

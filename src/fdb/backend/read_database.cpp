@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -16,26 +15,20 @@
 namespace ballast::fdb {
 namespace {
 
-using doc::Tree;
-
 constexpr std::int64_t kMostServers = 10'000;  ///< of a pod; more are no numbers of servers
 
-std::optional<std::int64_t> whole_at(const Tree& node,
-                                     std::initializer_list<std::string_view> path) {
-  const Tree& found = value_at(node, path);
+/// The status writes some counts and times with a fraction, which is dropped.
+std::optional<std::int64_t> whole(const MapReader& reader, std::string_view key) {
+  const doc::Tree& found = reader.value(key);
   if (const auto value = found.as_int()) return value;
   const auto value = found.as_double();
   if (!value || std::abs(*value) > 9e18) return std::nullopt;
   return static_cast<std::int64_t>(*value);
 }
 
-bool flag_at(const Tree& node, std::initializer_list<std::string_view> path, bool fallback) {
-  return value_at(node, path).as_bool().value_or(fallback);
-}
-
-void read_roles(const Tree& node, Process& process) {
-  for (const Tree& role : items_of(node.at({"roles"}))) {
-    const std::string kind = text_at(role, {"role"});
+void read_roles(const MapReader& node, Process& process) {
+  for (const MapReader& role : node.children("roles")) {
+    const std::string kind = role.string("role");
     if (kind == "coordinator") {
       process.is_coordinator = true;
       continue;
@@ -44,11 +37,11 @@ void read_roles(const Tree& node, Process& process) {
     process.has_storage_role = process.has_storage_role || kind == "storage";
     process.has_log_role = process.has_log_role || kind == "log";
     if (kind != "storage") continue;
-    add_known(process.stored_bytes, whole_at(role, {"stored_bytes"}));
-    add_known(process.used_bytes, whole_at(role, {"kvstore_used_bytes"}));
-    process.store_free_bytes = whole_at(role, {"kvstore_free_bytes"});
-    process.store_total_bytes = whole_at(role, {"kvstore_total_bytes"});
-    const auto available = whole_at(role, {"kvstore_available_bytes"});
+    add_known(process.stored_bytes, whole(role, "stored_bytes"));
+    add_known(process.used_bytes, whole(role, "kvstore_used_bytes"));
+    process.store_free_bytes = whole(role, "kvstore_free_bytes");
+    process.store_total_bytes = whole(role, "kvstore_total_bytes");
+    const auto available = whole(role, "kvstore_available_bytes");
     if (available && process.store_free_bytes.value_or(-1) >= 0 &&
         *available > *process.store_free_bytes)
       process.reusable_bytes = *available - *process.store_free_bytes;
@@ -56,11 +49,11 @@ void read_roles(const Tree& node, Process& process) {
 }
 
 /// Addresses of a process: the one it is known by, and what the start command adds.
-void read_addresses(const Tree& node, Process& process) {
+void read_addresses(const MapReader& node, Process& process) {
   const auto add_address = [&](std::string_view text) {
     if (const auto address = parse_address(text)) append_once(process.addresses, *address);
   };
-  add_address(text_at(node, {"address"}));
+  add_address(node.string("address"));
   constexpr std::string_view kOption = "--public_address=";
   const auto at = process.command_line.find(kOption);
   if (at == std::string::npos) return;
@@ -69,29 +62,31 @@ void read_addresses(const Tree& node, Process& process) {
   for (const std::string_view address : split(rest, ',')) add_address(address);
 }
 
-Process read_process(const Tree& node, Time now) {
+Process read_process(const MapReader& node, Time now) {
+  const MapReader locality = node.child("locality");
+  const MapReader disk = node.child("disk");
   Process process;
   process.process_class =
-      parse_process_class(text_at(node, {"class_type"})).value_or(ProcessClass::Unset);
-  process.command_line = text_at(node, {"command_line"});
-  process.version = text_at(node, {"version"});
-  process.zone = text_at(node, {"locality", "zoneid"});
-  process.machine = text_at(node, {"locality", "machineid"});
-  process.data_center = text_at(node, {"locality", "dcid"});
-  process.data_hall = text_at(node, {"locality", "data_hall"});
-  process.dns_name = text_at(node, {"locality", "dns_name"});
-  process.is_excluded = flag_at(node, {"excluded"}, false);
-  process.run_loop_busy = value_at(node, {"run_loop_busy"}).as_double().value_or(0);
-  if (const auto uptime = whole_at(node, {"uptime_seconds"})) process.started = now - *uptime;
-  process.disk_free_bytes = whole_at(node, {"disk", "free_bytes"});
-  process.disk_total_bytes = whole_at(node, {"disk", "total_bytes"});
-  for (const Tree& message : items_of(node.at({"messages"}))) {
-    const std::string kind = text_at(message, {"name"});
+      parse_process_class(node.string("class_type")).value_or(ProcessClass::Unset);
+  process.command_line = node.string("command_line");
+  process.version = node.string("version");
+  process.zone = locality.string("zoneid");
+  process.machine = locality.string("machineid");
+  process.data_center = locality.string("dcid");
+  process.data_hall = locality.string("data_hall");
+  process.dns_name = locality.string("dns_name");
+  process.is_excluded = node.flag("excluded");
+  process.run_loop_busy = node.value("run_loop_busy").as_double().value_or(0);
+  if (const auto uptime = whole(node, "uptime_seconds")) process.started = now - *uptime;
+  process.disk_free_bytes = whole(disk, "free_bytes");
+  process.disk_total_bytes = whole(disk, "total_bytes");
+  for (const MapReader& message : node.children("messages")) {
+    const std::string kind = message.string("name");
     process.has_io_error = process.has_io_error || kind == "io_error" || kind == "io_timeout";
   }
   read_roles(node, process);
   read_addresses(node, process);
-  const std::string id = text_at(node, {"locality", "process_id"});
+  const std::string id = locality.string("process_id");
   const std::string group = group_of_process_id(id);
   if (!id.empty() && group != id) {
     if (const auto number = whole_number(std::string_view(id).substr(group.size() + 1)))
@@ -118,28 +113,26 @@ void mark_incomplete(Cluster& cluster) {
   }
 }
 
-void read_processes_of(const Tree& document, Cluster& cluster, Time now,
-                       const ReadContext& context) {
-  const Tree* list = document.at({"cluster", "processes"});
+void read_processes_of(const MapReader& section, Cluster& cluster, Time now) {
+  const doc::Tree* list = section.find("processes");
   const bool is_empty = list != nullptr && list->is_map() && list->entries().empty();
   if (list == nullptr || (is_empty && !cluster.database.is_available)) {
     cluster.database.lists_processes = false;
     return;
   }
-  if (!list->is_map()) {
-    context.errors->add("F004", "cluster.processes", "expected a mapping", list->place());
-    return;
-  }
+  if (!list->is_map()) return section.reject("F004", "processes", "expected a mapping");
   std::size_t known = 0;
   std::size_t named = 0;
-  for (const auto& [key, node] : list->entries()) {
-    if (!node.is_map()) {
-      context.errors->add("F004", "cluster.processes." + key, "expected a mapping", node.place());
+  for (const auto& [key, value] : list->entries()) {
+    if (!value.is_map()) {
+      section.complain("F004", value, "processes." + key, "expected a mapping");
       continue;
     }
+    const MapReader node = MapReader::lenient(&value);
+    const MapReader locality = node.child("locality");
     Process process = read_process(node, now);
-    std::string id = text_at(node, {"locality", "instance_id"});
-    if (id.empty()) id = group_of_process_id(text_at(node, {"locality", "process_id"}));
+    std::string id = locality.string("instance_id");
+    if (id.empty()) id = group_of_process_id(locality.string("process_id"));
     const bool is_elsewhere = !cluster.spec.data_center.empty() && !process.data_center.empty() &&
                               process.data_center != cluster.spec.data_center;
     named += id.empty() || is_elsewhere ? 0U : 1U;
@@ -156,9 +149,8 @@ void read_processes_of(const Tree& document, Cluster& cluster, Time now,
     return std::tie(f.group, f.process.number);
   });
   if (known == 0 && named > 0 && !cluster.groups.empty() && !cluster.spec.shares_database()) {
-    context.errors->add("F016", "cluster.processes",
-                        "none of the processes belongs to a process group of " + cluster.name,
-                        list->place());
+    section.reject("F016", "processes",
+                   "none of the processes belongs to a process group of " + cluster.name);
   }
   mark_incomplete(cluster);
   for (ProcessGroup& group : cluster.groups) {
@@ -168,15 +160,17 @@ void read_processes_of(const Tree& document, Cluster& cluster, Time now,
   }
 }
 
-void read_coordinators(const Tree& document, Cluster& cluster) {
-  Database& db = cluster.database;
-  db.quorum_reachable = flag_at(document, {"client", "coordinators", "quorum_reachable"}, true);
-  const Tree* list = document.at({"client", "coordinators", "coordinators"});
-  if (list == nullptr || !list->is_list()) return;
-  db.coordinators_given = true;
-  for (const Tree& node : list->items()) {
-    const auto address = parse_address(text_at(node, {"address"}));
-    if (address) db.coordinators.push_back({*address, flag_at(node, {"reachable"}, true)});
+void read_client(const MapReader& client, Database& db) {
+  db.is_available = client.child("database_status").flag("available", true);
+  for (const MapReader& message : client.children("messages")) {
+    if (db.client_message.empty()) db.client_message = message.string("name");
+  }
+  const MapReader quorum = client.child("coordinators");
+  db.quorum_reachable = quorum.flag("quorum_reachable", true);
+  if (quorum.value("coordinators").is_list()) db.coordinators_given = true;
+  for (const MapReader& node : quorum.children("coordinators")) {
+    if (const auto address = parse_address(node.string("address")))
+      db.coordinators.push_back({*address, node.flag("reachable", true)});
   }
 }
 
@@ -196,13 +190,11 @@ void mark_coordinators(Cluster& cluster) {
   }
 }
 
-void read_logs(const Tree& document, Database& db) {
-  const Tree* list = document.at({"cluster", "logs"});
-  if (list == nullptr || !list->is_list()) return;
-  db.logs.emplace();
-  for (const Tree& node : list->items()) {
+void read_logs(const MapReader& section, Database& db) {
+  if (section.value("logs").is_list()) db.logs.emplace();
+  for (const MapReader& node : section.children("logs")) {
     const auto number = [&](std::string_view key) {
-      return static_cast<int>(whole_at(node, {key}).value_or(0));
+      return static_cast<int>(whole(node, key).value_or(0));
     };
     db.logs->push_back(
         {number("log_replication_factor"), number("log_fault_tolerance"),
@@ -211,118 +203,110 @@ void read_logs(const Tree& document, Database& db) {
   }
 }
 
-void read_data(const Tree& document, Database& db) {
-  const Tree* data = document.at({"cluster", "data"});
-  if (data == nullptr || !data->is_map()) return;
-  db.total_kv_bytes = whole_at(*data, {"total_kv_size_bytes"});
-  db.total_disk_used_bytes = whole_at(*data, {"total_disk_used_bytes"});
-  db.data_is_healthy = flag_at(*data, {"state", "healthy"}, true);
-  if (data->find("team_trackers") == nullptr) return;
-  db.replicas_remaining.emplace();
-  for (const Tree& tracker : items_of(data->at({"team_trackers"}))) {
-    const auto least = whole_at(tracker, {"state", "min_replicas_remaining"});
-    if (least) db.replicas_remaining->push_back(static_cast<int>(*least));
+void read_data(const MapReader& data, Database& db) {
+  db.total_kv_bytes = whole(data, "total_kv_size_bytes");
+  db.total_disk_used_bytes = whole(data, "total_disk_used_bytes");
+  db.data_is_healthy = data.child("state").flag("healthy", true);
+  if (data.find("team_trackers") != nullptr) db.replicas_remaining.emplace();
+  for (const MapReader& tracker : data.children("team_trackers")) {
+    if (const auto least = whole(tracker.child("state"), "min_replicas_remaining"))
+      db.replicas_remaining->push_back(static_cast<int>(*least));
   }
 }
 
-void read_clients(const Tree& document, Database& db) {
-  for (const Tree& node : items_of(document.at({"cluster", "clients", "supported_versions"}))) {
-    ClientVersion version{
-        text_at(node, {"client_version"}), text_at(node, {"protocol_version"}), {}};
-    for (const Tree& client : items_of(node.at({"max_protocol_clients"}))) {
-      version.clients.emplace_back(text_at(client, {"address"}), text_at(client, {"log_group"}));
-    }
+void read_clients(const MapReader& clients, Database& db) {
+  for (const MapReader& node : clients.children("supported_versions")) {
+    ClientVersion version{node.string("client_version"), node.string("protocol_version"), {}};
+    for (const MapReader& client : node.children("max_protocol_clients"))
+      version.clients.emplace_back(client.string("address"), client.string("log_group"));
     db.clients.push_back(std::move(version));
   }
 }
 
-void read_cluster_section(const Tree& document, Cluster& cluster, Time now,
-                          const ReadContext& context) {
-  Database& db = cluster.database;
-  const Tree* section = document.find("cluster");
-  if (section == nullptr || !section->is_map()) return;
-  if (const auto age = whole_at(*section, {"recovery_state", "seconds_since_last_recovered"}))
-    db.recovered_at = now - *age;
-  if (const auto count = whole_at(*section, {"recovery_state", "active_generations"}))
-    db.active_generations = static_cast<int>(*count);
-  db.recovery_state = text_at(*section, {"recovery_state", "name"});
-  db.data_lag_seconds =
-      value_at(*section, {"qos", "worst_data_lag_storage_server", "seconds"}).as_double();
+void read_qos(const MapReader& qos, Database& db) {
+  db.data_lag_seconds = qos.child("worst_data_lag_storage_server").value("seconds").as_double();
   db.durability_lag_seconds =
-      value_at(*section, {"qos", "worst_durability_lag_storage_server", "seconds"}).as_double();
-  db.log_queue_bytes = whole_at(*section, {"qos", "worst_queue_bytes_log_server"});
-  db.storage_queue_bytes = whole_at(*section, {"qos", "worst_queue_bytes_storage_server"});
-  db.limited_by = text_at(*section, {"qos", "performance_limited_by", "name"});
-  db.can_clean_bounce = flag_at(*section, {"bounce_impact", "can_clean_bounce"}, true);
-  db.maintenance_zone = text_at(*section, {"maintenance_zone"});
+      qos.child("worst_durability_lag_storage_server").value("seconds").as_double();
+  db.log_queue_bytes = whole(qos, "worst_queue_bytes_log_server");
+  db.storage_queue_bytes = whole(qos, "worst_queue_bytes_storage_server");
+  db.limited_by = qos.child("performance_limited_by").string("name");
+}
+
+void read_live_configuration(const MapReader& configuration, Cluster& cluster) {
+  if (!or_null(configuration.node()).is_map()) return;
+  Database& db = cluster.database;
+  db.configuration =
+      read_configuration(configuration.node(), configuration.path(),
+                         normalised_configuration(cluster.spec), configuration.context(), true);
+  for (const MapReader& server : configuration.children("excluded_servers")) {
+    const std::string locality = server.string("locality");
+    if (!locality.empty()) db.exclusions.insert(locality);
+    if (const auto address = parse_address(server.string("address")))
+      db.exclusions.insert(address->host);
+  }
+}
+
+void read_cluster_section(const MapReader& section, Database& db, Time now) {
+  const MapReader recovery = section.child("recovery_state");
+  if (const auto age = whole(recovery, "seconds_since_last_recovered"))
+    db.recovered_at = now - *age;
+  if (const auto count = whole(recovery, "active_generations"))
+    db.active_generations = static_cast<int>(*count);
+  db.recovery_state = recovery.string("name");
+  db.can_clean_bounce = section.child("bounce_impact").flag("can_clean_bounce", true);
+  db.maintenance_zone = section.string("maintenance_zone");
   if (db.maintenance_zone == "0") db.maintenance_zone.clear();
-  if (const auto left = value_at(*section, {"maintenance_seconds_remaining"}).as_double())
+  if (const auto left = section.value("maintenance_seconds_remaining").as_double())
     db.maintenance_until = now + static_cast<Time>(*left);
   db.layers_missing_configuration =
-      text_at(*section, {"layers", "_error"}) == "configurationMissing";
-  db.connection_string = text_at(*section, {"connection_string"});
-  if (section->find("full_replication") != nullptr)
-    db.full_replication = flag_at(*section, {"full_replication"}, true);
-  db.active_primary = text_at(*section, {"active_primary_dc"});
-  for (const Tree& message : items_of(section->at({"messages"})))
-    db.messages.insert(text_at(message, {"name"}));
-  for (const Tree& item : items_of(section->at({"incompatible_connections"}))) {
+      section.child("layers").string("_error") == "configurationMissing";
+  db.connection_string = section.string("connection_string");
+  if (section.find("full_replication") != nullptr)
+    db.full_replication = section.flag("full_replication", true);
+  db.active_primary = section.string("active_primary_dc");
+  for (const MapReader& message : section.children("messages"))
+    db.messages.insert(message.string("name"));
+  for (const doc::Tree& item : section.value("incompatible_connections").items()) {
     if (const auto address = parse_address(item.text()))
       db.incompatible_connections.push_back(*address);
   }
-  if (const Tree* configuration = section->find("configuration");
-      configuration != nullptr && configuration->is_map()) {
-    db.configuration =
-        read_configuration(configuration, "cluster.configuration",
-                           normalised_configuration(cluster.spec), context.without_notes(), true);
-    for (const Tree& server : items_of(configuration->at({"excluded_servers"}))) {
-      const std::string locality = text_at(server, {"locality"});
-      if (!locality.empty()) db.exclusions.insert(locality);
-      if (const auto address = parse_address(text_at(server, {"address"})))
-        db.exclusions.insert(address->host);
-    }
-  }
+  read_qos(section.child("qos"), db);
+  read_data(section.child("data"), db);
+  read_logs(section, db);
+  read_clients(section.child("clients"), db);
 }
 
 }  // namespace
 
 std::optional<Time> database_time(const doc::Tree& document) {
-  return whole_at(document, {"client", "timestamp"});
+  return whole(MapReader::lenient(document.find("client")), "timestamp");
 }
 
 void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Time> now,
                    const ReadContext& context) {
-  if (!document.is_map() ||
-      (document.find("client") == nullptr && document.find("cluster") == nullptr)) {
-    context.errors->add("F003", "",
-                        "expected the machine-readable status of a database (client, cluster)",
-                        document.place());
-    return;
+  const MapReader status = MapReader::lenient(&document, "", context.without_notes());
+  const MapReader client = status.child("client");
+  const MapReader section = status.child("cluster");
+  if (client.node() == nullptr && section.node() == nullptr) {
+    return status.reject("F003", "",
+                         "expected the machine-readable status of a database (client, cluster)");
   }
   Database& db = cluster.database;
   cluster.given.database = true;
   db.is_given = true;
   db.timestamp = database_time(document);
   const Time at = db.timestamp.value_or(now.value_or(cluster.now));
-  db.is_available = flag_at(document, {"client", "database_status", "available"}, true);
-  for (const Tree& message : items_of(document.at({"client", "messages"}))) {
-    if (db.client_message.empty()) db.client_message = text_at(message, {"name"});
-  }
-  read_coordinators(document, cluster);
-  read_cluster_section(document, cluster, at, context);
-  read_data(document, db);
-  read_logs(document, db);
-  read_clients(document, db);
+  read_client(client, db);
+  read_cluster_section(section, db, at);
+  read_live_configuration(section.child("configuration"), cluster);
   const auto own = parse_connection_string(cluster.status.connection_string);
   const auto theirs = parse_connection_string(db.connection_string);
   if (own && theirs && own->name != theirs->name) {
-    context.errors->add("F016", "cluster.connection_string",
-                        fmt::format("this is the status of {}: expected that of {}",
-                                    quoted(theirs->name), quoted(own->name)),
-                        document.place());
-    return;
+    return section.complain("F016", document, "connection_string",
+                            fmt::format("this is the status of {}: expected that of {}",
+                                        quoted(theirs->name), quoted(own->name)));
   }
-  read_processes_of(document, cluster, at, context);
+  read_processes_of(section, cluster, at);
   mark_coordinators(cluster);
 }
 

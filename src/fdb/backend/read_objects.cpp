@@ -11,7 +11,6 @@
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/kube/objects.hpp"
 
-#include "ballast/doc/access.hpp"
 #include "object_fields.hpp"
 
 namespace ballast::fdb {
@@ -48,14 +47,15 @@ class ObjectReader {
   }
 
  private:
-  void read(const Tree& object) {
-    const auto metadata = kube::read_metadata(object);
+  void read(const Tree& node) {
+    const auto metadata = kube::read_metadata(node);
     if (!metadata) {
       context_.errors->add("F004", "", metadata.error().message, metadata.error().place);
       return;
     }
     const std::string& kind = metadata->kind;
-    if (kind == "Node") return read_node(object, *metadata);
+    const MapReader object = MapReader::lenient(&node, kind + "/" + metadata->name, context_);
+    if (kind == "Node") return read_node(node, *metadata);
     if (kind == "ConfigMap") return read_config_map(object, *metadata);
     const bool is_pod = kind == "Pod";
     const bool is_claim = kind == "PersistentVolumeClaim";
@@ -65,7 +65,7 @@ class ObjectReader {
     if (is_claim) cluster_.given.volumes = true;
     if (is_service) cluster_.given.services = true;
     if (!belongs(*metadata) || has_other_owner(object)) {
-      if (!foreign_place_) foreign_place_ = object.place();
+      if (!foreign_place_) foreign_place_ = node.place();
       return;
     }
     ++own_;
@@ -77,27 +77,23 @@ class ObjectReader {
     ProcessGroup* group = group_of(id, *metadata, object);
     if (group == nullptr) return;
     if (is_pod) read_pod(object, *metadata, *group);
-    if (is_claim) read_claim(object, *metadata, *group);
+    if (is_claim) read_claim(node, *metadata, *group);
     if (is_service) {
       // One that is being deleted holds nothing up.
       group->has_service = metadata->deletion_timestamp.empty();
-      group->service_ip = text_at(object, {"spec", "clusterIP"});
+      group->service_ip = object.child("spec").string("clusterIP");
     }
   }
 
   /// Pods of a Deployment or a Job may carry the cluster's labels, for example those of a client.
-  [[nodiscard]] bool has_other_owner(const Tree& object) const {
-    const Tree* owners = object.at({"metadata", "ownerReferences"});
-    if (owners == nullptr || owners->items().empty()) return false;
-    const auto is_cluster = [&](const Tree& owner) {
-      return text_at(owner, {"kind"}) == "FoundationDBCluster" &&
-             text_at(owner, {"name"}) == cluster_.name;
-    };
-    const auto is_controller = [](const Tree& owner) {
-      return doc::is_true(owner.find("controller"));
-    };
-    return std::ranges::none_of(owners->items(), is_cluster) &&
-           (cluster_.spec.filter_on_owner || std::ranges::any_of(owners->items(), is_controller));
+  [[nodiscard]] bool has_other_owner(const MapReader& object) const {
+    bool has_other = false;
+    for (const MapReader& owner : object.child("metadata").children("ownerReferences")) {
+      if (owner.string("kind") == "FoundationDBCluster" && owner.string("name") == cluster_.name)
+        return false;
+      has_other = has_other || cluster_.spec.filter_on_owner || owner.flag("controller");
+    }
+    return has_other;
   }
 
   [[nodiscard]] bool is_in_namespace(const ObjectMeta& metadata) const {
@@ -112,13 +108,12 @@ class ObjectReader {
     return true;
   }
 
-  ProcessGroup* group_of(const std::string& id, const ObjectMeta& metadata, const Tree& object) {
+  ProcessGroup* group_of(const std::string& id, const ObjectMeta& metadata,
+                         const MapReader& object) {
     if (!parse_group_id(id)) {
       if (metadata.kind == "Pod") {
-        context_.errors->add(
-            "F012", metadata.kind + "/" + metadata.name,
-            quoted(id) + ": expected a process group label that ends with a number",
-            object.place());
+        object.reject("F012", "",
+                      quoted(id) + ": expected a process group label that ends with a number");
       }
       return nullptr;
     }
@@ -128,8 +123,7 @@ class ObjectReader {
     const auto c =
         parse_process_class(class_name.empty() ? parse_group_id(id)->class_name : class_name);
     if (!c) {
-      context_.errors->add("F008", metadata.kind + "/" + metadata.name,
-                           quoted(class_name) + ": expected a process class", object.place());
+      object.reject("F008", "", quoted(class_name) + ": expected a process class");
       return nullptr;
     }
     const bool is_new = cluster_.find(id) == nullptr;
@@ -140,10 +134,9 @@ class ObjectReader {
            id + " is not in the status, but " + metadata.kind + " " + metadata.name + " exists"});
     }
     if (!is_new && group.process_class != *c) {
-      context_.errors->add("F016", metadata.kind + "/" + metadata.name,
-                           fmt::format("{}: class {} contradicts the status, which says {}",
-                                       quoted(id), name(*c), name(group.process_class)),
-                           object.place());
+      object.reject("F016", "",
+                    fmt::format("{}: class {} contradicts the status, which says {}", quoted(id),
+                                name(*c), name(group.process_class)));
     }
     return &group;
   }
@@ -157,24 +150,22 @@ class ObjectReader {
     cluster_.node_labels[metadata.name] = std::move(machine.labels);
   }
 
-  void read_config_map(const Tree& object, const ObjectMeta& metadata) {
+  void read_config_map(const MapReader& object, const ObjectMeta& metadata) {
     cluster_.given.config_maps = true;
     if (metadata.name != config_map_name(cluster_.name) || !is_in_namespace(metadata)) return;
     cluster_.config_map = kube::read_texts(object.find("data"));
   }
 
-  void read_pod(const Tree& object, const ObjectMeta& metadata, ProcessGroup& group) {
-    Pod pod = pod_of(object, metadata, group.process_class, context_);
+  void read_pod(const MapReader& object, const ObjectMeta& metadata, ProcessGroup& group) {
+    Pod pod = pod_of(object, metadata, group.process_class);
     if (pod.name != pod_name(cluster_.name, group.process_class, group.number)) {
       cluster_.disagreements.push_back({"status-disagrees", "pod " + pod.name +
                                                                 " has the label of " + group.id +
                                                                 ", which does not match its name"});
     }
-    if (group.pod) {
-      context_.errors->add("F016", "Pod/" + metadata.name,
-                           fmt::format("process group {} has more than one pod", quoted(group.id)),
-                           object.place());
-    }
+    if (group.pod)
+      object.reject("F016", "",
+                    fmt::format("process group {} has more than one pod", quoted(group.id)));
     group.pod = std::move(pod);
   }
 

@@ -62,8 +62,7 @@ void read_routing(MapReader reader, Routing& routing, bool is_v1beta1) {
   std::int64_t family = 0;
   reader.integer("podIPFamily", family);
   if (family != 0 && family != 4 && family != 6) {
-    reader.complain("F009", *reader.raw("podIPFamily"), "podIPFamily",
-                    fmt::format("\"{}\": expected 4 or 6", family));
+    reader.reject("F009", "podIPFamily", fmt::format("\"{}\": expected 4 or 6", family));
     family = 0;
   }
   routing.ip_family = static_cast<int>(family);

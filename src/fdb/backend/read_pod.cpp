@@ -16,75 +16,71 @@ namespace {
 using doc::Tree;
 using kube::ObjectMeta;
 
-void read_phase(const Tree& object, Pod& pod) {
-  const std::string phase = text_at(object, {"status", "phase"});
+void read_phase(const MapReader& status, Pod& pod) {
+  const std::string phase = status.string("phase");
   if (phase == "Pending") pod.phase = Phase::Pending;
   if (phase == "Failed") pod.phase = Phase::Failed;
   if (phase == "Succeeded") pod.phase = Phase::Succeeded;
-  for (const Tree& status : items_of(object.at({"status", "containerStatuses"}))) {
-    if (value_at(status, {"ready"}).as_bool() == false) pod.is_ready = false;
+  for (const MapReader& container : status.children("containerStatuses")) {
+    if (!container.flag("ready", true)) pod.is_ready = false;
   }
   if (pod.phase != Phase::Pending) return;
-  for (const kube::Condition& condition :
-       kube::read_conditions(object.at({"status", "conditions"}))) {
+  for (const kube::Condition& condition : kube::read_conditions(status.find("conditions"))) {
     if (condition.reason == "Unschedulable")
       pod.unschedulable = condition.message.empty() ? "Unschedulable" : condition.message;
   }
 }
 
-/// A number that is written in the object as text; `fallback` where it is none, which is told.
-int number_in(const ReadContext& context, const std::string& text, const Tree& at,
-              const std::string& path, int least, int most, int fallback) {
+/// Reads a number that is written as text. After an error at `at`, it returns `least`.
+int number_in(const MapReader& object, const std::string& text, const Tree& at,
+              std::string_view key, int least, int most) {
   const auto value = whole_number(text);
   if (value && *value >= least && *value <= most) return static_cast<int>(*value);
-  context.errors->add(
-      "F015", path,
-      fmt::format("{}: expected a whole number from {} to {}", quoted(text), least, most),
-      at.place());
-  return fallback;
+  object.complain(
+      "F015", at, key,
+      fmt::format("{}: expected a whole number from {} to {}", quoted(text), least, most));
+  return least;
 }
 
-int servers_of(const ReadContext& context, const Tree& object, ProcessClass c,
-               const std::string& path) {
+int servers_of(const MapReader& object, const MapReader& spec, ProcessClass c) {
   const std::string variable = servers_variable(c);
   for (const std::string_view list : {"containers", "initContainers"}) {
-    for (const Tree& container : items_of(object.at({"spec", list}))) {
-      for (const Tree& entry : items_of(container.find("env"))) {
-        if (text_at(entry, {"name"}) != variable) continue;
-        return number_in(context, text_at(entry, {"value"}), entry, path + ".env." + variable, 1,
-                         100, 1);
+    for (const MapReader& container : spec.children(list)) {
+      for (const MapReader& entry : container.children("env")) {
+        if (entry.value("name").text() == variable)
+          return number_in(object, entry.string("value"), *entry.node(), "env." + variable, 1, 100);
       }
     }
   }
   return 1;
 }
 
-int family_of(const ReadContext& context, const Tree& object, const ObjectMeta& metadata,
-              ImageType image, const std::string& path) {
+int family_of(const MapReader& object, const MapReader& spec, const ObjectMeta& metadata,
+              ImageType image) {
   const std::string written = annotation(metadata, "ip-family");
   if (!written.empty())
-    return number_in(context, written, object, path + ".metadata.annotations.ip-family", 0, 6, 0);
+    return number_in(object, written, *object.node(), "metadata.annotations.ip-family", 0, 6);
   if (image == ImageType::Unified) {
     const std::string configuration = annotation(metadata, "launcher-current-configuration");
     const auto at = configuration.find("\"ipFamily\":");
     if (at == std::string::npos) return 0;
     const std::string number =
         configuration.substr(at + 11, configuration.find_first_of(",}", at + 11) - (at + 11));
-    return number_in(context, number, object,
-                     path + ".metadata.annotations.launcher-current-configuration", 0, 6, 0);
+    return number_in(object, number, *object.node(),
+                     "metadata.annotations.launcher-current-configuration", 0, 6);
   }
-  for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
-    const std::vector<Tree>& args = items_of(container.find("args"));
+  for (const MapReader& container : spec.children("containers")) {
+    const std::vector<Tree>& args = container.value("args").items();
     for (std::size_t i = 0; i + 1 < args.size(); ++i) {
       if (args[i].text() == "--public-ip-family")
-        return number_in(context, args[i + 1].text(), args[i + 1], path + ".args", 0, 6, 0);
+        return number_in(object, args[i + 1].text(), args[i + 1], "args", 0, 6);
     }
   }
   return 0;
 }
 
-void read_ips(const Tree& object, const ObjectMeta& metadata, Pod& pod) {
-  pod.own_ip = text_at(object, {"status", "podIP"});
+void read_ips(const MapReader& status, const ObjectMeta& metadata, Pod& pod) {
+  pod.own_ip = status.string("podIP");
   if (pod.public_ip_source == IpSource::Service) {
     const std::string ip = annotation(metadata, "public-ip");
     if (is_address_text(ip)) pod.public_ips.push_back(ip);
@@ -94,17 +90,10 @@ void read_ips(const Tree& object, const ObjectMeta& metadata, Pod& pod) {
     if (is_address_text(pod.own_ip)) pod.public_ips.push_back(pod.own_ip);
     return;
   }
-  for (const Tree& item : items_of(object.at({"status", "podIPs"}))) {
-    const std::string ip = text_at(item, {"ip"});
+  for (const MapReader& item : status.children("podIPs")) {
+    const std::string ip = item.string("ip");
     const bool is_v6 = ip.find(':') != std::string::npos;
     if (is_address_text(ip) && is_v6 == (pod.ip_family == 6)) pod.public_ips.push_back(ip);
-  }
-}
-
-void read_claim_name(const Tree& object, Pod& pod) {
-  for (const Tree& volume : items_of(object.at({"spec", "volumes"}))) {
-    const std::string claim = text_at(volume, {"persistentVolumeClaim", "claimName"});
-    if (!claim.empty()) pod.claim_name = claim;
   }
 }
 
@@ -116,10 +105,9 @@ bool is_default_toleration(const Tree& toleration) {
 }
 
 /// Every pod of the operator refers to its public address; one that does not was cut down by hand.
-void read_whole_spec(const Tree& object, Pod& pod) {
-  const Tree* given = object.find("spec");
-  if (given == nullptr || !given->is_map()) return;
-  Tree spec = *given;
+void read_whole_spec(const Tree& given, Pod& pod) {
+  if (!given.is_map()) return;
+  Tree spec = given;
   if (Tree* list = spec.find("tolerations"); list != nullptr && list->is_list())
     std::erase_if(list->items(), is_default_toleration);
   auto fields = leaves_of(spec);
@@ -148,41 +136,38 @@ void read_pod_version(Pod& pod) {
 
 }  // namespace
 
-Pod pod_of(const Tree& object, const ObjectMeta& metadata, ProcessClass c,
-           const ReadContext& context) {
+Pod pod_of(const MapReader& object, const ObjectMeta& metadata, ProcessClass c) {
+  const MapReader spec = object.child("spec");
+  const MapReader status = object.child("status");
   Pod pod;
   pod.name = metadata.name;
-  pod.node = text_at(object, {"spec", "nodeName"});
+  pod.node = spec.string("nodeName");
   pod.created = kube::parse_time(metadata.creation_timestamp);
   pod.terminating_since = kube::parse_time(metadata.deletion_timestamp);
-  pod.is_held = !items_of(object.at({"metadata", "finalizers"})).empty();
-  read_phase(object, pod);
-  const std::string path = "Pod/" + metadata.name;
-  pod.containers =
-      read_containers(object.at({"spec", "containers"}), path + ".spec.containers", context);
-  pod.init_containers = read_containers(object.at({"spec", "initContainers"}),
-                                        path + ".spec.initContainers", context);
-  const auto selector = kube::read_texts(object.at({"spec", "nodeSelector"}));
+  pod.is_held = !object.child("metadata").value("finalizers").items().empty();
+  read_phase(status, pod);
+  read_pod_spec(spec, pod);
+  const auto selector = kube::read_texts(spec.find("nodeSelector"));
   pod.node_selector.assign(selector.begin(), selector.end());
-  read_security(value_at(object, {"spec"}), pod);
   pod.labels.assign(metadata.labels.begin(), metadata.labels.end());
   pod.annotations.assign(metadata.annotations.begin(), metadata.annotations.end());
-  pod.servers = servers_of(context, object, c, path);
+  pod.servers = servers_of(object, spec, c);
   pod.image_type =
       annotation(metadata, "image-type") == "unified" ? ImageType::Unified : ImageType::Split;
   pod.public_ip_source =
       annotation(metadata, "public-ip-source") == "service" ? IpSource::Service : IpSource::Pod;
-  pod.ip_family = family_of(context, object, metadata, pod.image_type, path);
-  read_ips(object, metadata, pod);
+  pod.ip_family = family_of(object, spec, metadata, pod.image_type);
+  read_ips(status, metadata, pod);
   pod.distribution_key = label(metadata, std::string(kPrefix) + "distribution-key", "");
   pod.config_hash = annotation(metadata, "last-applied-config-map");
   pod.has_config_hash = !pod.config_hash.empty();
   pod.outdated_seen = whole_number(annotation(metadata, "outdated-config-map-seen"));
   pod.has_node_note = !annotation(metadata, "current-node").empty();
   pod.is_isolated = annotation(metadata, "isolate-process-group") == "true";
-  read_claim_name(object, pod);
+  for (const MapReader& volume : spec.children("volumes"))
+    pod.claim_name = volume.child("persistentVolumeClaim").string("claimName", pod.claim_name);
   read_pod_version(pod);
-  read_whole_spec(object, pod);
+  read_whole_spec(object.value("spec"), pod);
   return pod;
 }
 

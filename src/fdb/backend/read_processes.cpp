@@ -29,9 +29,9 @@ constexpr std::array<std::string_view, 10> kReserved = {"cluster-file",
                                                         "group"};
 
 /// Variables of a container that have a value of their own, by name.
-Pairs plain_environment(const Tree& container) {
+Pairs plain_environment(const MapReader& container) {
   Pairs env;
-  for (const Tree& entry : items_of(container.find("env"))) {
+  for (const MapReader& entry : container.children("env")) {
     const Tree* name = entry.find("name");
     const Tree* value = entry.find("value");
     if (name != nullptr && value != nullptr && value->is_scalar())
@@ -41,10 +41,10 @@ Pairs plain_environment(const Tree& container) {
   return env;
 }
 
-kube::Quantity quantity(const Tree* node, const std::string& path, const ReadContext& context) {
-  if (or_null(node).is_null()) return {};
-  const auto value = kube::parse_quantity(node->text(), node->place());
-  if (!value) context.errors->add("F015", path, value.error().message, node->place());
+kube::Quantity quantity(const MapReader& amounts, std::string_view key) {
+  if (!amounts.has(key)) return {};
+  const auto value = kube::parse_quantity(amounts.string(key));
+  if (!value) amounts.reject("F015", key, value.error().message);
   return value.value_or(kube::Quantity{});
 }
 
@@ -112,17 +112,15 @@ Tree effective_pod_spec(const Tree& written, const ClusterSpec& cluster) {
   return without_empty_fields(spec);
 }
 
-void check_images(const Tree* pod_spec, const std::string& path, const ReadContext& context) {
-  for (const std::string_view list : {"containers", "initContainers"}) {
-    for (const Tree& container : items_of(or_null(pod_spec).find(list))) {
-      const Tree* image = container.find("image");
-      if (image == nullptr || !text_at(container, {"name"}).starts_with("foundationdb")) continue;
-      const std::string& text = image->text();
-      const auto slash = text.rfind('/');
-      if (text.find(':', slash == std::string::npos ? 0 : slash) != std::string::npos) {
-        context.errors->add("F011", path + "." + std::string(list) + ".image",
-                            quoted(text) + ": expected an image without a tag", image->place());
-      }
+void check_images(const MapReader& spec) {
+  for (const std::string list : {"containers", "initContainers"}) {
+    for (const MapReader& container : spec.children(list)) {
+      if (!container.string("name").starts_with("foundationdb")) continue;
+      const std::string image = container.string("image");
+      const auto slash = image.rfind('/');
+      if (image.find(':', slash == std::string::npos ? 0 : slash) == std::string::npos) continue;
+      spec.complain("F011", container.value("image"), list + ".image",
+                    quoted(image) + ": expected an image without a tag");
     }
   }
 }
@@ -142,9 +140,9 @@ PodTemplate read_template(const Tree* node, const std::string& path, const Clust
   PodTemplate result;
   MapReader reader(node, path, context);
   MapReader metadata = read_metadata(reader, result);
-  MapReader given(reader.raw("spec"), path + ".spec", context);
+  MapReader given = reader.map("spec");
   given.pairs("nodeSelector", result.node_selector);
-  check_images(given.node(), given.path(), context);
+  check_images(given);
   Tree known = given.node() ? known_pod_spec(*given.node(), given.path(), context) : Tree::map();
   metadata.finish();
   reader.finish();
@@ -153,10 +151,7 @@ PodTemplate read_template(const Tree* node, const std::string& path, const Clust
   result.canonical = canonical_json(written);
   result.effective = canonical_json(spec);
   result.fields = leaves_of(written);
-  result.containers = read_containers(spec.find("containers"), path + ".spec.containers", context);
-  result.init_containers =
-      read_containers(spec.find("initContainers"), path + ".spec.initContainers", context);
-  read_security(spec, result);
+  read_pod_spec(MapReader::lenient(&spec, given.path(), context), result);
   return result;
 }
 
@@ -164,9 +159,8 @@ VolumeTemplate read_volume(const Tree* node, const std::string& path, const Read
   VolumeTemplate result;
   MapReader reader(node, path, context);
   MapReader metadata = read_metadata(reader, result);
-  MapReader spec(reader.raw("spec"), path + ".spec", context);
-  quantity(spec.map("resources").map("requests").raw("storage"),
-           path + ".spec.resources.requests.storage", context);
+  MapReader spec = reader.map("spec");
+  quantity(spec.map("resources").map("requests"), "storage");
   metadata.finish();
   reader.ignore({"apiVersion", "kind", "status"});
   reader.finish();
@@ -181,14 +175,15 @@ VolumeTemplate read_volume(const Tree* node, const std::string& path, const Read
   return result;
 }
 
-void check_parameters(const Tree* node, const std::vector<std::string>& parameters,
-                      const std::string& path, const ReadContext& context) {
+void check_parameters(MapReader& reader) {
+  std::vector<std::string> parameters;
+  reader.texts("customParameters", parameters);
   std::vector<std::string> names;
   for (std::size_t i = 0; i < parameters.size(); ++i) {
-    const Place& place = i < node->items().size() ? node->items()[i].place() : node->place();
     const std::string parameter = parameter_name(parameters[i]);
     const auto reject = [&](const char* why) {
-      context.errors->add("F010", path, quoted(parameters[i]) + ": " + why, place);
+      reader.complain("F010", reader.value("customParameters").items()[i], "customParameters",
+                      quoted(parameters[i]) + ": " + why);
     };
     if (contains(names, parameter)) reject("the parameter is set more than once");
     if (parameter == "datadir" || is_monitor_option(parameter))
@@ -204,15 +199,10 @@ struct Entry {
   std::string path;
 };
 
-Entry read_entry(const Tree* node, const std::string& path, const ReadContext& context) {
-  MapReader reader(node, path, context);
+Entry read_entry(MapReader reader) {
   Entry entry{reader.raw("podTemplate"), reader.raw("volumeClaimTemplate"),
-              reader.raw("customParameters"), path};
-  std::vector<std::string> parameters;
-  reader.texts("customParameters", parameters);
-  if (entry.parameters != nullptr && entry.parameters->is_list()) {
-    check_parameters(entry.parameters, parameters, path + ".customParameters", context);
-  }
+              reader.raw("customParameters"), reader.path()};
+  check_parameters(reader);
   reader.finish();
   return entry;
 }
@@ -257,17 +247,19 @@ std::vector<Container> read_containers(const doc::Tree* list, const std::string&
     context.errors->add("F004", path, "expected a list of containers", list->place());
     return result;
   }
-  for (const Tree& node : list->items()) {
+  for (const Tree& item : list->items()) {
+    const MapReader node = MapReader::lenient(&item);
+    const MapReader requests = MapReader::lenient(item.at({"resources", "requests"}),
+                                                  path + ".resources.requests", context);
+    const MapReader security = node.child("securityContext");
     Container container;
-    if (const Tree* name = node.find("name")) container.name = name->text();
-    if (const Tree* image = node.find("image")) container.image = image->text();
-    const Tree& requests = value_at(node, {"resources", "requests"});
-    const std::string below = path + ".resources.requests.";
-    container.has_resources = requests.is_map();
-    container.cpu_milli = quantity(requests.find("cpu"), below + "cpu", context).milli;
-    container.memory_bytes = quantity(requests.find("memory"), below + "memory", context).value();
-    container.run_as_user = value_at(node, {"securityContext", "runAsUser"}).as_int();
-    container.run_as_group = value_at(node, {"securityContext", "runAsGroup"}).as_int();
+    container.name = node.string("name");
+    container.image = node.string("image");
+    container.has_resources = or_null(requests.node()).is_map();
+    container.cpu_milli = quantity(requests, "cpu").milli;
+    container.memory_bytes = quantity(requests, "memory").value();
+    container.run_as_user = security.value("runAsUser").as_int();
+    container.run_as_group = security.value("runAsGroup").as_int();
     container.env = plain_environment(node);
     result.push_back(std::move(container));
   }
@@ -276,12 +268,12 @@ std::vector<Container> read_containers(const doc::Tree* list, const std::string&
 
 void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadContext& context) {
   MapReader reader(processes, "spec.processes", context);
-  const Entry general = read_entry(reader.raw("general"), "spec.processes.general", context);
+  const Entry general = read_entry(reader.map("general"));
   PerClass<Entry> own;
   for (const auto& [key, value] : entries_of(reader.node())) {
     if (key == "general") continue;
-    if (const auto c = read_class(key, "spec.processes." + key, value.place(), context))
-      own[index(*c)] = read_entry(&value, "spec.processes." + key, context);
+    if (const auto c = read_class(key, reader, key, value))
+      own[index(*c)] = read_entry(reader.map(key));
   }
   const auto check = [&](const Entry& entry) {
     if (entry.pod != nullptr) read_template(entry.pod, entry.path + ".podTemplate", spec, context);

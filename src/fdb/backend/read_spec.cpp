@@ -26,7 +26,7 @@ std::string json_or_empty(const Tree* node) {
 
 void read_counts(MapReader reader, ClusterSpec& spec) {
   for (const auto& [key, value] : entries_of(reader.node())) {
-    if (const auto c = read_class(key, reader.path_of(key), value.place(), reader.context()))
+    if (const auto c = read_class(key, reader, key, value))
       reader.integer(key, spec.counts[index(*c)], -1, kMostOfARole);
   }
 }
@@ -79,15 +79,12 @@ void read_images(MapReader& reader, ClusterSpec& spec, bool is_v1beta1) {
   main.ignore({"enableLivenessProbe", "enableReadinessProbe"});  // The operator never reads them.
   main.finish();
   sidecar.finish();
-  const auto is_on = [&](std::string_view key, bool fallback) {
-    return or_null(sidecar.raw(key)).as_bool().value_or(fallback);
-  };
   std::vector<std::string> variables;
   reader.texts("sidecarVariables", variables);
   spec.effective_sidecar_settings =
-      fmt::format("{}|{}|{}|{}|{}", fmt::join(variables, ","), is_on("enableTls", false),
-                  doc::text_of(sidecar.raw("peerVerificationRules")),
-                  is_on("enableLivenessProbe", true), is_on("enableReadinessProbe", false));
+      fmt::format("{}|{}|{}|{}|{}", fmt::join(variables, ","), sidecar.flag("enableTls"),
+                  sidecar.string("peerVerificationRules"),
+                  sidecar.flag("enableLivenessProbe", true), sidecar.flag("enableReadinessProbe"));
 }
 
 void read_selection(MapReader& reader, ClusterSpec& spec) {
@@ -132,8 +129,9 @@ void read_locks(MapReader reader, ClusterSpec& spec) {
 
 void read_config_map(MapReader reader, ClusterSpec& spec) {
   spec.config_map_overlay = kube::read_texts(reader.raw("data"));
+  const MapReader metadata = reader.child("metadata");
   for (const char* kind : {"labels", "annotations"}) {
-    for (const auto& [key, value] : entries_of(or_null(reader.raw("metadata")).find(kind)))
+    for (const auto& [key, value] : metadata.value(kind).entries())
       spec.config_map_metadata[std::string(kind) + "." + key] = value.text();
   }
 }
@@ -162,27 +160,27 @@ void read_version(MapReader& reader, ClusterSpec& spec, bool is_lenient) {
   }
   const auto version = parse_version(node->is_scalar() ? node->text() : "");
   if (!version) {
-    reader.complain("F006", *node, "version", quoted(node->text()) + ": expected x.y.z");
+    reader.reject("F006", "version", quoted(node->text()) + ": expected x.y.z");
     return;
   }
   spec.version = *version;
   if (*version >= Version{7, 1, 0}) return;
   if (!is_lenient) {
-    reader.complain("F006", *node, "version", quoted(node->text()) + ": expected 7.1.0 or newer");
+    reader.reject("F006", "version", quoted(node->text()) + ": expected 7.1.0 or newer");
   } else {
     reader.context().note("old-version", "version " + node->text() + " is older than 7.1.0");
   }
 }
 
-void check_engine(MapReader& reader, const ClusterSpec& spec) {
+void check_engine(const MapReader& reader, const ClusterSpec& spec) {
   const std::string& engine = spec.database.storage_engine;
   const bool is_sharded = engine == "ssd-sharded-rocksdb" && spec.version < Version{7, 2, 0};
   const bool is_redwood = engine == "ssd-redwood-1" && spec.version < Version{7, 3, 0};
   if (!is_sharded && !is_redwood) return;
-  const Tree* node = reader.raw("databaseConfiguration")->find("storage_engine");
-  reader.complain("F007", *node, "databaseConfiguration.storage_engine",
-                  fmt::format("{}: expected version {} or newer", quoted(engine),
-                              is_sharded ? "7.2.0" : "7.3.0"));
+  const MapReader configuration = reader.child("databaseConfiguration");
+  configuration.reject("F007", "storage_engine",
+                       fmt::format("{}: expected version {} or newer", quoted(engine),
+                                   is_sharded ? "7.2.0" : "7.3.0"));
 }
 
 void read_rest(MapReader& reader, ClusterSpec& spec) {

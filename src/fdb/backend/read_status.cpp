@@ -20,58 +20,50 @@ namespace {
 
 using doc::Tree;
 
-std::optional<Time> read_time(const Tree& node, const std::string& path,
-                              const ReadContext& context) {
+std::optional<Time> read_time(const Tree& node, const MapReader& reader, std::string_view key) {
   if (const auto seconds = node.as_int()) return *seconds;
   const auto parsed = node.is_scalar() ? kube::parse_time(node.text()) : std::nullopt;
   if (!parsed)
-    context.errors->add("F015", path,
-                        quoted(node.text()) + ": expected a time (RFC 3339 or Unix seconds)",
-                        node.place());
+    reader.complain("F015", node, key,
+                    quoted(node.text()) + ": expected a time (RFC 3339 or Unix seconds)");
   return parsed;
 }
 
-void read_conditions(const Tree* list, ProcessGroup& group, const std::string& path,
-                     const ReadContext& context) {
-  if (list == nullptr || list->is_null()) return;
-  if (!list->is_list()) {
-    context.errors->add("F004", path, "expected a list of conditions", list->place());
-    return;
-  }
-  for (const Tree& item : list->items()) {
+void read_conditions(MapReader& reader, ProcessGroup& group) {
+  constexpr std::string_view kKey = "processGroupConditions";
+  if (const Tree* list = reader.raw(kKey); list != nullptr && !list->is_list())
+    reader.reject("F004", kKey, "expected a list of conditions");
+  for (const MapReader& item : reader.children(kKey)) {
     const Tree* type = item.find("type");
     if (type == nullptr) type = item.find("condition");
     const Tree* when = item.find("timestamp");
     if (type == nullptr) {
-      context.errors->add("F004", path, "a condition without a type", item.place());
+      reader.complain("F004", *item.node(), kKey, "a condition without a type");
       continue;
     }
     const auto condition = parse_condition(type->text());
     if (!condition) {
-      context.errors->add("F009", path,
-                          quoted(type->text()) + ": expected a condition of a process group",
-                          type->place());
+      reader.complain("F009", *type, kKey,
+                      quoted(type->text()) + ": expected a condition of a process group");
       continue;
     }
-    const auto time = when == nullptr ? std::optional<Time>() : read_time(*when, path, context);
+    const auto time = when == nullptr ? std::nullopt : read_time(*when, reader, kKey);
     group.conditions.set(*condition, time.value_or(0));
   }
 }
 
 void read_group(MapReader reader, ProcessGroup& group, Time now) {
-  const ReadContext& context = reader.context();
   reader.texts("addresses", group.addresses);
   std::erase(group.addresses, std::string());
   for (const std::string& address : group.addresses) {
     if (is_address_text(address)) continue;
-    reader.complain("F004", *reader.raw("addresses"), "addresses",
-                    quoted(address) + ": expected an address");
+    reader.reject("F004", "addresses", quoted(address) + ": expected an address");
   }
   reader.text("faultDomain", group.fault_domain);
   reader.boolean("exclusionSkipped", group.exclusion_skipped);
   // Older operators wrote a flag instead of the time.
   const auto read_mark = [&](std::string_view key, std::string_view flag, std::optional<Time>& at) {
-    if (const Tree* node = reader.raw(key)) at = read_time(*node, reader.path_of(key), context);
+    if (const Tree* node = reader.raw(key)) at = read_time(*node, reader, key);
     bool is_set = false;
     reader.boolean(flag, is_set);
     if (!is_set || at) return;
@@ -80,8 +72,7 @@ void read_group(MapReader reader, ProcessGroup& group, Time now) {
   };
   read_mark("removalTimestamp", "remove", group.marked);
   read_mark("exclusionTimestamp", "excluded", group.excluded);
-  read_conditions(reader.raw("processGroupConditions"), group,
-                  reader.path_of("processGroupConditions"), context);
+  read_conditions(reader, group);
   reader.ignore({"processGroupID", "processClass"});
   reader.finish();
 }
@@ -98,51 +89,41 @@ ProcessGroup new_group(const std::string& id, ProcessClass c) {
   return group;
 }
 
-void add_group(const Tree& node, const std::string& id, const Place& place, const std::string& path,
-               Cluster& cluster, std::set<std::string>& seen, const ReadContext& context) {
+/// `id_node` is where errors about the ID are reported.
+void add_group(const MapReader& status, const Tree& node, const std::string& id,
+               const Tree& id_node, Cluster& cluster, std::set<std::string>& seen) {
+  const auto reject = [&](std::string_view why) {
+    status.complain("F012", id_node, "processGroups", fmt::format("{}: {}", quoted(id), why));
+  };
   const auto parsed = parse_group_id(id);
-  if (!parsed || !is_address_text(id)) {
-    context.errors->add("F012", path, quoted(id) + ": expected an ID that ends with a number",
-                        place);
-    return;
-  }
-  if (!seen.insert(id).second) {
-    context.errors->add("F012", path, quoted(id) + ": the process group is listed more than once",
-                        place);
-    return;
-  }
-  MapReader reader(&node, path, context);
+  if (!parsed || !is_address_text(id)) return reject("expected an ID that ends with a number");
+  if (!seen.insert(id).second) return reject("the process group is listed more than once");
+  MapReader reader(&node, status.path_of("processGroups"), status.context());
   std::string class_name = parsed->class_name;
   reader.text("processClass", class_name);
-  const Tree* written = node.find("processClass");
-  const auto c =
-      read_class(class_name, path + ".processClass", written ? written->place() : place, context);
+  const Tree* written = reader.find("processClass");
+  const auto c = read_class(class_name, reader, "processClass", written ? *written : id_node);
   if (!c) return;
   ProcessGroup group = new_group(id, *c);
   read_group(std::move(reader), group, cluster.now);
   cluster.groups.push_back(std::move(group));
 }
 
-void read_groups(const Tree* node, Cluster& cluster, const ReadContext& context) {
+void read_groups(MapReader& status, Cluster& cluster) {
+  const Tree* node = status.raw("processGroups");
   if (node == nullptr) return;
+  if (node->is_scalar())
+    status.reject("F004", "processGroups", "expected a list of process groups, or a mapping by ID");
   std::set<std::string> seen;
-  const std::string path = "status.processGroups";
-  if (node->is_list()) {
-    for (const Tree& item : node->items()) {
-      const Tree* id = item.find("processGroupID");
-      if (id == nullptr || !id->is_scalar()) {
-        context.errors->add("F004", path, "a process group without processGroupID", item.place());
-        continue;
-      }
-      add_group(item, id->text(), id->place(), path, cluster, seen, context);
+  for (const Tree& item : node->items()) {
+    if (const Tree* id = item.find("processGroupID"); id != nullptr && id->is_scalar()) {
+      add_group(status, item, id->text(), *id, cluster, seen);
+    } else {
+      status.complain("F004", item, "processGroups", "a process group without processGroupID");
     }
-  } else if (node->is_map()) {
-    for (const auto& [id, value] : node->entries())
-      add_group(value, id, value.place(), path, cluster, seen, context);
-  } else {
-    context.errors->add("F004", path, "expected a list of process groups, or a mapping by ID",
-                        node->place());
   }
+  for (const auto& [id, value] : node->entries())
+    add_group(status, value, id, value, cluster, seen);
   std::ranges::sort(cluster.groups, {}, &ProcessGroup::id);
 }
 
@@ -209,7 +190,7 @@ void read_old_conditions(MapReader& reader, Cluster& cluster) {
     for (const auto& [key, when] :
          entries_of(old_field(reader, field, Tree::Kind::Map, name(condition)))) {
       ProcessGroup* group = old_group(cluster, key);
-      const auto time = read_time(when, reader.path_of(field), reader.context());
+      const auto time = read_time(when, reader, field);
       if (group == nullptr || !time) continue;
       if (group->conditions.has(condition) && group->conditions.since(condition) > *time)
         group->conditions.clear(condition);
@@ -232,10 +213,7 @@ void read_old_conditions(MapReader& reader, Cluster& cluster) {
 void read_densities(MapReader& reader, std::string_view key, std::vector<int>& list) {
   const Tree* node = reader.raw(key);
   if (node == nullptr) return;
-  if (!node->is_list()) {
-    reader.complain("F004", *node, key, "expected a list of numbers");
-    return;
-  }
+  if (!node->is_list()) return reader.reject("F004", key, "expected a list of numbers");
   std::set<int> values;
   for (const Tree& item : node->items()) {
     const auto value = item.as_int();
@@ -248,8 +226,8 @@ void read_densities(MapReader& reader, std::string_view key, std::vector<int>& l
   }
   list.assign(values.begin(), values.end());
   if (list.size() > 5)
-    reader.complain("F013", *node, key,
-                    fmt::format("the list has {} values: expected at most 5", list.size()));
+    reader.reject("F013", key,
+                  fmt::format("the list has {} values: expected at most 5", list.size()));
 }
 
 /// Each entry holds the generation in which its state was last seen; later than the last success
@@ -271,7 +249,7 @@ void read_old_counts(MapReader& reader, ClusterStatus& status) {
   if (node != nullptr) status.counts.emplace();
   for (const auto& [key, value] : entries_of(node)) {
     const std::string field = "processCounts." + key;
-    const auto c = read_class(key, reader.path_of(field), value.place(), reader.context());
+    const auto c = read_class(key, reader, field, value);
     const std::int64_t count = value.as_int().value_or(-1);
     if (c && count >= 0 && count <= 1'000'000) {
       (*status.counts)[index(*c)] = static_cast<int>(count);
@@ -288,8 +266,7 @@ void read_fields(MapReader& reader, Cluster& cluster) {
   if (const auto version = parse_version(running)) {
     status.running_version = *version;
   } else if (!running.empty()) {
-    reader.complain("F006", *reader.raw("runningVersion"), "runningVersion",
-                    quoted(running) + ": expected x.y.z");
+    reader.reject("F006", "runningVersion", quoted(running) + ": expected x.y.z");
   }
   reader.boolean("configured", status.is_configured);
   reader.text("connectionString", status.connection_string);
@@ -330,7 +307,7 @@ ProcessGroup& group_for(Cluster& cluster, const std::string& id, ProcessClass fa
 void read_status(const doc::Tree* node, Cluster& cluster, const ReadContext& context) {
   MapReader reader(node, "status", context);
   read_fields(reader, cluster);
-  read_groups(reader.raw("processGroups"), cluster, context);
+  read_groups(reader, cluster);
   const bool has_both = reader.has("processGroups") &&
                         (reader.has("pendingRemovals") || reader.has("pendingRemovalsByPod"));
   if (has_both) {
