@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "ballast/doc/access.hpp"
 #include "ballast/kube/documents.hpp"
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
@@ -11,15 +10,19 @@
 
 namespace ballast::tidb {
 
+using operators::MapReader;
+
 /// The shared reader of mappings, with the value types and the error codes of htidb. Anything but
 /// a mapping reads as an empty one.
-class FieldReader : public operators::MapReader {
+class FieldReader : public MapReader {
  public:
   FieldReader(const doc::Tree* node, std::string path, Diagnostics& errors)
-      : MapReader(or_null(node).is_map() ? node : nullptr, std::move(path),
-                  {&errors, nullptr, nullptr, {"E015", "E015", "E015"}}) {}
+      : MapReader(lenient(node, std::move(path),
+                          {&errors, nullptr, nullptr, {"E015", "E015", "E015"}})) {}
 
-  FieldReader child(std::string_view key) { return {raw(key), path_of(key), errors()}; }
+  [[nodiscard]] FieldReader child(std::string_view key) const {
+    return {find(key), path_of(key), errors()};
+  }
 
   /// Calls `visit(name, reader)` for each entry of the mapping at `key`.
   template <class Visit>
@@ -28,15 +31,6 @@ class FieldReader : public operators::MapReader {
       visit(name, FieldReader(&value, fmt::format("{}.{}", path_of(key), name), errors()));
   }
 
-  /// `fallback` stands in for an empty or absent value.
-  std::string string(std::string_view key, const std::string& fallback = {}) {
-    const std::string& value = or_null(raw(key)).text();
-    return value.empty() ? fallback : value;
-  }
-  /// `fallback` stands in for anything but a boolean, without an error.
-  bool flag(std::string_view key, bool fallback = false) {
-    return or_null(raw(key)).as_bool().value_or(fallback);
-  }
   std::optional<std::int64_t> number(std::string_view key) {
     return whole_number(raw(key), path_of(key), errors());
   }

@@ -35,17 +35,16 @@ void known_keys(const Tree& item, const std::string& path,
   }
 }
 
-bool checked_flag(FieldReader& fields, std::string_view key, bool otherwise) {
-  if (const Tree* node = fields.raw(key); node != nullptr && !node->as_bool())
-    fields.complain("E015", *node, key, "must be true or false, found " + quoted(node->text()));
+bool checked_flag(const FieldReader& fields, std::string_view key, bool otherwise) {
+  if (fields.has(key) && !fields.value(key).as_bool())
+    fields.reject("E015", key, "must be true or false, found " + quoted(fields.string(key)));
   return fields.flag(key, otherwise);
 }
 
 void add_short_node(const Tree& item, Live& live, Diagnostics& errors) {
   const std::string name = text_of(item.find("name"));
   if (name.empty())
-    return operators::add_missing(errors, {"E015", "nodes", "a node has no name", ""}, item,
-                                  "name");
+    return FieldReader(&item, "nodes", errors).missing("E015", {"name"}, "a node has no name");
   FieldReader fields(&item, fmt::format("nodes[{}]", name), errors);
   Machine& node = live.nodes.emplace_back();
   node.name = name;
@@ -71,13 +70,13 @@ void add_short_node(const Tree& item, Live& live, Diagnostics& errors) {
   allocatable.cpu_and_memory(node.cpu_milli, node.memory_bytes);
   used.cpu_and_memory(node.used_cpu_milli, node.used_memory_bytes);
   node.max_pods = allocatable.units("pods");
-  if (constexpr const char* kDisk = "ephemeral-storage"; item.at({"allocatable", kDisk}) != nullptr)
+  if (constexpr const char* kDisk = "ephemeral-storage"; allocatable.find(kDisk) != nullptr)
     node.other_resources[kDisk] =
         allocatable.units(kDisk).value_or(0) - used.units(kDisk).value_or(0);
   node.taints = kube::read_taints(fields.raw("taints"));
   for (const Tree& taint : items_of(fields.raw("taints")))
     known_keys(taint, fields.path_of("taints"), {"key", "value", "effect", "timeAdded"}, errors);
-  const Tree& volumes = or_null(fields.raw("localVolumes"));
+  const Tree& volumes = fields.value("localVolumes");
   if (volumes.is_list()) live.volumes_known = true;
   for (std::size_t i = 0; i < volumes.items().size(); ++i) {
     FieldReader volume(&volumes.items()[i], fields.path_of(fmt::format("localVolumes[{}]", i)),
@@ -99,8 +98,8 @@ void add_nodes(const SourceText& source, Live& live, Diagnostics& errors) {
     } else if (kind_of_object(document) == "Node") {
       live.nodes.push_back(kube::read_machine(document, amounts_unread(errors)));
     } else if (document.is_map() && document.find("kind") == nullptr) {
-      operators::add_missing(errors, {"E015", "-", "unknown content", ": " + expected}, document,
-                             "nodes");
+      FieldReader(&document, "", errors)
+          .missing("E015", {"nodes"}, "unknown content", ": " + expected);
     } else {
       reject_document(document, source.file, "unknown content: " + expected, errors);
     }
@@ -108,12 +107,12 @@ void add_nodes(const SourceText& source, Live& live, Diagnostics& errors) {
 }
 
 /// The node that a local volume is pinned to by its required node affinity.
-std::string pinned_node(const Tree& volume) {
-  for (const Tree& term :
-       items_of(volume.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"}))) {
-    for (const Tree& expression : items_of(term.find("matchExpressions"))) {
-      const std::vector<Tree>& values = items_of(expression.find("values"));
-      if (text_of(expression.find("key")) == "kubernetes.io/hostname" && values.size() == 1)
+std::string pinned_node(const MapReader& spec) {
+  const MapReader required = spec.child("nodeAffinity").child("required");
+  for (const MapReader& term : required.children("nodeSelectorTerms")) {
+    for (const MapReader& expression : term.children("matchExpressions")) {
+      const std::vector<Tree>& values = expression.value("values").items();
+      if (expression.string("key") == "kubernetes.io/hostname" && values.size() == 1)
         return values.front().text();
     }
   }
@@ -124,11 +123,10 @@ Volume read_volume(const Tree& object, Diagnostics& errors) {
   FieldReader spec(object.find("spec"), object_name_of(object) + ".spec", errors);
   const std::string phase = text_at(object, {"status", "phase"});
   return {.name = object_name_of(object),
-          .node = pinned_node(object),
+          .node = pinned_node(spec),
           .storage_class = spec.string("storageClassName"),
           .bytes = spec.child("capacity").units("storage").value_or(0),
-          .available =
-              phase.empty() ? object.at({"spec", "claimRef"}) == nullptr : phase == "Available",
+          .available = phase.empty() ? spec.find("claimRef") == nullptr : phase == "Available",
           .claim = spec.child("claimRef").string("name")};
 }
 

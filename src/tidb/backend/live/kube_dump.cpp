@@ -3,7 +3,6 @@
 
 #include "../fields/fields.hpp"
 #include "../manifests/manifests.hpp"
-#include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 
@@ -22,39 +21,38 @@ KubeStatefulSet read_stateful_set(const Tree& object, Diagnostics& errors) {
   KubeStatefulSet set;
   set.name = metadata.string("name");
   set.ns = metadata.string("namespace");
-  if (const Tree& replicas = or_null(spec.raw("replicas")); replicas.as_int())
+  if (const Tree& replicas = spec.value("replicas"); replicas.as_int())
     set.replicas = replica_count(replicas, "spec.replicas", replicas.text(), errors);
-  for (const Tree& owner : items_of(metadata.raw("ownerReferences"))) {
-    if (set.owner.empty() || is_true(owner.find("controller")))
-      set.owner = text_of(owner.find("kind")) + "/" + text_of(owner.find("name"));
+  for (const MapReader& owner : metadata.children("ownerReferences")) {
+    if (set.owner.empty() || owner.flag("controller"))
+      set.owner = owner.string("kind") + "/" + owner.string("name");
   }
   set.instance = metadata.child("labels").string("app.kubernetes.io/instance");
   set.component = metadata.child("labels").string("app.kubernetes.io/component");
   set.generation = metadata.number("generation").value_or(0);
   // A dump that does not show the strategy at all says nothing about it.
-  if (const Tree* strategy = object.at({"spec", "updateStrategy"})) {
+  if (const FieldReader strategy = spec.child("updateStrategy"); strategy.node() != nullptr) {
     set.rolling_update =
-        text_at(*strategy, {"type"}) != "OnDelete" && strategy->find("rollingUpdate") != nullptr;
-    set.partition = value_at(*strategy, {"rollingUpdate", "partition"}).as_int();
+        strategy.string("type") != "OnDelete" && strategy.find("rollingUpdate") != nullptr;
+    set.partition = strategy.child("rollingUpdate").value("partition").as_int();
   }
-  set.slots = read_slots(value_at(object, {"metadata", "annotations", "delete-slots"}));
-  set.pod_spec = value_at(object, {"spec", "template", "spec"});
-  set.claims = value_at(object, {"spec", "volumeClaimTemplates"});
+  set.slots = read_slots(metadata.child("annotations").value("delete-slots"));
+  set.pod_spec = spec.child("template").value("spec");
+  set.claims = spec.value("volumeClaimTemplates");
   set.status = read_set_status({object.find("status"), "", ignored});
   return set;
 }
 
 void read_pod_annotations(FieldReader notes, LivePod& pod, Time& newest) {
-  const Tree& all = or_null(notes.node());
   pod.no_store_since = notes.time("tidb.pingcap.com/tikv-no-active-store-since", newest);
   pod.evict_begin = notes.time("evictLeaderBeginTime", newest);
   pod.evict_end = notes.time("tidb.pingcap.com/tikv-evict-leader-end-at", newest);
   pod.scale_in_time = notes.time("tidb.pingcap.com/scale-in-time", newest);
   pod.priority = id_of(notes.raw("core.pingcap.com/priority"));
-  pod.marked = all.find("core.pingcap.com/defer-delete") != nullptr;
+  pod.marked = notes.find("core.pingcap.com/defer-delete") != nullptr;
   // Of the two keys the first counts; the operator ignores values that it does not know.
-  const Tree* asked = all.find("tidb.pingcap.com/evict-leader");
-  if (asked == nullptr) asked = all.find("tidb.pingcap.com/evict-leader-for-resize");
+  const Tree* asked = notes.find("tidb.pingcap.com/evict-leader");
+  if (asked == nullptr) asked = notes.find("tidb.pingcap.com/evict-leader-for-resize");
   if (is_listed("none delete-pod", text_of(asked))) pod.asked_eviction = asked->text();
 }
 
@@ -82,14 +80,15 @@ KubePod read_kube_pod(const Tree& object, Time& newest, Diagnostics& errors) {
   LivePod pod;
   pod.name = metadata.string("name");
   pod.created = metadata.time("creationTimestamp", newest);
-  pod.deleting = object.at({"metadata", "deletionTimestamp"}) != nullptr;
+  pod.deleting = metadata.find("deletionTimestamp") != nullptr;
   pod.revision = either("controller-revision-hash", "pingcap.com/instance-revision-hash");
-  pod.store_label = known_id(object.at({"metadata", "labels", "tidb.pingcap.com/store-id"}),
+  pod.store_label = known_id(metadata.child("labels").find("tidb.pingcap.com/store-id"),
                              pod.name + ".metadata.labels[tidb.pingcap.com/store-id]", errors);
   read_pod_annotations(metadata.child("annotations"), pod, newest);
-  for (const Tree& container : items_of(object.at({"spec", "containers"}))) {
-    if (pod.image.empty() && component_named(text_of(container.find("name"))))
-      pod.image = text_of(container.find("image"));
+  for (const MapReader& container :
+       MapReader::lenient(object.find("spec")).children("containers")) {
+    if (pod.image.empty() && component_named(container.string("name")))
+      pod.image = container.string("image");
   }
   pod.node = read.machine;
   pod.requests_known = read.requests_known;
@@ -121,8 +120,8 @@ void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
   const std::string kind = kind_of_object(object);
   data.scheduling.add(object);
   if (object_name_of(object).empty() && is_listed("PersistentVolumeClaim Pod StatefulSet", kind))
-    return operators::add_missing_at(errors, {"E015", "-", "metadata.name is missing", ""}, object,
-                                     {"metadata", "name"});
+    return FieldReader(&object, "", errors)
+        .missing("E015", {"metadata", "name"}, "metadata.name is missing");
   if (kind == "StatefulSet") data.sets.push_back(read_stateful_set(object, errors));
   if (kind == "Pod") data.pods.push_back(read_kube_pod(object, data.newest, errors));
   if (kind == "PersistentVolumeClaim")

@@ -89,22 +89,21 @@ class PdReader {
   }
 
   void rule(const Tree& item) {
-    if (const Tree* bundle = item.find("rules")) {
+    FieldReader fields(&item, "", errors_);
+    if (const Tree* bundle = fields.find("rules")) {
       for (const Tree& one : bundle->items()) rule(one);
       return;
     }
     PlacementRule rule;
-    rule.name = text_of(item.find("group_id")) + "/" + text_of(item.find("id"));
-    rule.count = whole_number(item.find("count"), "count", errors_).value_or(0);
-    for (const Tree& one : items_of(item.find("label_constraints"))) {
-      const auto op = constraint_op(text_of(one.find("op")));
-      if (!op) {
-        errors_.add("E015", "label_constraints", "op must be in, notIn, exists or notExists",
-                    one.place());
-        continue;
+    rule.name = fields.string("group_id") + "/" + fields.string("id");
+    rule.count = fields.number("count").value_or(0);
+    for (const MapReader& one : fields.children("label_constraints")) {
+      if (const auto op = constraint_op(one.string("op"))) {
+        rule.constraints.push_back({one.string("key"), *op, label_list(one.value("values"))});
+      } else {
+        fields.complain("E015", *one.node(), "label_constraints",
+                        "op must be in, notIn, exists or notExists");
       }
-      rule.constraints.push_back(
-          {text_of(one.find("key")), *op, label_list(value_at(one, {"values"}))});
     }
     data_.placement_rules.push_back(std::move(rule));
   }
@@ -139,8 +138,8 @@ class PdReader {
     store.host = address.substr(0, address.rfind(':'));
     const bool is_ip = store.host.find_first_not_of("0123456789.") == std::string::npos;
     store.pod = is_ip ? store.host : address.substr(0, address.find('.'));
-    for (const Tree& label : items_of(fields.raw("labels")))
-      store.labels[text_of(label.find("key"))] = text_of(label.find("value"));
+    for (const MapReader& label : fields.children("labels"))
+      store.labels[label.string("key")] = label.string("value");
     store.tiflash = lookup(store.labels, "engine") == "tiflash";
     status(item, store);
     same_or_add(std::move(store), item.place());

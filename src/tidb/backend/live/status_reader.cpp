@@ -95,7 +95,7 @@ class StatusReader {
   }
 
   void members(FieldReader& fields) {
-    if (fields.node()->find("members") != nullptr) live_.members_known = true;
+    if (fields.find("members") != nullptr) live_.members_known = true;
     for (const std::string_view key : {"members", "peerMembers"}) {
       fields.each(key, [&](const std::string& name, FieldReader one) {
         live_.members.push_back({one.id("id"), one.string("name", name), one.flag("health", true),
@@ -124,7 +124,7 @@ class StatusReader {
 
   void stores(const ComponentRow& row, FieldReader& fields) {
     const bool is_tiflash = !row.holds_regions();
-    if (fields.node()->find("stores") != nullptr)
+    if (fields.find("stores") != nullptr)
       (is_tiflash ? data_.has_tiflash_stores : live_.stores_known) = true;
     for (const std::string_view list : {"stores", "peerStores", "tombstoneStores"}) {
       for (const auto& [key, value] : entries_of(fields.raw(list))) store(row, key, value, list);

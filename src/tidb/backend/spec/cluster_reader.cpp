@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/spec_reader.hpp"
 
+#include "../field_reader.hpp"
 #include "../fields/fields.hpp"
-#include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/keys.hpp"
@@ -33,9 +33,10 @@ class SpecReader {
     spec_.given = raw.given;
     if (raw.root == nullptr) return std::move(spec_);
     for (const RawSet& set : raw.sets) read_one(raw, set);
-    cluster_keys(*raw.root);
-    if (raw.object != nullptr) annotations(*raw.object);
-    replication(*raw.root);
+    const FieldReader root(raw.root, "spec", errors_);
+    cluster_keys(root);
+    if (raw.object != nullptr) annotations({raw.object, "", errors_});
+    replication(root);
     same_names();
     return std::move(spec_);
   }
@@ -54,47 +55,44 @@ class SpecReader {
     spec_.of(set.component).push_back(std::move(read));
   }
 
-  void cluster_keys(const Tree& root) {
-    for (const auto& [key, value] : root.entries()) {
+  void cluster_keys(const FieldReader& root) {
+    for (const auto& [key, value] : root.node()->entries()) {
       if (is_other_component(key)) {
         put_field(spec_.other_components, key, canonical(value));
       } else if (!is_cluster_key(key, values())) {
         unknown(key, value);
       }
     }
-    put_field(spec_.services, "services", canonical(value_at(root, {"services"})));
-    spec_.reclaim_policy = text_of(root.find("pvReclaimPolicy"));
-    if (spec_.reclaim_policy.empty()) spec_.reclaim_policy = "Retain";
-    spec_.paused = is_true(root.find("paused"));
-    spec_.tls =
-        is_true(root.at({"tlsCluster", "enabled"})) || is_true(root.find("enableTLSCluster"));
-    spec_.across_k8s = is_true(root.find("acrossK8s"));
-    spec_.cluster_domain = host_name(root.find("clusterDomain"), "spec.clusterDomain");
-    spec_.joins = host_name(root.at({"cluster", "name"}), "spec.cluster.name");
-    spec_.joins_ns = host_name(root.at({"cluster", "namespace"}), "spec.cluster.namespace");
-    spec_.reclaim_claims = is_true(root.find("enablePVReclaim"));
-    spec_.replace_volumes = is_true(root.find("enablePVCReplace"));
+    put_field(spec_.services, "services", canonical(root.value("services")));
+    spec_.reclaim_policy = root.string("pvReclaimPolicy", "Retain");
+    spec_.paused = root.flag("paused");
+    spec_.tls = root.child("tlsCluster").flag("enabled") || root.flag("enableTLSCluster");
+    spec_.across_k8s = root.flag("acrossK8s");
+    spec_.cluster_domain = host_name(root, "clusterDomain");
+    spec_.joins = host_name(root.child("cluster"), "name");
+    spec_.joins_ns = host_name(root.child("cluster"), "namespace");
+    spec_.reclaim_claims = root.flag("enablePVReclaim");
+    spec_.replace_volumes = root.flag("enablePVCReplace");
     const auto has_replicas = [&](std::string_view name) {
-      return value_at(root, {name, "replicas"}).as_int() > 0;
+      return root.child(name).value("replicas").as_int() > 0;
     };
-    spec_.others_running = {has_replicas("tiflash"), has_replicas("ticdc"),
-                            has_replicas("pump") || is_true(root.at({"binlog", "pump", "create"}))};
+    spec_.others_running = {
+        has_replicas("tiflash"), has_replicas("ticdc"),
+        has_replicas("pump") || root.child("binlog").child("pump").flag("create")};
     for (const std::string_view name : {"tiflash", "ticdc", "pump"}) {
-      const Tree* own = root.find(name);
-      if (values() || own == nullptr || !own->is_map()) continue;
-      const Tree* action = own->find("suspendAction");
-      if (action == nullptr) action = root.find("suspendAction");
-      if (action != nullptr && is_true(action->find("suspendStatefulSet")))
+      if (values() || !root.value(name).is_map()) continue;
+      const FieldReader own = root.child(name);
+      const FieldReader& holder = own.find("suspendAction") != nullptr ? own : root;
+      if (holder.child("suspendAction").flag("suspendStatefulSet"))
         spec_.suspended_others.emplace_back(name);
     }
   }
 
   /// These names end up in printed commands, so they must not contain anything else.
-  std::string host_name(const Tree* node, const std::string& path) {
-    std::string name = text_of(node);
+  static std::string host_name(const FieldReader& fields, std::string_view key) {
+    std::string name = fields.string(key);
     if (name.empty() || kube::is_object_name(name)) return name;
-    errors_.add("E010", path, fmt::format("{} is not a valid DNS name", quoted(name)),
-                node->place());
+    fields.reject("E010", key, fmt::format("{} is not a valid DNS name", quoted(name)));
     return {};
   }
 
@@ -106,14 +104,14 @@ class SpecReader {
                      near ? fmt::format(", did you mean \"{}\"?", *near) : "")});
   }
 
-  void annotations(const Tree& object) {
-    const Tree& node = value_at(object, {"metadata", "annotations"});
-    const auto all = kube::read_texts(&node);
+  void annotations(const FieldReader& object) {
+    const FieldReader node = object.child("metadata").child("annotations");
+    const auto all = kube::read_texts(node.node());
     const auto on = [&](const std::string& key) { return lookup(all, key) == "true"; };
     spec_.force_upgrade = on("tidb.pingcap.com/force-upgrade");
     spec_.check_pd_quorum = on("tidb.pingcap.com/pd-check-quorum-before-upgrade");
     spec_.check_stores_up = on("tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade");
-    spec_.awaits_restore = is_true(object.at({"spec", "recoveryMode"})) &&
+    spec_.awaits_restore = object.child("spec").flag("recoveryMode") &&
                            !all.contains("tidb.pingcap.com/tikv-volumes-ready");
     spec_.auto_recovery = on("app.kubernetes.io/auto-failure-recovery");
     spec_.topology_key = lookup(all, "pingcap.com/ha-topology-key", spec_.topology_key);
@@ -139,9 +137,9 @@ class SpecReader {
     }
   }
 
-  void replication(const Tree& root) {
-    const Tree* config = root.at({"pd", "config"});
-    for (const Tree& item : items_of(root.find("pd"))) {
+  void replication(const FieldReader& root) {
+    const Tree* config = root.child("pd").find("config");
+    for (const MapReader& item : root.children("pd")) {
       if (config == nullptr) config = item.find("config");
     }
     const Replication read = read_replication(or_null(config));

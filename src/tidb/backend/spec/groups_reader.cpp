@@ -5,7 +5,6 @@
 #include "../fields/group_template.hpp"
 #include "../manifests/manifests.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "set_reader.hpp"
@@ -32,16 +31,17 @@ class GroupsReader {
   ClusterSpec read() {
     spec_.form = Form::Groups;
     choose_cluster();
-    for (const Tree& object : side_.objects) {
-      const std::string kind = text_of(object.find("kind"));
+    for (const Tree& node : side_.objects) {
+      const std::string kind = kind_of_object(node);
+      const std::string name = object_name_of(node);
       if (kind == "Cluster") continue;
-      if (!spec_.name.empty() && joined_cluster(object) != spec_.name) continue;
+      if (!spec_.name.empty() && joined_cluster(node) != spec_.name) continue;
+      const FieldReader object(&node, fmt::format("{}/{}", kind, name), errors_);
       if (const auto component = component_named(component_of_group(kind))) {
-        group(*component, kind, object);
+        group(*component, name, object);
         if (!row_of(*component).is_optional) continue;
       }
-      spec_.other_components[fmt::format("{} {}", kind, text_of(object.at({"metadata", "name"})))] =
-          canonical(*object.find("spec"));
+      spec_.other_components[fmt::format("{} {}", kind, name)] = canonical(object.value("spec"));
     }
     inherit_pd_port(spec_);
     return std::move(spec_);
@@ -52,63 +52,62 @@ class GroupsReader {
     std::set<std::string> names;
     std::set<std::string_view> others;
     for (const Tree& object : side_.objects) {
-      const bool is_cluster = text_of(object.find("kind")) == "Cluster";
+      const bool is_cluster = kind_of_object(object) == "Cluster";
       const std::string name = is_cluster ? object_name_of(object) : joined_cluster(object);
       if (!name.empty() && (options_.object_name.empty() || name == options_.object_name))
         names.insert(name);
       else if (const Tree* other = object.at({"metadata", "name"}); is_cluster && other != nullptr)
         others.insert(other->text());
-      if (is_cluster && !name.empty() && names.contains(name)) {
-        spec_.ns = text_of(object.at({"metadata", "namespace"}));
+      if (is_cluster && names.contains(name)) {
+        const MapReader spec = MapReader::lenient(object.find("spec"));
         cluster_ = &object;
-        spec_.tls = is_true(object.at({"spec", "tlsCluster", "enabled"}));
-        spec_.no_constraints = text_of(object.at({"spec", "upgradePolicy"})) == "NoConstraints";
-        spec_.paused = is_true(object.at({"spec", "paused"}));
+        spec_.ns = namespace_of_object(object);
+        spec_.tls = spec.child("tlsCluster").flag("enabled");
+        spec_.no_constraints = spec.string("upgradePolicy") == "NoConstraints";
+        spec_.paused = spec.flag("paused");
       }
     }
     if (spec_.ns.empty()) spec_.ns = options_.ns;
+    const FieldReader first(&side_.objects.front(), "-", errors_);
     if (names.size() == 1) {
       spec_.name = *names.begin();
-    } else if (names.empty() && options_.object_name.empty()) {
-      operators::add_missing_at(errors_,
-                                {"E010", "-", "the cluster name is unknown",
-                                 ": there is no Cluster and no spec.cluster.name"},
-                                side_.objects.front(), {"spec", "cluster", "name"});
+    } else if (!names.empty()) {
+      first.reject("E010", "", "there are several clusters; select one with --name");
+    } else if (options_.object_name.empty()) {
+      first.missing("E010", {"spec", "cluster", "name"}, "the cluster name is unknown",
+                    ": there is no Cluster and no spec.cluster.name");
     } else {
-      errors_.add(
-          "E010", "-",
-          !names.empty()
-              ? "there are several clusters; select one with --name"
-              : fmt::format(
-                    "no Cluster is named {}, and no group belongs to a cluster of that name{}",
-                    quoted(options_.object_name),
-                    did_you_mean(options_.object_name, std::vector(others.begin(), others.end()))),
-          side_.objects.front().place());
+      first.reject(
+          "E010", "",
+          fmt::format(
+              "no Cluster is named {}, and no group belongs to a cluster of that name{}",
+              quoted(options_.object_name),
+              did_you_mean(options_.object_name, std::vector(others.begin(), others.end()))));
     }
   }
 
-  void group(Component c, const std::string& kind, const Tree& object) {
+  void group(Component c, const std::string& name, const FieldReader& object) {
     SetSpec set;
     set.component = c;
-    set.name = object_name_of(object);
-    set.path = fmt::format("{}/{}", kind, set.name);
+    set.name = name;
+    set.path = object.path();
     set.statefulset = fmt::format("{}-{}", set.name, name_of(c));
     if (!has_valid_name(set, object)) return;
-    const Tree& spec = *object.find("spec");
-    const Tree& pod = value_at(spec, {"template", "spec"});
+    const FieldReader spec = object.child("spec");
+    const FieldReader pod = spec.child("template").child("spec");
     replicas(spec, set);
-    image(spec, set);
-    resources(pod, set);
+    image(spec, pod, set);
+    resources(pod.child("resources"), set);
     set.group.emplace();
-    volumes(spec, set);
+    volumes(spec, pod, set);
     config(pod, set);
-    set.placement = group_placement(pod, set);
+    set.placement = group_placement(or_null(pod.node()), set);
     spread(spec, set);
-    read_group_template(spec, or_null(cluster_), set);
-    if (row_of(c).is_member()) set.bootstrapped = is_true(spec.find("bootstrapped"));
+    read_group_template(*spec.node(), or_null(cluster_), set);
+    if (row_of(c).is_member()) set.bootstrapped = spec.flag("bootstrapped");
     if (row_of(c).surges)
       set.max_surge =
-          std::clamp<std::int64_t>(value_at(spec, {"maxSurge"}).as_int().value_or(1), 1, 1000000);
+          std::clamp<std::int64_t>(spec.value("maxSurge").as_int().value_or(1), 1, 1000000);
     const Tree* ready = spec.find("minReadySeconds");
     spec_.min_ready_of(c) =
         ready == nullptr ? row_of(c).group_min_ready_s : ready->as_int().value_or(0);
@@ -116,45 +115,38 @@ class GroupsReader {
     spec_.of(c).push_back(std::move(set));
   }
 
-  bool has_valid_name(const SetSpec& set, const Tree& object) {
-    const Place place = value_at(object, {"metadata", "name"}).place();
+  bool has_valid_name(const SetSpec& set, const FieldReader& object) {
+    const Tree& name = or_null(object.child("metadata").find("name"));
     if (set.name.empty()) {
-      operators::add_missing_at(errors_, {"E002", set.path, "name is missing", ""}, object,
-                                {"metadata", "name"});
+      object.missing("E002", {"metadata", "name"}, "name is missing");
     } else if (!is_dns_label(set.name) || set.name.size() > kLongestGroup) {
-      errors_.add("E004", set.path, invalid_name(set.name, kLongestGroup), place);
+      object.complain("E004", name, "", invalid_name(set.name, kLongestGroup));
     } else if (spec_.find(set.component, set.name) != nullptr) {
-      errors_.add("E001", set.path, name_in_use(set.name, set.path), place);
+      object.complain("E001", name, "", name_in_use(set.name, set.path));
     } else {
       return true;
     }
     return false;
   }
 
-  void replicas(const Tree& spec, SetSpec& set) {
+  void replicas(const FieldReader& spec, SetSpec& set) {
     const Tree* node = spec.find("replicas");
-    if (node == nullptr)
-      return operators::add_missing(
-          errors_, {"E008", set.path + ".spec", "replicas is missing", ""}, spec, "replicas");
+    if (node == nullptr) return spec.missing("E008", {"replicas"}, "replicas is missing");
     const std::string found = node->as_string() ? quoted(node->text()) : node->text();
-    set.replicas = replica_count(*node, set.path + ".spec.replicas", found, errors_);
+    set.replicas = replica_count(*node, spec.path_of("replicas"), found, errors_);
   }
 
-  void image(const Tree& spec, SetSpec& set) {
-    set.version = text_at(spec, {"template", "spec", "version"});
-    if (const Tree* old = spec.find("version"); old != nullptr && set.version.empty()) {
-      set.version = text_of(old);
+  void image(const FieldReader& spec, const FieldReader& pod, SetSpec& set) {
+    set.version = pod.string("version");
+    if (set.version.empty() && spec.find("version") != nullptr) {
+      set.version = spec.string("version");
       spec_.remarks.push_back(
-          {"W-UNKNOWN-KEY", set.path + ".spec.version",
+          {"W-UNKNOWN-KEY", spec.path_of("version"),
            "version belongs in spec.template.spec; it was read from its old location"});
     }
-    if (set.version.empty()) {
-      operators::add_missing_at(
-          errors_, {"E008", set.path + ".spec", "template.spec.version is missing", ""}, spec,
-          {"template", "spec", "version"});
-    }
-    set.image = text_at(spec, {"template", "spec", "image"});
-    if (set.image.empty()) set.image = default_image(set.component);
+    if (set.version.empty())
+      spec.missing("E008", {"template", "spec", "version"}, "template.spec.version is missing");
+    set.image = pod.string("image", default_image(set.component));
     const bool has_tag = image_tag(set.image).has_value();
     if (!has_tag) set.image += ":" + set.version;
     set.pod_template["version"] = set.version;
@@ -165,68 +157,61 @@ class GroupsReader {
     set.shown["image"] = set.image;
   }
 
-  void resources(const Tree& pod, SetSpec& set) {
-    const Tree* resources = pod.find("resources");
-    if (resources == nullptr) return;
-    const std::string path = set.path + ".spec.template.spec.resources";
-    put_field(set.pod_template, "requests", canonical_quantities(*resources, path, "", errors_));
-    flatten(*resources, "requests", set.shown);
-    FieldReader(resources, path, errors_)
-        .cpu_and_memory(set.placement.cpu_milli, set.placement.memory_bytes);
+  void resources(FieldReader amounts, SetSpec& set) {
+    const Tree* node = amounts.node();
+    if (node == nullptr) return;
+    put_field(set.pod_template, "requests",
+              canonical_quantities(*node, amounts.path(), "", errors_));
+    flatten(*node, "requests", set.shown);
+    amounts.cpu_and_memory(set.placement.cpu_milli, set.placement.memory_bytes);
   }
 
-  void volumes(const Tree& spec, SetSpec& set) {
-    const Tree* volumes = spec.at({"template", "spec", "volumes"});
-    for (const Tree& volume : items_of(volumes)) {
-      const std::string name = text_of(volume.find("name"));
-      const std::string path =
-          fmt::format("{}.spec.template.spec.volumes[{}].storage", set.path, name);
+  void volumes(const FieldReader& spec, const FieldReader& pod, SetSpec& set) {
+    for (const MapReader& volume : pod.children("volumes")) {
+      const std::string name = volume.string("name");
+      const std::string path = pod.path_of(fmt::format("volumes[{}].storage", name));
       const auto bytes = quantity_units(volume.find("storage"), path, errors_);
       set.claim_templates.push_back(name);
       if (bytes) set.group->volume_bytes[name] = *bytes;
       if (name == "data") {
         set.storage_bytes = bytes;
-        set.storage_class = text_of(volume.find("storageClassName"));
+        set.storage_class = volume.string("storageClassName");
       } else {
-        set.volumes[name] = canonical(volume);
+        set.volumes[name] = canonical(*volume.node());
       }
     }
     const ComponentRow& row = row_of(set.component);
-    if (!row.is_optional && !row.data_volume.empty() && !set.storage_bytes) {
-      operators::Missing missing{"E008", set.path + ".spec",
-                                 "template.spec.volumes[data] is missing", ""};
-      if (volumes == nullptr) {
-        operators::add_missing_at(errors_, std::move(missing), spec,
-                                  {"template", "spec", "volumes"});
-      } else {
-        operators::add_missing(errors_, std::move(missing), *volumes, "data");
-      }
+    if (row.is_optional || row.data_volume.empty() || set.storage_bytes) return;
+    const std::string message = "template.spec.volumes[data] is missing";
+    if (const Tree* list = pod.find("volumes")) {
+      FieldReader(list, spec.path(), errors_).missing("E008", {"data"}, message);
+    } else {
+      spec.missing("E008", {"template", "spec", "volumes"}, message);
     }
   }
 
-  void config(const Tree& pod, SetSpec& set) {
-    const Tree& config = value_at(pod, {"config"});
+  void config(const FieldReader& pod, SetSpec& set) {
+    const Tree& config = pod.value("config");
     if (!config.text().empty()) {
       set.config["config"] = canonical(config);
       flatten(config, "config", set.shown);
     }
-    set.config_rollout = text_at(pod, {"updateStrategy", "config"}) != "HotReload";
+    set.config_rollout = pod.child("updateStrategy").string("config") != "HotReload";
     if (!row_of(set.component).is_member()) return;
     const Replication replication = read_replication(config);
     if (replication.max_replicas) spec_.max_replicas = replication.max_replicas;
     if (!replication.location_labels.empty()) spec_.location_labels = replication.location_labels;
   }
 
-  void spread(const Tree& spec, SetSpec& set) {
-    for (const Tree& policy : items_of(spec.find("schedulePolicies"))) {
-      for (const Tree& topology : items_of(policy.at({"evenlySpread", "topologies"}))) {
+  static void spread(const FieldReader& spec, SetSpec& set) {
+    for (const MapReader& policy : spec.children("schedulePolicies")) {
+      for (const MapReader& topology : policy.child("evenlySpread").children("topologies")) {
         const Tree* weight = topology.find("weight");
         const auto number = weight == nullptr ? std::optional<std::int64_t>(1) : weight->as_int();
         if (weight != nullptr && (!number || *number < 1 || *number > kMostWeight)) {
-          errors_.add("E007", set.path + ".spec.schedulePolicies",
-                      fmt::format("weight must be a whole number from 1 to {}, found {}",
-                                  kMostWeight, weight->text()),
-                      weight->place());
+          spec.complain("E007", *weight, "schedulePolicies",
+                        fmt::format("weight must be a whole number from 1 to {}, found {}",
+                                    kMostWeight, weight->text()));
           continue;
         }
         if (auto labels = kube::read_texts(topology.find("topology")); !labels.empty())

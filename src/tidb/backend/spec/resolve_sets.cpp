@@ -2,7 +2,6 @@
 #include "ballast/core/words.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/kube/object.hpp"
-#include "ballast/operators/input/missing.hpp"
 #include "ballast/tidb/backend/spec_reader.hpp"
 
 #include <fmt/format.h>
@@ -27,18 +26,15 @@ class Resolver {
       : side_(side), options_(options), errors_(errors), remarks_(remarks) {}
 
   RawCluster resolve() {
-    if (side_.kind == Documents::Kind::Values) {
+    if (is_chart()) {
       result_.form = Form::Values;
       result_.root = &side_.values;
-      result_.name = text_of(side_.values.find("clusterName"));
-      if (result_.name.empty()) result_.name = options_.cluster;
+      const FieldReader values(result_.root, "", errors_);
+      result_.name = values.string("clusterName", options_.cluster);
       result_.ns = options_.ns;
-      if (result_.name.empty()) {
-        operators::add_missing(errors_,
-                               {"E010", "-", "the cluster name is unknown", "; give --cluster"},
-                               side_.values, "clusterName");
-      }
-      for (const Component c : kComponents) component(c, "");
+      if (result_.name.empty())
+        values.missing("E010", {"clusterName"}, "the cluster name is unknown", "; give --cluster");
+      for (const Component c : kComponents) component(c, values);
     } else if (side_.kind == Documents::Kind::Cluster) {
       objects();
     }
@@ -65,13 +61,14 @@ class Resolver {
     result_.name = object_name_of(*main);
     result_.ns = namespace_of_object(*main);
     if (result_.ns.empty()) result_.ns = options_.ns;
+    const FieldReader object(main, "", errors_);
     if (result_.name.empty()) {
-      operators::add_missing_at(
-          errors_, {"E010", "-", "the cluster name is unknown", ", metadata.name is missing"},
-          *main, {"metadata", "name"});
+      object.missing("E010", {"metadata", "name"}, "the cluster name is unknown",
+                     ", metadata.name is missing");
     }
-    for (const Component c : kComponents) component(c, "spec.");
-    optional_components(*result_.root, std::nullopt);
+    const FieldReader spec = object.child("spec");
+    for (const Component c : kComponents) component(c, spec);
+    optional_components(spec, std::nullopt);
     for (const Tree& other : side_.objects) {
       if (&other != main && !result_.name.empty() && joined_cluster(other) == result_.name)
         heterogeneous(other);
@@ -118,171 +115,165 @@ class Resolver {
                                        quoted(whole));
   }
 
-  void component(Component c, const std::string& prefix) {
-    const Tree* node = find_block(*result_.root, c);
-    const std::string path = fmt::format("{}{}", prefix, name_of(c));
-    const std::string plural = fmt::format("{}s", name_of(c));
-    const Tree* more = prefix.empty() ? nullptr : result_.root->find(plural);
-    if (node == nullptr && more == nullptr) return;
+  /// A reader for the block of a component. Its node is null if `root` has no such block.
+  FieldReader block_of(const FieldReader& root, Component c) {
+    const ComponentRow& row = row_of(c);
+    const std::string key = row.list_key.empty() ? std::string(row.name)
+                                                 : fmt::format("{}[{}]", row.list_key, row.name);
+    return {find_block(*root.node(), c), root.path_of(key), errors_};
+  }
+
+  bool is_chart() const { return side_.kind == Documents::Kind::Values; }
+
+  void component(Component c, const FieldReader& root) {
+    const FieldReader block = block_of(root, c);
+    const FieldReader more = root.child(fmt::format("{}s", name_of(c)));
+    const bool has_more = !is_chart() && more.node() != nullptr;
+    if (block.node() == nullptr && !has_more) return;
     result_.given[index_of(c)] = true;
     names_.clear();
-    if (node != nullptr && node->is_list() && !prefix.empty()) {
-      result_.form = Form::List;
-      list_form(c, *node, path);
-    } else if (node != nullptr && node->is_map()) {
-      mapping_form(c, *node, path);
-    } else if (node != nullptr) {
-      errors_.add("E011", path,
-                  prefix.empty() ? "must be a mapping" : "must be a mapping or a list",
-                  node->place());
+    const Tree& node = or_null(block.node());
+    if (node.is_list() && !is_chart()) {
+      list_form(c, block);
+    } else if (node.is_map()) {
+      mapping_form(c, block);
+    } else if (!node.is_null()) {
+      block.reject("E011", "", is_chart() ? "must be a mapping" : "must be a mapping or a list");
     }
-    if (more != nullptr) merged_form(c, *more, fmt::format("{}{}", prefix, plural), node);
+    if (has_more) merged_form(c, more, block);
   }
 
   /// These components have exactly one set per TidbCluster. `part` is the name of a heterogeneous
   /// TidbCluster, or none for the main one.
-  void optional_components(const Tree& spec, const std::optional<std::string>& part) {
+  void optional_components(const FieldReader& spec, const std::optional<std::string>& part) {
     check_microservices(spec);
     for (const ComponentRow& row : kComponentTable) {
-      const Tree* block = row.is_optional ? find_block(spec, row.component) : nullptr;
       // The operator runs the PD microservices only if PD is in microservice mode.
-      if (block == nullptr || (!row.list_key.empty() && text_of(spec.at({"pd", "mode"})) != "ms"))
+      if (!row.is_optional || (!row.list_key.empty() && spec.child("pd").string("mode") != "ms"))
         continue;
-      const std::string path = row.list_key.empty()
-                                   ? fmt::format("spec.{}", row.name)
-                                   : fmt::format("spec.{}[{}]", row.list_key, row.name);
-      if (const Tree* extra = block->find("extra")) {
-        errors_.add(
-            "E013", path,
-            fmt::format("{} cannot have extra sets; use a heterogeneous TidbCluster", row.title),
-            extra->place());
+      const FieldReader block = block_of(spec, row.component);
+      if (const Tree* extra = block.find("extra")) {
+        block.complain(
+            "E013", *extra, "",
+            fmt::format("{} cannot have extra sets; use a heterogeneous TidbCluster", row.title));
       } else {
-        single_set(row.component, *block, path, spec, part);
+        single_set(row.component, block, spec, part);
       }
     }
   }
 
   RawSet& add(Component c, std::string_view name, const std::string& path, Tree element) {
-    const bool is_chart = side_.kind == Documents::Kind::Values;
     return result_.sets.emplace_back(
-        RawSet{c, std::string(name), path, std::move(element), false, is_chart, nullptr, ""});
+        RawSet{c, std::string(name), path, std::move(element), false, is_chart(), nullptr, ""});
   }
 
-  void single_set(Component c, const Tree& block, const std::string& path, const Tree& spec,
+  void single_set(Component c, const FieldReader& block, const FieldReader& spec,
                   const std::optional<std::string>& part) {
-    if (!block.is_map()) return errors_.add("E011", path, "must be a mapping", block.place());
+    if (block.node() == nullptr) return;
+    if (!block.node()->is_map()) return block.reject("E011", "", "must be a mapping");
     if (!row_of(c).is_optional) result_.given[index_of(c)] = true;
-    RawSet& set = add(c, part ? *part : kDefaultSet, path, block);
+    RawSet& set = add(c, part ? *part : kDefaultSet, block.path(), *block.node());
     if (!part) return;
-    set.root = &spec;
+    set.root = spec.node();
     set.statefulset = fmt::format("{}-{}", *part, name_of(c));
   }
 
-  /// Calls `visit(name, path, element)` for each element of `list` that has a valid name.
+  /// Calls `visit(name, element)` for each element of `list` that has a valid name.
   template <class Visit>
-  void each_named(const Tree& list, const std::string& path, bool may_be_default, Visit visit) {
-    if (!list.is_list()) return errors_.add("E011", path, "must be a list", list.place());
-    for (std::size_t i = 0; i < list.items().size(); ++i) {
-      const std::string where = fmt::format("{}[{}]", path, i);
-      if (const auto name = checked_name(list.items()[i], where, may_be_default))
-        visit(*name, where, list.items()[i]);
+  void each_named(const FieldReader& list, bool may_be_default, Visit visit) {
+    if (!list.node()->is_list()) return list.reject("E011", "", "must be a list");
+    const std::vector<Tree>& items = list.node()->items();
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      const FieldReader item(&items[i], fmt::format("{}[{}]", list.path(), i), errors_);
+      if (const auto name = checked_name(item, may_be_default)) visit(*name, item);
     }
   }
 
-  void check_microservices(const Tree& spec) {
-    const Tree* list = spec.find("pdms");
-    if (list == nullptr || list->is_null()) return;
-    if (!list->is_list()) errors_.add("E011", "spec.pdms", "must be a list", list->place());
-    for (const Tree& item : list->items()) {
-      const auto component = component_named(text_of(item.find("name")));
-      if (!component || find_block(spec, *component) != &item)
-        errors_.add("E004", "spec.pdms", "each element needs its own name, tso or scheduling",
-                    item.place());
+  static void check_microservices(const FieldReader& spec) {
+    if (spec.has("pdms") && !spec.value("pdms").is_list())
+      spec.reject("E011", "pdms", "must be a list");
+    for (const MapReader& item : spec.children("pdms")) {
+      const auto component = component_named(item.string("name"));
+      if (!component || find_block(*spec.node(), *component) != item.node())
+        spec.complain("E004", *item.node(), "pdms",
+                      "each element needs its own name, tso or scheduling");
     }
   }
 
   /// A mapping, and with it the extra sets that inherit from it.
-  void mapping_form(Component c, const Tree& node, const std::string& path) {
-    Tree base = node;
+  void mapping_form(Component c, const FieldReader& block) {
+    Tree base = *block.node();
     erase_keys(&base, "extra name");
-    names_.emplace(kDefaultSet, path);
-    add(c, kDefaultSet, path, base);
-    const Tree& extra = value_at(node, {"extra"});
-    if (extra.is_null()) return;
+    names_.emplace(kDefaultSet, block.path());
+    add(c, kDefaultSet, block.path(), base);
+    if (!block.has("extra")) return;
     erase_keys(base.find("service"), "mysqlNodePort statusNodePort loadBalancerIP");
-    each_named(extra, path + ".extra", false, [&](auto& name, auto& where, const Tree& item) {
+    each_named(block.child("extra"), false, [&](auto& name, const FieldReader& item) {
       if (const Tree* inner = item.find("extra"))
-        return errors_.add("E012", where, "extra inside extra is not allowed", inner->place());
-      Tree own = item;
+        return item.complain("E012", *inner, "", "extra inside extra is not allowed");
+      Tree own = *item.node();
       own.erase("name");
-      RawSet& set = add(c, name, where, doc::merged(base, own));
+      RawSet& set = add(c, name, item.path(), doc::merged(base, own));
       set.inherits_replicas = item.find("replicas") == nullptr;
       // The place of the element itself: what is missing in it is missing there.
-      set.element.set("name", *item.find("name"));
+      set.element.set("name", item.value("name"));
     });
   }
 
-  void list_form(Component c, const Tree& list, const std::string& path) {
+  void list_form(Component c, const FieldReader& list) {
+    result_.form = Form::List;
     const std::size_t first = result_.sets.size();
     bool has_default = false;
-    each_named(list, path, true, [&](auto& name, auto& where, const Tree& item) {
+    each_named(list, true, [&](auto& name, const FieldReader& item) {
       if (const Tree* extra = item.find("extra"))
-        return errors_.add("E013", where, "`extra` is not allowed in a list element",
-                           extra->place());
+        return item.complain("E013", *extra, "", "`extra` is not allowed in a list element");
       has_default = has_default || name == kDefaultSet;
-      add(c, name, where, item).image_required = true;
+      add(c, name, item.path(), *item.node()).image_required = true;
     });
-    if (!has_default && !list.items().empty()) {
-      remarks_.push_back(
-          {"W-NO-DEFAULT", path, fmt::format("no set of {} is called \"default\"", name_of(c))});
+    if (!has_default && !list.node()->items().empty()) {
+      remarks_.push_back({"W-NO-DEFAULT", list.path(),
+                          fmt::format("no set of {} is called \"default\"", name_of(c))});
     }
     std::stable_partition(result_.sets.begin() + static_cast<std::ptrdiff_t>(first),
                           result_.sets.end(),
                           [](const RawSet& set) { return set.name == kDefaultSet; });
   }
 
-  void merged_form(Component c, const Tree& more, const std::string& path, const Tree* single) {
-    if (single != nullptr && single->is_map() && single->find("extra") != nullptr) {
-      errors_.add("E013", path,
-                  fmt::format("`extra` and `{}s` cannot be used together", name_of(c)),
-                  more.place());
-      return;
-    }
-    if (more.is_list() && result_.form == Form::Single) result_.form = Form::Merged;
-    each_named(more, path, false, [&](auto& name, auto& where, const Tree& item) {
-      add(c, name, where, item).image_required = true;
+  void merged_form(Component c, const FieldReader& more, const FieldReader& block) {
+    if (block.find("extra") != nullptr)
+      return more.reject("E013", "",
+                         fmt::format("`extra` and `{}s` cannot be used together", name_of(c)));
+    if (more.node()->is_list() && result_.form == Form::Single) result_.form = Form::Merged;
+    each_named(more, false, [&](auto& name, const FieldReader& item) {
+      add(c, name, item.path(), *item.node()).image_required = true;
     });
   }
 
   void heterogeneous(const Tree& object) {
     result_.form = Form::Hetero;
     const std::string name = object_name_of(object);
-    const Tree& spec = *object.find("spec");
+    const FieldReader spec(object.find("spec"), "spec", errors_);
     optional_components(spec, name.empty() ? std::nullopt : std::optional(name));
-    for (const Component c : kComponents) {
-      if (const Tree* block = find_block(spec, c))
-        single_set(c, *block, fmt::format("spec.{}", name_of(c)), spec, name);
-    }
+    for (const Component c : kComponents) single_set(c, block_of(spec, c), spec, name);
   }
 
-  std::optional<std::string> checked_name(const Tree& item, const std::string& path,
-                                          bool may_be_default) {
+  std::optional<std::string> checked_name(const FieldReader& item, bool may_be_default) {
     const Tree* node = item.find("name");
     const auto reject = [&](const char* code, std::string message) {
-      errors_.add(code, path, std::move(message), (node == nullptr ? item : *node).place());
+      item.complain(code, node == nullptr ? *item.node() : *node, "", std::move(message));
       return std::nullopt;
     };
-    if (!item.is_map()) return reject("E011", "must be a mapping");
-    if (node == nullptr || node->is_null()) {
-      operators::add_missing(errors_, {"E002", path, "name is missing", ""}, item, "name");
+    if (!item.node()->is_map()) return reject("E011", "must be a mapping");
+    if (!item.has("name")) {
+      item.missing("E002", {"name"}, "name is missing");
       return std::nullopt;
     }
-    const std::string name = text_of(node);
+    const std::string name = item.string("name");
     if (name == kDefaultSet && !may_be_default)
       return reject("E003", "the name \"default\" is reserved for the component's main set");
     if (!is_dns_label(name)) return reject("E004", invalid_name(name, 63));
     if (name == "peer") return reject("E006", "the name \"peer\" is reserved");
-    const auto [other, is_new] = names_.emplace(name, path);
+    const auto [other, is_new] = names_.emplace(name, item.path());
     if (!is_new) return reject("E001", name_in_use(name, other->second));
     return name;
   }

@@ -49,10 +49,11 @@ class SetReader {
 
  private:
   const Tree* find(std::string_view key) { return fields_.raw(key); }
-  const Tree* root(std::string_view key) { return root_.raw(key); }
-  const Tree* own_or_inherited(std::string_view key) {
-    return fields_.has(key) ? find(key) : root(key);
+  /// The component if it sets `key`, otherwise the cluster, from which it inherits the value.
+  const FieldReader& holder_of(std::string_view key) const {
+    return fields_.has(key) ? fields_ : root_;
   }
+  std::string own_or_inherited(std::string_view key) const { return holder_of(key).string(key); }
 
   std::string path(std::string_view key) const { return fields_.path_of(key); }
 
@@ -90,14 +91,14 @@ class SetReader {
   }
 
   void image() {
-    const std::string base = text_of(find("baseImage"));
-    std::string version = text_of(find("version"));
-    if (version.empty() && !is_chart_) version = text_of(root("version"));
+    const std::string base = fields_.string("baseImage");
+    std::string version = fields_.string("version");
+    if (version.empty() && !is_chart_) version = root_.string("version");
     if (!is_chart_ && !base.empty()) {
       set_.image = version.empty() ? base : base + ":" + version;
       set_.has_base_image = true;
-    } else if (!text_of(find("image")).empty()) {
-      set_.image = text_of(find("image"));
+    } else if (!fields_.string("image").empty()) {
+      set_.image = fields_.string("image");
     } else if (raw_.image_required) {
       missing("image");
     } else {
@@ -181,7 +182,7 @@ class SetReader {
     for (const auto& [key, field] : {std::pair{"schedulerName", "schedulerName"},
                                      {"timezone", "timezone"},
                                      {"extraLabels", "labels"}}) {
-      if (const Tree* value = root(key)) chart.set(field, *value);
+      if (const Tree* value = root_.raw(key)) chart.set(field, *value);
     }
     const Tree& spec = is_chart_ ? chart : root_of(cluster_, raw_);
     Tree pod = element_;
@@ -205,16 +206,16 @@ class SetReader {
   }
 
   void storage() {
-    set_.storage_class = text_of(find("storageClassName"));
-    set_.data_sub_dir = text_of(find("dataSubDir"));
+    set_.storage_class = fields_.string("storageClassName");
+    set_.data_sub_dir = fields_.string("dataSubDir");
     if (const std::string_view data = row_of(set_.component).data_volume; !data.empty())
       set_.claim_templates.emplace_back(data);
     storage_claims();
-    for (const Tree& volume : items_of(find("storageVolumes"))) {
-      const std::string name = text_of(volume.find("name"));
-      set_.volumes[name] = canonical(volume);
+    for (const MapReader& volume : fields_.children("storageVolumes")) {
+      const std::string name = volume.string("name");
+      set_.volumes[name] = canonical(*volume.node());
       set_.claim_templates.push_back(fmt::format("{}-{}", name_of(set_.component), name));
-      if (const std::string mount = text_of(volume.find("mountPath")); !mount.empty()) {
+      if (const std::string mount = volume.string("mountPath"); !mount.empty()) {
         set_.pod_template["storageVolumes"] += fmt::format("{}={},", name, mount);
         set_.shown[fmt::format("storageVolumes[{}].mountPath", name)] = mount;
       }
@@ -254,8 +255,7 @@ class SetReader {
     if (const auto duration = duration_seconds(node->text())) {
       into = *duration;
     } else {
-      fields_.complain("E015", *node, key,
-                       "must be a duration such as 90s or 1h30m, found " + shown(*node));
+      fields_.reject("E015", key, "must be a duration such as 90s or 1h30m, found " + shown(*node));
     }
   }
 
@@ -277,18 +277,18 @@ class SetReader {
             set_.scale_out_parallelism, 1);
     }
     set_.recover_failover = fields_.flag("recoverFailover");
-    set_.recover_by_uid = text_of(element_.at({"failover", "recoverByUID"}));
-    set_.suspended = is_true(or_null(own_or_inherited("suspendAction")).find("suspendStatefulSet"));
+    set_.recover_by_uid = fields_.child("failover").string("recoverByUID");
+    set_.suspended = holder_of("suspendAction").child("suspendAction").flag("suspendStatefulSet");
   }
 
   void rollout() {
     if (is_chart_) {
-      set_.config_rollout = is_true(root("enableConfigMapRollout"));
+      set_.config_rollout = root_.flag("enableConfigMapRollout");
       return;
     }
-    set_.config_rollout = text_of(own_or_inherited("configUpdateStrategy")) == "RollingUpdate" &&
+    set_.config_rollout = own_or_inherited("configUpdateStrategy") == "RollingUpdate" &&
                           !row_of(set_.component).reloads_config;
-    set_.on_delete = text_of(own_or_inherited("statefulSetUpdateStrategy")) == "OnDelete";
+    set_.on_delete = own_or_inherited("statefulSetUpdateStrategy") == "OnDelete";
   }
 
   const RawCluster& cluster_;
