@@ -47,29 +47,45 @@ struct DeadEnd {
 
 constexpr std::size_t kMostRemedies = 4;  ///< more are no help at three in the morning
 
+/// The result of planning again with a remedy.
+template <class Offer>
+struct Tried {
+  Offer remedy;
+  bool works = false;
+};
+
+/// Returns the remedies that work, or the others if none does, in the order of `ways`.
+/// `try_way(way, has_working)` returns a Tried<Offer>, or nothing to omit the way. `has_working`
+/// says whether an earlier way works.
+template <class Offer, class Way, class TryWay>
+std::vector<Offer> try_each(std::vector<Way> ways, TryWay try_way) {
+  std::vector<Offer> working;
+  std::vector<Offer> blocked;
+  for (Way& way : ways) {
+    if (std::optional<Tried<Offer>> tried = try_way(way, !working.empty()))
+      (tried->works ? working : blocked).push_back(std::move(tried->remedy));
+  }
+  return std::move(working.empty() ? blocked : working);
+}
+
 /// Plans `input` again with each way alone. `dead_end_of(changed)` says where that plan gets stuck,
 /// nothing where it gets through. The answer: the ways that get through, or where there are none,
 /// those that get past `block` at least; the least harmful first, at most kMostRemedies.
 template <class Input, class DeadEndOf>
 std::vector<Remedy> tried_out(const Input& input, const DeadEnd& block,
                               std::vector<WayOut<Input>> ways, DeadEndOf dead_end_of) {
-  std::vector<Remedy> through;
-  std::vector<Remedy> further;
-  for (WayOut<Input>& way : ways) {
+  const auto try_way = [&](WayOut<Input>& way, bool) -> std::optional<Tried<Remedy>> {
     Input changed = input;
     way.apply(changed);
     const std::optional<DeadEnd> stuck = dead_end_of(changed);
-    if (!stuck) {
-      through.push_back(std::move(way.remedy));
-    } else if (*stuck != block) {
-      way.remedy.stuck_at = stuck->code;
-      further.push_back(std::move(way.remedy));
-    }
-  }
-  std::vector<Remedy>& told = through.empty() ? further : through;
-  std::ranges::stable_sort(told, {}, &Remedy::loss);
-  if (told.size() > kMostRemedies) told.resize(kMostRemedies);
-  return std::move(told);
+    if (stuck == block) return std::nullopt;
+    if (stuck) way.remedy.stuck_at = stuck->code;
+    return Tried<Remedy>{std::move(way.remedy), !stuck};
+  };
+  std::vector<Remedy> remedies = try_each<Remedy>(std::move(ways), try_way);
+  std::ranges::stable_sort(remedies, {}, &Remedy::loss);
+  if (remedies.size() > kMostRemedies) remedies.resize(kMostRemedies);
+  return remedies;
 }
 
 /// Where a plan gets stuck first.

@@ -29,13 +29,7 @@ std::optional<std::string> stuck_at(const RemedyContext& context, const RemedyEd
   return simulation.steps.back().gate;
 }
 
-/// What an edit comes to: a remedy that works, or one that says where it gets stuck.
-struct Tried {
-  plan::Remedy remedy;
-  bool works = false;
-};
-
-Tried try_out(const RemedyContext& context, const RemedyEdit& edit) {
+operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const RemedyEdit& edit) {
   plan::Remedy remedy = operators::worded(edit);
   if (!edit.apply) return {remedy, false};
   std::string gate;
@@ -80,14 +74,15 @@ std::vector<plan::Remedy> find_remedies(const Cluster& snapshot, const ClusterSp
                                         const PlanOptions& options, const Simulation& simulation,
                                         const TraceStep& dead_end) {
   const RemedyContext context{snapshot, desired, options, simulation, dead_end};
-  std::vector<plan::Remedy> working;
-  std::vector<plan::Remedy> stuck;
-  for (const RemedyEdit& edit : remedy_edits(context)) {
-    if (!working.empty() && !edit.is_alternative) continue;
-    Tried tried = try_out(context, edit);
-    append_once(tried.works ? working : stuck, std::move(tried.remedy));
-  }
-  return working.empty() ? stuck : working;
+  const auto try_edit = [&](const RemedyEdit& edit, bool has_working) {
+    // A trial simulates the whole plan, so it is skipped if its result would not be offered.
+    return has_working && !edit.is_alternative ? std::nullopt
+                                               : std::optional(try_out(context, edit));
+  };
+  std::vector<plan::Remedy> remedies;
+  for (plan::Remedy& remedy : operators::try_each<plan::Remedy>(remedy_edits(context), try_edit))
+    append_once(remedies, std::move(remedy));
+  return remedies;
 }
 
 }  // namespace ballast::fdb
