@@ -5,6 +5,13 @@ namespace ballast::ganeti {
 
 namespace {
 
+static_assert(std::all_of(kMoveKinds.begin(), kMoveKinds.end(),
+                          [](const MoveKindRow& row) {
+                            return row.has_target() || row.kind == MoveKind::Failover;
+                          }),
+              "The searches would try a failover instead of this kind: MoveKinds::failover stands "
+              "for the only kind without a target.");
+
 bool is_offline(const Cluster& cluster, NodeId node) {
   return !node.is_none() && cluster[node].is_offline;
 }

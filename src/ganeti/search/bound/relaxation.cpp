@@ -7,6 +7,7 @@
 #include <set>
 
 #include "ballast/ganeti/metrics/table.hpp"
+#include "ballast/ganeti/moves/kinds.hpp"
 
 namespace ballast::ganeti::bound {
 
@@ -213,6 +214,11 @@ bool is_one(const Load& load) {
 }
 
 bool may_move(const Instance& instance) {
+  static_assert(
+      std::none_of(kMoveKinds.begin(), kMoveKinds.end(),
+                   [](const MoveKindRow& row) { return row.mirroring == Mirroring::None; }),
+      "The lower bounds here and in reserve.cpp assume that instances on unmirrored local disks "
+      "never move. So does ends/end_state_setup.cpp.");
   return instance.is_movable && instance.auto_balance &&
          mirroring_of(instance.disk_template) != Mirroring::None;
 }

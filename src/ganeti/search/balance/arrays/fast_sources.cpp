@@ -122,11 +122,11 @@ std::string_view SourceReader::irregularity(InstanceId id) const {
   const Instance& instance = cluster_[id];
   if (cannot_move(id)) return {};
   const Mirroring mirroring = mirroring_of(instance.disk_template);
-  if (mirroring == Mirroring::None) return {};
   if (std::ranges::any_of(kMoveKinds, [&](const MoveKindRow& row) {
         return row.mirroring == mirroring && index_of(row.kind) >= kKinds;
       }))
     return "one of its kinds of move has no lower bound";
+  if (mirroring == Mirroring::None) return {};
   if (layout_.counts_spindles() && !instance.disk_spindles())
     return "its number of spindles on exclusive storage is unknown";
   if (!cluster_.has_storage) return {};
@@ -222,9 +222,8 @@ Source SourceReader::read(InstanceId id) const {
   source.possible[index_of(Failover)] = kinds.failover;
   for (const MoveKind kind : kinds.per_target()) source.possible[index_of(kind)] = true;
   if (is_bound_here(id)) {
-    for (const MoveKindRow& row : kMoveKinds) {
-      if (ends_of(row.kind).primary != MoveEnd::Primary)
-        source.possible[index_of(row.kind)] = false;
+    for (std::size_t k = 0; k < kKinds; ++k) {
+      if (kMoveEnds[k].primary != MoveEnd::Primary) source.possible[k] = false;
     }
   }
   const bool force = options_.ignore_soft_errors;
