@@ -9,6 +9,9 @@
 namespace ballast::ganeti {
 namespace {
 
+static_assert(kPlacementKinds.size() == 3,
+              "more_breaches and price_of_breaches treat a new kind of rule as Together.");
+
 std::int64_t wrong_nodes(const PlacementRule& rule, const Placement& at) {
   std::int64_t count = 0;
   for (const NodeId node : {at.primary, at.secondary}) {

@@ -32,9 +32,7 @@ class RuleMaker {
     std::vector<RuleId> found;
     for (std::size_t s = 0; s < cluster_.rules.specs.size(); ++s) {
       const RuleSpec& spec = cluster_.rules.specs[s];
-      const bool is_placement = spec.kind == RuleKind::Pin || spec.kind == RuleKind::Apart ||
-                                spec.kind == RuleKind::Together;
-      if (!is_placement || !is_in_group(spec, group)) continue;
+      if (!contains(kPlacementKinds, spec.kind) || !is_in_group(spec, group)) continue;
       if (spec.tag_prefix.empty()) {
         if (is_selected(spec.instances, instance)) found.push_back(find_or_make(s, ""));
         continue;

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,11 @@ enum class RuleKind : std::uint8_t {
   ForbidUnits,    ///< no disk is put on these units
   ReserveMemory,  ///< memory that stays unallocated
 };
+
+/// The kinds that become a PlacementRule. Code that handles them by elimination asserts their
+/// number, so that the build stops there for a new one.
+inline constexpr std::initializer_list<RuleKind> kPlacementKinds{RuleKind::Pin, RuleKind::Apart,
+                                                                 RuleKind::Together};
 
 /// Names of nodes or instances, in any of these forms: the whole name, the name up to a dot, a glob
 /// ("web*"), or "tag:" and a tag or a glob of tags.

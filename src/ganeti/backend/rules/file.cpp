@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/ganeti/backend/json/number.hpp"
 #include "ballast/ganeti/backend/simulate/size.hpp"
@@ -30,9 +31,7 @@ constexpr std::array kKinds{KindWord{"pin", RuleKind::Pin},
 constexpr std::string_view kExpectedKinds =
     "pin, apart, together, exclude-nodes, keep-instances, forbid-units or reserve-memory";
 
-bool is_about_instances(RuleKind kind) {
-  return kind == RuleKind::Pin || kind == RuleKind::Apart || kind == RuleKind::Together;
-}
+bool is_about_instances(RuleKind kind) { return contains(kPlacementKinds, kind); }
 
 /// One text, or a list of texts.
 Result<std::vector<std::string>> texts_of(const Tree& node) {

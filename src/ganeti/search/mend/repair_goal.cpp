@@ -11,6 +11,8 @@
 namespace ballast::ganeti {
 namespace {
 
+static_assert(kPlacementKinds.size() == 3, "RepairGoal treats a new kind of rule as Together.");
+
 double share(double part, double whole) { return whole > 0 ? part / whole : 1; }
 
 class RepairGoal final : public Goal {

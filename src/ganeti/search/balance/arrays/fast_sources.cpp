@@ -163,6 +163,9 @@ double SourceReader::most_saved(InstanceId id) const {
 }
 
 double SourceReader::least_price(InstanceId id) const {
+  static_assert(kPlacementKinds.size() == 3,
+                "This bound treats a new kind of rule as Together. Also check moved(), which must "
+                "report the instances that the rule affects.");
   const Placement& placement = state_[id];
   double most_saved = 0;
   for (const RuleId which : cluster_[id].rules) {
