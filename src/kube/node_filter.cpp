@@ -28,7 +28,7 @@ bool ports_conflict(const HostPort& a, const HostPort& b) {
 
 NodeFilter::NodeFilter(const SchedulingState& state, const std::vector<NodeLoad>& loads,
                        const VolumeBinder& volumes, const PodRules& pod)
-    : state_(state), loads_(loads), volumes_(volumes), pod_(pod) {
+    : state_(state), loads_(loads), volumes_(volumes), pod_(pod), claims_(volumes.claims_of(pod)) {
   for (std::size_t node = 0; node < loads.size(); ++node) {
     for (const PodPointer& other : loads[node].pods) count_affinity(state.nodes[node], *other);
   }
@@ -162,8 +162,21 @@ std::string NodeFilter::refusal(std::size_t node) const {
   if (machine.max_pods && std::ssize(loads_[node].pods) >= *machine.max_pods)
     return "too many pods";
   if (std::string text = port_refusal(node); !text.empty()) return text;
-  if (std::string text = volumes_.match(pod_, node).refusal; !text.empty()) return text;
+  if (std::string text = volumes_.match(claims_, node).refusal; !text.empty()) return text;
   return topology_refusal(machine);
+}
+
+std::vector<std::size_t> NodeFilter::feasible_nodes() const {
+  std::vector<std::size_t> feasible;
+  for (std::size_t node = 0; node < loads_.size(); ++node) {
+    // A bound volume usually rules out all nodes but one, so it is tested first.
+    const auto can_mount = [&](const auto& bound) {
+      return selects(bound.first, state_.nodes[node]);
+    };
+    if (std::ranges::all_of(claims_.bound, can_mount) && refusal(node).empty())
+      feasible.push_back(node);
+  }
+  return feasible;
 }
 
 std::string NodeFilter::shortage(const std::string& resource, std::int64_t free) const {

@@ -20,6 +20,8 @@ class NodeFilter {
   /// The first rule that keeps the pod off the node; empty if there is none. If a resource is
   /// short, this is the name of the resource.
   [[nodiscard]] std::string refusal(std::size_t node) const;
+  /// The nodes without a refusal, in ascending order.
+  [[nodiscard]] std::vector<std::size_t> feasible_nodes() const;
   /// Why none of the nodes fits. `otherwise` is the reason for nodes that pass this filter.
   [[nodiscard]] std::string explain(const std::string& otherwise) const;
 
@@ -43,6 +45,7 @@ class NodeFilter {
   const std::vector<NodeLoad>& loads_;
   const VolumeBinder& volumes_;
   const PodRules& pod_;
+  VolumeBinder::Claims claims_;
   /// Topology key -> values.
   using Domains = std::map<std::string, std::set<std::string>>;
   Domains attracted_;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <random>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -29,6 +30,16 @@ double free_share(const Machine& node, const NodeLoad& load) {
          share(amount_of(load.free, "memory"), node.memory_bytes);
 }
 
+/// The first node with the lowest key. Unlike std::ranges::min_element, it computes each key once.
+template <class Key>
+std::size_t lowest(const std::vector<std::size_t>& nodes, const Key& key) {
+  std::pair best(key(nodes.front()), nodes.front());
+  for (const std::size_t node : std::span(nodes).subspan(1)) {
+    if (const auto own = key(node); own < best.first) best = {own, node};
+  }
+  return best.second;
+}
+
 /// Prefers the pod's former node, then the domain and the node with the fewest pods of its group,
 /// then the node with the most free capacity.
 std::size_t spread_choice(const std::vector<Machine>& nodes, const std::vector<NodeLoad>& loads,
@@ -42,7 +53,7 @@ std::size_t spread_choice(const std::vector<Machine>& nodes, const std::vector<N
   std::map<std::string, std::int64_t> by_domain;
   for (std::size_t i = 0; i < nodes.size() && !spread_key.empty(); ++i)
     by_domain[domain(i)] += amount_of(loads[i].groups, pod.group);
-  return *std::ranges::min_element(feasible, {}, [&](std::size_t i) {
+  return lowest(feasible, [&](std::size_t i) {
     return std::tuple(nodes[i].name != pod.node, amount_of(by_domain, domain(i)),
                       amount_of(loads[i].groups, pod.group), -amount_of(loads[i].free, "memory"),
                       -amount_of(loads[i].free, "cpu"), std::string_view(nodes[i].name));
@@ -189,20 +200,15 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
     placements.remove(pod->name);
     const NodeFilter filter(*state_, placements.loads, placements.volumes, *pod);
     std::vector<std::size_t> feasible;
-    std::size_t first = 0;
-    std::size_t end = nodes.size();
     // Most recreated pods stay where they are, so the other nodes need no check.
     const auto former = node_index_->find(pod->node);
     if (const auto bound = placements.volumes.bound_node(*pod)) {
-      first = *bound;
-      end = first + 1;
+      if (filter.refusal(*bound).empty()) feasible = {*bound};
     } else if (strategy == kSpreadGroup && former != node_index_->end() &&
                !change.policy.extender && filter.refusal(former->second).empty()) {
-      first = former->second;
-      end = first + 1;
-    }
-    for (std::size_t i = first; i < end; ++i) {
-      if (filter.refusal(i).empty()) feasible.push_back(i);
+      feasible = {former->second};
+    } else {
+      feasible = filter.feasible_nodes();
     }
     if (change.policy.extender) change.policy.extender(nodes, placements.loads, feasible);
     if (feasible.empty()) {
@@ -216,9 +222,10 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
     std::size_t node = feasible[random() % feasible.size()];
     if (strategy == kSpreadGroup)
       node = spread_choice(nodes, placements.loads, feasible, *pod, change.policy.spread_key);
-    if (strategy == kLeastAllocated) node = *std::ranges::max_element(feasible, {}, share);
-    if (strategy == kMostAllocated) node = *std::ranges::min_element(feasible, {}, share);
-    const VolumeBinder::Match match = placements.volumes.match(*pod, node);
+    if (strategy == kLeastAllocated)
+      node = lowest(feasible, [&](std::size_t i) { return -share(i); });
+    if (strategy == kMostAllocated) node = lowest(feasible, share);
+    const auto match = placements.volumes.match(placements.volumes.claims_of(*pod), node);
     placements.volumes.bind(*pod, match);
     placements.add(pod, node);
     bindings.push_back(
@@ -245,6 +252,7 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     if (!second) return bindings;
     now_ = std::move(attempt);
     bindings = std::move(second);
+    used_fallback_ = true;
   }
   for (const PodPointer& pod : pods) {
     for (const std::string& rule : unchecked_rules(*state_, *pod, policy))
@@ -280,6 +288,8 @@ std::optional<std::string> Scheduler::dependence_on_choice() const {
   if (checks > kBudget * 4) return "every pod (the plan is too large to try other choices)";
   const std::size_t replays = std::clamp<std::size_t>(kBudget / checks, 3, kMostReplays);
   for (std::uint64_t strategy = 0; strategy < replays; ++strategy) {
+    // This replay would repeat the choices that schedule() has made.
+    if (strategy == kSpreadGroup && !used_fallback_) continue;
     Placements placements = *start_;
     for (const auto& change : changes_) {
       placements.remove(change->removed_pod);

@@ -140,9 +140,9 @@ bool VolumeBinder::needs_local(const ClaimRequest& claim) const {
   return !class_of(claim).provisions;
 }
 
-std::string VolumeBinder::match_unbound(const ClaimRequest& claim, std::size_t node,
+std::string VolumeBinder::match_unbound(const ClaimRequest& claim,
+                                        const StorageClass& storage_class, std::size_t node,
                                         Match& match) const {
-  const StorageClass storage_class = class_of(claim);
   const Machine& machine = state_->nodes[node];
   std::optional<std::size_t> best;
   const auto consider = [&](const std::vector<std::size_t>& volumes) {
@@ -164,8 +164,9 @@ std::string VolumeBinder::match_unbound(const ClaimRequest& claim, std::size_t n
   }
   if (best) {
     match.volumes.emplace(claim.name, *best);
-    return selects(state_->volumes[*best].node_terms, machine) ? ""
-                                                               : "volume node affinity conflict";
+    if (storage_class.waits_for_pod || selects(state_->volumes[*best].node_terms, machine))
+      return {};
+    return "volume node affinity conflict";
   }
   if (storage_class.provisions && claim.selector.empty()) {
     if (selects(storage_class.allowed_topologies, machine)) return "";
@@ -177,29 +178,34 @@ std::string VolumeBinder::match_unbound(const ClaimRequest& claim, std::size_t n
                      format_bytes(claim.bytes));
 }
 
-VolumeBinder::Match VolumeBinder::match(const PodRules& pod, std::size_t node) const {
-  Match result;
-  const Machine& machine = state_->nodes[node];
-  std::vector<const ClaimRequest*> unbound;
+VolumeBinder::Claims VolumeBinder::claims_of(const PodRules& pod) const {
+  Claims claims;
   for (const ClaimRequest& claim : pod.claims) {
     if (const auto volume = volume_of(pod, claim)) {
-      if (selects(state_->volumes[*volume].node_terms, machine)) continue;
       const auto host = index_->node_of[*volume];
-      return {host ? fmt::format("its volume is on {}", state_->nodes[*host].name)
-                   : "volume node affinity conflict",
-              {}};
-    }
-    if (!is_bound_elsewhere(pod, claim)) {
+      claims.bound.emplace_back(
+          state_->volumes[*volume].node_terms,
+          host ? "its volume is on " + state_->nodes[*host].name : "volume node affinity conflict");
+    } else if (!is_bound_elsewhere(pod, claim)) {
       const ExistingClaim* stored = existing(pod, claim);
-      unbound.push_back(stored == nullptr ? &claim : &stored->request);
-    } else if (!claim.mounted_on.empty() && claim.mounted_on != machine.name &&
-               needs_local(claim)) {
-      return {fmt::format("its volume is on {}", claim.mounted_on), {}};
+      const ClaimRequest& request = stored == nullptr ? claim : stored->request;
+      claims.unbound.emplace_back(&request, class_of(request));
+    } else if (!claim.mounted_on.empty() && needs_local(claim)) {
+      const NodeTerm host{{}, {{"metadata.name", Requirement::Op::In, {claim.mounted_on}}}};
+      claims.bound.emplace_back(std::vector{host}, "its volume is on " + claim.mounted_on);
     }
   }
-  std::ranges::stable_sort(unbound, {}, &ClaimRequest::bytes);
-  for (const ClaimRequest* claim : unbound) {
-    result.refusal = match_unbound(*claim, node, result);
+  std::ranges::stable_sort(claims.unbound, {}, [](const auto& one) { return one.first->bytes; });
+  return claims;
+}
+
+VolumeBinder::Match VolumeBinder::match(const Claims& claims, std::size_t node) const {
+  for (const auto& [terms, refusal] : claims.bound) {
+    if (!selects(terms, state_->nodes[node])) return {refusal, {}};
+  }
+  Match result;
+  for (const auto& [claim, storage_class] : claims.unbound) {
+    result.refusal = match_unbound(*claim, storage_class, node, result);
     if (!result.refusal.empty()) break;
   }
   return result;

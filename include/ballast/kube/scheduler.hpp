@@ -109,6 +109,7 @@ class Scheduler {
   std::shared_ptr<const Placements> start_;  ///< before the first change
   std::vector<std::shared_ptr<const Change>> changes_;
   std::vector<Remark> assumptions_;
+  bool used_fallback_ = false;  ///< some change succeeded only with the second strategy
 };
 
 }  // namespace ballast::kube

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "ballast/core/remark.hpp"
@@ -20,11 +21,20 @@ class VolumeBinder {
  public:
   explicit VolumeBinder(std::shared_ptr<const SchedulingState> state);
 
+  /// The claims of a pod, looked up once for all nodes. It refers to the pod, and is valid until
+  /// the binder changes.
+  struct Claims {
+    /// The nodes that can mount a bound claim, and the refusal for the other nodes.
+    std::vector<std::pair<std::vector<NodeTerm>, std::string>> bound;
+    std::vector<std::pair<const ClaimRequest*, StorageClass>> unbound;  ///< by ascending size
+  };
+  [[nodiscard]] Claims claims_of(const PodRules& pod) const;
+
   struct Match {
     std::string refusal;  ///< empty: the pod's claims can be mounted on the node
     std::map<std::string, std::size_t> volumes;  ///< free volumes to bind, by claim name
   };
-  [[nodiscard]] Match match(const PodRules& pod, std::size_t node) const;
+  [[nodiscard]] Match match(const Claims& claims, std::size_t node) const;
   void bind(const PodRules& pod, const Match& match);
   /// Deletes a claim. True if its volume becomes available again, which depends on the reclaim
   /// policy.
@@ -48,7 +58,8 @@ class VolumeBinder {
   [[nodiscard]] const ExistingClaim* existing(const PodRules& pod, const ClaimRequest& claim) const;
   [[nodiscard]] bool is_bound_elsewhere(const PodRules& pod, const ClaimRequest& claim) const;
   [[nodiscard]] StorageClass class_of(const ClaimRequest& claim) const;
-  [[nodiscard]] std::string match_unbound(const ClaimRequest& claim, std::size_t node,
+  [[nodiscard]] std::string match_unbound(const ClaimRequest& claim,
+                                          const StorageClass& storage_class, std::size_t node,
                                           Match& match) const;
 
   std::shared_ptr<const SchedulingState> state_;

@@ -164,5 +164,19 @@ TEST_CASE("unchecked rules and lucky choices are named") {
   CHECK(assumes(scheduler, "A-RULE-NOT-MODELLED"));
 }
 
+TEST_CASE("a placement that needs the second strategy depends on the scheduler's choice") {
+  // With this many nodes, no random choices are replayed, so only the first strategy fails.
+  SchedulingState state = three_nodes({});
+  state.nodes.resize(7000);
+  Scheduler scheduler(std::move(state), "db");
+  const auto bindings = scheduler.schedule(
+      {db_pod("p", "{nodeName: b1, containers: [{resources: {limits: {cpu: 1}}}]}"),
+       db_pod("q", "{nodeSelector: {zone: b}, containers: [{resources: {limits: {cpu: 4}}}]}")},
+      {});
+  REQUIRE(bindings);
+  CHECK(bindings->front().node == "a1");
+  CHECK(assumes(scheduler, "A-SCHEDULER-CHOICE"));
+}
+
 }  // namespace
 }  // namespace ballast::kube

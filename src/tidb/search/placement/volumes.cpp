@@ -32,7 +32,8 @@ bool Volumes::needs_local(const SetSpec& set) const {
 std::optional<std::size_t> Volumes::free_for(const SetSpec& set, std::string_view node) const {
   const auto index = node_index(node);
   if (!index) return std::nullopt;
-  const auto match = binder_.match(pod_rules(set, namespace_, ""), *index);
+  const kube::PodRules pod = pod_rules(set, namespace_, "");
+  const auto match = binder_.match(binder_.claims_of(pod), *index);
   if (!match.refusal.empty() || match.volumes.empty()) return std::nullopt;
   return match.volumes.begin()->second;
 }
