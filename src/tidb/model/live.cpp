@@ -142,8 +142,9 @@ void Live::mark_healthy(Component component, LivePod& pod) {
 }
 
 Claim& Live::claim_named(const std::string& name) {
-  if (Claim* known = find_by(claims, name, &Claim::name)) return *known;
-  Claim& claim = *claims.emplace(std::ranges::lower_bound(claims, name, {}, &Claim::name));
+  const auto place = std::ranges::lower_bound(claims, name, {}, &Claim::name);
+  if (place != claims.end() && place->name == name) return *place;
+  Claim& claim = *claims.emplace(place);
   claim.name = name;
   return claim;
 }

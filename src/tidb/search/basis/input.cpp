@@ -36,7 +36,7 @@ std::string pd_url(const Input& input) {
     service = spec.joins + "-pd";
     if (!spec.joins_ns.empty()) ns = spec.joins_ns;
   }
-  return fmt::format("{}://{}.{}:2379", spec.tls ? "https" : "http", service, ns);
+  return (spec.tls ? "https://" : "http://") + service + "." + ns + ":2379";
 }
 
 }  // namespace
@@ -49,7 +49,10 @@ std::string pdctl(const Input& input, std::string_view rest) {
   const bool is_plain = std::ranges::all_of(url, [](unsigned char c) {
     return std::isalnum(c) != 0 || contains(std::string_view("-./:"), c);
   });
-  return fmt::format("pd-ctl -u {}{} {}", is_plain ? url : shell_quoted(url), certificates, rest);
+  return ("pd-ctl -u " + (is_plain ? url : shell_quoted(url)))
+      .append(certificates)
+      .append(" ")
+      .append(rest);
 }
 
 std::string member_name(const Input& input, const std::string& pod) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "peers.hpp"
 
-#include <utility>
-
 namespace ballast::tidb {
 
 namespace {
@@ -47,7 +45,8 @@ void Peers::Side::empty() {
 }
 
 void Peers::Side::settle() {
-  if (const std::string name = std::exchange(comes, {}); !name.empty()) add(name, true);
+  if (!comes.empty()) add(comes, true);
+  comes.clear();
 }
 
 Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
@@ -104,12 +103,13 @@ std::int64_t Peers::required(Component c) const {
 
 std::vector<plan::Margin> Peers::margins() const {
   std::vector<plan::Margin> margins;
+  margins.reserve(sides_.size());
   for (const Component c : kAllComponents) {
     const Side& side = sides_[index_of(c)];
+    if (!side.is_touched) continue;
     const std::string where(name_of(c));
-    if (side.is_touched)
-      margins.push_back(
-          {row_of(c).is_member() ? "quorum" : "replicas", where, side.left(), required(c), where});
+    margins.push_back(
+        {row_of(c).is_member() ? "quorum" : "replicas", where, side.left(), required(c), where});
   }
   return margins;
 }

@@ -26,6 +26,7 @@ ComponentView::ComponentView(Simulation& simulation, Component component)
     });
   }
   if (!is_in_spec()) return;  // The operator leaves a component alone if the spec omits it.
+  removed_.reserve(input_.live.of(component).size());
   for (const LiveSet& set : input_.live.of(component)) {
     if (desired(set.name) == nullptr) removed_.push_back(set.name);
   }

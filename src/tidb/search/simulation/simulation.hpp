@@ -27,6 +27,9 @@ struct Simulation {
   Journal journal;
   Capacity capacity;
   std::int64_t batches = 0;  ///< the number of batches so far
+  /// The start of every command, including the space before its own arguments.
+  std::string kubectl_prefix = kubectl(input, "");
+  std::string pdctl_prefix = pdctl(input, "");
 };
 
 /// One component of a simulation: its desired and running sets, and the differences between them.
@@ -104,12 +107,12 @@ class ComponentView {
   template <class... Args>
   [[nodiscard]] plan::Command kubectl(CommandUse use, fmt::format_string<Args...> format,
                                       Args&&... args) const {
-    return {use, tidb::kubectl(input_, fmt::format(format, std::forward<Args>(args)...))};
+    return {use, simulation_.kubectl_prefix + fmt::format(format, std::forward<Args>(args)...)};
   }
   template <class... Args>
   [[nodiscard]] plan::Command pdctl(CommandUse use, fmt::format_string<Args...> format,
                                     Args&&... args) const {
-    return {use, tidb::pdctl(input_, fmt::format(format, std::forward<Args>(args)...))};
+    return {use, simulation_.pdctl_prefix + fmt::format(format, std::forward<Args>(args)...)};
   }
   [[nodiscard]] plan::Command watch_pod(std::string_view pod) const {
     return kubectl(CommandUse::Watch, "get pod {} -o wide", pod);
