@@ -20,6 +20,7 @@ std::vector<ClusterStatus> possible_statuses(const ClusterStatus& status) {
   std::vector<ClusterStatus> statuses;
   for (const RequiredAddresses& required :
        {status.required, {false, true}, {true, true}, {true, false}}) {
+    if (!statuses.empty() && required == status.required) continue;
     for (const bool has_listen_ips : {true, false}) {
       statuses.push_back(status);
       statuses.back().required = required;
