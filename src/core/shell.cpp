@@ -11,15 +11,15 @@
 namespace ballast {
 
 std::string shell_quoted(std::string_view text) {
-  std::string word = "'";
-  for (const char c : text) {
-    if (c == '\'') {
-      word += "'\\''";
-    } else {
-      word += c;
-    }
+  std::string word;
+  word.reserve(text.size() + 2);
+  word += '\'';
+  for (auto quote = text.find('\''); quote != std::string_view::npos; quote = text.find('\'')) {
+    word.append(text.substr(0, quote)).append("'\\''");
+    text.remove_prefix(quote + 1);
   }
-  return word + "'";
+  word.append(text) += '\'';
+  return word;
 }
 
 namespace {
