@@ -325,8 +325,11 @@ Status check_writable(const std::string& path) {
 
 Status write_file(const std::string& path, std::string_view content) {
   const auto written = write_file_raw(path, content);
-  if (!written) return fail(describe_file_error(path, written.error()));
-  return {};
+  if (written) return {};
+  Error error = describe_file_error(path, written.error());
+  if (written.error().error_number == ENOENT)
+    error.message = "cannot be written, because its directory does not exist";
+  return fail(std::move(error));
 }
 
 }  // namespace ballast

@@ -41,7 +41,9 @@ void compare(const std::string& name, const std::string& figure, const Value& pl
   }
   const Index planned_index = index_of(planned);
   for (const auto& [key, item] : *found_map) {
-    if (!planned_index.contains(key)) compare(name, below(key), Value(), item, drifts);
+    // TiDB plans of release 0.1.0 do not record the version, which is no sign of a change.
+    if (!planned_index.contains(key) && key != "version")
+      compare(name, below(key), Value(), item, drifts);
   }
 }
 

@@ -29,9 +29,11 @@ constexpr auto kCautionClauses = std::to_array<CodeClause>({
     {"W-PD-SMALL", "with so few members, PD stops if one fails"},
     {"W-TIKV-BELOW-REPLICAS", "the spec has fewer TiKV stores than a Region has replicas"},
     {"W-VERSION-PREFIX", "the new image probably does not exist"},
-    {"W-VERSION-SKEW", "TiDB becomes newer than PD or TiKV"},
+    {"W-VERSION-SKEW", "the upgrade does not follow the order PD, TiKV, TiDB"},
     {"W-VERSION-UNKNOWN", "the new tag is not a version, so it may be a downgrade"},
     {"LEFT_ON_OFFLINE", "instances remain on an offline node"},
+    {"LEFT_OUT", "some steps are skipped, so the saved plan does not reach its goal"},
+    {"NO_TAKEOVER", "afterwards, the other nodes cannot take over for every node that may fail"},
     {"RULE_BROKEN", "a placement rule is still broken afterwards"},
 });
 
@@ -119,10 +121,8 @@ std::string ganeti_sentence(const plan::Plan& plan) {
   }
   const std::string instances =
       staying.size() == 1 ? std::string(*staying.begin()) : counted(staying.size(), "instance");
-  // A rolling reboot goes on around what cannot move.
   if (plan.tool == "hroller" && !plan.steps.empty())
-    return fmt::format("Blocked in part: the nodes reboot, but {} cannot move away first.",
-                       instances);
+    return "Blocked in part: all steps can run, but some mirrored instances cannot move away.";
   const std::string_view start = plan.steps.empty() ? "Blocked" : "Blocked in part";
   if (!staying.empty()) {
     return fmt::format("{}: {} {} behind.", start, instances,
@@ -165,13 +165,13 @@ std::vector<std::string> danger_clauses(const plan::Plan& plan) {
 
 std::string blocked_sentence(const plan::Plan& plan) {
   if (plan.blocked.empty()) {
-    const bool keeps_volumes = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
+    const plan::Warning* kept = find_where(plan.warnings, [](const plan::Warning& warning) {
       return contains(kKeptVolumeCodes, warning.code);
     });
-    if (!keeps_volumes)
+    if (kept == nullptr)
       return plan.result == plan::Outcome::Blocked ? "Blocked: the goal is not reached." : "";
-    return fmt::format("Blocked{}: the operator does not change the existing volumes.",
-                       plan.steps.empty() ? "" : " in part");
+    return fmt::format("Blocked{}: {}.", plan.steps.empty() ? "" : " in part",
+                       first_clause(kept->text));
   }
   if (plan.system == plan::System::Ganeti) return ganeti_sentence(plan);
   const plan::Blocked& first = plan.blocked.front();

@@ -76,12 +76,12 @@ std::vector<plan::Warning> merged_warnings(const plan::Plan& plan, plan::Severit
   std::vector<std::string> names;
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity != severity || is_said_elsewhere(plan, warning)) continue;
-    if (merged.empty() || merged.back().code != warning.code ||
+    if (names.empty() || warning.subject.name.empty() || merged.back().code != warning.code ||
         merged.back().text != warning.text || merged.back().steps != warning.steps) {
       merged.push_back(warning);
       names.clear();
     }
-    if (!warning.subject.name.empty()) names.push_back(warning.subject.name);
+    if (!warning.subject.name.empty()) append_once(names, warning.subject.name);
     if (names.size() > 1) merged.back().subject = {"", listed(names), ""};
   }
   return merged;

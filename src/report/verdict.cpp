@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 
 #include "ballast/core/collect.hpp"
@@ -60,7 +61,8 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
       add_clause(found.cautions, unassessed);
     // These two would only distract from a block.
     const bool distracts = warning.code == "not-checked" || warning.code == "W-TIKV-BELOW-REPLICAS";
-    if (distracts && !plan.blocked.empty()) continue;
+    if ((distracts && !plan.blocked.empty()) || warning.severity == plan::Severity::Danger)
+      continue;
     if (const std::string_view clause = caution_clause(warning.code); !clause.empty())
       add_clause(found.cautions, std::string(clause));
   }
@@ -83,24 +85,51 @@ void weigh_downtime(const plan::Plan& plan, Evidence& found) {
                : ""));
 }
 
+/// The phases in which an instance has no synchronized secondary.
+struct Resync {
+  std::string_view name;
+  int first = 0;
+  int last = 0;
+};
+
+void weigh_resyncs(const std::vector<Resync>& resyncs, Evidence& found) {
+  std::set<std::string_view> all;
+  std::map<int, std::set<std::string_view>> by_phase;
+  for (const Resync& resync : resyncs) {
+    all.insert(resync.name);
+    for (int phase = resync.first; phase <= resync.last; ++phase)
+      by_phase[phase].insert(resync.name);
+  }
+  if (all.empty()) return;
+  std::size_t most = 0;
+  for (const auto& [phase, names] : by_phase) most = std::max(most, names.size());
+  found.side_effects.push_back(
+      fmt::format("{} temporarily {} no synchronized DRBD secondary{}.",
+                  counted(all.size(), "instance"), of_count(all.size(), "has", "have"),
+                  most < all.size() ? fmt::format(" (at most {} at a time)", most) : ""));
+}
+
 void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   weigh_downtime(plan, found);
-  std::set<std::string_view> unmirrored;
+  std::vector<Resync> resyncs;
   for (const plan::Step& step : plan.steps) {
     for (const plan::Unprotected& loss : step.unprotected) {
       if (loss.what == plan::exposure::kNPlusOne) {
         add_clause(found.cautions, loss.until_step ? "a node temporarily fails N+1"
                                                    : std::string(kLeavesFailingNode));
       }
-      if (exposure_of(loss.what).lacks_secondary) unmirrored.insert(loss.name);
+      if (!exposure_of(loss.what).lacks_secondary) continue;
+      // A stored plan may have any numbers, and a phase has at least one step.
+      const int count = static_cast<int>(plan.steps.size());
+      const int until = std::clamp(loss.until_step.value_or(count), 1, count);
+      const int first = std::clamp(step.phase, 0, count);
+      const int last = plan.steps[static_cast<std::size_t>(until) - 1].phase;
+      resyncs.push_back({loss.name, first, std::clamp(last, first, count)});
     }
   }
+  weigh_resyncs(resyncs, found);
   if (plan.options.find("ignore-storage") != nullptr)
     found.cautions.emplace_back("the storage units were not checked (--ignore-storage)");
-  if (unmirrored.empty()) return;
-  found.side_effects.push_back(fmt::format("{} temporarily {} no synchronized DRBD secondary.",
-                                           counted(unmirrored.size(), "instance"),
-                                           of_count(unmirrored.size(), "has", "have")));
 }
 
 bool fails_n_plus_one(const Value* node) {
@@ -253,50 +282,50 @@ std::string health_condition(const plan::Plan& plan) {
 }
 
 std::string safe_text(std::string_view start, const plan::Plan& plan, const Evidence& found) {
-  const std::int64_t warnings =
+  return fmt::format("{}{}: {}.", start, health_condition(plan), join(found.assurances, "; "));
+}
+
+/// "Safe" must not make the reader skip the warnings.
+std::string warnings_hint(const plan::Plan& plan) {
+  const std::int64_t count =
       std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
-  return fmt::format("{}{}{}: {}.", start, health_condition(plan),
-                     warnings == 0 ? "" : ", with " + counted(warnings, "warning"),
-                     join(found.assurances, "; "));
+  return count == 0 ? "" : fmt::format("See {} below.", counted(count, "warning"));
 }
 
 /// Empty if nothing is unsafe.
 std::string unsafe_sentence(const plan::Plan& plan, const Evidence& found) {
-  std::vector<std::string> clauses = danger_clauses(plan);
+  const std::vector<std::string> clauses = danger_clauses(plan);
   // Scripts written for earlier releases search the text for "danger:".
-  const std::string_view start = clauses.empty() ? "Not safe" : "Not safe. The danger";
-  append_all(clauses, found.unsafe);
-  return clauses.empty() ? "" : fmt::format("{}: {}.", start, join(clauses, "; "));
+  if (!clauses.empty()) return fmt::format("Not safe. The danger: {}.", join(clauses, "; "));
+  return found.unsafe.empty() ? "" : fmt::format("Not safe: {}.", join(found.unsafe, "; "));
+}
+
+/// The sentences that say whether the plan is safe. The worst finding comes first.
+std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found,
+                                   const std::string& blocked, const std::string& unsafe) {
+  const std::string cautions = join(found.cautions, "; ") + ".";
+  const std::string also = found.cautions.empty() ? "" : "Also, " + cautions;
+  if (!unsafe.empty()) return {unsafe, blocked, also};
+  if (blocked.empty() && !found.cautions.empty()) return {"Caution: " + cautions};
+  if (blocked.empty()) return {plan.steps.empty() ? "" : safe_text("Safe", plan, found)};
+  // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
+  if (plan.system != plan::System::Ganeti)
+    return {blocked, also, plan.blocked.empty() ? "" : "Do not go ahead until that is resolved."};
+  if (plan.steps.empty()) return {blocked, also};
+  if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
+  // A rolling reboot goes on around what cannot move, so its downtime matters more than its block.
+  if (plan.tool == "hroller") return {"Caution: " + cautions, blocked};
+  return {blocked, "The steps can run, with caution: " + cautions};
 }
 
 void assess(const plan::Plan& plan, Verdict& verdict) {
   const Evidence found = evidence_of(plan);
   const std::string blocked = blocked_sentence(plan);
   const std::string unsafe = unsafe_sentence(plan, found);
-  const std::string cautions = join(found.cautions, "; ") + ".";
-  // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  const bool can_run = blocked.empty() || plan.system == plan::System::Ganeti;
-  std::vector<std::string> sentences;
   if (!found.cautions.empty()) verdict.safety = Safety::Caution;
   if (!unsafe.empty()) verdict.safety = Safety::Unsafe;
-  if (!blocked.empty()) {
-    verdict.safety = Safety::Blocked;
-    sentences.push_back(blocked);
-  }
-  // One verdict is enough, so "Caution" does not follow a worse one.
-  if (!unsafe.empty() || !can_run) {
-    if (!unsafe.empty()) sentences.push_back(unsafe);
-    if (!found.cautions.empty()) sentences.push_back("Also, " + cautions);
-    if (unsafe.empty() && !plan.blocked.empty())
-      sentences.emplace_back("Do not go ahead until that is resolved.");
-  } else if (!found.cautions.empty()) {
-    sentences.push_back((blocked.empty()      ? "Caution: "
-                         : plan.steps.empty() ? "Also, "
-                                              : "The steps can run, with caution: ") +
-                        cautions);
-  } else if (!plan.steps.empty()) {
-    sentences.push_back(safe_text(blocked.empty() ? "Safe" : "The steps are safe", plan, found));
-  }
+  if (!blocked.empty()) verdict.safety = Safety::Blocked;
+  std::vector<std::string> sentences = judgement(plan, found, blocked, unsafe);
   if (!found.outage.empty()) {
     // "It" needs the database of an assurance before it.
     sentences.push_back(fmt::format("{} is briefly unavailable {}.",
@@ -304,6 +333,9 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
                                     found.outage));
   }
   sentences.insert(sentences.end(), found.side_effects.begin(), found.side_effects.end());
+  if (verdict.safety == Safety::Safe && !plan.steps.empty())
+    sentences.push_back(warnings_hint(plan));
+  std::erase(sentences, "");
   verdict.assessment = join(sentences, " ");
 }
 

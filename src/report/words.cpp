@@ -4,6 +4,7 @@
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/plan/changed_fields.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/document_words.hpp"
 
@@ -331,6 +332,8 @@ std::string headline_text(const plan::Plan& plan) {
   if (!plan.headline.empty()) return plan.headline;
   if (plan.steps.empty() && plan.result == plan::Outcome::NoChange) return "Nothing to do.";
   if (plan.result == plan::Outcome::Skipped) return "The cluster is skipped.";
+  if (plan.steps.empty() && plan.cluster.find("name") != nullptr)
+    return fmt::format("Reconcile {} with its spec.", plan::cluster_label(plan));
   if (plan.steps.empty()) return "The plan has no steps.";
   std::string text = "Apply " + counted(plan.steps.size(), "step");
   if (plan.score) {

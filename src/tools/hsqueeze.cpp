@@ -177,6 +177,7 @@ int run_hsqueeze(const ballast::cli::Invocation& invocation, ballast::cli::Strea
       [&] {
         auto made = squeeze_plan(snapshot.cluster, snapshot.state, own);
         made.options = shaping_options(settings);
+        ganeti::cli::warn_of_lost_redundancy(snapshot, own, made);
         return made;
       },
       output);

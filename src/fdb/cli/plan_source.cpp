@@ -72,8 +72,8 @@ std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
   std::vector<plan::CodedText> texts;
   if (has("mark-for-removal")) {
     texts.push_back({"MARKS_STAY",
-                     "process groups that are marked for removal stay marked, and new ones with "
-                     "different IDs replace them"});
+                     "process groups that are marked for removal stay marked, and new ones "
+                     "replace them"});
   }
   if (has("delete-process-group-resources")) {
     texts.push_back(

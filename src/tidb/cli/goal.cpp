@@ -16,11 +16,6 @@
 namespace ballast::tidb {
 namespace {
 
-std::string version_in(const SetSpec& spec) {
-  const std::string tag = image_tag(spec.image.substr(0, spec.image.find('@'))).value_or("");
-  return tag.empty() ? spec.version : tag;
-}
-
 /// Components that go from one version to another.
 struct VersionMove {
   std::string from;
@@ -86,6 +81,11 @@ std::string first_reason(const Outcome& outcome) {
 }
 
 }  // namespace
+
+std::string version_in(const SetSpec& spec) {
+  const std::string tag = image_tag(spec.image.substr(0, spec.image.find('@'))).value_or("");
+  return tag.empty() ? spec.version : tag;
+}
 
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
   constexpr std::size_t kMostSets = 4;

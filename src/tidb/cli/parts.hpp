@@ -37,6 +37,8 @@ std::vector<std::string> never_reached(const Outcome& outcome);
 
 /// The first line of a plan: what changes, and what is unhealthy now.
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan);
+/// The tag of the image, or else the version of the spec.
+std::string version_in(const SetSpec& spec);
 /// The headline starts with this only if the cluster is healthy and in its desired state.
 inline constexpr std::string_view kNoChanges = "No changes.";
 

@@ -89,11 +89,18 @@ std::optional<plan::Unprotected> unprotected_by(const Line& step, int n) {
       step.object, n};
 }
 
-Value sets_value(const Outcome& outcome, bool wished) {
+Value sets_value(const Input& input, const Outcome& outcome, bool is_final) {
   Value result = Value::map();
   for (const SetSummary& set : outcome.summary) {
-    result.set(fmt::format("{}/{}", name_of(set.component), set.set),
-               Value::map().set("replicas", wished ? set.wished : set.now));
+    Value values = Value::map().set("replicas", is_final ? set.wished : set.now);
+    const LiveSet* live = input.live.find(set.component, set.set);
+    const SetSpec* running = live == nullptr ? nullptr : &live->spec;
+    const SetSpec* desired = input.desired.find(set.component, set.set);
+    // A set that is created or deleted has only one version.
+    const SetSpec* spec =
+        running == nullptr || (is_final && desired != nullptr) ? desired : running;
+    if (spec != nullptr && !version_in(*spec).empty()) values.set("version", version_in(*spec));
+    result.set(fmt::format("{}/{}", name_of(set.component), set.set), std::move(values));
   }
   return result;
 }
@@ -210,8 +217,8 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.headline = headline(input, outcome, plan);
   flag_edits(input.desired.edits, !never_reached(outcome).empty(), plan);
   plan.weakest = std::move(weakest);
-  plan.before = sets_value(outcome, false);
-  plan.after = sets_value(outcome, true);
+  plan.before = sets_value(input, outcome, false);
+  plan.after = sets_value(input, outcome, true);
   if (input.live.exists) plan.objects = objects_value(input.live);
   fill_totals(plan, counts);
   if (input.options.rate_mib)

@@ -56,7 +56,11 @@ TEST_CASE("every rendering tells dangers before the steps and before the other w
         std::pair(plan_to_shell(plan), "step 1 of 2"), std::pair(plan_to_text(plan), "   1. ")}) {
     const std::string& text = form.first;
     CAPTURE(text);
-    const std::size_t danger = text.find("db1 has no mirror while");
+    // The verdict quotes the danger, and the rest of the text has it once.
+    const std::string quoted = "The danger: db1";
+    const std::size_t verdict = text.find(quoted);
+    const std::size_t danger = text.find(
+        "db1 has no mirror while", verdict == std::string::npos ? 0 : verdict + quoted.size());
     REQUIRE(danger != std::string::npos);
     CHECK(danger < text.find("the rate is a guess"));
     CHECK(danger < text.find(form.second));

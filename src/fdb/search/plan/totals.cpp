@@ -119,7 +119,7 @@ void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
   for (const TraceStep& step : simulation.steps)
     moved += step.moves_data ? step.bytes.value_or(0) : 0;
   const std::int64_t total = plan.totals.bytes.value_or(0);
-  if (total == moved) return;
+  if (total == moved || simulation.steps.empty()) return;
   const std::int64_t rebalanced = rebalance_bytes(snapshot, desired, simulation).value_or(0);
   plan.notes.push_back(
       {"bytes-beside-steps",

@@ -84,13 +84,12 @@ Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
   }
   plan::keep_steps(rest.plan, keep);
   rest.plan.headline.clear();
+  const std::string_view renumbered =
+      rest.numbers.empty() ? "" : ". The others are numbered from 1 again";
   rest.plan.notes.push_back(
-      {"RESUMED",
-       rest.done.empty()
-           ? nothing_made_text(plan)
-           : fmt::format(
-                 "these steps of the saved plan are done: {}. The others are numbered from 1 again",
-                 fmt::join(rest.done, ", "))});
+      {"RESUMED", rest.done.empty() ? nothing_made_text(plan)
+                                    : fmt::format("these steps of the saved plan are done: {}{}",
+                                                  fmt::join(rest.done, ", "), renumbered)});
   return rest;
 }
 
@@ -257,7 +256,8 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
   Start start{cluster, scene.snapshot.state};
   plan::Plan made = plan;
   if (is_untouched) {
-    PlanState state(cluster, scene.snapshot.state, scene.part.nodes, scene.force, plan);
+    // A drain may exceed soft limits, but its -O does not apply to this snapshot.
+    PlanState state(cluster, scene.snapshot.state, scene.part.nodes, true, plan);
     if (auto report = plan::replay(plan, state); !report.problems.empty())
       return tl::unexpected(std::move(report.problems));
     start = {state.cluster(), state.state()};
@@ -294,7 +294,7 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
     back->warnings.push_back(
         {"AGAINST_POLICY",
          plan::Severity::Warning,
-         "moving it back exceeds a soft limit" + text.substr(std::min(text.find(':'), text.size())),
+         "moving it back breaks a soft limit" + text.substr(std::min(text.find(':'), text.size())),
          {step.n},
          step.subject});
   }

@@ -4,9 +4,12 @@
 #include <fmt/format.h>
 
 #include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/tables/steps.hpp"
+#include "ballast/ganeti/search/redundancy/what_if.hpp"
 #include "ballast/ganeti/search/squeeze/steps.hpp"
 
 namespace ballast::ganeti::cli {
@@ -84,6 +87,29 @@ OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& f
   }
   output.say(fmt::format("The commands have been written to file '{}'\n", file));
   return {};
+}
+
+void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan) {
+  if (found.action != SqueezeAction::Squeeze || plan.steps.empty()) return;
+  const auto strands = [](const Cluster& cluster, const State& state, NodeId node) {
+    return contains(what_if(cluster, state, {{node}, {}}).affected, Fate::Stuck, &Affected::fate);
+  };
+  std::vector<std::string> names;
+  const Part part = whole_part(found.cluster);
+  for (const NodeId id : part.nodes) {
+    if (!found.cluster[id].is_offline && strands(found.cluster, found.balance.state, id) &&
+        !strands(before.cluster, before.state, id))
+      names.push_back(found.cluster[id].name);
+  }
+  if (names.empty()) return;
+  plan.warnings.push_back(
+      {"NO_TAKEOVER",
+       plan::Severity::Warning,
+       fmt::format("if {}{} fails after the plan, the online nodes cannot take over all its "
+                   "instances. Raise --target-resources to keep more nodes online",
+                   names.size() > 1 ? "one of " : "", listed(names)),
+       {},
+       {}});
 }
 
 }  // namespace ballast::ganeti::cli

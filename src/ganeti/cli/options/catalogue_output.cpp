@@ -84,7 +84,11 @@ const auto kOutput = std::to_array<CatalogueRow>({
     {0, "format@answer", Takes::Value, "WORD", "choices=json", "json, the format that Ganeti reads; see --plan and --report for others", kOurs, set_answer_format},
     {0, "format@health", Takes::Value, "WORD", "choices=text,brief,json,shell,markdown,html", "print the result as text, brief, json, markdown or html; the plan of --what-if tier= also as shell", kOurs, set_format},
     {0, "summary", Takes::Nothing, "", "none", "with --format markdown: print a pull-request comment under 60,000 characters", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.output.summary = true; return {}; }},
+     [](Settings& s, MaybeText) -> Status {
+       s.output.summary = true;
+       if (s.output.format == PlanFormat::Text) s.output.format = PlanFormat::Brief;
+       return {};
+     }},
     {0, "output", Takes::Value, "FILE", "file", "write to FILE instead of standard output", kOurs,
      [](Settings& s, MaybeText v) -> Status { s.output.output_file = text_of_value(v); return {}; }},
     {0, "detailed-exit-code", Takes::Nothing, "", "none", "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error",

@@ -247,6 +247,11 @@ OrExit<void> apply_limits(Snapshot& snapshot, const LimitSettings& limits, Outpu
     // The reference's line carries its own line end, and gets another.
     const Exit status = output.fail(fmt::format("Error: {}\n\n", set.error().message));
     hint_at_slips(limits.offline_nodes, snapshot.cluster.nodes, output);
+    const auto is_list = [](const std::string& name) {
+      return name.find(',') != std::string::npos;
+    };
+    if (std::ranges::any_of(limits.offline_nodes, is_list))
+      output.hint("-O takes one node; repeat it for each node");
     return tl::unexpected(status);
   }
   set_min_disk(snapshot, limits.min_disk);

@@ -55,33 +55,34 @@ std::string plan_line(const Explanation& explanation) {
 }
 
 /// A change that only allows a bad move must not read like advice.
-std::string_view comparison_text(const Explanation& explanation, double score) {
-  if (score >= explanation.score) return ", which is no better than now";
+std::string change_heading(const Explanation& explanation, double score, std::string_view heading) {
   const auto& best = explanation.best_legal;
-  const bool is_worse = best && explanation.moves[*best].score <= score;
-  return is_worse ? ", which is no better than the best allowed move" : "";
+  if (score < explanation.score && !(best && explanation.moves[*best].score <= score))
+    return std::string(heading);
+  return fmt::format("Allowing that move would not help: it scores no better than {}.\n{}",
+                     score >= explanation.score ? "the current placement" : "the best allowed move",
+                     heading);
 }
 
 std::string smallest_change_lines(const Explanation& explanation, const Blockers& blockers) {
+  constexpr std::string_view kSmallest = "Smallest change that allows it";
   if (explanation.change) {
     const SingleChange& change = *explanation.change;
-    std::string text = fmt::format("Smallest change that allows it: {}", change.text);
+    std::string text =
+        fmt::format("{}: {}", change_heading(explanation, change.score, kSmallest), change.text);
     if (change.copied_mib > 0)
       text += fmt::format(" ({} to copy)", size_text(change.copied_mib * kBytesPerMib));
-    text += fmt::format("; the score would be {}{}\n", fixed(change.score, 4),
-                        comparison_text(explanation, change.score));
+    text += fmt::format("; the score would be {}\n", fixed(change.score, 4));
     for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
     return text;
   }
   if (blockers.changes.empty() || !blockers.is_all) return "No single change allows it.\n";
   const double score = explanation.moves[*explanation.best_forbidden].score.value_or(0);
-  const std::string_view comparison = comparison_text(explanation, score);
-  const std::string outcome =
-      comparison.empty() ? ""
-                         : fmt::format("; the score would be {}{}", fixed(score, 4), comparison);
-  if (blockers.changes.size() == 1)
-    return fmt::format("Smallest change that allows it: {}{}\n", blockers.changes.front(), outcome);
-  std::string text = fmt::format("It needs all of these changes{}:\n", outcome);
+  if (blockers.changes.size() == 1) {
+    return fmt::format("{}: {}\n", change_heading(explanation, score, kSmallest),
+                       blockers.changes.front());
+  }
+  std::string text = change_heading(explanation, score, "It needs all of these changes") + ":\n";
   for (const std::string& change : blockers.changes) text += fmt::format("  - {}\n", change);
   return text;
 }

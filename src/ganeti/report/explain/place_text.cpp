@@ -71,7 +71,8 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
   }
   if (all.size() > 1) {
     leaving += fmt::format(
-        "Each move is checked alone. To see whether they fit together, plan the drain with -O {} "
+        "\nf is a failover or migration, and r:NODE replaces the secondary.\nEach move is checked "
+        "alone. To see whether they fit together, plan the drain with -O {} "
         "-E.\n",
         cluster[node].alias);
   }

@@ -104,7 +104,8 @@ class Teller {
     const double now = ScoreSheet(cluster_, state_, part_.nodes).total();
     if (move.score < now) {
       blocked.text += fmt::format(
-          "it can move to {}, but the plan first reaches a limit on its steps, data or gain",
+          "it can move to {}, but an option such as -l, --max-data or --stop-at ends the plan "
+          "first",
           target);
       return;
     }
@@ -158,10 +159,12 @@ std::string staying_headline(const Cluster& cluster, const State& before, const 
   std::set<std::string> nodes;
   std::size_t at_first = 0;
   std::size_t left = 0;
+  bool has_primary = false;
   for (const InstanceId id : part.instances) {
     if (is_left_behind(cluster, before, id)) ++at_first;
     if (!is_left_behind(cluster, after, id)) continue;
     ++left;
+    has_primary = has_primary || is_emptied(cluster, after[id].primary);
     for (const NodeId node : {after[id].primary, after[id].secondary}) {
       if (is_emptied(cluster, node)) nodes.insert(cluster[node].name);
     }
@@ -170,7 +173,9 @@ std::string staying_headline(const Cluster& cluster, const State& before, const 
   const std::vector<std::string> names(nodes.begin(), nodes.end());
   return fmt::format("{} {} not fully evacuated: {} of {} instances {}", listed(names),
                      of_count(names.size(), "is", "are"), left, at_first,
-                     of_count(left, "stays", "stay"));
+                     has_primary ? of_count(left, "stays", "stay")
+                                 : of_count(left, "keeps its DRBD secondary there",
+                                            "keep their DRBD secondary there"));
 }
 
 }  // namespace ballast::ganeti

@@ -125,6 +125,12 @@ bool is_passing(const plan::Step& step, const ResolvedStep& resolved) {
   return resolved.node.is_none() ? resolved.instance.is_none() : step.action == kReboot;
 }
 
+bool has_reboot_between(const plan::Plan& plan, int after, int before) {
+  return std::ranges::any_of(plan.steps, [&](const plan::Step& step) {
+    return step.action == kReboot && step.n > after && step.n < before;
+  });
+}
+
 /// What waited for a step is taken back before it.
 void reverse_waits(const plan::Plan& plan, std::vector<plan::Step>& reversed) {
   std::map<int, plan::Step*> by_number;
@@ -184,13 +190,20 @@ PlanProgress progress_of(const Cluster& cluster, const State& state, const plan:
     const auto told = std::ranges::count_if(indices[instance],
                                             [&](std::size_t i) { return plan.steps[i].n <= made; });
     const auto done = count_done(cluster, state[instance], steps, static_cast<std::size_t>(told));
-    if (!done) {
-      const int first = plan.steps[indices[instance].front()].n;
-      progress.problems.push_back(
-          {first,
-           {plan::ProblemKind::OtherState,
-            cluster[instance].name +
-                " is neither on its original nodes nor where a step moves it"}});
+    // An instance that is at home has not left yet if the reboot before its return is still to
+    // come.
+    const bool has_not_left =
+        told > 0 && is_before(cluster, state[instance], steps.front()) &&
+        (!done || has_reboot_between(plan, made, plan.steps[indices[instance][*done - 1]].n));
+    if (!done || has_not_left) {
+      const std::string text =
+          has_not_left ? fmt::format(
+                             " is still on its original nodes, although --made {} counts "
+                             "this step as done",
+                             made)
+                       : " is neither on its original nodes nor where a step moves it";
+      progress.problems.push_back({plan.steps[indices[instance].front()].n,
+                                   {plan::ProblemKind::OtherState, cluster[instance].name + text}});
       continue;
     }
     for (std::size_t i = 0; i < *done; ++i) progress.is_done[indices[instance][i]] = true;

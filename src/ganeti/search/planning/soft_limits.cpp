@@ -41,8 +41,10 @@ std::optional<SoftViolation> soft_violation(const Cluster& cluster, const State&
   if (resolved.instance.is_none() || resolved.tier) return std::nullopt;
   const auto refusal = soft_refusal(cluster, state, resolved.instance, resolved.move);
   if (!refusal) return std::nullopt;
-  return SoftViolation{step, resolved.instance, *refusal,
-                       refusal_text(cluster, state, cluster[resolved.instance], *refusal)};
+  std::string reason = refusal_text(cluster, state, cluster[resolved.instance], *refusal);
+  if (refusal->reason == FailReason::Tags && refusal->node != resolved.to.primary)
+    reason += ", where this instance runs while its disks are copied";
+  return SoftViolation{step, resolved.instance, *refusal, std::move(reason)};
 }
 
 void update_duration(const Cluster& cluster, const State& state, SoftViolation& violation) {
@@ -58,7 +60,7 @@ plan::Warning warning_of(const Cluster& cluster, const SoftViolation& violation)
   return {
       "AGAINST_POLICY",
       plan::Severity::Warning,
-      fmt::format("moving {} {}exceeds a soft limit{}: {}", name,
+      fmt::format("moving {} {}breaks a soft limit{}: {}", name,
                   violation.duration == Duration::Temporary ? "temporarily " : "",
                   violation.duration == Duration::Lasting ? ", and no later step fixes that" : "",
                   violation.reason),

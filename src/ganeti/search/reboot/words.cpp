@@ -156,8 +156,7 @@ void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
   }
   plan.warnings.push_back({"NOT_REDUNDANT",
                            plan::Severity::Warning,
-                           fmt::format("{} cannot be migrated and will be down during a reboot",
-                                       counted(steps.size(), "instance")),
+                           "instances that cannot be migrated are down during the reboot",
                            steps,
                            {}});
 }
@@ -195,8 +194,11 @@ std::string reboot_headline(const plan::Plan& plan, std::size_t groups) {
   };
   const std::size_t nodes = count(plan.totals.restarted);
   const std::size_t moved = count(plan.totals.moved);
+  // Each deferred entry is a node that is left out.
+  const std::string part = plan.deferred.empty() ? "" : fmt::format("{} of ", nodes);
   std::string text =
-      fmt::format("Reboot {} in {}", counted(nodes, "node"), counted(groups, "group"));
+      fmt::format("Reboot {}{} in {}", part, counted(nodes + plan.deferred.size(), "node"),
+                  counted(groups, "group"));
   if (moved > 0) {
     text += fmt::format("; {} {} away and back", counted(moved, "instance"),
                         of_count(moved, "moves", "move"));

@@ -145,9 +145,12 @@ std::string headline_of(const SqueezePlan& found) {
   const std::string nodes = counted(found.nodes.size(), "node");
   const std::string moves = counted(found.balance.steps.size(), "move");
   if (found.action == SqueezeAction::Nothing) return "No node needs to be powered on or off.";
-  if (found.action == SqueezeAction::Squeeze)
-    return found.balance.steps.empty() ? fmt::format("Power off {}.", nodes)
-                                       : fmt::format("Power off {} after {}.", nodes, moves);
+  if (found.action == SqueezeAction::Squeeze) {
+    const auto staying = std::ranges::count(found.cluster.nodes, false, &Node::is_offline);
+    return fmt::format(
+        "Power off {}{}; {} online.", nodes, found.balance.steps.empty() ? "" : " after " + moves,
+        counted(std::int64_t{staying}, "node") + (staying == 1 ? " stays" : " stay"));
+  }
   std::string text = found.nodes.empty()
                          ? "The free capacity is too low, and there is no standby node to power on"
                          : "Power on " + nodes;

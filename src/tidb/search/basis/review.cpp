@@ -199,22 +199,26 @@ void check_version_tags(const Input& input, Outcome& outcome) {
   }
 }
 
-/// TiDB is upgraded after PD and TiKV, because it may need features of their new version.
+/// A component may need features of the new version of those that are upgraded before it.
 void check_version_skew(const Input& input, Outcome& outcome) {
+  constexpr std::array kOrder{Component::Pd, Component::Tikv, Component::Tidb};
   const auto minor_of = [](const auto& version) { return std::pair(version[0], version[1]); };
-  for (const SetSpec& server : input.desired.of(Component::Tidb)) {
-    const LiveSet* live = input.live.find(server.component, server.name);
-    const auto version = parse_version(server.version);
-    if (live == nullptr || !version || live->spec.version == server.version) continue;
-    for (const SetSpec& base : all_sets(input.desired)) {
-      const Membership membership = row_of(base.component).membership;
-      if (membership != Membership::PdMember && membership != Membership::TikvStore) continue;
-      const auto other = parse_version(base.version);
-      if (!other || minor_of(*other) >= minor_of(*version)) continue;
-      return add_warning(outcome, "W-VERSION-SKEW", live->statefulset,
-                         fmt::format("{} is newer than the {} of {}. Upgrade PD and TiKV first",
-                                     server.version, base.version, base.statefulset));
+  std::vector<const SetSpec*> earlier;
+  for (const Component component : kOrder) {
+    for (const SetSpec& set : input.desired.of(component)) {
+      const LiveSet* live = input.live.find(component, set.name);
+      const auto version = parse_version(set.version);
+      if (live == nullptr || !version || live->spec.version == set.version) continue;
+      for (const SetSpec* base : earlier) {
+        const auto other = parse_version(base->version);
+        if (!other || minor_of(*other) >= minor_of(*version)) continue;
+        return add_warning(
+            outcome, "W-VERSION-SKEW", live->statefulset,
+            fmt::format("{} is newer than the {} of {}. Upgrade {} first", set.version,
+                        base->version, base->statefulset, base->statefulset));
+      }
     }
+    for (const SetSpec& set : input.desired.of(component)) earlier.push_back(&set);
   }
 }
 

@@ -20,4 +20,7 @@ std::string squeeze_nodes(const Cluster& cluster, const SqueezePlan& plan, bool 
 OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& file,
                                    Output& output);
 
+/// Like htools, the search does not check global N+1, so the plan warns if it is lost.
+void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan);
+
 }  // namespace ballast::ganeti::cli
