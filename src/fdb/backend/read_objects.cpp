@@ -118,10 +118,10 @@ class ObjectReader {
       return nullptr;
     }
     if (cluster_.find(id) == nullptr && !metadata.deletion_timestamp.empty()) return nullptr;
-    const std::string class_name =
+    std::string class_name =
         label(metadata, cluster_.spec.class_labels.front(), "fdb-process-class");
-    const auto c =
-        parse_process_class(class_name.empty() ? parse_group_id(id)->class_name : class_name);
+    if (class_name.empty()) class_name = parse_group_id(id)->class_name;
+    const auto c = parse_process_class(class_name);
     if (!c) {
       object.reject("F008", "", quoted(class_name) + ": expected a process class");
       return nullptr;
