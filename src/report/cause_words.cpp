@@ -18,7 +18,8 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   plan::Blocked cause{
       blocked.step, blocked.code, blocked.text, blocked.subject, {}, {}, {}, {}, {}};
   // The headline names the cluster. If the plan has several, the text does.
-  if (cause.subject.kind == "cluster") cause.subject = {};
+  if (cause.subject.kind == "cluster" || cause.text.starts_with(cause.subject.name + " "))
+    cause.subject = {};
   if (states_requirement(plan, blocked))
     cause.text = value_text(blocked.required) + ": " + blocked.code;
   // The verdict already says whether the operator or the planner stops.

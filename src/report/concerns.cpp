@@ -170,7 +170,7 @@ std::string blocked_sentence(const plan::Plan& plan) {
     });
     if (kept == nullptr)
       return plan.result == plan::Outcome::Blocked ? "Blocked: the goal is not reached." : "";
-    return fmt::format("Blocked{}: {}.", plan.steps.empty() ? "" : " in part",
+    return fmt::format("Blocked{}: {}.", plan.result == plan::Outcome::NoChange ? "" : " in part",
                        first_clause(kept->text));
   }
   if (plan.system == plan::System::Ganeti) return ganeti_sentence(plan);

@@ -84,8 +84,7 @@ std::string effort_of(const plan::Plan& plan) {
     return fmt::format("{}. At least {}{}.", work, duration_text(seconds),
                        omits_copying ? ", plus copying" : "");
   }
-  return work + (has_bytes && !has_rate ? ". Add --rate to estimate the time."
-                                        : ". The time is not estimated.");
+  return work + (has_bytes ? ". Add --rate to estimate the time." : ". The time is not estimated.");
 }
 
 }  // namespace ballast::report

@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
+#include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
 #include "concerns.hpp"
 #include "effort.hpp"
@@ -300,6 +301,17 @@ std::string unsafe_sentence(const plan::Plan& plan, const Evidence& found) {
   return found.unsafe.empty() ? "" : fmt::format("Not safe: {}.", join(found.unsafe, "; "));
 }
 
+std::string advice_on_block(const plan::Plan& plan) {
+  if (plan.blocked.empty()) return "";
+  const auto is_minor = [](const plan::Step& step) {
+    return step.action == "wait" || is_bookkeeping(step.action);
+  };
+  return std::ranges::all_of(plan.steps, is_minor)
+             ? "Do not go ahead until that is resolved."
+             : "Do not go ahead: the operator would take the steps below and leave the change half "
+               "done.";
+}
+
 /// The sentences that say whether the plan is safe. The worst finding comes first.
 std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found,
                                    const std::string& blocked, const std::string& unsafe) {
@@ -309,12 +321,13 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found
   if (blocked.empty() && !found.cautions.empty()) return {"Caution: " + cautions};
   if (blocked.empty()) return {plan.steps.empty() ? "" : safe_text("Safe", plan, found)};
   // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  if (plan.system != plan::System::Ganeti)
-    return {blocked, also, plan.blocked.empty() ? "" : "Do not go ahead until that is resolved."};
+  if (plan.system != plan::System::Ganeti) return {blocked, also, advice_on_block(plan)};
   if (plan.steps.empty()) return {blocked, also};
   if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
   // A rolling reboot goes on around what cannot move, so its downtime matters more than its block.
-  if (plan.tool == "hroller") return {"Caution: " + cautions, blocked};
+  if (plan.tool == "hroller")
+    return {"Caution: " + cautions,
+            "All steps can run, but see below why some instances cannot move away."};
   return {blocked, "The steps can run, with caution: " + cautions};
 }
 

@@ -106,7 +106,8 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
   made->tool_version = kVersion;
   made->options = plan.options;
   if (is_way_back) {
-    if (!made->steps.empty()) made->headline = "Undo the saved plan. " + made->headline;
+    if (!made->steps.empty())
+      made->headline = "This plan undoes the saved plan after that has run. " + made->headline;
     auto lost = is_fdb ? fdb::lost_for_good(plan) : tidb::lost_for_good(plan);
     std::ranges::move(lost, std::back_inserter(made->notes));
   }

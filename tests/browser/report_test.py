@@ -30,7 +30,7 @@ PLANS = {
     "hfdb": f"hfdb plan {DENSITY} --set storageServersPerPod=2 --format json",
     "htidb": f"htidb plan {FIG5} --desired data/tidb/examples/06-desired.yaml --format json",
     "moves": "cat data/plans/moves.json",
-    "blocked": "cat data/plans/blocked.json",
+    "blocked": "cat tests/golden/hplan/inputs/blocked.json",
     "drain": "hbal -t tests/golden/hbal/evacuation-names-what-stays/cluster.data -O n1 -E --json",
     "hcheck-tier": "hcheck -t tests/golden/hcheck/what-if-tier/cluster.data --what-if 'tier=web*:drbd8/fast' --rate 100 --json",
     "large": f"{sys.executable} {HERE / 'make_large.py'} data/plans/moves.json 1000 3000",

@@ -177,14 +177,17 @@ void flag_edits(const std::vector<Edit>& edits, bool keeps_volumes, plan::Plan& 
     const std::string rest = plan.headline.starts_with("No changes") ? "" : " " + plan.headline;
     if (!in_place.empty()) {
       plan.result = plan::Outcome::Changes;
+      // The first sentence only names the volumes, and the others report unhealthy members.
+      const std::string unhealthy =
+          plan.headline.substr(std::min(plan.headline.find(". "), plan.headline.size() - 1) + 1);
       const bool is_only_storage =
           keeps_volumes && std::ranges::all_of(edits, [](const Edit& edit) {
             return edit.path.ends_with("storage") || edit.path.ends_with("storageClassName");
           });
       plan.headline =
           is_only_storage
-              ? fmt::format("{} Only pods that are added later get the new {}.", plan.headline,
-                            in_place)
+              ? fmt::format("No pod restarts, and only pods that are added later get the new {}.{}",
+                            in_place, unhealthy)
               : fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
     } else if (!ignored.empty()) {
       plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);

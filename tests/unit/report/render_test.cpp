@@ -57,10 +57,10 @@ TEST_CASE("every rendering tells dangers before the steps and before the other w
     const std::string& text = form.first;
     CAPTURE(text);
     // The verdict quotes the danger, and the rest of the text has it once.
-    const std::string quoted = "The danger: db1";
-    const std::size_t verdict = text.find(quoted);
+    const std::string in_verdict = "The danger: db1";
+    const std::size_t verdict = text.find(in_verdict);
     const std::size_t danger = text.find(
-        "db1 has no mirror while", verdict == std::string::npos ? 0 : verdict + quoted.size());
+        "db1 has no mirror while", verdict == std::string::npos ? 0 : verdict + in_verdict.size());
     REQUIRE(danger != std::string::npos);
     CHECK(danger < text.find("the rate is a guess"));
     CHECK(danger < text.find(form.second));

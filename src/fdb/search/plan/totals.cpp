@@ -127,9 +127,9 @@ void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
            ? fmt::format("the total of {} includes {} that the database moves to the new process "
                          "groups in the background",
                          size_text(total), size_text(rebalanced))
-           : fmt::format("the exclusions move {}. These process groups hold {} now, and "
-                         "rebalancing moves the other {} to new process groups earlier",
-                         size_text(moved), size_text(total), size_text(total - moved))});
+           : fmt::format("the database moves {} to the new pods by itself as soon as they start "
+                         "(rebalancing). The exclusions move the remaining {}",
+                         size_text(total - moved), size_text(moved))});
 }
 
 void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::Plan& plan) {

@@ -8,6 +8,7 @@
 #include "ballast/ganeti/model/group_name.hpp"
 #include "ballast/ganeti/model/near_name.hpp"
 #include "ballast/ganeti/report/explain/place.hpp"
+#include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/plan_json.hpp"
@@ -84,14 +85,26 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
 }
 
 /// With placement rules the plan starts with a repair, so the greedy steps say nothing about it.
-std::optional<std::size_t> greedy_step(const Snapshot& snapshot, const Part& part,
-                                       const HbalSettings& settings, InstanceId id) {
-  if (!snapshot.cluster.rules.empty()) return std::nullopt;
-  const BalanceResult plan = balance(snapshot.cluster, snapshot.state, part, settings.balance);
+std::string fate_in_plan(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
+                         const Explanation& explanation) {
+  const Cluster& cluster = snapshot.cluster;
+  if (!cluster.rules.empty() || !explanation.best_legal || !explanation.is_considered) return "";
+  const InstanceId id = explanation.instance;
+  const BalanceResult plan = balance(cluster, snapshot.state, part, options);
+  for (const plan::Blocked& left : staying_instances(cluster, plan.state, part, options)) {
+    if (left.subject.name == cluster[id].name)
+      return fmt::format("The default plan leaves it behind. After the plan's steps: {}.",
+                         left.text);
+  }
   const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
-  if (first != plan.steps.end()) return static_cast<std::size_t>(first - plan.steps.begin()) + 1;
+  if (first != plan.steps.end())
+    return fmt::format("The default plan moves it at step {}.", first - plan.steps.begin() + 1);
   // A plan that -l cuts short does not show whether the move would help.
-  return plan.stop == BalanceStop::LengthLimit ? std::nullopt : std::optional<std::size_t>(0);
+  if (plan.stop == BalanceStop::LengthLimit) return "";
+  const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
+  return fmt::format(
+      "The default plan does not move it.{}",
+      gains ? " It makes better moves first, and then this one no longer helps or fits." : "");
 }
 
 /// None: the text names no node and no group.
@@ -131,8 +144,8 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   }
   Explanation explanation =
       explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
-  if (explanation.best_legal && explanation.is_considered && !output.json())
-    explanation.greedy_step = greedy_step(snapshot, part, settings, explanation.instance);
+  if (!output.json())
+    explanation.in_plan = fate_in_plan(snapshot, part, settings.balance, explanation);
   output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
                                            : explanation_summary(snapshot.cluster, explanation));
   OutputSettings how = settings.output;

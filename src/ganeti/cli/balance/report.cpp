@@ -144,6 +144,7 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
       if (cluster[id].is_offline && !(node.primaries.empty() && node.secondaries.empty()))
         drained.push_back(cluster[id].name);
     }
+    if (drained.empty()) plan.headline += " No instance is on an offline or drained node (see -O).";
     if (!plan.steps.empty() && !drained.empty())
       plan.headline =
           fmt::format("Drain {} completely. {}", ballast::listed(drained), plan.headline);

@@ -177,7 +177,7 @@ void tell_left_out(const plan::Plan& plan, const std::vector<plan::StepProblem>&
                    plan::Plan& rest) {
   for (const plan::StepProblem& one : left_out) {
     const plan::Step& step = plan.steps[static_cast<std::size_t>(one.step) - 1];
-    rest.deferred.push_back({"LEFT_OUT", fmt::format("step {} ({} {}): {}", one.step, step.action,
+    rest.deferred.push_back({"LEFT_OUT", fmt::format("step {} of the saved plan ({}): {}", one.step,
                                                      step.subject.name, one.problem.text)});
   }
   if (!left_out.empty()) {
@@ -207,6 +207,35 @@ void tell_worth(std::optional<double> promised, plan::Plan& rest) {
        plan::Severity::Warning,
        fmt::format("the remaining steps no longer lower the score ({} -> {}); make a new plan",
                    fixed(before, 8), fixed(after, 8)),
+       {},
+       {}});
+}
+
+std::vector<std::string> nodes_failing_in(const Value& summary) {
+  std::vector<std::string> names;
+  if (const auto* nodes = summary.get<ValueMap>()) {
+    for (const auto& [name, node] : *nodes) {
+      const Value* passes = node.find("n_plus_one");
+      if (passes != nullptr && *passes == Value(false)) names.push_back(name);
+    }
+  }
+  return names;
+}
+
+/// The saved plan describes the cluster before its first step, which no longer holds.
+void renew_health_warnings(plan::Plan& rest) {
+  const auto is_failure = [](const plan::Warning& warning) {
+    return warning.code == "NOT_N_PLUS_ONE";
+  };
+  const std::vector<std::string> now = nodes_failing_in(rest.before);
+  if (std::erase_if(rest.warnings, is_failure) == 0 || now.empty()) return;
+  const std::vector<std::string> left = nodes_failing_in(rest.after);
+  rest.warnings.push_back(
+      {"NOT_N_PLUS_ONE",
+       plan::Severity::Warning,
+       fmt::format("N+1 fails now on {}; {}", fmt::join(now, ", "),
+                   left.empty() ? "the plan fixes that"
+                                : fmt::format("afterwards it fails on {}", fmt::join(left, ", "))),
        {},
        {}});
 }
@@ -244,7 +273,10 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
     tell_worth(plan.score ? std::optional(plan.score->after) : std::nullopt, rest.plan);
     Worth(scene, rest.plan);
   }
+  renew_health_warnings(rest.plan);
   set_headline("Resume the saved plan: run", plan, rest.plan);
+  if (rest.plan.steps.empty() && rest.plan.blocked.empty() && !plan.steps.empty())
+    rest.plan.headline = "Nothing to do: every step of the saved plan is done.";
   return std::move(rest.plan);
 }
 
@@ -287,7 +319,9 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
     if (!back->options.is_map()) back->options = Value::map();
     back->options.set("ignore-soft-errors", true);
   }
-  set_headline("Undo the saved plan: revert", plan, *back);
+  set_headline(is_untouched ? "No step has run yet. After the saved plan has run, this plan reverts"
+                            : "Undo the saved plan: revert",
+               plan, *back);
   for (const plan::StepProblem& problem : problems) {
     const std::string& text = problem.problem.text;
     const plan::Step& step = back->steps[static_cast<std::size_t>(problem.step) - 1];

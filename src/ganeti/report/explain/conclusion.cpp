@@ -44,45 +44,34 @@ std::string answer_sentence(const Explanation& explanation) {
                      counted(all, "move"), of_count(allowed, "is", "are"));
 }
 
-std::string plan_line(const Explanation& explanation) {
-  if (!explanation.greedy_step || !explanation.best_legal) return "";
-  if (*explanation.greedy_step > 0)
-    return fmt::format("The default plan moves it at step {}.\n", *explanation.greedy_step);
-  const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
-  return fmt::format(
-      "The default plan does not move it{}.\n",
-      gains ? ". It makes better moves first, and then this one no longer helps" : "");
-}
-
-/// A change that only allows a bad move must not read like advice.
-std::string change_heading(const Explanation& explanation, double score, std::string_view heading) {
-  const auto& best = explanation.best_legal;
-  if (score < explanation.score && !(best && explanation.moves[*best].score <= score))
-    return std::string(heading);
-  return fmt::format("Allowing that move would not help: it scores no better than {}.\n{}",
-                     score >= explanation.score ? "the current placement" : "the best allowed move",
-                     heading);
-}
-
 std::string smallest_change_lines(const Explanation& explanation, const Blockers& blockers) {
-  constexpr std::string_view kSmallest = "Smallest change that allows it";
+  const double score = explanation.change
+                           ? explanation.change->score
+                           : explanation.moves[*explanation.best_forbidden].score.value_or(0);
+  // A change that only allows a bad move must not read like advice, unless nothing else is allowed.
+  const auto& best = explanation.best_legal;
+  if (best && (score >= explanation.score || explanation.moves[*best].score <= score)) {
+    return fmt::format(
+        "Allowing it would not help: with the changes that it needs, the score would be {}, which "
+        "is no better than {}.\n",
+        fixed(score, 4), score >= explanation.score ? "now" : "the best allowed move");
+  }
+  const std::string outcome =
+      fmt::format("; the score would be {}{}", fixed(score, 4),
+                  score >= explanation.score ? ", which is no better than now" : "");
   if (explanation.change) {
     const SingleChange& change = *explanation.change;
-    std::string text =
-        fmt::format("{}: {}", change_heading(explanation, change.score, kSmallest), change.text);
+    std::string text = fmt::format("Smallest change that allows it: {}", change.text);
     if (change.copied_mib > 0)
       text += fmt::format(" ({} to copy)", size_text(change.copied_mib * kBytesPerMib));
-    text += fmt::format("; the score would be {}\n", fixed(change.score, 4));
+    text += outcome + "\n";
     for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
     return text;
   }
   if (blockers.changes.empty() || !blockers.is_all) return "No single change allows it.\n";
-  const double score = explanation.moves[*explanation.best_forbidden].score.value_or(0);
-  if (blockers.changes.size() == 1) {
-    return fmt::format("{}: {}\n", change_heading(explanation, score, kSmallest),
-                       blockers.changes.front());
-  }
-  std::string text = change_heading(explanation, score, "It needs all of these changes") + ":\n";
+  if (blockers.changes.size() == 1)
+    return fmt::format("Smallest change that allows it: {}{}\n", blockers.changes.front(), outcome);
+  std::string text = fmt::format("It needs all of these changes{}:\n", outcome);
   for (const std::string& change : blockers.changes) text += fmt::format("  - {}\n", change);
   return text;
 }
@@ -111,7 +100,7 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
   const Instance& instance = cluster[explanation.instance];
   std::string text = explanation_headline(cluster, explanation) + "\n";
   for (const std::string& obstacle : explanation.obstacles) text += "  - " + obstacle + "\n";
-  text += plan_line(explanation);
+  if (!explanation.in_plan.empty()) text += explanation.in_plan + "\n";
   text += fmt::format("It is on {} with disk template {}. The score is {} now.\n",
                       place_aliases(cluster, explanation.placement),
                       text_of(instance.disk_template), fixed(explanation.score, 4));

@@ -5,6 +5,7 @@
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
@@ -98,6 +99,17 @@ class Teller {
     }
   }
 
+  [[nodiscard]] std::string failures_after(InstanceId id, const ExplainedMove& move) const {
+    std::vector<std::string> names;
+    if (const auto effect = evaluate_unchecked(cluster_, state_, id, move.move)) {
+      for (const MoveEffect::Changed& changed : changed_nodes(*effect)) {
+        if (changed.state.fails_n1 && !cluster_[changed.node].is_offline)
+          names.push_back(cluster_[changed.node].name);
+      }
+    }
+    return names.empty() ? "its nodes still pass N+1" : "N+1 then fails on " + listed(names);
+  }
+
   void add_unused_move(InstanceId id, const ExplainedMove& move, plan::Blocked& blocked) const {
     blocked.gate = "plan_length";
     const std::string target = place_aliases(cluster_, move.after);
@@ -114,7 +126,8 @@ class Teller {
     std::vector<std::string> commands = commands_of(cluster_, id, move.move, move.after);
     for (std::string& command : commands) command.insert(0, "gnt-instance ");
     blocked.remedies.push_back(
-        {"if you accept that (a node may fail N+1), run this after the steps, and plan again",
+        {fmt::format("if you accept that ({}), run this after the steps, and plan again",
+                     failures_after(id, move)),
          {},
          std::move(commands)});
   }

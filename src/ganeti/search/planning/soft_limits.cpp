@@ -42,8 +42,13 @@ std::optional<SoftViolation> soft_violation(const Cluster& cluster, const State&
   const auto refusal = soft_refusal(cluster, state, resolved.instance, resolved.move);
   if (!refusal) return std::nullopt;
   std::string reason = refusal_text(cluster, state, cluster[resolved.instance], *refusal);
-  if (refusal->reason == FailReason::Tags && refusal->node != resolved.to.primary)
-    reason += ", where this instance runs while its disks are copied";
+  // To replace the primary, Ganeti first fails the instance over to its secondary.
+  const bool passes_through = resolved.to.primary != resolved.from.primary &&
+                              resolved.to.secondary == resolved.from.secondary;
+  if (passes_through && !refusal->node.is_none() && refusal->node == resolved.from.secondary) {
+    reason = fmt::format("it runs on {} while its disks are copied; {}",
+                         cluster[refusal->node].alias, reason);
+  }
   return SoftViolation{step, resolved.instance, *refusal, std::move(reason)};
 }
 

@@ -271,7 +271,7 @@ class RebootWriter {
   void tell_stays(InstanceId i, NodeId node, plan::Blocked why, std::string code,
                   std::string_view what) {
     plan::Warning warning = stays_warning(cluster_, i, node, std::move(code), what);
-    why = stays_on(cluster_, i, node, std::move(why));
+    why = stays_on(cluster_, i, node, what, std::move(why));
     if (!steps_.empty()) {
       warning.steps.push_back(next() - 1);
       why.step = next() - 1;

@@ -125,10 +125,10 @@ plan::Warning stays_warning(const Cluster& cluster, InstanceId instance, NodeId 
 }
 
 plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
-                       plan::Blocked why) {
+                       std::string_view what, plan::Blocked why) {
   why.code = "STAYS";
   why.subject = {"instance", cluster[instance].name, ""};
-  why.text = fmt::format("stays on {} during its reboot, because it cannot move away and back ({})",
+  why.text = fmt::format("{} while {} reboots, because it cannot move away and back ({})", what,
                          cluster[node].name, why.text);
   return why;
 }

@@ -25,7 +25,8 @@ plan::Wait wait_for(int step, std::string why);
 /// of its leaving.
 plan::Warning stays_warning(const Cluster& cluster, InstanceId instance, NodeId node,
                             std::string code, std::string_view what);
-plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node, plan::Blocked why);
+plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
+                       std::string_view what, plan::Blocked why);
 plan::CodedText master_risk(const Cluster& cluster, NodeId master);
 
 /// One warning for what is stopped because the options ask for it.

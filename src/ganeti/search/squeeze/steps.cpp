@@ -26,7 +26,7 @@ using Steps = std::vector<plan::Step>;
 std::string obstacle_text(const Cluster& cluster, const State& state,
                           const SqueezeObstacle& obstacle) {
   if (!obstacle.stranded.is_none()) {
-    return fmt::format("{} would be left on {}, which is offline", cluster[obstacle.stranded].name,
+    return fmt::format("no online node could take {} from {}", cluster[obstacle.stranded].name,
                        cluster[obstacle.node].name);
   }
   return fmt::format("{} would lack the required free capacity: {}", cluster[obstacle.node].name,

@@ -48,9 +48,9 @@ struct Explanation {
   std::optional<std::size_t> best_legal;
   std::optional<std::size_t> best_forbidden;
   std::optional<SingleChange> change;  ///< for best_forbidden; none: no single change allows it
-  /// The first step of the greedy plan that moves it, or 0 for none. The caller sets this, because
-  /// it takes a whole plan.
-  std::optional<std::size_t> greedy_step = {};
+  /// What the greedy plan does with it, as a sentence. The caller sets this, because it takes a
+  /// whole plan.
+  std::string in_plan = {};
   bool is_considered = true;  ///< false if balancing skips the instance; `obstacles` says why
 };
 
