@@ -63,7 +63,7 @@ TEST_CASE("the text tells what blocks, and remedies") {
   CHECK(plan_to_text(test::blocked_plan()) ==
         R"(Reconcile sample (namespace default) with its spec.
 Blocked: the new pods fit on no node. Do not go ahead until that is resolved.
-hfdb 0.1.0, name sample, namespace default, generation 7, profile v2.1, snapshot ab12cd34
+hfdb 0.1.0, name sample, namespace default, generation 7, --profile v2.1, snapshot ab12cd34
 
 Blocked
   process class storage: the new pods fit on no node; required: 3; found: 1 (precondition free nodes)
