@@ -68,11 +68,23 @@ std::optional<Error> read_files(Settings& settings) {
       into->push_back({file == "-" ? "(standard input)" : file, std::move(*text)});
     }
   }
-  for (SourceText& source : load.desired) {
+  return std::nullopt;
+}
+
+tl::expected<Loaded, std::vector<Diagnostic>> load_files(Settings& settings, bool is_rollback) {
+  const auto attempt = [&] {
+    return is_rollback ? load_way_back(settings.load) : load(settings.load);
+  };
+  auto loaded = attempt();
+  if (loaded) return loaded;
+  // Repeated keys are rare, and looking for them would parse every desired file twice.
+  const std::size_t known = settings.assumptions.size();
+  for (SourceText& source : settings.load.desired) {
     for (const auto& one : doc::drop_repeated_keys(source.text, source.file))
       settings.assumptions.push_back({one.code, one.text});
   }
-  return std::nullopt;
+  if (settings.assumptions.size() > known) loaded = attempt();
+  return loaded;
 }
 
 Input input_of(const Loaded& loaded, const Settings& settings) {

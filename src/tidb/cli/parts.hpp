@@ -70,6 +70,10 @@ std::vector<plan::Gate> gates_of(const Input& input, std::span<const Line> earli
 /// Reads the files that the settings name into settings.load; the first that cannot be read.
 std::optional<Error> read_files(Settings& settings);
 
+/// Loads what read_files() has read. As in kubectl, a repeated key of a desired file overrides the
+/// earlier one; that adds an assumption to the settings.
+tl::expected<Loaded, std::vector<Diagnostic>> load_files(Settings& settings, bool is_rollback);
+
 /// What is planned on. Without --now: the newest time that the input tells, else the clock.
 Input input_of(const Loaded& loaded, const Settings& settings);
 

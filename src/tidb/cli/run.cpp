@@ -100,7 +100,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
     return tl::unexpected(std::vector<std::string>{"--current or --desired is required"});
   if (const auto error = read_files(settings))
     return tl::unexpected(std::vector{to_string(*error)});
-  const auto loaded = is_rollback ? load_way_back(settings.load) : load(settings.load);
+  const auto loaded = load_files(settings, is_rollback);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
   auto planned = checked_plan(settings, *loaded, Value::map());
   if (!planned) return tl::unexpected(operators::broken_lines(planned.error()));
@@ -133,7 +133,7 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (command == "convert" && settings.convert_to.empty())
     return wrong_usage("convert needs --to clusters, --to groups or --to list");
   if (const auto error = read_files(settings)) return refuse(*error);
-  const auto loaded = load(settings.load);
+  const auto loaded = load_files(settings, false);
   if (!loaded) return tl::unexpected(loaded.error());
   if (command == "plan") return answer_plan(settings, *loaded, streams);
   for (const plan::CodedText& assumption : settings.assumptions)
