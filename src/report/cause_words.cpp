@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/cause_words.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
 #include "ballast/report/words.hpp"
 
 namespace ballast::report {
@@ -14,6 +19,13 @@ bool states_requirement(const plan::Plan& plan, const plan::Blocked& blocked) {
 
 }  // namespace
 
+std::string after_subject(const std::string& text) {
+  constexpr auto kVerbs =
+      std::to_array<std::string_view>({"is ", "has ", "stays ", "cannot ", "would ", "does "});
+  const auto starts = [&](std::string_view verb) { return text.starts_with(verb); };
+  return (std::ranges::any_of(kVerbs, starts) ? " " : ": ") + text;
+}
+
 std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   plan::Blocked cause{
       blocked.step, blocked.code, blocked.text, blocked.subject, {}, {}, {}, {}, {}};
@@ -22,6 +34,10 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
     cause.subject = {};
   if (states_requirement(plan, blocked))
     cause.text = value_text(blocked.required) + ": " + blocked.code;
+  if (cause.subject.kind == "instance") {
+    const std::string when = cause.step ? fmt::format(" (step {})", *cause.step) : "";
+    return cause.subject.name + when + after_subject(cause.text.empty() ? cause.code : cause.text);
+  }
   // The verdict already says whether the operator or the planner stops.
   const std::string mark = ": " + blocked.code + ": ";
   if (const std::size_t at = cause.text.find(mark); at != std::string::npos) {

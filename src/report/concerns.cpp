@@ -18,6 +18,7 @@
 namespace ballast::report {
 namespace {
 
+/// An empty clause stands for the start of the text of the warning.
 constexpr auto kCautionClauses = std::to_array<CodeClause>({
     {kEditedCode, "the plan file was edited, so its safety is unknown"},
     {"not-checked", "some preconditions were not checked, because an input is missing"},
@@ -31,9 +32,9 @@ constexpr auto kCautionClauses = std::to_array<CodeClause>({
     {"W-VERSION-PREFIX", "the new image probably does not exist"},
     {"W-VERSION-SKEW", "the upgrade does not follow the order PD, TiKV, TiDB"},
     {"W-VERSION-UNKNOWN", "the new tag is not a version, so it may be a downgrade"},
-    {"LEFT_ON_OFFLINE", "instances remain on an offline node"},
+    {"LEFT_ON_OFFLINE", ""},
     {"LEFT_OUT", "some steps are skipped, so the saved plan does not reach its goal"},
-    {"NO_TAKEOVER", "afterwards, the other nodes cannot take over for every node that may fail"},
+    {"NO_TAKEOVER", "afterwards, a node failure can leave instances with nowhere to run"},
     {"RULE_BROKEN", "a placement rule is still broken afterwards"},
 });
 
@@ -121,8 +122,16 @@ std::string ganeti_sentence(const plan::Plan& plan) {
   }
   const std::string instances =
       staying.size() == 1 ? std::string(*staying.begin()) : counted(staying.size(), "instance");
-  if (plan.tool == "hroller" && !plan.steps.empty())
-    return "Blocked in part: all steps can run, but some mirrored instances cannot move away.";
+  // A rolling reboot goes on around what cannot move.
+  if (plan.tool == "hroller" && !plan.steps.empty()) {
+    const bool is_stopped = contains(plan.warnings, "STOPPED", &plan::Warning::code);
+    return fmt::format(
+        "Blocked in part: the nodes reboot, but {} cannot move away and {} {} instead.", instances,
+        of_count(staying.size(), "is", "are"),
+        !contains(plan.warnings, "MIRROR_STAYS", &plan::Warning::code) ? "shut down"
+        : is_stopped ? "shut down or left unmirrored"
+                     : "left unmirrored");
+  }
   const std::string_view start = plan.steps.empty() ? "Blocked" : "Blocked in part";
   if (!staying.empty()) {
     return fmt::format("{}: {} {} behind.", start, instances,
@@ -136,9 +145,10 @@ std::string ganeti_sentence(const plan::Plan& plan) {
 
 }  // namespace
 
-std::string_view caution_clause(std::string_view code) {
-  const CodeClause* known = find_by(kCautionClauses, code, &CodeClause::code);
-  return known == nullptr ? "" : known->clause;
+std::string caution_clause(const plan::Warning& warning) {
+  const CodeClause* known = find_by(kCautionClauses, warning.code, &CodeClause::code);
+  if (known == nullptr) return "";
+  return known->clause.empty() ? first_clause(warning.text) : std::string(known->clause);
 }
 
 bool repeats_block(const plan::Plan& plan, const plan::Warning& warning) {

@@ -19,7 +19,7 @@ struct CodeClause {
 inline constexpr std::string_view kEditedCode = "PLAN_EDITED";
 
 /// Why "Safe" is the wrong word for a plan with this warning. Empty if it is not.
-std::string_view caution_clause(std::string_view code);
+std::string caution_clause(const plan::Warning& warning);
 
 /// Whether the warning only repeats the cause of a block.
 bool repeats_block(const plan::Plan& plan, const plan::Warning& warning);

@@ -59,9 +59,12 @@ std::string drift_text(const plan::Drift& drift, std::string_view before) {
   }
   const bool is_bytes = drift.figure.find("_bytes") != std::string::npos;
   const std::string figure = drift.figure.empty() ? "" : words_of_key(drift.figure) + ": ";
-  return fmt::format("{}: {}{} {}, now {}", drift.name, figure,
-                     figure_text(is_bytes, drift.planned), before,
-                     figure_text(is_bytes, drift.found));
+  // A flag such as "offline" is recorded only if it is set.
+  const auto side = [&](const Value& value, const Value& other) {
+    return figure_text(is_bytes, value.is_null() && other == Value(true) ? Value(false) : value);
+  };
+  return fmt::format("{}: {}{} {}, now {}", drift.name, figure, side(drift.planned, drift.found),
+                     before, side(drift.found, drift.planned));
 }
 
 }  // namespace

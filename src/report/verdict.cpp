@@ -64,8 +64,8 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
     const bool distracts = warning.code == "not-checked" || warning.code == "W-TIKV-BELOW-REPLICAS";
     if ((distracts && !plan.blocked.empty()) || warning.severity == plan::Severity::Danger)
       continue;
-    if (const std::string_view clause = caution_clause(warning.code); !clause.empty())
-      add_clause(found.cautions, std::string(clause));
+    if (std::string clause = caution_clause(warning); !clause.empty())
+      add_clause(found.cautions, std::move(clause));
   }
   for (const auto* texts : {&plan.notes, &plan.assumptions}) {
     for (const plan::CodedText& text : *texts) {
@@ -324,10 +324,6 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found
   if (plan.system != plan::System::Ganeti) return {blocked, also, advice_on_block(plan)};
   if (plan.steps.empty()) return {blocked, also};
   if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
-  // A rolling reboot goes on around what cannot move, so its downtime matters more than its block.
-  if (plan.tool == "hroller")
-    return {"Caution: " + cautions,
-            "All steps can run, but see below why some instances cannot move away."};
   return {blocked, "The steps can run, with caution: " + cautions};
 }
 

@@ -8,6 +8,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/delivery/plan_check.hpp"
+#include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/options/options.hpp"
 #include "ballast/plan/match.hpp"
 #include "ballast/report/document_page.hpp"
@@ -159,10 +160,21 @@ class Run {
     auto derived = command == "resume"
                        ? ganeti::cli::remaining_plan(plan, *scene, wishes_.made, wishes_.is_strict)
                        : ganeti::cli::plan_back(plan, *scene, wishes_.made);
+    if (derived && command == "undo") derived->options = undo_options(derived->options);
     if (derived) return cli::print_plan(std::move(*derived), wishes_.output, "hplan", streams_);
     const int status = stand_in_the_way(plan, *scene, std::move(derived.error()));
     if (command == "undo" && !wishes_.output.is_json()) hint_at_offline_nodes(plan, *scene);
     return status;
+  }
+
+  /// An undo is made with the options of this run, so a check of it must not reapply the -O or the
+  /// rules of the saved plan.
+  [[nodiscard]] Value undo_options(const Value& inherited) const {
+    Value options = ganeti::cli::shaping_options(wishes_.settings);
+    for (const std::string_view key : {"request", "ignore-soft-errors", "rate", "parallel"}) {
+      if (const Value* value = inherited.find(key)) options.set(key, *value);
+    }
+    return options;
   }
 
   void hint_at_offline_nodes(const plan::Plan& plan, const ganeti::cli::PlanScene& scene) {

@@ -107,7 +107,7 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
   made->options = plan.options;
   if (is_way_back) {
     if (!made->steps.empty())
-      made->headline = "This plan undoes the saved plan after that has run. " + made->headline;
+      made->headline = "Undo the saved plan, assuming that it has finished. " + made->headline;
     auto lost = is_fdb ? fdb::lost_for_good(plan) : tidb::lost_for_good(plan);
     std::ranges::move(lost, std::back_inserter(made->notes));
   }

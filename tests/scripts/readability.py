@@ -27,7 +27,7 @@ PLANS = [
     (["hbal", "-t", TIERS, "-O", "rack1-a", "-E", *BRIEF], "Drain rack1-a.dc.example completely", "Safe"),
     (["hbal", "-t", OFFICE, "--repair", *BRIEF], "Move 4 instances", "Safe"),
     (["hcheck", "-t", TIERS, "--what-if", "tier=search2:drbd8/vg-hdd", *BRIEF], "Move 1 instance to drbd8/vg-hdd", "Caution"),
-    (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Caution: 10 instances are temporarily shut down; a node temporarily fails N\\+1"),
+    (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked in part"),
     (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "Safe"),
     (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
     (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "Safe"),

@@ -5,6 +5,7 @@
 #include "ballast/plan/match.hpp"
 #include "ballast/report/plan_json.hpp"
 
+#include "ballast/report/cause_words.hpp"
 #include "ballast/report/drift_words.hpp"
 #include "ballast/report/words.hpp"
 
@@ -42,8 +43,10 @@ std::string_view problem_word(plan::ProblemKind kind) {
 
 std::string problem_text(const plan::Plan& plan, const plan::StepProblem& problem) {
   const plan::Step& step = plan.steps[static_cast<std::size_t>(problem.step) - 1];
-  return one_line(fmt::format("step {} ({} {}): {}", step.n, step.action,
-                              subject_text(step.subject), problem.problem.text));
+  // The action of a move names one of several command sequences, which says little to a reader.
+  const bool is_move = step.to.find("primary") != nullptr && step.changes.empty();
+  return one_line(fmt::format("step {} ({} {}){}", step.n, is_move ? "move" : step.action,
+                              subject_text(step.subject), after_subject(problem.problem.text)));
 }
 
 Value problem_value(const plan::StepProblem& problem) {

@@ -8,6 +8,7 @@
 
 #include "ballast/core/visible.hpp"
 #include "ballast/operators/plan/event.hpp"
+#include "ballast/plan/changed_fields.hpp"
 #include "ballast/plan/unplanned.hpp"
 
 #include <fmt/format.h>
@@ -186,8 +187,9 @@ void flag_edits(const std::vector<Edit>& edits, bool keeps_volumes, plan::Plan& 
           });
       plan.headline =
           is_only_storage
-              ? fmt::format("No pod restarts, and only pods that are added later get the new {}.{}",
-                            in_place, unhealthy)
+              ? fmt::format(
+                    "Change {} of {}, but only for pods that are added later. No pod restarts.{}",
+                    in_place, plan::cluster_label(plan), unhealthy)
               : fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
     } else if (!ignored.empty()) {
       plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);

@@ -91,20 +91,23 @@ std::string fate_in_plan(const Snapshot& snapshot, const Part& part, const Balan
   if (!cluster.rules.empty() || !explanation.best_legal || !explanation.is_considered) return "";
   const InstanceId id = explanation.instance;
   const BalanceResult plan = balance(cluster, snapshot.state, part, options);
+  const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
+  const bool moves = first != plan.steps.end();
+  const std::string start =
+      moves ? fmt::format("The default plan moves it at step {}", first - plan.steps.begin() + 1)
+            : "The default plan does not move it";
   for (const plan::Blocked& left : staying_instances(cluster, plan.state, part, options)) {
     if (left.subject.name == cluster[id].name)
-      return fmt::format("The default plan leaves it behind. After the plan's steps: {}.",
-                         left.text);
+      return fmt::format("{}. At the end of the plan, {}{}.", start,
+                         left.text.starts_with("stays") ? "it " : "", left.text);
   }
-  const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
-  if (first != plan.steps.end())
-    return fmt::format("The default plan moves it at step {}.", first - plan.steps.begin() + 1);
+  if (moves) return start + ".";
   // A plan that -l cuts short does not show whether the move would help.
   if (plan.stop == BalanceStop::LengthLimit) return "";
   const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
-  return fmt::format(
-      "The default plan does not move it.{}",
-      gains ? " It makes better moves first, and then this one no longer helps or fits." : "");
+  return start + (gains
+                      ? ". It makes better moves first, and then this one no longer helps or fits."
+                      : ".");
 }
 
 /// None: the text names no node and no group.

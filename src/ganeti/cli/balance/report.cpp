@@ -110,14 +110,8 @@ plan::Plan BalanceReport::plan() const {
   add_load_assumption(settings_, plan);
   if (settings_.balance.evacuation) {
     add_staying(plan);
-  } else if (std::string left =
-                 staying_headline(snapshot_.cluster, snapshot_.state, result_.state, part_);
-             !left.empty()) {
-    plan.warnings.push_back({"LEFT_ON_OFFLINE",
-                             plan::Severity::Warning,
-                             std::move(left) + ". Add -E to see why",
-                             {},
-                             {}});
+  } else {
+    warn_of_staying(snapshot_.cluster, result_.state, part_, plan);
   }
   plan.notes.insert(plan.notes.end(), notes_.begin(), notes_.end());
   add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);

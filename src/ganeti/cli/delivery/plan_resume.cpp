@@ -11,6 +11,7 @@
 #include "ballast/ganeti/search/planning/tier_step.hpp"
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
+#include "ballast/report/cause_words.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -177,8 +178,9 @@ void tell_left_out(const plan::Plan& plan, const std::vector<plan::StepProblem>&
                    plan::Plan& rest) {
   for (const plan::StepProblem& one : left_out) {
     const plan::Step& step = plan.steps[static_cast<std::size_t>(one.step) - 1];
-    rest.deferred.push_back({"LEFT_OUT", fmt::format("step {} of the saved plan ({}): {}", one.step,
-                                                     step.subject.name, one.problem.text)});
+    rest.deferred.push_back(
+        {"LEFT_OUT", fmt::format("step {} of the saved plan ({}){}", one.step, step.subject.name,
+                                 report::after_subject(one.problem.text))});
   }
   if (!left_out.empty()) {
     rest.warnings.push_back(
@@ -223,21 +225,23 @@ std::vector<std::string> nodes_failing_in(const Value& summary) {
 }
 
 /// The saved plan describes the cluster before its first step, which no longer holds.
-void renew_health_warnings(plan::Plan& rest) {
+void renew_health_warning(const plan::Plan& saved, plan::Plan& derived) {
   const auto is_failure = [](const plan::Warning& warning) {
     return warning.code == "NOT_N_PLUS_ONE";
   };
-  const std::vector<std::string> now = nodes_failing_in(rest.before);
-  if (std::erase_if(rest.warnings, is_failure) == 0 || now.empty()) return;
-  const std::vector<std::string> left = nodes_failing_in(rest.after);
-  rest.warnings.push_back(
-      {"NOT_N_PLUS_ONE",
-       plan::Severity::Warning,
-       fmt::format("N+1 fails now on {}; {}", fmt::join(now, ", "),
-                   left.empty() ? "the plan fixes that"
-                                : fmt::format("afterwards it fails on {}", fmt::join(left, ", "))),
-       {},
-       {}});
+  std::erase_if(derived.warnings, is_failure);
+  const std::vector<std::string> now = nodes_failing_in(derived.before);
+  if (now.empty() || std::ranges::none_of(saved.warnings, is_failure)) return;
+  const std::vector<std::string> left = nodes_failing_in(derived.after);
+  const std::string outcome = left.empty() ? "the plan fixes that"
+                              : left == now
+                                  ? "the plan does not fix that"
+                                  : fmt::format("afterwards it fails on {}", fmt::join(left, ", "));
+  derived.warnings.push_back({"NOT_N_PLUS_ONE",
+                              plan::Severity::Warning,
+                              fmt::format("N+1 fails now on {}; {}", fmt::join(now, ", "), outcome),
+                              {},
+                              {}});
 }
 
 void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& derived) {
@@ -273,8 +277,13 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
     tell_worth(plan.score ? std::optional(plan.score->after) : std::nullopt, rest.plan);
     Worth(scene, rest.plan);
   }
-  renew_health_warnings(rest.plan);
+  renew_health_warning(plan, rest.plan);
   set_headline("Resume the saved plan: run", plan, rest.plan);
+  if (!left_out.empty()) {
+    rest.plan.headline +=
+        fmt::format(" Skip {} that {} no longer valid.", counted(left_out.size(), "step"),
+                    of_count(left_out.size(), "is", "are"));
+  }
   if (rest.plan.steps.empty() && rest.plan.blocked.empty() && !plan.steps.empty())
     rest.plan.headline = "Nothing to do: every step of the saved plan is done.";
   return std::move(rest.plan);
@@ -319,6 +328,7 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
     if (!back->options.is_map()) back->options = Value::map();
     back->options.set("ignore-soft-errors", true);
   }
+  renew_health_warning(plan, *back);
   set_headline(is_untouched ? "No step has run yet. After the saved plan has run, this plan reverts"
                             : "Undo the saved plan: revert",
                plan, *back);

@@ -51,9 +51,11 @@ std::string smallest_change_lines(const Explanation& explanation, const Blockers
   // A change that only allows a bad move must not read like advice, unless nothing else is allowed.
   const auto& best = explanation.best_legal;
   if (best && (score >= explanation.score || explanation.moves[*best].score <= score)) {
+    // A change may move another instance, which changes the score too.
+    const bool moves_other = explanation.change && explanation.change->moves > 0;
     return fmt::format(
-        "Allowing it would not help: with the changes that it needs, the score would be {}, which "
-        "is no better than {}.\n",
+        "Allowing it would not help: {}the score would be {}, which is no better than {}.\n",
+        moves_other ? "after the change \"" + explanation.change->text + "\", " : "",
         fixed(score, 4), score >= explanation.score ? "now" : "the best allowed move");
   }
   const std::string outcome =
@@ -101,7 +103,7 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
   std::string text = explanation_headline(cluster, explanation) + "\n";
   for (const std::string& obstacle : explanation.obstacles) text += "  - " + obstacle + "\n";
   if (!explanation.in_plan.empty()) text += explanation.in_plan + "\n";
-  text += fmt::format("It is on {} with disk template {}. The score is {} now.\n",
+  text += fmt::format("Now it is on {} with disk template {}, and the score is {}.\n",
                       place_aliases(cluster, explanation.placement),
                       text_of(instance.disk_template), fixed(explanation.score, 4));
   if (explanation.best_legal) {

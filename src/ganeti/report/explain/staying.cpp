@@ -167,6 +167,21 @@ std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State
   return all;
 }
 
+void warn_of_staying(const Cluster& cluster, const State& after, const Part& part,
+                     plan::Plan& plan) {
+  std::vector<std::string> names;
+  for (const InstanceId id : part.instances) {
+    if (is_left_behind(cluster, after, id)) names.push_back(cluster[id].name);
+  }
+  if (names.empty()) return;
+  plan.warnings.push_back({"LEFT_ON_OFFLINE",
+                           plan::Severity::Warning,
+                           fmt::format("{} {} on an offline or drained node. Add -E to see why",
+                                       listed(names, 3), of_count(names.size(), "stays", "stay")),
+                           {},
+                           {}});
+}
+
 std::string staying_headline(const Cluster& cluster, const State& before, const State& after,
                              const Part& part) {
   std::set<std::string> nodes;

@@ -276,6 +276,8 @@ class RebootWriter {
       warning.steps.push_back(next() - 1);
       why.step = next() - 1;
     }
+    if (blocked_.empty())
+      why.remedies.push_back({"free capacity first, for example by rebalancing with hbal", {}, {}});
     warnings_.push_back(std::move(warning));
     blocked_.push_back(std::move(why));
   }

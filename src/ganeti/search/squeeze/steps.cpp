@@ -117,8 +117,9 @@ Steps expansion(const State& before, const SqueezePlan& found) {
 void add_obstacles(plan::Plan& plan, const Cluster& cluster, const State& state,
                    const SqueezePlan& found) {
   for (const auto& [node, obstacle] : found.kept) {
-    plan.deferred.push_back({"STAYS_ON", fmt::format("{} stays on: {}", cluster[node].name,
-                                                     obstacle_text(cluster, state, obstacle))});
+    plan.deferred.push_back(
+        {"STAYS_ON", fmt::format("{} stays on, because otherwise {}", cluster[node].name,
+                                 obstacle_text(cluster, state, obstacle))});
   }
   for (const auto& [node, instance] : found.reserved) {
     plan.deferred.push_back(
