@@ -65,6 +65,10 @@ std::vector<Change> changed_fields(const Plan& plan) {
         if (!field) continue;
         change.path = std::move(*field);
       }
+      // Each PVC has a step of its own, but the user edited one field of the set.
+      if (step.action == "expand-volume" && plan.system == System::Tidb)
+        change.path =
+            step.subject.group.substr(0, step.subject.group.rfind("/default")) + " PVC size";
       std::vector<Change>& seen = by_path[change.path];
       if (contains(seen, change)) continue;
       seen.push_back(change);

@@ -123,7 +123,7 @@ std::string ganeti_sentence(const plan::Plan& plan) {
   const std::string instances =
       staying.size() == 1 ? std::string(*staying.begin()) : counted(staying.size(), "instance");
   // A rolling reboot goes on around what cannot move.
-  if (plan.tool == "hroller" && !plan.steps.empty()) {
+  if (contains(plan.steps, "reboot", &plan::Step::action)) {
     const bool is_stopped = contains(plan.warnings, "STOPPED", &plan::Warning::code);
     return fmt::format(
         "Blocked in part: the nodes reboot, but {} cannot move away and {} {} instead.", instances,

@@ -113,12 +113,12 @@ void weigh_resyncs(const std::vector<Resync>& resyncs, Evidence& found) {
 void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   weigh_downtime(plan, found);
   std::vector<Resync> resyncs;
+  std::set<std::string_view> failing;
   for (const plan::Step& step : plan.steps) {
     for (const plan::Unprotected& loss : step.unprotected) {
-      if (loss.what == plan::exposure::kNPlusOne) {
-        add_clause(found.cautions, loss.until_step ? "a node temporarily fails N+1"
-                                                   : std::string(kLeavesFailingNode));
-      }
+      if (loss.what == plan::exposure::kNPlusOne && loss.until_step) failing.insert(loss.name);
+      if (loss.what == plan::exposure::kNPlusOne && !loss.until_step)
+        add_clause(found.cautions, std::string(kLeavesFailingNode));
       if (!exposure_of(loss.what).lacks_secondary) continue;
       // A stored plan may have any numbers, and a phase has at least one step.
       const int count = static_cast<int>(plan.steps.size());
@@ -127,6 +127,10 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
       const int last = plan.steps[static_cast<std::size_t>(until) - 1].phase;
       resyncs.push_back({loss.name, first, std::clamp(last, first, count)});
     }
+  }
+  if (!failing.empty()) {
+    found.cautions.push_back(fmt::format("{} temporarily {} N+1", counted(failing.size(), "node"),
+                                         of_count(failing.size(), "fails", "fail")));
   }
   weigh_resyncs(resyncs, found);
   if (plan.options.find("ignore-storage") != nullptr)
@@ -138,11 +142,12 @@ bool fails_n_plus_one(const Value* node) {
   return passes != nullptr && *passes == Value(false);
 }
 
-/// The nodes that fail N+1 at the end. Those that did so before count if the tool warns of them.
+/// The nodes that fail N+1 at the end. A plan without steps counts them only if it warns of them.
 void weigh_final_failures(const plan::Plan& plan, Evidence& found) {
   const auto* nodes = plan.after.get<ValueMap>();
   if (nodes == nullptr) return;
-  const bool counts_old = contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  const bool counts_old =
+      !plan.steps.empty() || contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
   std::int64_t old = 0;
   std::int64_t fresh = 0;
   for (const auto& [name, node] : *nodes) {

@@ -184,7 +184,10 @@ class Run {
         return from != nullptr && contains(*from, name, &ValueMap::value_type::second);
       };
       if (node.is_offline && std::ranges::any_of(plan.steps, left_node))
-        streams_.err(fmt::format("Bring {} online, then run hplan undo again.\n", node.name));
+        streams_.err(
+            fmt::format("Bring {} back with gnt-node modify -D no or -O no. Then run hplan undo on "
+                        "a new snapshot.\n",
+                        node.name));
     }
   }
 

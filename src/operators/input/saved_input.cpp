@@ -65,8 +65,8 @@ Result<SavedInput> read_saved_input(const std::string& directory) {
   const std::string path = (std::filesystem::path(directory) / kSavedIndex).string();
   const auto text = read_input(path);
   if (!text) {
-    return fail(fmt::format("cannot read {}: expected a file, or a directory written by kubectl "
-                            "ballast --save",
+    return fail(fmt::format("this directory has no {}, so kubectl ballast --save did not write it. "
+                            "Give the manifest file instead",
                             kSavedIndex),
                 Place{directory});
   }

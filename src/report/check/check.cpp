@@ -116,6 +116,10 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
 
 std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
   std::string text = check_summary(plan, check) + "\n";
+  if (!plan.blocked.empty())
+    text +=
+        "The plan was blocked when it was made, so its steps do not reach its goal. See hplan "
+        "show.\n";
   if (check.fingerprint == plan.fingerprint) {
     text += "The snapshot is the same as when the plan was made.\n";
   } else {

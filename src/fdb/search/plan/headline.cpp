@@ -26,8 +26,8 @@ std::string times(double ratio, std::string_view doubled, std::string_view halve
                    : fmt::format("multiplied by {:.3g}", ratio);
 }
 
-std::string disk_text(std::int64_t bytes) {
-  return fmt::format("{:.1f} GB", static_cast<double>(bytes) / 1e9);
+std::string disk_text(std::int64_t bytes, int pods = 1) {
+  return fmt::format("{:.1f} GB", static_cast<double>(bytes) * pods / 1e9);
 }
 
 struct Density {
@@ -69,7 +69,10 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
                                  name(c), density.before, density.after, density.processes_before,
                                  density.processes_after, density.groups, density.pods_after);
   if (old.volume.bytes == wanted.volume.bytes) {
-    text += density.groups == density.pods_after ? ", usable disk unchanged" : "";
+    text += density.groups == density.pods_after
+                ? ", usable disk unchanged"
+                : fmt::format(", total disk {} -> {}", disk_text(old.volume.bytes, density.groups),
+                              disk_text(old.volume.bytes, density.pods_after));
   } else {
     text += fmt::format(", disk {} -> {} per pod", disk_text(old.volume.bytes),
                         disk_text(wanted.volume.bytes));

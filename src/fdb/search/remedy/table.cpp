@@ -254,7 +254,7 @@ class Table : RemedyContext {
             [](ClusterSpec& s, int n) { s.fault_domain.distribution.domains = n; });
       costs(Loss::Effort, "pods are replaced, and their data is copied");
     }
-    count_classes("add process groups of the class");
+    count_classes("ask for more pods of this class");
   }
 
   void modes() {

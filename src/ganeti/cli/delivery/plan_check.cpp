@@ -117,9 +117,23 @@ Value summary_without(const plan::Plan& plan, const PlanScene& scene,
   plan::keep_steps(made, is_done);
   if (!made.steps.empty()) {
     if (const auto back = reversed_plan(now.cluster, made)) {
-      PlanState state(now.cluster, now.state, scene.part.nodes, true, *back);
-      if (plan::replay(*back, state).problems.empty())
-        return node_summary(state.cluster(), state.state(), scene.part);
+      // A drained node takes no instance back, so it counts as online during the replay.
+      Cluster online = now.cluster;
+      std::vector<NodeId> drained;
+      for (const NodeId id : scene.part.nodes) {
+        const auto is_switched = [&](const plan::Step& step) {
+          return step.subject.kind == "node" && step.subject.name == online[id].name;
+        };
+        if (!online[id].is_offline || std::ranges::any_of(made.steps, is_switched)) continue;
+        online.nodes[id.index()].is_offline = false;
+        drained.push_back(id);
+      }
+      PlanState state(online, now.state, scene.part.nodes, true, *back);
+      if (plan::replay(*back, state).problems.empty()) {
+        Cluster before = state.cluster();
+        for (const NodeId id : drained) before.nodes[id.index()].is_offline = true;
+        return node_summary(before, state.state(), scene.part);
+      }
     }
   }
   return node_summary(now.cluster, now.state, scene.part);

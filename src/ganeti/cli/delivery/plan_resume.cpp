@@ -9,6 +9,7 @@
 #include "ballast/ganeti/search/planning/node_step.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
+#include "ballast/plan/outcome.hpp"
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
 #include "ballast/report/cause_words.hpp"
@@ -27,6 +28,17 @@ struct Start {
   State state;
 };
 
+/// Whether an instance that a plan left behind has been moved or removed since. The block of a
+/// rolling reboot has a step, and lasts until that step is done.
+bool is_resolved(const plan::Blocked& blocked, const Cluster& cluster, const State& end) {
+  if (blocked.code != "STAYS" || blocked.step) return false;
+  const auto index = resolve_name(cluster.instances, blocked.subject.name);
+  if (!index) return true;
+  const Placement& at = end[InstanceId(*index)];
+  const auto is_offline = [&](NodeId node) { return !node.is_none() && cluster[node].is_offline; };
+  return !is_offline(at.primary) && !is_offline(at.secondary);
+}
+
 /// Everything in a plan that depends on where it begins. Problems carry the new plan's numbers.
 std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene,
                                         const Start& start, bool force) {
@@ -38,7 +50,10 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   plan.fingerprint = scene.fingerprint;
   plan.now.clear();
   count_reboots(plan);
-  plan.result = plan.steps.empty() ? plan::Outcome::NoChange : plan::Outcome::Changes;
+  std::erase_if(plan.blocked, [&](const plan::Blocked& blocked) {
+    return is_resolved(blocked, state.cluster(), state.state());
+  });
+  plan.result = plan::outcome_of(plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);
   plan.after = node_summary(state.cluster(), state.state(), scene.part);
@@ -278,14 +293,19 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
     Worth(scene, rest.plan);
   }
   renew_health_warning(plan, rest.plan);
-  set_headline("Resume the saved plan: run", plan, rest.plan);
+  const bool is_drain = plan.options.find("evac-mode") != nullptr;
+  set_headline(is_drain ? "Resume the saved drain: run" : "Resume the saved plan: run", plan,
+               rest.plan);
   if (!left_out.empty()) {
     rest.plan.headline +=
         fmt::format(" Skip {} that {} no longer valid.", counted(left_out.size(), "step"),
                     of_count(left_out.size(), "is", "are"));
   }
-  if (rest.plan.steps.empty() && rest.plan.blocked.empty() && !plan.steps.empty())
-    rest.plan.headline = "Nothing to do: every step of the saved plan is done.";
+  if (rest.plan.steps.empty() && !plan.steps.empty()) {
+    rest.plan.headline = rest.plan.blocked.empty()
+                             ? "Nothing to do: every step of the saved plan is done."
+                             : "Every step of the saved plan is done, but its goal is not reached.";
+  }
   return std::move(rest.plan);
 }
 

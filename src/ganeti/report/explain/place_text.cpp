@@ -13,6 +13,10 @@
 namespace ballast::ganeti {
 namespace {
 
+constexpr std::string_view kLegend =
+    "\nf is a failover or migration, and r:NODE replaces the secondary. During f r:NODE f, the "
+    "instance\nruns on its secondary, so the rules apply there too.\n";
+
 std::string move_text(const Cluster& cluster, const ExplainedMove& move) {
   return fmt::format("{} ({})", moves_text(cluster, move.move, move.after),
                      place_aliases(cluster, move.after));
@@ -71,10 +75,9 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
   }
   if (all.size() > 1) {
     leaving += fmt::format(
-        "\nf is a failover or migration, and r:NODE replaces the secondary.\nEach move is checked "
-        "alone. To see whether they fit together, plan the drain with -O {} "
+        "{}Each move is checked alone. To see whether they fit together, plan the drain with -O {} "
         "-E.\n",
-        cluster[node].alias);
+        kLegend, cluster[node].alias);
   }
   return text + leaving;
 }
@@ -94,7 +97,7 @@ std::string group_explanation_text(const Cluster& cluster, const State& state, c
                         move_text(cluster, *one.forbidden), fixed(*one.forbidden->score, 4)) +
             rules_lines(*one.forbidden);
   }
-  return text;
+  return text + std::string(kLegend);
 }
 
 std::vector<std::string> place_columns() {

@@ -99,7 +99,7 @@ class Teller {
     }
   }
 
-  [[nodiscard]] std::string failures_after(InstanceId id, const ExplainedMove& move) const {
+  [[nodiscard]] std::string failing_after(InstanceId id, const ExplainedMove& move) const {
     std::vector<std::string> names;
     if (const auto effect = evaluate_unchecked(cluster_, state_, id, move.move)) {
       for (const MoveEffect::Changed& changed : changed_nodes(*effect)) {
@@ -107,7 +107,7 @@ class Teller {
           names.push_back(cluster_[changed.node].name);
       }
     }
-    return names.empty() ? "its nodes still pass N+1" : "N+1 then fails on " + listed(names);
+    return listed(names);
   }
 
   void add_unused_move(InstanceId id, const ExplainedMove& move, plan::Blocked& blocked) const {
@@ -121,15 +121,16 @@ class Teller {
           target);
       return;
     }
-    blocked.text += fmt::format("it can move to {}, but that would raise the score from {} to {}",
-                                target, fixed(now, 2), fixed(move.score.value_or(now), 2));
+    const std::string failing = failing_after(id, move);
+    blocked.text +=
+        fmt::format("it can move to {}, but ", target) +
+        (failing.empty() ? fmt::format("that would raise the score from {} to {}", fixed(now, 2),
+                                       fixed(move.score.value_or(now), 2))
+                         : "N+1 would then fail on " + failing);
     std::vector<std::string> commands = commands_of(cluster_, id, move.move, move.after);
     for (std::string& command : commands) command.insert(0, "gnt-instance ");
     blocked.remedies.push_back(
-        {fmt::format("if you accept that ({}), run this after the steps, and plan again",
-                     failures_after(id, move)),
-         {},
-         std::move(commands)});
+        {"if you accept that, run this after the steps, and plan again", {}, std::move(commands)});
   }
 
   void add_refusal(InstanceId id, plan::Blocked& blocked) const {
