@@ -12,7 +12,8 @@
 
 namespace ballast::tidb {
 
-/// The values are stable and say nothing about order. Use reconcile_rank() to compare them.
+/// Append new enumerators. The values are array indices, and element_for() needs PD, TiKV and TiDB
+/// to come first. Use reconcile_rank() for the order in which the operator reconciles components.
 enum class Component : std::uint8_t {
   Pd,
   Tikv,
@@ -77,7 +78,7 @@ struct ComponentRow {
   std::string_view min_ready_annotation{};
   ComponentSet depends_on{};      ///< must be available before this component is reconciled
   ComponentSet upgrades_after{};  ///< must finish scaling and upgrading before this one upgrades
-  int suspend_rank = 0;           ///< lower ranks are suspended first
+  int suspend_rank = 0;           ///< lower ranks are suspended first; unique
   PvcPolicy pvcs = PvcPolicy::BlockOnLeftover;
   bool has_scale_policy = false;     ///< scalePolicy can add or remove several pods at once
   bool upgrade_needs_sync = false;   ///< not upgraded while its status is not synced
@@ -87,13 +88,28 @@ struct ComponentRow {
   bool reloads_config = false;       ///< ignores configUpdateStrategy and never restarts for it
   bool drains_when_dropped = false;  ///< scaled to 0, not left running, once the spec omits it
 
+  // The pod template of operator v1. With the defaults, an edit restarts the pods.
+  bool uses_readiness_probe = true;   ///< false if the operator ignores readinessProbe
+  bool sets_sysctls = true;           ///< the annotation sysctl-init adds an init container
+  bool script_in_config_map = false;  ///< false if the start script is the container's command
+  bool has_storage_class = true;      ///< false if only its storageClaims name a class
+  bool has_storage_volumes = true;    ///< false if its block has no storageVolumes
+
   // Operator v2.
   std::string_view group_kind{};        ///< empty if v2 lacks the component
   ComponentSet group_upgrades_after{};  ///< must reach a new version first; transitively closed
   std::int64_t group_min_ready_s = 5;
   bool group_has_client_service = false;
-  bool surges = false;  ///< a rollout adds a new instance before it removes one
+  bool surges = false;             ///< a rollout adds a new instance before it removes one
+  std::string_view group_ports{};  ///< the default ports, as NAME=NUMBER with spaces between them
+  std::string_view group_restarting_gates{};    ///< the feature gates that restart its pods
+  std::string_view group_reloadable_sidecar{};  ///< the field whose image is updated in place
 
+  /// The key of spec that holds its block in a TidbCluster.
+  [[nodiscard]] constexpr std::string_view key() const {
+    return is_microservice() ? list_key : name;
+  }
+  [[nodiscard]] constexpr bool is_microservice() const { return !list_key.empty(); }
   [[nodiscard]] constexpr bool is_member() const { return membership == Membership::PdMember; }
   /// Whether its stores hold the Raft replicas that max-replicas counts.
   [[nodiscard]] constexpr bool holds_regions() const { return membership == Membership::TikvStore; }
@@ -111,56 +127,73 @@ inline constexpr auto kComponentTable = [] {
        .image = "pingcap/pd", .list_key = "pdms",
        .suspend_rank = 6, .pvcs = PvcPolicy::Ignore,
        .upgrade_needs_sync = true, .scaling_needs_sync = true, .drains_when_dropped = true,
-       .group_kind = "TSOGroup", .group_upgrades_after = {Pd}},
+       .uses_readiness_probe = false, .script_in_config_map = true,
+       .group_kind = "TSOGroup", .group_upgrades_after = {Pd}, .group_ports = "client=3379"},
       {.component = Scheduling, .name = "scheduling", .title = "Scheduling",
        .services = ServiceLayout::PeerAndClient,
        .image = "pingcap/pd", .list_key = "pdms",
        .suspend_rank = 7, .pvcs = PvcPolicy::Ignore,
        .upgrade_needs_sync = true, .scaling_needs_sync = true, .drains_when_dropped = true,
-       .group_kind = "SchedulingGroup", .group_upgrades_after = {Pd}},
+       .uses_readiness_probe = false, .script_in_config_map = true,
+       .group_kind = "SchedulingGroup", .group_upgrades_after = {Pd}, .group_ports = "client=3379"},
       {.component = Pd, .name = "pd", .title = "PD", .is_optional = false,
        .membership = Membership::PdMember, .data_volume = "pd",
        .services = ServiceLayout::PeerAndClient, .ports = {2379, 2380},
        .min_ready_annotation = "tidb.pingcap.com/pd-min-ready-seconds",
        .suspend_rank = 5, .pvcs = PvcPolicy::ReuseLeftover,
-       .upgrade_needs_sync = true, .scaling_needs_sync = true,
-       .group_kind = "PDGroup", .group_has_client_service = true},
+       .upgrade_needs_sync = true, .scaling_needs_sync = true, .script_in_config_map = true,
+       .group_kind = "PDGroup", .group_has_client_service = true,
+       .group_ports = "client=2379 peer=2380",
+       .group_restarting_gates = "DisablePDDefaultReadinessProbe UsePDReadyAPI"},
       {.component = Tiproxy, .name = "tiproxy", .title = "TiProxy",
        .services = ServiceLayout::PeerAndClient,
        .min_ready_annotation = "tiproxy.pingcap.com/tiproxy-min-ready-seconds",
        .suspend_rank = 8, .pvcs = PvcPolicy::Ignore,
        .upgrade_needs_sync = true, .scaling_needs_sync = true, .reloads_config = true,
+       .uses_readiness_probe = false, .sets_sysctls = false,
        .group_kind = "TiProxyGroup", .group_min_ready_s = 10,
-       .group_has_client_service = true, .surges = true},
+       .group_has_client_service = true, .surges = true,
+       .group_ports = "api=3080 client=6000 peer=3081"},
       {.component = Tiflash, .name = "tiflash", .title = "TiFlash",
        .membership = Membership::TiflashStore, .data_volume = "data0",
        .min_ready_annotation = "tidb.pingcap.com/tiflash-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd},
        .suspend_rank = 1, .pvcs = PvcPolicy::ReuseLeftover, .has_scale_policy = true,
        .upgrade_needs_sync = true,
-       .group_kind = "TiFlashGroup", .group_upgrades_after = {Pd, Tso, Scheduling}},
+       .uses_readiness_probe = false, .has_storage_class = false, .has_storage_volumes = false,
+       .group_kind = "TiFlashGroup", .group_upgrades_after = {Pd, Tso, Scheduling},
+       .group_ports = "flash=3930 metrics=8234 proxy=20170 proxyStatus=20292",
+       .group_reloadable_sidecar = "logTailer"},
       {.component = Tikv, .name = "tikv", .title = "TiKV", .is_optional = false,
        .membership = Membership::TikvStore, .data_volume = "tikv",
        .ports = {20160}, .status_port = 20180,
        .min_ready_annotation = "tidb.pingcap.com/tikv-min-ready-seconds",
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash},
        .suspend_rank = 3, .has_scale_policy = true, .upgrade_needs_sync = true,
-       .group_kind = "TiKVGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash}},
+       .script_in_config_map = true,
+       .group_kind = "TiKVGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash},
+       .group_ports = "client=20160 status=20180", .group_reloadable_sidecar = "preStop"},
       {.component = Pump, .name = "pump", .title = "Pump", .data_volume = "data",
        .image = "pingcap/tidb-binlog",
        .depends_on = {Pd}, .upgrades_after = {Pd, Tiflash, Tikv},
-       .suspend_rank = 4, .has_partition = false},
+       .suspend_rank = 4, .has_partition = false,
+       .uses_readiness_probe = false, .sets_sysctls = false, .has_storage_volumes = false},
       {.component = Tidb, .name = "tidb", .title = "TiDB", .is_optional = false,
        .services = ServiceLayout::PerSet, .ports = {4000, 10080}, .reports_health = true,
        .min_ready_annotation = "tidb.pingcap.com/tidb-min-ready-seconds",
        .depends_on = {Pd, Tikv, Pump}, .upgrades_after = {Pd, Tiflash, Tikv, Pump},
        .suspend_rank = 0, .has_scale_policy = true, .upgrades_when_empty = false,
+       .script_in_config_map = true,
        .group_kind = "TiDBGroup", .group_upgrades_after = {Pd, Tso, Scheduling, Tiflash, Tikv},
-       .group_min_ready_s = 10, .group_has_client_service = true, .surges = true},
+       .group_min_ready_s = 10, .group_has_client_service = true, .surges = true,
+       .group_ports = "client=4000 status=10080", .group_restarting_gates = "SessionTokenSigning",
+       .group_reloadable_sidecar = "slowLog"},
       {.component = Ticdc, .name = "ticdc", .title = "TiCDC",
        .depends_on = {Pd, Tikv}, .upgrades_after = {Pd, Tiflash, Tikv, Pump, Tidb},
        .suspend_rank = 2, .upgrades_when_empty = false,
-       .group_kind = "TiCDCGroup", .surges = true},
+       .uses_readiness_probe = false, .sets_sysctls = false,
+       .group_kind = "TiCDCGroup", .surges = true,
+       .group_ports = "port=8300", .group_reloadable_sidecar = "preStop"},
   });
   // clang-format on
 }();

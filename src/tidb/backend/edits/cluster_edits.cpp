@@ -155,8 +155,12 @@ class ClusterEdits {
     const std::string name = object_name_of(object);
     std::vector<std::string> pods;
     std::vector<std::string> assignments;
-    for (const std::string_view key : {"pd", "tikv", "tiflash", "pump"}) {
-      const LiveSet* set = live_.find(row_at_key(key)->component, name);
+    auto rows = kComponentTable;
+    std::ranges::sort(rows, {}, &ComponentRow::component);
+    for (const ComponentRow& row : rows) {
+      if (row.data_volume.empty()) continue;
+      const std::string_view key = row.name;
+      const LiveSet* set = live_.find(row.component, name);
       const std::int64_t running =
           set != nullptr ? set->replicas
                          : value_at(object, {"spec", key, "replicas"}).as_int().value_or(0);

@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <span>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/components/table.hpp"
 
 namespace ballast::tidb {
@@ -23,7 +25,6 @@ constexpr std::string_view kSidecarKeys = "claims limits requests securityContex
 constexpr std::string_view kSpreadKeys =
     "matchLabels maxSkew minDomains nodeAffinityPolicy topologyKey";
 constexpr std::string_view kTolerationKeys = "effect key operator tolerationSeconds value";
-constexpr std::string_view kWithVolumes = "pd tikv tidb ticdc tiproxy pump pdms";
 constexpr std::string_view kNotUsed = "the operator does not use it for this component";
 constexpr std::string_view kNeedsTailer =
     "it applies only if a separate log has a tailer container";
@@ -48,7 +49,20 @@ constexpr Field unused(std::string_view name, std::string_view components) {
   return {.name = name, .effect = Effect::Ignored, .components = components, .note = kNotUsed};
 }
 
+/// A field of the components whose row has `Trait`, which is a column or a member function.
+template <auto Trait, bool Value = true>
+constexpr Field with(Field field) {
+  field.is_for = [](const ComponentRow& row) { return std::invoke(Trait, row) == Value; };
+  return field;
+}
+
+template <auto Trait>
+constexpr Field without(Field field) {
+  return with<Trait, false>(field);
+}
+
 // clang-format off
+/// cluster_fields() adds the key of each component.
 constexpr auto kTidbClusterFields = std::to_array<Field>({
     // A component's own value overrides these. Labels, annotations and nodeSelector are merged.
     {"affinity", Effect::Restart, "", kAffinityKeys},
@@ -63,7 +77,7 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
     {"podSecurityContext", Effect::Restart, "", kPodSecurityKeys},
     {"priorityClassName", Effect::Restart},
     {"schedulerName", Effect::Restart, "", "", "default-scheduler"},
-    {"serviceAccount", Effect::Restart, "pd pump ticdc tidb tiflash tikv tiproxy"},
+    without<&ComponentRow::is_microservice>({"serviceAccount", Effect::Restart}),
     {"tolerations", Effect::Restart, "", kTolerationKeys},
     {"topologySpreadConstraints", Effect::Restart, "", kSpreadKeys},
     {"configUpdateStrategy", Effect::Modelled},
@@ -103,14 +117,6 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
     {"paused", Effect::Modelled},
     {"services", Effect::Modelled, "", "name type"},
     {"discovery", Effect::Modelled},
-    {"pd", Effect::Modelled},
-    {"pdms", Effect::Modelled},
-    {"pump", Effect::Modelled},
-    {"ticdc", Effect::Modelled},
-    {"tidb", Effect::Modelled},
-    {"tiflash", Effect::Modelled},
-    {"tikv", Effect::Modelled},
-    {"tiproxy", Effect::Modelled},
     // The proposed form with several StatefulSets per component.
     {"pds", Effect::Modelled},
     {"tidbs", Effect::Modelled},
@@ -123,7 +129,7 @@ constexpr auto kComponentFields = std::to_array<Field>({
     unused("additionalVolumes", "pump"),
     unused("configUpdateStrategy", "discovery"),
     unused("image", "discovery"),
-    unused("readinessProbe", "pdms pump ticdc tiflash tiproxy"),
+    without<&ComponentRow::uses_readiness_probe>(unused("readinessProbe", "")),
     unused("startUpScriptVersion", "pdms"),
     unused("statefulSetUpdateStrategy", "discovery"),
     unused("suspendAction", "discovery"),
@@ -201,10 +207,10 @@ constexpr auto kComponentFields = std::to_array<Field>({
     {"baseImage", Effect::Modelled},
     {"configUpdateStrategy", Effect::Modelled},
     {"dataSubDir", Effect::Modelled, "pd tikv"},
-    {"failover", Effect::Modelled, "tikv tiflash", "recoverByUID"},
+    with<&ComponentRow::is_store>({"failover", Effect::Modelled, "", "recoverByUID"}),
     {"image", Effect::Modelled},
     {"limits", Effect::Modelled},
-    {"recoverFailover", Effect::Modelled, "tikv tiflash"},
+    with<&ComponentRow::is_store>({"recoverFailover", Effect::Modelled}),
     {"replicas", Effect::Modelled},
     {"requests", Effect::Modelled},
     {"service", Effect::Modelled, "pd tidb pdms",
@@ -215,16 +221,17 @@ constexpr auto kComponentFields = std::to_array<Field>({
      .note = kUpdateStrategyNote},
     {"storageClaims", Effect::Modelled, "tiflash",
      "resources storageClassName volumeAttributesClassName"},
-    {"storageClassName", Effect::Modelled, kWithVolumes},
-    {"storageVolumes", Effect::Modelled, "pd tikv tidb ticdc tiproxy pdms",
-     "mountPath name storageClassName storageSize volumeAttributesClassName"},
+    with<&ComponentRow::has_storage_class>({"storageClassName", Effect::Modelled}),
+    with<&ComponentRow::has_storage_volumes>({"storageVolumes", Effect::Modelled, "",
+     "mountPath name storageClassName storageSize volumeAttributesClassName"}),
     {"suspendAction", Effect::Modelled, "", "suspendStatefulSet"},
     {"version", Effect::Modelled},
-    {"volumeAttributesClassName", Effect::Modelled, kWithVolumes},
+    with<&ComponentRow::has_storage_class>({"volumeAttributesClassName", Effect::Modelled}),
     {"evictLeaderTimeout", Effect::None, "tikv"},
     {"gracefulShutdownTimeout", Effect::None, "ticdc"},
     {"maxFailoverCount", Effect::None, "pd tikv tidb tiflash pdms"},
-    {"scalePolicy", Effect::None, "tikv tidb tiflash", "scaleInParallelism scaleOutParallelism"},
+    with<&ComponentRow::has_scale_policy>({"scalePolicy", Effect::None, "",
+     "scaleInParallelism scaleOutParallelism"}),
     {"spareVolReplaceReplicas", Effect::None, "pd tikv"},
     {"waitLeaderTransferBackTimeout", Effect::None, "tikv"},
     {.name = "storeLabels", .effect = Effect::InPlace, .components = "tikv",
@@ -289,10 +296,22 @@ constexpr auto kGroupTemplateFields = std::to_array<Field>({
 /// An early name of SchedulingGroup. Its fields are known, but it is not planned.
 constexpr std::string_view kSchedulerGroup = "SchedulerGroup";
 
+std::span<const Field> cluster_fields() {
+  static const std::vector<Field> kFields = [] {
+    std::vector<Field> fields(kTidbClusterFields.begin(), kTidbClusterFields.end());
+    for (const ComponentRow& row : kComponentTable) {
+      // Several components can share a key.
+      if (row_at_key(row.key()) == &row) fields.push_back({row.key(), Effect::Modelled});
+    }
+    return fields;
+  }();
+  return kFields;
+}
+
 std::span<const Field> table_of(Scope scope) {
   switch (scope) {
     case Scope::TidbCluster:
-      return kTidbClusterFields;
+      return cluster_fields();
     case Scope::Component:
       return kComponentFields;
     case Scope::Cluster:
@@ -306,9 +325,10 @@ std::span<const Field> table_of(Scope scope) {
 }
 
 bool applies_to(const Field& field, std::string_view component) {
-  // In v1, both PD microservices are elements of spec.pdms.
-  if (component == "tso" || component == "scheduling") component = "pdms";
-  return component.empty() || field.components.empty() || is_listed(field.components, component);
+  if (component.empty() || (field.is_for == nullptr && field.components.empty())) return true;
+  const ComponentRow* row = find_row(component);
+  if (field.is_for != nullptr) return row != nullptr && field.is_for(*row);
+  return is_listed(field.components, row != nullptr ? row->key() : component);
 }
 
 }  // namespace

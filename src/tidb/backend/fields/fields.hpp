@@ -51,6 +51,8 @@ struct Field {
   /// If not empty, the change breaks a running cluster for this reason.
   std::string_view hazard = {};
   Condition condition = Condition::Always;
+  /// If not null, this replaces `components`: the field belongs to the rows for which it is true.
+  bool (*is_for)(const ComponentRow&) = nullptr;
 };
 
 /// The mapping that a field belongs to.

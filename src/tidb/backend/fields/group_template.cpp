@@ -4,10 +4,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <array>
-
 #include "../manifests/manifests.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/model/live.hpp"
 #include "fields.hpp"
@@ -17,29 +16,6 @@ namespace ballast::tidb {
 namespace {
 
 using doc::Tree;
-
-struct GroupFacts {
-  std::string_view component;
-  std::string_view default_ports;
-  std::string_view restarting_gates{};
-  std::string_view reloadable_sidecar{};  ///< the field whose image is updated in place
-};
-
-constexpr auto kGroupFacts = std::to_array<GroupFacts>({
-    {"pd", "client=2379 peer=2380", "DisablePDDefaultReadinessProbe UsePDReadyAPI"},
-    {"scheduling", "client=3379"},
-    {"ticdc", "port=8300", "", "preStop"},
-    {"tidb", "client=4000 status=10080", "SessionTokenSigning", "slowLog"},
-    {"tiflash", "flash=3930 metrics=8234 proxy=20170 proxyStatus=20292", "", "logTailer"},
-    {"tikv", "client=20160 status=20180", "", "preStop"},
-    {"tiproxy", "api=3080 client=6000 peer=3081"},
-    {"tso", "client=3379"},
-});
-
-GroupFacts facts_of(std::string_view component) {
-  const auto* const row = std::ranges::find(kGroupFacts, component, &GroupFacts::component);
-  return row == kGroupFacts.end() ? GroupFacts{} : *row;
-}
 
 void erase_in_elements(Tree* list, std::string_view keys, std::string_view except_name = {}) {
   if (list == nullptr || !list->is_list()) return;
@@ -104,7 +80,8 @@ Tree without_reloadable(std::string_view component, Tree template_spec) {
   erase_keys(spec.find("overlay"), "volumeClaims");
   erase_keys(find_below(spec, {"overlay", "pod", "metadata"}), "annotations labels");
   erase_keys(spec.find("server"), "labels");
-  erase_keys(spec.find(facts_of(component).reloadable_sidecar), "image");
+  if (const ComponentRow* row = find_row(component))
+    erase_keys(spec.find(row->group_reloadable_sidecar), "image");
   erase_in_elements(spec.find("volumes"), "storage storageClassName volumeAttributesClassName");
   erase_in_elements(find_below(spec, {"overlay", "pod", "spec", "initContainers"}), "image");
   erase_in_elements(find_below(spec, {"overlay", "pod", "spec", "containers"}), "image", component);
@@ -114,7 +91,7 @@ Tree without_reloadable(std::string_view component, Tree template_spec) {
 
 void read_group_template(const Tree& group_spec, const Tree& cluster, SetSpec& set) {
   const Tree& group_template = value_at(group_spec, {"template"});
-  const GroupFacts facts = facts_of(name_of(set.component));
+  const ComponentRow& row = row_of(set.component);
   GroupTraits& traits = *set.group;
   read_restarting_fields(group_template, set);
   read_reloadable_fields(group_template, set, traits);
@@ -123,18 +100,18 @@ void read_group_template(const Tree& group_spec, const Tree& cluster, SetSpec& s
   traits.overlay_lacks_spec = overlay.is_map() && !value_at(overlay, {"spec"}).is_map();
   for (const auto& [name, port] : value_at(group_template, {"spec", "server", "ports"}).entries()) {
     const std::string number = text_of(port.find("port"));
-    if (!number.empty() && !is_listed(facts.default_ports, fmt::format("{}={}", name, number)))
+    if (!number.empty() && !is_listed(row.group_ports, fmt::format("{}={}", name, number)))
       set.service[name] = number;
   }
   set.suspended = is_true(cluster.at({"spec", "suspendAction", "suspendCompute"}));
-  if (facts.component == "tidb")
+  if (row.name == "tidb")
     put_field(traits.inherited, "bootstrapSQL",
               canonical(value_at(cluster, {"spec", "bootstrapSQL"})));
   for (const Tree& gate : items_of(cluster.at({"spec", "featureGates"}))) {
     const std::string name = text_of(gate.find("name"));
     traits.reloadable["featureGates"] += name + " ";
     if (name == "FeatureModification") traits.can_modify_gates = true;
-    if (!name.empty() && is_listed(facts.restarting_gates, name))
+    if (!name.empty() && is_listed(row.group_restarting_gates, name))
       traits.gates["featureGates." + name] = "on";
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The keys of the tidb-cluster Helm chart. Those of the custom resources are in fields.cpp.
 #include "ballast/tidb/backend/keys.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -52,9 +53,9 @@ constexpr std::string_view kChartClusterKeys =
     "privilegedTidb pvReclaimPolicy rbac restore schedulerName services tidb tidbPassword tikv "
     "timezone tolerations";
 
-constexpr std::string_view kOtherComponents =
-    "binlog drainer importer lightning monitor pdms pump scheduledBackup tiDashboard ticdc tiflash "
-    "tiproxy";
+/// Programs of the chart that have no row in the component table.
+constexpr std::string_view kOtherPrograms =
+    "binlog drainer importer lightning monitor scheduledBackup tiDashboard";
 
 std::optional<KeyUse> use_in(std::span<const KeyGroup> groups, std::string_view key) {
   for (const KeyGroup& group : groups) {
@@ -86,12 +87,15 @@ bool is_component_key(std::string_view key, bool values, Component component) {
 }
 
 bool is_cluster_key(std::string_view key, bool values) {
-  if (is_listed(kOtherComponents, key)) return true;
+  if (is_other_component(key)) return true;
   return values ? is_listed(kChartClusterKeys, key)
                 : find_field(Scope::TidbCluster, key) != nullptr;
 }
 
-bool is_other_component(std::string_view key) { return is_listed(kOtherComponents, key); }
+bool is_other_component(std::string_view key) {
+  const ComponentRow* row = row_at_key(key);
+  return row != nullptr ? row->is_optional : is_listed(kOtherPrograms, key);
+}
 
 std::optional<std::string> nearest_component_key(std::string_view key, bool values,
                                                  Component component) {
@@ -104,7 +108,8 @@ std::optional<std::string> nearest_component_key(std::string_view key, bool valu
 std::optional<std::string> nearest_cluster_key(std::string_view key, bool values) {
   if (!values) return nearest_key(key, field_names(Scope::TidbCluster));
   std::vector<std::string_view> known = split(kChartClusterKeys, ' ');
-  append_all(known, split(kOtherComponents, ' '));
+  append_all(known, split(kOtherPrograms, ' '));
+  for (const ComponentRow& row : kComponentTable) append_once(known, row.key());
   return nearest_key(key, std::move(known));
 }
 

@@ -5,6 +5,7 @@
 
 #include "../spec/set_reader.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 
 namespace ballast::tidb {
@@ -17,7 +18,8 @@ constexpr std::string_view kPreferAddresses = "PreferPDAddressesOverDiscovery";
 constexpr std::string_view kWaitForIp = "WaitForDnsNameIpMatch";
 
 bool is_microservice(std::string_view component) {
-  return is_listed("pdms scheduling tso", component);
+  const ComponentRow* row = find_row(component);
+  return row != nullptr && row->is_microservice();
 }
 
 bool runs_microservices(const Tree& spec) {
@@ -46,7 +48,7 @@ bool has_client_tls(const Tree& spec) { return is_true(spec.at({"tidb", "tlsClie
 class InputBuilder {
  public:
   InputBuilder(std::string_view component, const Tree& block, const Tree& spec)
-      : component_(component), block_(block), spec_(spec) {}
+      : component_(component), row_(find_row(component)), block_(block), spec_(spec) {}
 
   PodInputs build() {
     for (const FieldValue& one : pod_fields(component_, block_, spec_)) {
@@ -72,7 +74,10 @@ class InputBuilder {
 
  private:
   [[nodiscard]] bool is(std::string_view components) const {
-    return is_listed(components, is_microservice(component_) ? "pdms" : component_);
+    return is_listed(components, row_ != nullptr ? row_->key() : component_);
+  }
+  [[nodiscard]] bool has_trait(bool ComponentRow::*trait) const {
+    return row_ != nullptr && row_->*trait;
   }
   Tree& pod() { return inputs_.pod_template; }
   Tree& config() { return inputs_.config; }
@@ -101,7 +106,8 @@ class InputBuilder {
   /// TiDB always has a readiness probe. The others get a TCP probe, whatever its type says.
   void probe(std::string_view key) {
     Tree probe = value_at(block_, {key});
-    if (!probe.is_map() || !is("discovery pd tidb tikv")) return;
+    if (!probe.is_map() || !(is("discovery") || has_trait(&ComponentRow::uses_readiness_probe)))
+      return;
     if (!is("tidb") || text_of(probe.find("type")) != "command") probe.erase("type");
     if (!is("tidb")) probe.set("type", Tree::string("tcp"));
     put(pod(), key, probe);
@@ -119,7 +125,7 @@ class InputBuilder {
                       value_at(spec_, {"tidb", "slowLogTailer", key}));
     };
     const bool sets_sysctls =
-        is("pd pdms tidb tiflash tikv") &&
+        has_trait(&ComponentRow::sets_sysctls) &&
         text_at(pod(), {"annotations", "tidb.pingcap.com/sysctl-init"}) == "true" &&
         !items_of(pod().at({"podSecurityContext", "sysctls"})).empty();
     Tree used = Tree::map();
@@ -167,7 +173,7 @@ class InputBuilder {
   }
 
   /// The start script is in the ConfigMap, or else in the command of the container.
-  Tree& script() { return is("pd pdms tidb tikv") ? config() : pod(); }
+  Tree& script() { return has_trait(&ComponentRow::script_in_config_map) ? config() : pod(); }
 
   void start_script() {
     Tree& addresses = is("tiflash tiproxy") ? config() : script();
@@ -238,6 +244,7 @@ class InputBuilder {
   }
 
   std::string_view component_;
+  const ComponentRow* row_;  ///< null for the discovery service
   const Tree& block_;
   const Tree& spec_;
   PodInputs inputs_;

@@ -9,28 +9,31 @@
 
 namespace ballast::tidb {
 
-namespace {
-
-std::string_view block_key(const ComponentRow& row) {
-  return row.list_key.empty() ? row.name : row.list_key;
+const ComponentRow* row_at_key(std::string_view key) {
+  return find_by(kComponentTable, key, &ComponentRow::key);
 }
 
-}  // namespace
+const ComponentRow* find_row(std::string_view name_or_key) {
+  const ComponentRow* row = find_by(kComponentTable, name_or_key, &ComponentRow::name);
+  return row != nullptr ? row : row_at_key(name_or_key);
+}
 
-const ComponentRow* row_at_key(std::string_view key) {
-  return find_by(kComponentTable, key, block_key);
+bool holds_required_sets(std::string_view key) {
+  const ComponentRow* row = row_at_key(key);
+  if (row == nullptr && key.ends_with('s')) row = row_at_key(key.substr(0, key.size() - 1));
+  return row != nullptr && !row->is_optional;
 }
 
 const doc::Tree* find_block(const doc::Tree& spec, Component component) {
   const ComponentRow& row = row_of(component);
-  const doc::Tree* node = spec.find(block_key(row));
+  const doc::Tree* node = spec.find(row.key());
   if (node == nullptr || node->is_null()) return nullptr;
   return row.list_key.empty() ? node : item_named(node, row.name);
 }
 
 void set_block(doc::Tree& spec, Component component, doc::Tree block) {
   const ComponentRow& row = row_of(component);
-  const std::string_view key = block_key(row);
+  const std::string_view key = row.key();
   if (!row.list_key.empty()) {
     const doc::Tree* old = spec.find(key);
     doc::Tree list = old != nullptr && old->is_list() ? *old : doc::Tree::list();

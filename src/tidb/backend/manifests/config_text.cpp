@@ -8,6 +8,7 @@
 #include "../fields/fields.hpp"
 #include "ballast/doc/edit.hpp"
 #include "ballast/doc/toml/toml.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 
 namespace ballast::tidb {
 
@@ -17,14 +18,14 @@ using doc::Tree;
 
 /// The configurations below `node`, which is the value of the key `parent`.
 void collect_configs(Tree& node, std::string_view parent, std::vector<Tree*>& into) {
-  constexpr std::string_view kParents =
-      "extra pd pdms pds pump spec template ticdc tidb tidbs tiflash tikv tikvs tiproxy";
   if (node.is_list()) {
     for (Tree& item : node.items()) collect_configs(item, parent, into);
   }
   if (!node.is_map()) return;
   for (auto& [key, value] : node.entries()) {
-    if (is_listed(kParents, key) || (parent == "tiflash" && key == "config")) {
+    const bool is_parent = is_listed("extra spec template", key) || row_at_key(key) != nullptr ||
+                           holds_required_sets(key);
+    if (is_parent || (parent == "tiflash" && key == "config")) {
       collect_configs(value, key, into);
     } else if (is_listed("config proxyConfig", key) || (parent == "config" && key == "proxy")) {
       into.push_back(&value);

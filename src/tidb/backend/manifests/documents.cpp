@@ -38,8 +38,9 @@ std::string kind_hint(std::string_view kind) {
 
 /// A values file of the operator itself has none of the three components.
 bool looks_like_values(const Tree& document) {
-  static constexpr std::array kTop{"pd", "tikv", "tidb", "clusterName"};
-  return std::ranges::any_of(kTop, [&](const char* key) { return document.find(key) != nullptr; });
+  return document.find("clusterName") != nullptr ||
+         std::ranges::any_of(kComponents,
+                             [&](Component c) { return document.find(name_of(c)) != nullptr; });
 }
 
 class Reader {

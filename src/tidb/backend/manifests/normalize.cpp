@@ -80,7 +80,7 @@ void drop_spelling(Tree& node, bool is_main) {
     if (!is_main && is_listed("limits requests resources", key)) canonicalize_quantities(value);
     if (is_listed(kFreeMappings, key)) continue;
     drop_spelling(value,
-                  is_main && is_listed("extra pd pds spec template tidb tidbs tikv tikvs", key));
+                  is_main && (is_listed("extra spec template", key) || holds_required_sets(key)));
   }
 }
 
@@ -194,7 +194,8 @@ bool is_proposal(const Documents& side) {
   return std::ranges::any_of(side.objects, [](const Tree& object) {
     return std::ranges::any_of(object.find("spec")->entries(), [](const Tree::Entry& entry) {
       return is_listed("pds tidbs tikvs", entry.first) || entry.second.find("extra") != nullptr ||
-             (is_listed("pd tidb tikv", entry.first) && entry.second.is_list());
+             (component_named(entry.first) && holds_required_sets(entry.first) &&
+              entry.second.is_list());
     });
   });
 }

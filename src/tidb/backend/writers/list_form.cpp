@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/list_form.hpp"
+#include "ballast/tidb/backend/blocks.hpp"
 
 #include "../fields/fields.hpp"
 #include "ballast/core/collect.hpp"
@@ -44,7 +45,7 @@ Tree metadata_of(const RawCluster& raw) {
 Tree cluster_level(const RawCluster& raw, bool values) {
   Tree spec = Tree::map();
   for (const auto& [key, value] : raw.root->entries()) {
-    if (is_listed("clusterName pd pds tidb tidbs tikv tikvs", key)) continue;
+    if (key == "clusterName" || holds_required_sets(key)) continue;
     if (values && key == "enableConfigMapRollout") {
       if (value.as_bool() == true) spec.set("configUpdateStrategy", Tree::string("RollingUpdate"));
     } else if (values && key == "extraLabels") {

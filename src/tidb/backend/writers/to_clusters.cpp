@@ -72,7 +72,7 @@ Tree& part_named(const std::string& name, const Tree& base, Conversion& result) 
 /// Splits an object in the list form into TidbClusters.
 void split_list_form(const Tree& list, bool is_chart, Conversion& result) {
   const auto is_set_list = [](const Tree::Entry& entry) {
-    return component_named(entry.first) && entry.second.is_list() && entry.first != "pdms";
+    return component_named(entry.first) && entry.second.is_list();
   };
   Tree base = list;
   Tree& spec = *base.find("spec");

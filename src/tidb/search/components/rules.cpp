@@ -6,11 +6,11 @@
 #include "pd.hpp"
 #include "tikv.hpp"
 #include <algorithm>
+#include <cassert>
 
 namespace ballast::tidb {
 
 std::unique_ptr<ComponentRules> make_rules(Simulation& simulation, Component component) {
-  // There is no default, so that the compiler reports a component without rules.
   switch (component) {
     case Component::Pd:
       return std::make_unique<PdRules>(simulation);
@@ -29,8 +29,11 @@ std::unique_ptr<ComponentRules> make_rules(Simulation& simulation, Component com
     case Component::Tso:
     case Component::Scheduling:
       return microservice_rules(simulation, component);
+    default:
+      // The base rules would remove a member or a store without moving its data.
+      assert(row_of(component).membership == Membership::None);
+      return std::make_unique<ComponentRules>(simulation, component);
   }
-  return std::make_unique<ComponentRules>(simulation, component);
 }
 
 bool ComponentRules::is_available() const {

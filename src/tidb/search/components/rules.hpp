@@ -123,6 +123,7 @@ class ComponentRules : public StatefulSetControl {
   std::map<std::string, std::vector<std::string>> unreplaced_;  ///< by set
 };
 
+/// A component without a subclass gets the base rules.
 std::unique_ptr<ComponentRules> make_rules(Simulation& simulation, Component component);
 
 // Each of these is defined in the file of its component.
