@@ -204,7 +204,7 @@ void kill_servers(World& world, const std::vector<Member*>& matches) {
   step.needs_lock = world.spec.uses_locks;
   if (world.is_tls_conversion() || world.spec.enable_tls != world.snapshot->spec.enable_tls)
     step.listing = public_ports(world, matches);
-  for (Member* group : matches) group->is_killed = true;
+  for (Member* group : matches) world.edit(*group).is_killed = true;
   world.recovered();
   if (world.is_upgrading) {
     step.ends_pass = true;

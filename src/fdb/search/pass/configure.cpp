@@ -121,7 +121,7 @@ void configure_first(World& world) {
   step.reason = "configuration";
   step.because = "the database has never been configured";
   step.commands = {step.detail};
-  world.status.is_configured = true;
+  world.set_status(&ClusterStatus::is_configured, true);
   world.db.is_available = true;
   world.db.configuration = world.wanted_configuration;
   world.recovery_pending = true;

@@ -202,7 +202,7 @@ void update_pods(World& world) {
   step.needs_lock = world.spec.uses_locks && rules.deletion_mode != Mode::All;
   step.changes = pod_changes(world, step.targets);
   for (Member* group : chosen) {
-    group->pod_deleted = true;
+    world.edit(*group).pod_deleted = true;
     if (!group->fault_domain.empty()) step.pod_zones[group->id] = group->fault_domain;
   }
   world.delay_pass(2);
@@ -261,7 +261,7 @@ void delete_terminal_pods(World& world) {
       world.look_again("terminal-pod", world.now + world.options.flags.terminal_pod_age - age);
       continue;
     }
-    group.pod_deleted = true;
+    world.edit(group).pod_deleted = true;
     old.push_back(group.id);
   }
   if (!old.empty()) {

@@ -312,7 +312,7 @@ void join_database(World& world) {
     world.emit(Reconciler::UpdateStatus, Action::SetStatus, {}, "connectionString ->" + seed)
         .because = "the cluster joins the existing database that seedConnectionString names";
   }
-  world.status.is_configured = true;
+  world.set_status(&ClusterStatus::is_configured, true);
   if (!world.db.configuration) world.db.configuration = world.wanted_configuration;
 }
 
@@ -331,7 +331,7 @@ void update_status(World& world) {
   }
   if (!is_narrow) mark_named(world);
   if (!is_narrow || world.pods_changed) update_fields(world);
-  world.pods_changed = false;
+  world.mark_pods_counted();
   for (const std::size_t i :
        is_narrow&& epoch == world.epoch() ? world.departing() : world.awake()) {
     Member& group = world.groups[i];

@@ -120,7 +120,7 @@ void update_sidecars(World& world) {
     if (!group.pod || group.pod->image_type != world.spec.image_type ||
         group.pod->sidecar_version == to_string(world.spec.version))
       continue;
-    group.pod->sidecar_version = to_string(world.spec.version);
+    world.edit(group).pod->sidecar_version = to_string(world.spec.version);
     changed.push_back(group.id);
   }
   if (changed.empty()) return;
@@ -143,7 +143,7 @@ void remove_incompatible_processes(World& world) {
       continue;
     const auto is_own = [&](const Address& a) { return contains(group.addresses, a.host); };
     if (std::ranges::none_of(world.db.incompatible_connections, is_own)) continue;
-    group.pod_deleted = true;
+    world.edit(group).pod_deleted = true;
     wrong.push_back(group.id);
   }
   if (wrong.empty()) return;

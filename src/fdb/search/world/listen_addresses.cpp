@@ -24,7 +24,7 @@ bool did_name_listen_addresses(const Cluster& snapshot) {
 }  // namespace
 
 void find_listen_addresses(World& world) {
-  world.status.has_listen_ips = did_name_listen_addresses(*world.snapshot);
+  world.set_status(&ClusterStatus::has_listen_ips, did_name_listen_addresses(*world.snapshot));
   for (Member& group : world.groups) {
     if (!group.pod) continue;
     if (!group.pod->fields) {

@@ -17,14 +17,14 @@ namespace {
 /// claim.
 bool hangs(World& world, Member& group) {
   if (!group.pod || !group.pod->is_held) return false;
-  world.edit(group).pod_deleted = group.resources_deleted = false;
+  world.edit_pod(group).pod_deleted = group.resources_deleted = false;
   if (!group.pod->terminating_since) group.pod->terminating_since = world.now;
   return true;
 }
 
 void remove_pod(World& world, Member& group) {
   world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
-  world.edit(group).pod.reset();
+  world.edit_pod(group).pod.reset();
   group.processes.clear();
 }
 
@@ -69,7 +69,7 @@ bool vanish(World& world, Member& group) {
   }
   // A claim stays as long as a pod uses it.
   if (group.volume && group.volume->is_terminating && !group.pod) {
-    world.edit(group).volume.reset();
+    world.edit_pod(group).volume.reset();
     happened = true;
   }
   return happened;
@@ -116,7 +116,7 @@ void finish_upgrade(World& world) {
   const std::string old = to_string(world.status.running_version);
   for (Member& group : world.groups) {
     if (!group.pod || group.pod->is_assumed || group.pod->version != old) continue;
-    world.edit(group).pod->spec_differs = true;
+    world.edit_pod(group).pod->spec_differs = true;
   }
   world.set_status(&ClusterStatus::running_version, world.spec.version);
   // Those of other objects were killed along with them, where the operators share a lock.
@@ -124,7 +124,6 @@ void finish_upgrade(World& world) {
     for (ForeignProcess& other : world.db.foreign)
       other.process.version = to_string(world.spec.version);
   }
-  world.pods_changed = true;
 }
 
 }  // namespace
@@ -201,7 +200,6 @@ bool settle(World& world) {
   NewZones zones(world);
   for (const std::size_t i : world.pass.is_quiet ? world.departing() : world.awake())
     settle_group(world, zones, world.groups[i], events);
-  world.pods_changed = world.pods_changed || events.happened;
   if (events.drained) spread_data(world);
   if (events.killed) finish_upgrade(world);
   if (world.coordinators_moved || events.killed) follow_coordinators(world);

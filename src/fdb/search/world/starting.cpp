@@ -100,7 +100,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
   world.coordinators_moved =
       world.coordinators_moved || holds_coordinator(world, group) ||
       !std::ranges::all_of(world.db.coordinators, &CoordinatorState::is_reachable);
-  world.edit(group).carried.clear_all();
+  world.edit_pod(group).carried.clear_all();
   pod.phase = Phase::Running;
   pod.is_ready = true;
   pod.created = world.now;
@@ -128,7 +128,8 @@ void start_pod(World& world, NewZones& zones, Member& group) {
 }
 
 void restart(World& world, Member& group) {
-  world.edit(group).is_killed = false;
+  // Only a restart during an upgrade changes the version of the processes.
+  (world.is_upgrading ? world.edit_pod(group) : world.edit(group)).is_killed = false;
   if (!group.pod) return;
   const int command = world.command_id(group);
   for (Process& process : group.processes) {
@@ -148,7 +149,7 @@ void start_processes(World& world, Member& group) {
   const auto total = disk_total(world, group);
   const bool has_sizes = group.process_class == ProcessClass::Storage &&
                          world.sizes[index(group.process_class)].has_stored;
-  group.processes.clear();
+  world.edit_pod(group).processes.clear();
   for (int i = 1; i <= pod.servers; ++i) {
     Process process;
     process.number = i;
@@ -175,7 +176,6 @@ void start_processes(World& world, Member& group) {
     group.processes.push_back(std::move(process));
   }
   group.conditions.clear(Condition::MissingProcesses);
-  world.pods_changed = true;
 }
 
 }  // namespace ballast::fdb

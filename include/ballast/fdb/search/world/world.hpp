@@ -169,6 +169,14 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
     rouse(group);
     return group;
   }
+  /// The same for a change of its pod, its volume or its processes' version. The next pass then
+  /// derives the densities, the image types and the running version again.
+  Member& edit_pod(Member& group) {
+    pods_changed = true;
+    return edit(group);
+  }
+  /// Records that the status reflects all changes of pods so far.
+  void mark_pods_counted() { pods_changed = false; }
   /// Marks the group for removal.
   void mark(Member& group);
   /// Both invalidate all pointers to groups. `ids` must be sorted.
