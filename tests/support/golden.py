@@ -6,6 +6,7 @@ tests/golden/TOOL/CASE/ holds `cmd` (shell line; the tools are on PATH, the curr
 (one that several cases of a tool read stands in tests/golden/TOOL/inputs, and each case links to it);
 `stdout` (absent: must be empty), `stderr` (absent: must be empty), `exit` (absent: 0), `want/NAME` (a file that must exist afterwards with these bytes).
 `statuses` lists the nonzero exit statuses of all tool calls, which a pipe or a later line would hide (absent: none, other than `exit`).
+A case must expect some output or a nonzero exit status. Otherwise it would pass even if the tools did nothing.
 A line `# needs: shared` in cmd skips the case where other projects' sample data is absent ($BALLAST_SHARED points there).
 Usage: golden.py --bin DIR [--update] [TOOL[/CASE] ...]
 """
@@ -96,6 +97,10 @@ def update(case, got):
             path.unlink()
 
 
+def is_silent(got):
+    return all(content == (b"0\n" if name == "exit" else b"") for name, content in got.items())
+
+
 def check(case, args):
     if "# needs: shared" in (case / "cmd").read_text() and not shared_folder():
         return "skipped", ""
@@ -103,10 +108,13 @@ def check(case, args):
         got = execute(case, args.bin)
     except subprocess.TimeoutExpired:
         return "failed", f"no end after {TIMEOUT} s"
+    wanted = got if args.update else {name: expected(case, name) for name in got}
+    if is_silent(wanted):
+        return "failed", "the case expects no output and exit status 0, so it cannot tell whether the tool ran; make cmd print a result"
     if args.update:
         update(case, got)
         return "passed", ""
-    wrong = [difference(name, expected(case, name), content) for name, content in got.items() if expected(case, name) != content]
+    wrong = [difference(name, wanted[name], content) for name, content in got.items() if wanted[name] != content]
     return ("failed", "\n".join(wrong)) if wrong else ("passed", "")
 
 
