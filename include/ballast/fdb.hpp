@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Predicts what the FoundationDB Kubernetes operator does with an edit. Link Ballast::fdb.
 //
-//   const auto plan = ballast::fdb::plan_change({.current = {"fdb.yaml"}, .desired =
-//   {"new.yaml"}}); if (plan) std::cout << ballast::render(*plan);
+//   using ballast::fdb::plan_change;
+//   const auto plan = plan_change({.current = {"fdb.yaml"}, .desired = {"new.yaml"}});
+//   if (plan) std::cout << ballast::render(*plan);
 #pragma once
 
 #include "ballast/render.hpp"

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Predicts what TiDB Operator does with an edit. Link Ballast::tidb.
 //
-//   const auto plan = ballast::tidb::plan_change({.current = {"tc.yaml"}, .set =
-//   {"tikv.replicas=5"}}); if (plan) std::cout << ballast::render(*plan);
+//   using ballast::tidb::plan_change;
+//   const auto plan = plan_change({.current = {"tc.yaml"}, .set = {"tikv.replicas=5"}});
+//   if (plan) std::cout << ballast::render(*plan);
 #pragma once
 
 #include "ballast/render.hpp"
