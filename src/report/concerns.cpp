@@ -123,19 +123,12 @@ std::string ganeti_sentence(const plan::Plan& plan) {
   const std::string instances =
       staying.size() == 1 ? std::string(*staying.begin()) : counted(staying.size(), "instance");
   // A rolling reboot goes on around what cannot move.
-  if (contains(plan.steps, "reboot", &plan::Step::action)) {
-    const bool is_stopped = contains(plan.warnings, "STOPPED", &plan::Warning::code);
-    return fmt::format(
-        "Blocked in part: the nodes reboot, but {} cannot move away and {} {} instead.", instances,
-        of_count(staying.size(), "is", "are"),
-        !contains(plan.warnings, "MIRROR_STAYS", &plan::Warning::code) ? "shut down"
-        : is_stopped ? "shut down or left unmirrored"
-                     : "left unmirrored");
-  }
+  if (contains(plan.steps, "reboot", &plan::Step::action))
+    return "Blocked in part: the nodes reboot, but some mirrored instances cannot move away first.";
   const std::string_view start = plan.steps.empty() ? "Blocked" : "Blocked in part";
   if (!staying.empty()) {
-    return fmt::format("{}: {} {} behind.", start, instances,
-                       of_count(staying.size(), "stays", "stay"));
+    return fmt::format("{}: {} still {} an offline or drained node afterwards.", start, instances,
+                       of_count(staying.size(), "uses", "use"));
   }
   const plan::Blocked& first = plan.blocked.front();
   std::string cause = cause_clause(first);

@@ -2,6 +2,7 @@
 #include "ballast/report/outline.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -243,6 +244,11 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   }
   const plan::Step& step = *run.front().step;
   OutlineItem item{step.n, run.back().step->n, text + "."};
+  constexpr std::size_t kMostNumbers = 4;
+  if (run.size() <= kMostNumbers && std::ranges::none_of(run, &Entry::is_follow_up) &&
+      item.last - item.first >= std::ssize(run)) {
+    for (const Entry& entry : run) item.numbers.push_back(entry.step->n);
+  }
   const auto command =
       std::ranges::find(step.commands, plan::CommandUse::Hand, &plan::Command::use);
   if (run.size() == 1 && step.action == "kill-processes" && command != step.commands.end())
@@ -255,6 +261,7 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
 bool is_bookkeeping(std::string_view action) { return contains(kBookkeeping, action); }
 
 std::string OutlineItem::range() const {
+  if (!numbers.empty()) return fmt::format("{}", fmt::join(numbers, ","));
   return first == last ? std::to_string(first) : fmt::format("{}-{}", first, last);
 }
 

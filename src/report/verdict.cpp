@@ -64,8 +64,12 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
     const bool distracts = warning.code == "not-checked" || warning.code == "W-TIKV-BELOW-REPLICAS";
     if ((distracts && !plan.blocked.empty()) || warning.severity == plan::Severity::Danger)
       continue;
-    if (std::string clause = caution_clause(warning); !clause.empty())
+    if (warning.code == "not-checked" &&
+        contains(plan.assumptions, "database-assumed", &plan::CodedText::code)) {
+      add_clause(found.cautions, "the health of the database was not checked (add --status)");
+    } else if (std::string clause = caution_clause(warning); !clause.empty()) {
       add_clause(found.cautions, std::move(clause));
+    }
   }
   for (const auto* texts : {&plan.notes, &plan.assumptions}) {
     for (const plan::CodedText& text : *texts) {
@@ -155,9 +159,11 @@ void weigh_final_failures(const plan::Plan& plan, Evidence& found) {
   }
   if (fresh == 0 && (old == 0 || !counts_old)) return;
   std::erase(found.cautions, std::string(kLeavesFailingNode));
-  found.cautions.push_back(fmt::format(
-      "{} {} N+1{}", counted(old + fresh, "node"), of_count(old + fresh, "fails", "fail"),
-      fresh > 0 ? " after the plan" : ", and the plan does not fix that"));
+  const std::string count = counted(old + fresh, "node");
+  const std::string_view verb = of_count(old + fresh, "fails", "fail");
+  found.cautions.push_back(
+      fresh > 0 ? fmt::format("{} {} N+1 after the plan", count, verb)
+                : fmt::format("{} already {} N+1, and the plan does not fix that", count, verb));
 }
 
 void weigh_fdb(const plan::Plan& plan, Evidence& found) {

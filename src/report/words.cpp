@@ -347,7 +347,9 @@ std::string origin_text(const plan::Plan& plan) {
   std::string text = plan.tool;
   if (!plan.tool_version.empty()) text += " " + plan.tool_version;
   if (!plan.cluster.is_null()) append_part(text, value_text(plan.cluster));
-  if (!plan.profile.empty()) append_part(text, "--profile " + plan.profile);
+  // The default profile of hfdb would read like a date.
+  if (!plan.profile.empty() && plan.profile != "today")
+    append_part(text, "--profile " + plan.profile);
   if (!plan.now.empty()) append_part(text, plan.now);
   if (!plan.fingerprint.empty()) append_part(text, "snapshot " + plan.fingerprint.substr(0, 12));
   return text;

@@ -106,8 +106,10 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
   made->tool_version = kVersion;
   made->options = plan.options;
   if (is_way_back) {
-    if (!made->steps.empty())
+    if (made->result != plan::Outcome::NoChange)
       made->headline = "Undo the saved plan, assuming that it has finished. " + made->headline;
+    // A fix would apply to the state after the saved plan, which the user's inputs do not show.
+    for (plan::Blocked& blocked : made->blocked) blocked.remedies.clear();
     auto lost = is_fdb ? fdb::lost_for_good(plan) : tidb::lost_for_good(plan);
     std::ranges::move(lost, std::back_inserter(made->notes));
   }

@@ -18,8 +18,9 @@ struct OutlineItem {
   std::string text;  ///< "Restart 3 pods, one at a time: a, b, c."
   /// What the operator runs, for the one kind of step that interrupts the whole database.
   std::string command{};
+  std::vector<int> numbers{};  ///< set if the steps are few and not consecutive
 
-  /// "4" or "4-9".
+  /// "4", "4-9" or "4,7,9".
   [[nodiscard]] std::string range() const;
 };
 

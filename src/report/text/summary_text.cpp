@@ -81,7 +81,7 @@ class SummaryPrinter {
       return b.first < a.last;
     };
     if (std::ranges::adjacent_find(outline.items, overlaps) != outline.items.end())
-      paragraph("  ", "Ranges overlap because their steps alternate.", 2, Ink::Faint);
+      paragraph("  ", "These steps alternate; the numbers give their order.", 2, Ink::Faint);
   }
 
   /// The command may list every process, so only its first line is printed.

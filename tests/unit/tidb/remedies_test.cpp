@@ -41,8 +41,8 @@ std::string groups(const char* pd, const char* tikv) {
 TEST_CASE("too few stores: one more set, or slots that name what is down") {
   const Outcome all_up = plan_cluster(scaled(3, 2));
   CHECK(way_out(all_up) ==
-        "B-TIKV-MAXREPLICAS: first add stores in a new set, tikv-2, with 1 replica; stay at 3 "
-        "replicas; lower max-replicas to 2");
+        "B-TIKV-MAXREPLICAS: first add stores in a new set, tikv-2, with 1 pod; stay at 3 "
+        "pods; lower max-replicas to 2");
   CHECK(all_up.remedies.back().cost == "with 2 replicas, a Region tolerates no store failure");
   CHECK(all_up.remedies.front().set ==
         std::vector<std::string>{"tikv.extra=[{name: tikv-2, replicas: 1}]"});
@@ -57,7 +57,7 @@ TEST_CASE("fewer copies: as many as possible, and never one alone") {
     const Outcome outcome = plan_steps(input);
     return candidates_for(input, *outcome.first_block());
   };
-  CHECK(candidates(scaled(5, 1)).back().remedy.text == "stay at 3 replicas");
+  CHECK(candidates(scaled(5, 1)).back().remedy.text == "stay at 3 pods");
   Input five = scaled(5, 3);
   five.max_replicas = 5;
   CHECK(candidates(five).back().remedy.text == "lower max-replicas to 3");
@@ -89,7 +89,7 @@ TEST_CASE("PD in use cannot go, and emptying TiKV is no way out") {
   REQUIRE(outcome.first_block() != nullptr);
   CHECK(outcome.first_block()->code == "B-PD-IN-USE");
   REQUIRE(outcome.remedies.size() == 1);
-  CHECK(outcome.remedies.front().text == "stay at 3 replicas");
+  CHECK(outcome.remedies.front().text == "stay at 3 pods");
   CHECK(outcome.first_block()->cycle.empty());
 }
 
@@ -131,7 +131,7 @@ TEST_CASE("a claim that may be a store's is passed over, and never deleted") {
       "B-STALE-CLAIM: skip the ordinal of the PVC: annotation "
       "tikv.tidb.pingcap.com/delete-slots='[3]' with replicas 4 (feature AdvancedStatefulSet); add "
       "the new pods as a separate set, tikv-2 with 1 replica; default stays at 3; stay at 3 "
-      "replicas";
+      "pods";
   CHECK(way_out(plan_cluster(input)) == kept);
   input.live.stores_known = true;
   CHECK(way_out(plan_cluster(input)).starts_with(kept + "; PD lists no store for the pod"));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/contains.hpp"
+#include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
@@ -105,9 +106,9 @@ std::string fate_in_plan(const Snapshot& snapshot, const Part& part, const Balan
   // A plan that -l cuts short does not show whether the move would help.
   if (plan.stop == BalanceStop::LengthLimit) return "";
   const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
-  return start + (gains
-                      ? ". It makes better moves first, and then this one no longer helps or fits."
-                      : ".");
+  return start +
+         (gains ? ". Other moves gain more, and after them, moving it no longer helps or fits."
+                : ".");
 }
 
 /// None: the text names no node and no group.
@@ -124,8 +125,16 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
   }
   if (!is_group(cluster, part, text)) return std::nullopt;
   const auto all = explain_group(cluster, state, part, settings.balance, kMost);
-  return say_place(snapshot, settings, "group", cluster[part.group].name,
-                   group_explanation_text(cluster, state, part, all), all, output);
+  std::string answer = group_explanation_text(cluster, state, part, all);
+  // Without this, a single forbidden move would look like the way to a better score.
+  if (!all.empty() && cluster.rules.empty() && !output.json()) {
+    answer.insert(
+        answer.find('\n') + 1,
+        fmt::format("The default plan reaches {} without any of the changes below. Each "
+                    "score below is that of one move.\n",
+                    fixed(balance(cluster, state, part, settings.balance).score_after, 4)));
+  }
+  return say_place(snapshot, settings, "group", cluster[part.group].name, answer, all, output);
 }
 
 }  // namespace

@@ -44,13 +44,15 @@ std::string answer_sentence(const Explanation& explanation) {
                      counted(all, "move"), of_count(allowed, "is", "are"));
 }
 
-std::string smallest_change_lines(const Explanation& explanation, const Blockers& blockers) {
+std::string smallest_change_lines(const Explanation& explanation, const Blockers& blockers,
+                                  bool is_verbose) {
   const double score = explanation.change
                            ? explanation.change->score
                            : explanation.moves[*explanation.best_forbidden].score.value_or(0);
   // A change that only allows a bad move must not read like advice, unless nothing else is allowed.
   const auto& best = explanation.best_legal;
-  if (best && (score >= explanation.score || explanation.moves[*best].score <= score)) {
+  if (!is_verbose && best &&
+      (score >= explanation.score || explanation.moves[*best].score <= score)) {
     // A change may move another instance, which changes the score too.
     const bool moves_other = explanation.change && explanation.change->moves > 0;
     return fmt::format(
@@ -98,7 +100,8 @@ std::string explanation_headline(const Cluster& cluster, const Explanation& expl
   return cluster[explanation.instance].name + " " + answer_sentence(explanation);
 }
 
-std::string conclusion_text(const Cluster& cluster, const Explanation& explanation) {
+std::string conclusion_text(const Cluster& cluster, const Explanation& explanation,
+                            bool is_verbose) {
   const Instance& instance = cluster[explanation.instance];
   std::string text = explanation_headline(cluster, explanation) + "\n";
   for (const std::string& obstacle : explanation.obstacles) text += "  - " + obstacle + "\n";
@@ -115,7 +118,13 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
   const std::string heading = "Best forbidden move: " + destination_text(cluster, best);
   text += best.blockers.texts.empty() ? fmt::format("{}\n  - {}\n", heading, best.why)
                                       : blocker_lines(heading, best.blockers);
-  return text + smallest_change_lines(explanation, best.blockers);
+  const Placement& now = explanation.placement;
+  if (!now.secondary.is_none() && best.refusal->node == now.secondary &&
+      best.after.secondary == now.secondary) {
+    text += fmt::format("  During this move, it runs on {} while its disks are copied.\n",
+                        cluster[now.secondary].alias);
+  }
+  return text + smallest_change_lines(explanation, best.blockers, is_verbose);
 }
 
 std::string grouped_reasons(const Cluster& cluster, const Explanation& explanation) {

@@ -111,7 +111,7 @@ Value change_value(const SingleChange& change) {
 }  // namespace
 
 std::string explanation_summary(const Cluster& cluster, const Explanation& explanation) {
-  std::string text = conclusion_text(cluster, explanation);
+  std::string text = conclusion_text(cluster, explanation, false);
   if (explanation.moves.empty()) return text;
   return text + grouped_reasons(cluster, explanation) +
          "\nf is a failover or migration, and r:NODE replaces the secondary. Use -v to list every "
@@ -119,7 +119,7 @@ std::string explanation_summary(const Cluster& cluster, const Explanation& expla
 }
 
 std::string explanation_text(const Cluster& cluster, const Explanation& explanation) {
-  std::string text = conclusion_text(cluster, explanation);
+  std::string text = conclusion_text(cluster, explanation, true);
   if (explanation.moves.empty()) return text;
   text += "\n";
   TextTable table;

@@ -116,7 +116,7 @@ class Teller {
     const double now = ScoreSheet(cluster_, state_, part_.nodes).total();
     if (move.score < now) {
       blocked.text += fmt::format(
-          "it can move to {}, but an option such as -l, --max-data or --stop-at ends the plan "
+          "it can move to {}, but an option such as -l, --max-data or --min-score ends the plan "
           "first",
           target);
       return;

@@ -143,7 +143,7 @@ void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
   const bool by_copies = block.code.ends_with("-TIKV-MAXREPLICAS") && up > input.max_replicas;
   if (by_copies) replicas = std::max(at.spec->replicas + 1, replicas - (up - input.max_replicas));
   if (replicas == 0) return;  // nothing is no way out
-  into.add("stay at " + counted(replicas, "replica"),
+  into.add("stay at " + counted(replicas, "pod"),
            {Loss::Wish, "the desired replica count is not reached"},
            {at.assignment("replicas", replicas)}, {},
            at.edit([replicas](SetSpec& set) { set.replicas = replicas; }));

@@ -22,10 +22,10 @@ void more_stores(Candidates& into, const BlockedSet& at) {
       tried.desired.of(beside.component).push_back(beside);
     };
     if (n < at.live->replicas && !block_after(at.input, apply).empty()) continue;
-    into.add(fmt::format("first add stores in a new set, {}, with {}", beside.name,
-                         counted(n, "replica")),
-             {Loss::Effort, "an additional set and its volumes"}, set_first_extra(at.input, beside),
-             {}, apply);
+    into.add(
+        fmt::format("first add stores in a new set, {}, with {}", beside.name, counted(n, "pod")),
+        {Loss::Effort, "an additional set and its volumes"}, set_first_extra(at.input, beside), {},
+        apply);
     return;
   }
 }
