@@ -84,8 +84,10 @@ std::string changes_in_short(std::span<const Change> changes) {
   std::size_t rest = 0;
   for (const Change& change : changes) {
     std::string text = change_in_short(change);
-    // The key of a list entry is already in its path: "env[LEVEL].name".
-    if (contains(parts, text) || (changes.size() > 1 && change.path.ends_with("].name"))) continue;
+    // The key of an added or removed list entry is already in its path: "env[LEVEL].name".
+    const bool is_key =
+        change.path.ends_with("].name") && (change.from.is_null() || change.to.is_null());
+    if (contains(parts, text) || (is_key && changes.size() > 1)) continue;
     if (parts.size() == kMostNamed) {
       ++rest;
     } else {

@@ -141,29 +141,21 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
     found.cautions.emplace_back("the storage units were not checked (--ignore-storage)");
 }
 
-bool fails_n_plus_one(const Value* node) {
-  const Value* passes = node == nullptr ? nullptr : node->find("n_plus_one");
-  return passes != nullptr && *passes == Value(false);
-}
-
 /// The nodes that fail N+1 at the end. A plan without steps counts them only if it warns of them.
 void weigh_final_failures(const plan::Plan& plan, Evidence& found) {
-  const auto* nodes = plan.after.get<ValueMap>();
-  if (nodes == nullptr) return;
-  const bool counts_old =
-      !plan.steps.empty() || contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
-  std::int64_t old = 0;
-  std::int64_t fresh = 0;
-  for (const auto& [name, node] : *nodes) {
-    if (fails_n_plus_one(&node)) ++(fails_n_plus_one(plan.before.find(name)) ? old : fresh);
-  }
-  if (fresh == 0 && (old == 0 || !counts_old)) return;
+  const std::vector<std::string> before = nodes_failing_n_plus_one(plan.before);
+  const std::vector<std::string> after = nodes_failing_n_plus_one(plan.after);
+  const bool is_known =
+      std::ranges::all_of(after, [&](const std::string& node) { return contains(before, node); });
+  const bool is_silent =
+      plan.steps.empty() && !contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  if (after.empty() || (is_known && is_silent)) return;
   std::erase(found.cautions, std::string(kLeavesFailingNode));
-  const std::string count = counted(old + fresh, "node");
-  const std::string_view verb = of_count(old + fresh, "fails", "fail");
+  const std::string count = counted(after.size(), "node");
+  const std::string_view verb = of_count(after.size(), "fails", "fail");
   found.cautions.push_back(
-      fresh > 0 ? fmt::format("{} {} N+1 after the plan", count, verb)
-                : fmt::format("{} already {} N+1, and the plan does not fix that", count, verb));
+      is_known ? fmt::format("{} already {} N+1, and the plan does not fix that", count, verb)
+               : fmt::format("{} {} N+1 after the plan", count, verb));
 }
 
 void weigh_fdb(const plan::Plan& plan, Evidence& found) {
@@ -360,6 +352,17 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
 }
 
 }  // namespace
+
+std::vector<std::string> nodes_failing_n_plus_one(const Value& nodes) {
+  std::vector<std::string> names;
+  if (const auto* map = nodes.get<ValueMap>()) {
+    for (const auto& [name, node] : *map) {
+      const Value* passes = node.find("n_plus_one");
+      if (passes != nullptr && *passes == Value(false)) names.push_back(name);
+    }
+  }
+  return names;
+}
 
 void mark_as_edited(plan::Plan& plan) {
   if (std::ranges::find(plan.warnings, kEditedCode, &plan::Warning::code) != plan.warnings.end())

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "ballast/plan/plan.hpp"
 
@@ -25,6 +26,9 @@ struct Verdict {
 
 /// Derived from the plan alone, so a stored plan gets the same verdict as a fresh one.
 Verdict verdict_of(const plan::Plan& plan);
+
+/// `nodes` is Plan::before or Plan::after of a Ganeti plan.
+std::vector<std::string> nodes_failing_n_plus_one(const Value& nodes);
 
 /// Adds the warning PLAN_EDITED to a plan whose file does not match its checksum. The verdict of
 /// such a plan is never "Safe".

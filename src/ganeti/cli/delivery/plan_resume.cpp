@@ -13,6 +13,7 @@
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
 #include "ballast/report/cause_words.hpp"
+#include "ballast/report/verdict.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -228,26 +229,15 @@ void tell_worth(std::optional<double> promised, plan::Plan& rest) {
        {}});
 }
 
-std::vector<std::string> nodes_failing_in(const Value& summary) {
-  std::vector<std::string> names;
-  if (const auto* nodes = summary.get<ValueMap>()) {
-    for (const auto& [name, node] : *nodes) {
-      const Value* passes = node.find("n_plus_one");
-      if (passes != nullptr && *passes == Value(false)) names.push_back(name);
-    }
-  }
-  return names;
-}
-
 /// The saved plan describes the cluster before its first step, which no longer holds.
 void renew_health_warning(const plan::Plan& saved, plan::Plan& derived) {
   const auto is_failure = [](const plan::Warning& warning) {
     return warning.code == "NOT_N_PLUS_ONE";
   };
   std::erase_if(derived.warnings, is_failure);
-  const std::vector<std::string> now = nodes_failing_in(derived.before);
+  const std::vector<std::string> now = report::nodes_failing_n_plus_one(derived.before);
   if (now.empty() || std::ranges::none_of(saved.warnings, is_failure)) return;
-  const std::vector<std::string> left = nodes_failing_in(derived.after);
+  const std::vector<std::string> left = report::nodes_failing_n_plus_one(derived.after);
   const std::string outcome = left.empty() ? "the plan fixes that"
                               : left == now
                                   ? "the plan does not fix that"
