@@ -305,7 +305,8 @@ std::string unsafe_sentence(const plan::Plan& plan, const Evidence& found) {
 }
 
 std::string advice_on_block(const plan::Plan& plan) {
-  if (plan.blocked.empty()) return "";
+  // Without a block, only a change of volumes has no effect.
+  if (plan.blocked.empty()) return "Apart from that, no danger was found.";
   const auto is_minor = [](const plan::Step& step) {
     return step.action == "wait" || is_bookkeeping(step.action);
   };

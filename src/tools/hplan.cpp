@@ -201,7 +201,9 @@ class Run {
     streams_.err("hplan: cannot continue, because these steps are not valid:\n" +
                  report::problems_to_text(plan, problems));
     if (wishes_.made > 0)
-      streams_.err("--made counts steps that have already run; it does not simulate them.\n");
+      streams_.err(
+          "--made counts steps that have already run; it does not simulate them.\n"
+          "To simulate N steps, plan with hbal -l N and pass that plan to hplan after.\n");
     return cli::kBlocked;
   }
 

@@ -155,7 +155,7 @@ class Teller {
     const NodeState& state = node_state();
     const bool is_peer =
         !state.peers.empty() && static_cast<double>(state.peers.front().second) == refusal_.wanted;
-    if (!is_peer) return "it must be able to take over the instances of a failed node";
+    if (!is_peer) return "that node must be able to take over the instances of a failed node";
     const NodeId peer = state.peers.front().first;
     const Instance* largest = nullptr;
     std::size_t count = 0;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/metrics.hpp"
+#include "ballast/report/verdict.hpp"
 
 #include "ballast/core/file.hpp"
 
@@ -102,15 +103,6 @@ void add_totals(const plan::Plan& plan, Metrics& metrics) {
   }
 }
 
-std::size_t nodes_without_n1(const Value& nodes) {
-  const auto* map = nodes.get<ValueMap>();
-  if (map == nullptr) return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(*map, [](const auto& entry) {
-    const Value* holds = entry.second.find("n_plus_one");
-    return holds != nullptr && *holds == Value(false);
-  }));
-}
-
 std::string capitalised(std::string text) {
   text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
   return text;
@@ -150,7 +142,7 @@ void add_figures(const plan::Plan& plan, Metrics& metrics) {
   }
   if (is_ganeti) {
     metrics.add("nplus1_failures", "Nodes that fail N+1", {},
-                static_cast<double>(nodes_without_n1(plan.before)));
+                static_cast<double>(nodes_failing_n_plus_one(plan.before).size()));
   }
 }
 

@@ -108,6 +108,10 @@ plan::Plan BalanceReport::plan() const {
                                  settings_.balance.ignore_soft_errors);
   add_health_warnings(snapshot_, part_, settings_, plan);
   add_load_assumption(settings_, plan);
+  const double min_score = settings_.balance.min_score;
+  if (plan.steps.empty() && min_score > BalanceOptions{}.min_score &&
+      result_.score_before - result_.lower_bound < min_score)
+    plan.headline += fmt::format(" No move was tried, because of --min-score {}.", min_score);
   if (settings_.balance.evacuation) {
     add_staying(plan);
   } else {

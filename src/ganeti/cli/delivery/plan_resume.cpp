@@ -4,6 +4,7 @@
 #include "ballast/core/version.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/delivery/plan_check.hpp"
+#include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
@@ -55,6 +56,9 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
     return is_resolved(blocked, state.cluster(), state.state());
   });
   plan.result = plan::outcome_of(plan);
+  std::erase_if(plan.warnings,
+                [](const plan::Warning& old) { return old.code == "LEFT_ON_OFFLINE"; });
+  if (plan.blocked.empty()) warn_of_staying(state.cluster(), state.state(), scene.part, plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);
   plan.after = node_summary(state.cluster(), state.state(), scene.part);

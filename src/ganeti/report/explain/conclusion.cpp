@@ -69,6 +69,9 @@ std::string smallest_change_lines(const Explanation& explanation, const Blockers
     if (change.copied_mib > 0)
       text += fmt::format(" ({} to copy)", size_text(change.copied_mib * kBytesPerMib));
     text += outcome + "\n";
+    if (change.text == "--ignore-soft-errors")
+      text +=
+          "  That option turns off soft limits, such as N+1 and exclusion tags, for all moves.\n";
     for (const std::string& command : change.commands) text += "  gnt-instance " + command + "\n";
     return text;
   }

@@ -177,7 +177,7 @@ void warn_of_staying(const Cluster& cluster, const State& after, const Part& par
   if (names.empty()) return;
   plan.warnings.push_back({"LEFT_ON_OFFLINE",
                            plan::Severity::Warning,
-                           fmt::format("{} {} on an offline or drained node. Add -E to see why",
+                           fmt::format("{} {} on an offline or drained node. hbal -E says why",
                                        listed(names, 3), of_count(names.size(), "stays", "stay")),
                            {},
                            {}});
