@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/metrics.hpp"
-#include "ballast/report/verdict.hpp"
 
 #include "ballast/core/file.hpp"
+#include "ballast/report/verdict.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"

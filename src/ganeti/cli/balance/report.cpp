@@ -10,6 +10,7 @@
 #include "ballast/ganeti/cli/tables/steps.hpp"
 #include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
+#include "ballast/ganeti/search/planning/left_behind.hpp"
 
 #include <fmt/format.h>
 

@@ -4,9 +4,9 @@
 #include "ballast/core/version.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/delivery/plan_check.hpp"
-#include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
+#include "ballast/ganeti/search/planning/left_behind.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
@@ -35,10 +35,7 @@ struct Start {
 bool is_resolved(const plan::Blocked& blocked, const Cluster& cluster, const State& end) {
   if (blocked.code != "STAYS" || blocked.step) return false;
   const auto index = resolve_name(cluster.instances, blocked.subject.name);
-  if (!index) return true;
-  const Placement& at = end[InstanceId(*index)];
-  const auto is_offline = [&](NodeId node) { return !node.is_none() && cluster[node].is_offline; };
-  return !is_offline(at.primary) && !is_offline(at.secondary);
+  return !index || !is_left_behind(cluster, end, InstanceId(*index));
 }
 
 /// Everything in a plan that depends on where it begins. Problems carry the new plan's numbers.

@@ -10,6 +10,7 @@
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
+#include "ballast/ganeti/search/planning/left_behind.hpp"
 #include "ballast/ganeti/words/names.hpp"
 
 #include <fmt/format.h>
@@ -22,11 +23,6 @@ namespace {
 
 bool is_emptied(const Cluster& cluster, NodeId node) {
   return !node.is_none() && cluster[node].is_offline;
-}
-
-bool is_left_behind(const Cluster& cluster, const State& state, InstanceId id) {
-  const Placement& now = state[id];
-  return is_emptied(cluster, now.primary) || is_emptied(cluster, now.secondary);
 }
 
 /// Does the move take the instance off every node that is emptied?
@@ -166,21 +162,6 @@ std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State
     if (is_left_behind(cluster, state, id)) all.push_back(teller.of(id));
   }
   return all;
-}
-
-void warn_of_staying(const Cluster& cluster, const State& after, const Part& part,
-                     plan::Plan& plan) {
-  std::vector<std::string> names;
-  for (const InstanceId id : part.instances) {
-    if (is_left_behind(cluster, after, id)) names.push_back(cluster[id].name);
-  }
-  if (names.empty()) return;
-  plan.warnings.push_back({"LEFT_ON_OFFLINE",
-                           plan::Severity::Warning,
-                           fmt::format("{} {} on an offline or drained node. hbal -E says why",
-                                       listed(names, 3), of_count(names.size(), "stays", "stay")),
-                           {},
-                           {}});
 }
 
 std::string staying_headline(const Cluster& cluster, const State& before, const State& after,

@@ -21,8 +21,4 @@ std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State
 std::string staying_headline(const Cluster& cluster, const State& before, const State& after,
                              const Part& part);
 
-/// Adds the warning LEFT_ON_OFFLINE to a plan that is no evacuation, if it applies.
-void warn_of_staying(const Cluster& cluster, const State& after, const Part& part,
-                     plan::Plan& plan);
-
 }  // namespace ballast::ganeti
