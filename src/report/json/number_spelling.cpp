@@ -22,27 +22,31 @@ constexpr auto kNamedSections = std::to_array<std::string_view>({"before", "afte
 
 enum class Spelling { ByKey, Integer, Real };
 
-void respell(Value& value, Spelling spelling) {
+bool respell(Value& value, Spelling spelling) {
   constexpr double kLargestExactInteger = 0x1p53;
+  bool is_changed = false;
   if (auto* map = value.get<ValueMap>()) {
     for (auto& [key, item] : *map) {
       Spelling inner = spelling;
       if (spelling == Spelling::ByKey && contains(kRealKeys, key)) inner = Spelling::Real;
       if (spelling == Spelling::ByKey && contains(kNamedSections, key)) inner = Spelling::Integer;
-      respell(item, inner);
+      is_changed = respell(item, inner) || is_changed;
     }
   } else if (auto* list = value.get<ValueList>()) {
-    for (Value& item : *list) respell(item, spelling);
+    for (Value& item : *list) is_changed = respell(item, spelling) || is_changed;
   } else if (const auto* integer = value.get<std::int64_t>()) {
-    if (spelling == Spelling::Real) value = static_cast<double>(*integer);
+    is_changed = spelling == Spelling::Real;
+    if (is_changed) value = static_cast<double>(*integer);
   } else if (const auto* real = value.get<double>()) {
     const bool is_whole = std::trunc(*real) == *real && std::abs(*real) <= kLargestExactInteger;
-    if (spelling != Spelling::Real && is_whole) value = static_cast<std::int64_t>(*real);
+    is_changed = spelling != Spelling::Real && is_whole;
+    if (is_changed) value = static_cast<std::int64_t>(*real);
   }
+  return is_changed;
 }
 
 }  // namespace
 
-void restore_number_spelling(Value& plan) { respell(plan, Spelling::ByKey); }
+bool restore_number_spelling(Value& plan) { return respell(plan, Spelling::ByKey); }
 
 }  // namespace ballast::report

@@ -7,6 +7,7 @@ namespace ballast::report {
 
 /// Spells each whole number of a plan as Ballast writes it: 2.0 under a key that holds real
 /// numbers, and 2 elsewhere. The checksum covers the spelling, and many JSON tools change it.
-void restore_number_spelling(Value& plan);
+/// Returns whether any number changed.
+bool restore_number_spelling(Value& plan);
 
 }  // namespace ballast::report

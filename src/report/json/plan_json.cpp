@@ -34,10 +34,7 @@ Result<ReadPlan> plan_from_json(std::string_view text, const std::string& file) 
     return seal != nullptr && *seal == Value(seal_of(value));
   };
   bool seal_holds = is_sealed(*document);
-  if (!seal_holds) {
-    restore_number_spelling(*document);
-    seal_holds = is_sealed(*document);
-  }
+  if (!seal_holds && restore_number_spelling(*document)) seal_holds = is_sealed(*document);
   auto plan = plan_from_value(*document);
   if (!plan) return fail(plan.error().message, locate(text, file, plan.error().path));
   if (const auto flaws = plan::find_flaws(*plan); !flaws.empty()) {
