@@ -66,7 +66,11 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
       continue;
     if (warning.code == "not-checked" &&
         contains(plan.assumptions, "database-assumed", &plan::CodedText::code)) {
-      add_clause(found.cautions, "the health of the database was not checked (add --status)");
+      // The kubectl plugin has no such option. Its assumption says why it has no status.
+      const bool is_captured =
+          contains(plan.assumptions, "A-NO-DATABASE-STATUS", &plan::CodedText::code);
+      add_clause(found.cautions, fmt::format("the health of the database was not checked{}",
+                                             is_captured ? "" : " (add --status)"));
     } else if (std::string clause = caution_clause(warning); !clause.empty()) {
       add_clause(found.cautions, std::move(clause));
     }
