@@ -13,7 +13,6 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/report/words.hpp"
-#include "exposures.hpp"
 
 namespace ballast::report {
 namespace {
@@ -124,7 +123,8 @@ std::string ganeti_sentence(const plan::Plan& plan) {
       staying.size() == 1 ? std::string(*staying.begin()) : counted(staying.size(), "instance");
   // A rolling reboot goes on around what cannot move.
   if (contains(plan.steps, "reboot", &plan::Step::action))
-    return "Blocked in part: the nodes reboot, but some mirrored instances cannot move away first.";
+    return fmt::format("Blocked in part: the nodes reboot, but {} cannot move away first.",
+                       staying.empty() ? "some instances" : instances);
   const std::string_view start = plan.steps.empty() ? "Blocked" : "Blocked in part";
   if (!staying.empty()) {
     return fmt::format("{}: {} still {} an offline or drained node afterwards.", start, instances,
@@ -186,25 +186,6 @@ std::string blocked_sentence(const plan::Plan& plan) {
   return fmt::format("Blocked{}: {}.",
                      plan.steps.empty() ? "" : fmt::format(" after step {}", plan.steps.size()),
                      cause_clause(first));
-}
-
-Downtime downtime_of(const plan::Plan& plan) {
-  Downtime downtime;
-  std::set<std::string_view> seen;
-  std::set<std::string_view> halted;
-  const auto add = [&](const std::string& name) {
-    if (seen.insert(name).second) downtime.names.push_back(name);
-  };
-  for (const plan::Step& step : plan.steps) {
-    if (step.action == "stop") halted.insert(step.subject.name);
-    if (step.action == "stop" || step.system.find("stopped_bytes") != nullptr)
-      add(step.subject.name);
-    for (const plan::Unprotected& loss : step.unprotected) {
-      if (exposure_of(loss.what).is_stopped) add(loss.name);
-    }
-  }
-  downtime.for_reboot = halted.size();
-  return downtime;
 }
 
 }  // namespace ballast::report

@@ -2,7 +2,6 @@
 // The blocks, dangers and warnings of a plan, shortened to the clauses of its verdict.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,13 +28,5 @@ std::vector<std::string> danger_clauses(const plan::Plan& plan);
 
 /// "Blocked after step 4: ...". Empty if the plan reaches the desired state.
 std::string blocked_sentence(const plan::Plan& plan);
-
-/// The Ganeti instances that the plan shuts down.
-struct Downtime {
-  std::vector<std::string> names;  ///< in the order of the steps
-  std::size_t for_reboot = 0;      ///< the others are shut down to be moved or converted
-};
-
-Downtime downtime_of(const plan::Plan& plan);
 
 }  // namespace ballast::report

@@ -13,18 +13,17 @@ namespace ballast::report {
 struct ExposureRow {
   std::string_view what;
   std::string_view words;
-  bool is_stopped = false;
   bool lacks_secondary = false;
 };
 
 inline constexpr auto kExposures = std::to_array<ExposureRow>({
-    {plan::exposure::kSecondary, "no synchronized DRBD secondary", false, true},
+    {plan::exposure::kSecondary, "no synchronized DRBD secondary", true},
     {plan::exposure::kNPlusOne, "fails N+1"},
-    {plan::exposure::kStopped, "shut down", true},
-    {plan::exposure::kStoppedForMove, "shut down while its disks are copied", true},
-    {plan::exposure::kStoppedForTier, "shut down while its disks are converted", true},
+    {plan::exposure::kStopped, "shut down"},
+    {plan::exposure::kStoppedForMove, "shut down while its disks are copied"},
+    {plan::exposure::kStoppedForTier, "shut down while its disks are converted"},
     {plan::exposure::kStoppedThenSecondary,
-     "shut down while its disks are converted, then no synchronized DRBD secondary", true, true},
+     "shut down while its disks are converted, then no synchronized DRBD secondary", true},
     {"a copy of its data", "one replica of its data is unavailable"},
     {"a copy of the log", "one replica of the log is unavailable"},
     {"one replica of each of its Regions", "one replica of each of its Regions is unavailable"},

@@ -84,11 +84,6 @@ struct Entry {
 };
 using Run = std::vector<Entry>;
 
-bool is_instance_move(const plan::Step& step) {
-  return step.subject.kind == "instance" && step.changes.empty() &&
-         step.from.find("primary") != nullptr && step.to.find("primary") != nullptr;
-}
-
 std::vector<Entry> entries_of(const plan::Plan& plan) {
   std::vector<Entry> entries;
   std::set<std::string_view> deleted;
@@ -257,6 +252,11 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
 }
 
 }  // namespace
+
+bool is_instance_move(const plan::Step& step) {
+  return step.subject.kind == "instance" && step.changes.empty() &&
+         step.from.find("primary") != nullptr && step.to.find("primary") != nullptr;
+}
 
 bool is_bookkeeping(std::string_view action) { return contains(kBookkeeping, action); }
 

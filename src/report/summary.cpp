@@ -16,6 +16,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/changed_fields.hpp"
+#include "ballast/plan/downtime.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/short_names.hpp"
@@ -216,7 +217,7 @@ class Summariser {
 
   void add_downtime() {
     constexpr std::size_t kMostNames = 30;
-    const Downtime downtime = downtime_of(plan_);
+    const plan::Downtime downtime = plan::downtime_of(plan_);
     if (downtime.names.empty()) return;
     out_.alerts.push_back({"Downtime", listed(downtime.names, kMostNames), {}, Safety::Caution});
   }
@@ -282,6 +283,7 @@ class Summariser {
     }
     const ShortNames names(nodes);
     out_.verdict.assessment = names.shorten(out_.verdict.assessment);
+    for (std::string& detail : out_.verdict.details) detail = names.shorten(detail);
     for (OutlineItem& item : out_.outline.items) item.text = names.shorten(item.text);
     for (auto* remarks : {&out_.alerts, &out_.remarks}) {
       for (Remark& remark : *remarks) remark.text = names.shorten(remark.text);

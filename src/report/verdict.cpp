@@ -7,12 +7,14 @@
 #include <array>
 #include <map>
 #include <set>
+#include <span>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/plan/downtime.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
@@ -46,6 +48,7 @@ std::string moment_of(const plan::Weakest& margin) {
   return margin.step ? fmt::format("at step {}", *margin.step) : "already";
 }
 
+constexpr std::string_view kNoDowntime = "no instance is shut down";
 constexpr std::string_view kLeavesFailingNode = "the plan leaves a node that fails N+1";
 
 bool is_unassessed(std::string_view code) {
@@ -83,13 +86,13 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
 }
 
 void weigh_downtime(const plan::Plan& plan, Evidence& found) {
-  const Downtime downtime = downtime_of(plan);
+  const plan::Downtime downtime = plan::downtime_of(plan);
   const std::size_t all = downtime.names.size();
-  if (all == 0) return add_clause(found.assurances, "no instance is shut down");
+  if (all == 0) return add_clause(found.assurances, std::string(kNoDowntime));
   const bool is_mixed = downtime.for_reboot > 0 && downtime.for_reboot < all;
   found.cautions.push_back(fmt::format(
       "{} {} temporarily shut down{}", counted(all, "instance"), of_count(all, "is", "are"),
-      is_mixed ? fmt::format(" ({} during a reboot, {} during a move)", downtime.for_reboot,
+      is_mixed ? fmt::format(" ({} during a reboot, {} for a disk copy)", downtime.for_reboot,
                              all - downtime.for_reboot)
                : ""));
 }
@@ -139,6 +142,12 @@ void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   if (!failing.empty()) {
     found.cautions.push_back(fmt::format("{} temporarily {} N+1", counted(failing.size(), "node"),
                                          of_count(failing.size(), "fails", "fail")));
+  } else if (const std::int64_t moves =
+                 std::ranges::count(plan.warnings, "AGAINST_POLICY", &plan::Warning::code);
+             moves > 0) {
+    found.cautions.push_back(fmt::format("{} {} a soft limit, such as N+1 or an exclusion tag",
+                                         counted(moves, "move"),
+                                         of_count(moves, "breaks", "break")));
   }
   weigh_resyncs(resyncs, found);
   if (plan.options.find("ignore-storage") != nullptr)
@@ -297,7 +306,7 @@ std::string safe_text(std::string_view start, const plan::Plan& plan, const Evid
 std::string warnings_hint(const plan::Plan& plan) {
   const std::int64_t count =
       std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
-  return count == 0 ? "" : fmt::format("See {} below.", counted(count, "warning"));
+  return count == 0 ? "" : fmt::format(" See {} below.", counted(count, "warning"));
 }
 
 /// Empty if nothing is unsafe.
@@ -320,19 +329,35 @@ std::string advice_on_block(const plan::Plan& plan) {
                "done.";
 }
 
+std::string also_sentence(std::span<const std::string> cautions) {
+  return cautions.empty() ? "" : fmt::format("Also, {}.", join(cautions, "; "));
+}
+
+/// A Ganeti plan can have several unrelated cautions, so only the first one follows `start`.
+std::vector<std::string> ganeti_cautions(std::string_view start, const Evidence& found) {
+  return {fmt::format("{}: {}.", start, found.cautions.front()),
+          also_sentence(std::span(found.cautions).subspan(1)),
+          contains(found.assurances, kNoDowntime) ? "No instance is shut down." : ""};
+}
+
 /// The sentences that say whether the plan is safe. The worst finding comes first.
 std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found,
                                    const std::string& blocked, const std::string& unsafe) {
-  const std::string cautions = join(found.cautions, "; ") + ".";
-  const std::string also = found.cautions.empty() ? "" : "Also, " + cautions;
+  const bool is_ganeti = plan.system == plan::System::Ganeti;
+  const std::string also = also_sentence(found.cautions);
   if (!unsafe.empty()) return {unsafe, blocked, also};
-  if (blocked.empty() && !found.cautions.empty()) return {"Caution: " + cautions};
-  if (blocked.empty()) return {plan.steps.empty() ? "" : safe_text("Safe", plan, found)};
+  if (blocked.empty()) {
+    if (found.cautions.empty()) return {plan.steps.empty() ? "" : safe_text("Safe", plan, found)};
+    if (is_ganeti) return ganeti_cautions("Caution", found);
+    return {fmt::format("Caution: {}.", join(found.cautions, "; "))};
+  }
   // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  if (plan.system != plan::System::Ganeti) return {blocked, also, advice_on_block(plan)};
+  if (!is_ganeti) return {blocked, also, advice_on_block(plan)};
   if (plan.steps.empty()) return {blocked, also};
   if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
-  return {blocked, "The steps can run, with caution: " + cautions};
+  std::vector<std::string> sentences = ganeti_cautions("The steps can run, with caution", found);
+  sentences.insert(sentences.begin(), blocked);
+  return sentences;
 }
 
 void assess(const plan::Plan& plan, Verdict& verdict) {
@@ -342,18 +367,19 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
   if (!found.cautions.empty()) verdict.safety = Safety::Caution;
   if (!unsafe.empty()) verdict.safety = Safety::Unsafe;
   if (!blocked.empty()) verdict.safety = Safety::Blocked;
-  std::vector<std::string> sentences = judgement(plan, found, blocked, unsafe);
+  const std::vector<std::string> sentences = judgement(plan, found, blocked, unsafe);
+  verdict.assessment = sentences.front();
+  verdict.details.assign(sentences.begin() + 1, sentences.end());
+  const bool is_safe = verdict.safety == Safety::Safe;
   if (!found.outage.empty()) {
+    const std::string outage = fmt::format("is briefly unavailable {}.", found.outage);
     // "It" needs the database of an assurance before it.
-    sentences.push_back(fmt::format("{} is briefly unavailable {}.",
-                                    verdict.safety == Safety::Safe ? "It" : "The database",
-                                    found.outage));
+    if (is_safe) verdict.assessment += " It " + outage;
+    if (!is_safe) verdict.details.push_back("The database " + outage);
   }
-  sentences.insert(sentences.end(), found.side_effects.begin(), found.side_effects.end());
-  if (verdict.safety == Safety::Safe && !plan.steps.empty())
-    sentences.push_back(warnings_hint(plan));
-  std::erase(sentences, "");
-  verdict.assessment = join(sentences, " ");
+  if (is_safe && !plan.steps.empty()) verdict.assessment += warnings_hint(plan);
+  append_all(verdict.details, found.side_effects);
+  std::erase(verdict.details, "");
 }
 
 }  // namespace

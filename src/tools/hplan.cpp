@@ -94,7 +94,7 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
   std::vector<cli::Option> plan{
       cli::only_for(
           {"check", "resume", "undo", "after"},
-          cli::integer_option("made", "N", "treat steps 1 to N as done", 0, kMostSteps,
+          cli::integer_option("made", "N", "steps 1 to N have already run", 0, kMostSteps,
                               [&wishes](std::int64_t n) { wishes.made = static_cast<int>(n); })),
       cli::only_for(
           {"resume"},

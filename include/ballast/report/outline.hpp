@@ -34,6 +34,9 @@ struct Outline {
 /// on the groups that they touch.
 Outline outline_of(const plan::Plan& plan);
 
+/// Whether the step only puts a Ganeti instance on other nodes.
+bool is_instance_move(const plan::Step& step);
+
 /// Whether the action only keeps the operator's own records and files up to date.
 bool is_bookkeeping(std::string_view action);
 

@@ -19,9 +19,10 @@ enum class Safety {
 
 struct Verdict {
   Safety safety = Safety::Safe;
-  std::string goal;        ///< what changes from what to what; never empty
-  std::string assessment;  ///< "Safe: ..."; empty if there are no steps and no concerns
-  std::string effort;      ///< counts, data and time; empty if there are no steps
+  std::string goal;                  ///< what changes from what to what; never empty
+  std::string assessment;            ///< "Safe: ..."; empty if there are no steps and no concerns
+  std::vector<std::string> details;  ///< further findings, one sentence each
+  std::string effort;                ///< counts, data and time; empty if there are no steps
 };
 
 /// Derived from the plan alone, so a stored plan gets the same verdict as a fresh one.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
@@ -149,26 +150,25 @@ class Teller {
     return missing;
   }
 
-  /// The largest instance that would start on the node if the peer with the largest reservation
-  /// failed.
+  /// The instances that would start on the node if the peer with the largest reservation failed.
   [[nodiscard]] std::string reservation_reason() const {
-    const NodeState& state = node_state();
-    const bool is_peer =
-        !state.peers.empty() && static_cast<double>(state.peers.front().second) == refusal_.wanted;
-    if (!is_peer) return "that node must be able to take over the instances of a failed node";
-    const NodeId peer = state.peers.front().first;
-    const Instance* largest = nullptr;
-    std::size_t count = 0;
-    for (const InstanceId id : state.secondaries) {
-      const Instance& other = cluster_[id];
-      if (state_[id].primary != peer || !other.uses_secondary_memory()) continue;
-      ++count;
-      if (largest == nullptr || other.memory_mib > largest->memory_mib) largest = &other;
+    std::map<NodeId, std::vector<const Instance*>> by_peer;
+    for (const InstanceId id : node_state().secondaries) {
+      // The state is that before the move, which cancels the reservation of the moved instance.
+      if (cluster_[id].uses_secondary_memory() && cluster_[id].name != instance_.name)
+        by_peer[state_[id].primary].push_back(&cluster_[id]);
     }
-    if (largest == nullptr) return "its instances would start there";
-    const std::string more = count > 1 ? fmt::format(" and {} more", count - 1) : "";
-    return fmt::format("{} ({} MiB){} would start there if {} failed", largest->alias,
-                       largest->memory_mib, more, cluster_[peer].alias);
+    for (const auto& [peer, others] : by_peer) {
+      std::int64_t reserved = 0;
+      for (const Instance* other : others) reserved += other->memory_mib;
+      if (static_cast<double>(reserved) != refusal_.wanted) continue;
+      const Instance* largest = std::ranges::max(others, {}, &Instance::memory_mib);
+      const std::string more =
+          others.size() > 1 ? fmt::format(" and {} more", others.size() - 1) : "";
+      return fmt::format("{} ({} MiB){} would start there if {} failed", largest->alias,
+                         largest->memory_mib, more, cluster_[peer].alias);
+    }
+    return "that node must be able to take over the instances of a failed node";
   }
 
   /// Aliases of others under the rule that run at the place, a few of them.

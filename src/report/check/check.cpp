@@ -7,6 +7,7 @@
 
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/drift_words.hpp"
+#include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
 
 #include <fmt/format.h>
@@ -44,7 +45,7 @@ std::string_view problem_word(plan::ProblemKind kind) {
 std::string problem_text(const plan::Plan& plan, const plan::StepProblem& problem) {
   const plan::Step& step = plan.steps[static_cast<std::size_t>(problem.step) - 1];
   // The action of a move names one of several command sequences, which says little to a reader.
-  const bool is_move = step.to.find("primary") != nullptr && step.changes.empty();
+  const bool is_move = is_instance_move(step);
   return one_line(fmt::format("step {} ({} {}){}", step.n, is_move ? "move" : step.action,
                               subject_text(step.subject), after_subject(problem.problem.text)));
 }

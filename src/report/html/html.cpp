@@ -30,8 +30,10 @@ class HtmlPrinter {
   std::string run() {
     const Verdict verdict = verdict_of(plan_);
     out_ = html_head(plan_.tool + ": " + verdict.goal);
-    out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
-                         verdict.assessment, in_larger_units(verdict.effort));
+    std::string assessment = verdict.assessment;
+    for (const std::string& detail : verdict.details) assessment += " " + detail;
+    out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal), assessment,
+                         in_larger_units(verdict.effort));
     const std::string map = html_map(page_);
     print_navigation(!map.empty());
     print_warnings("dangers", "Dangers", dangers_of(plan_));

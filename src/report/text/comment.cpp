@@ -61,6 +61,7 @@ std::string plan_to_comment(const plan::Plan& plan) {
   Verdict& verdict = summary.verdict;
   for (std::string* part : {&verdict.goal, &verdict.assessment, &verdict.effort})
     *part = clipped(*part);
+  for (std::string& detail : verdict.details) detail = clipped(detail);
   std::string text = verdict_markdown(verdict, "###");
   add_list(text, "Dangers and warnings", remark_items(summary.alerts));
   add_list(text, "Commands", remark_items(summary.start));

@@ -161,6 +161,7 @@ std::string verdict_markdown(const Verdict& verdict, std::string_view hashes) {
   std::string text = fmt::format("{} {}\n", hashes, escaped(verdict.goal.substr(0, stop)));
   if (stop != std::string::npos) text += "\n" + escaped(verdict.goal.substr(stop + 2)) + "\n";
   if (!verdict.assessment.empty()) text += "\n**" + escaped(verdict.assessment) + "**\n";
+  for (const std::string& detail : verdict.details) text += "\n" + escaped(detail) + "\n";
   if (!verdict.effort.empty()) text += "\n" + escaped(verdict.effort) + "\n";
   return text;
 }

@@ -21,6 +21,7 @@ class SummaryPrinter {
     const Summary summary = summary_of(plan);
     paragraph("", summary.verdict.goal, 2, Ink::Strong);
     paragraph("", summary.verdict.assessment, 2, ink_of(summary.verdict.safety));
+    for (const std::string& detail : summary.verdict.details) paragraph("", detail, 2);
     paragraph("", summary.verdict.effort, 2);
     print_remarks(summary.alerts);
     print_remarks(summary.start);

@@ -26,6 +26,7 @@ class TextPrinter {
     const Verdict verdict = verdict_of(plan_);
     line(0, verdict.goal, Ink::Strong);
     if (!verdict.assessment.empty()) line(0, verdict.assessment, ink_of(verdict.safety));
+    for (const std::string& detail : verdict.details) line(0, detail);
     if (!verdict.effort.empty()) line(0, verdict.effort);
     line(0, origin_text(plan_), Ink::Faint);
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);

@@ -188,8 +188,9 @@ void flag_edits(const std::vector<Edit>& edits, bool keeps_volumes, plan::Plan& 
       plan.headline =
           is_only_storage
               ? fmt::format(
-                    "Change {} of {}, but only for pods that are added later. No pod restarts.{}",
-                    in_place, plan::cluster_label(plan), unhealthy)
+                    "The volumes of {} do not change, and no pod restarts. Only pods that are "
+                    "added later get the new {}.{}",
+                    plan::cluster_label(plan), in_place, unhealthy)
               : fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
     } else if (!ignored.empty()) {
       plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);

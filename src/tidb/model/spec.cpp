@@ -74,4 +74,15 @@ bool is_reloaded(const SetSpec& now, const SetSpec& desired) {
          restart_fields(now, desired).empty();
 }
 
+bool adds_tidb_cluster(const ClusterSpec& spec) {
+  const auto is_single = [](const auto& sets) { return sets.size() <= 1; };
+  return spec.form == Form::Hetero ||
+         (spec.form == Form::Single && std::ranges::all_of(spec.sets, is_single));
+}
+
+std::string_view new_set_noun(const ClusterSpec& spec) {
+  if (spec.form == Form::Groups) return "group";
+  return adds_tidb_cluster(spec) ? "heterogeneous TidbCluster" : "set";
+}
+
 }  // namespace ballast::tidb

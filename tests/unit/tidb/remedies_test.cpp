@@ -41,7 +41,7 @@ std::string groups(const char* pd, const char* tikv) {
 TEST_CASE("too few stores: one more set, or slots that name what is down") {
   const Outcome all_up = plan_cluster(scaled(3, 2));
   CHECK(way_out(all_up) ==
-        "B-TIKV-MAXREPLICAS: first add stores in a new set, tikv-2, with 1 pod; stay at 3 "
+        "B-TIKV-MAXREPLICAS: first add 1 store in a new set, tikv-2; stay at 3 "
         "pods; lower max-replicas to 2");
   CHECK(all_up.remedies.back().cost == "with 2 replicas, a Region tolerates no store failure");
   CHECK(all_up.remedies.front().set ==

@@ -213,6 +213,12 @@ struct ClusterSpec {
   const SetSpec* find(Component component, std::string_view set) const;
 };
 
+/// Whether another set of this cluster is a heterogeneous TidbCluster, as operator v1 requires.
+bool adds_tidb_cluster(const ClusterSpec& spec);
+
+/// The operator's name for an additional set of this cluster, such as "group".
+std::string_view new_set_noun(const ClusterSpec& spec);
+
 /// Ordinals of a set with `replicas` pods and delete slots `slots` (ascending), ascending.
 std::vector<std::int64_t> ordinals(std::int64_t replicas, const std::vector<std::int64_t>& slots);
 

@@ -10,7 +10,9 @@
 #include "ballast/ganeti/model/near_name.hpp"
 #include "ballast/ganeti/report/explain/place.hpp"
 #include "ballast/ganeti/report/explain/staying.hpp"
+#include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
+#include "ballast/ganeti/search/planning/left_behind.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "explanation_page.hpp"
@@ -34,10 +36,6 @@ std::string document(const Cluster& cluster, const Explanation& explanation) {
   }
   return report::value_to_json(value);
 }
-
-}  // namespace
-
-namespace {
 
 /// "node=NAME", or a name that no instance has.
 std::optional<NodeId> named_node(const Cluster& cluster, const Part& part, std::string_view text) {
@@ -85,11 +83,17 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
   return deliver_document(document, page, how, output);
 }
 
-/// With placement rules the plan starts with a repair, so the greedy steps say nothing about it.
+/// If a placement rule is broken, the greedy steps say nothing about the default plan.
+bool starts_with_repair(const Snapshot& snapshot, const Part& part) {
+  return !breaches_of(snapshot.cluster, snapshot.state, part).empty();
+}
+
+/// What the default plan does with the instance, as a sentence.
 std::string fate_in_plan(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
                          const Explanation& explanation) {
   const Cluster& cluster = snapshot.cluster;
-  if (!cluster.rules.empty() || !explanation.best_legal || !explanation.is_considered) return "";
+  if (!explanation.best_legal || !explanation.is_considered) return "";
+  if (starts_with_repair(snapshot, part)) return "";
   const InstanceId id = explanation.instance;
   const BalanceResult plan = balance(cluster, snapshot.state, part, options);
   const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
@@ -97,10 +101,10 @@ std::string fate_in_plan(const Snapshot& snapshot, const Part& part, const Balan
   const std::string start =
       moves ? fmt::format("The default plan moves it at step {}", first - plan.steps.begin() + 1)
             : "The default plan does not move it";
-  for (const plan::Blocked& left : staying_instances(cluster, plan.state, part, options)) {
-    if (left.subject.name == cluster[id].name)
-      return fmt::format("{}. At the end of the plan, {}{}.", start,
-                         left.text.starts_with("stays") ? "it " : "", left.text);
+  if (is_left_behind(cluster, plan.state, id)) {
+    const std::string why = staying_instance(cluster, plan.state, part, options, id).text;
+    return fmt::format("{}. At the end of the plan, {}{}.", start,
+                       why.starts_with("stays") ? "it " : "", why);
   }
   if (moves) return start + ".";
   // A plan that -l cuts short does not show whether the move would help.
@@ -127,7 +131,7 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
   const auto all = explain_group(cluster, state, part, settings.balance, kMost);
   std::string answer = group_explanation_text(cluster, state, part, all);
   // Without this, a single forbidden move would look like the way to a better score.
-  if (!all.empty() && cluster.rules.empty() && !output.json()) {
+  if (!all.empty() && !starts_with_repair(snapshot, part) && !output.json()) {
     answer.insert(
         answer.find('\n') + 1,
         fmt::format("The default plan reaches {} without any of the changes below. Each "

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Plans that come from another: what is left of it, and the way back.
+#include "ballast/core/collect.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/core/words.hpp"
@@ -9,6 +10,7 @@
 #include "ballast/ganeti/search/planning/left_behind.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
+#include "ballast/ganeti/search/planning/states.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
 #include "ballast/plan/outcome.hpp"
 #include "ballast/plan/replay.hpp"
@@ -250,6 +252,14 @@ void renew_health_warning(const plan::Plan& saved, plan::Plan& derived) {
                               {}});
 }
 
+/// The warnings come from a copy, because the steps of `derived` already have their states.
+void warn_of_soft_limits(const Start& start, const Part& part, plan::Plan& derived) {
+  plan::Plan copy = derived;
+  copy.warnings.clear();
+  (void)fill_states(copy, start.cluster, start.state, part, true);
+  append_all(derived.warnings, copy.warnings);
+}
+
 void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& derived) {
   if (derived.steps.empty()) return;
   const std::string part =
@@ -330,9 +340,8 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
     if (is_untouched || progress.is_done[static_cast<std::size_t>(step.n) - 1])
       numbers.insert(numbers.begin(), step.n);
   }
-  auto problems = complete(*back, scene, start, scene.force);
   // The state that the plan left may have been against policy itself: then so is the way back.
-  if (!problems.empty()) {
+  if (!complete(*back, scene, start, scene.force).empty()) {
     if (auto hard = complete(*back, scene, start, true); !hard.empty())
       return tl::unexpected(renamed(std::move(hard), numbers));
     // With this option, hplan accepts the steps when it checks this plan.
@@ -343,16 +352,7 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
   set_headline(is_untouched ? "No step has run yet. After the saved plan has run, this plan reverts"
                             : "Undo the saved plan: revert",
                plan, *back);
-  for (const plan::StepProblem& problem : problems) {
-    const std::string& text = problem.problem.text;
-    const plan::Step& step = back->steps[static_cast<std::size_t>(problem.step) - 1];
-    back->warnings.push_back(
-        {"AGAINST_POLICY",
-         plan::Severity::Warning,
-         "moving it back breaks a soft limit" + text.substr(std::min(text.find(':'), text.size())),
-         {step.n},
-         step.subject});
-  }
+  warn_of_soft_limits(start, scene.part, *back);
   return back;
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "ballast/core/bytes.hpp"
@@ -25,7 +26,20 @@ std::string destination_text(const Cluster& cluster, const ExplainedMove& move) 
                      move.copied_mib == 0 ? "nothing" : size_text(move.copied_mib * kBytesPerMib));
 }
 
-std::string answer_sentence(const Explanation& explanation) {
+/// The offline or drained node that the instance still uses after every allowed move, if any.
+std::optional<NodeId> inescapable_node(const Cluster& cluster, const Explanation& explanation) {
+  for (const NodeId node : {explanation.placement.primary, explanation.placement.secondary}) {
+    const auto leaves = [&](const ExplainedMove& move) {
+      return !move.refusal && move.after.primary != node && move.after.secondary != node;
+    };
+    if (!node.is_none() && cluster[node].is_offline &&
+        std::ranges::none_of(explanation.moves, leaves))
+      return node;
+  }
+  return std::nullopt;
+}
+
+std::string answer_sentence(const Cluster& cluster, const Explanation& explanation) {
   const std::size_t all = explanation.moves.size();
   if (all == 0) return "cannot move. There is no move to try.";
   if (!explanation.best_legal) {
@@ -37,6 +51,11 @@ std::string answer_sentence(const Explanation& explanation) {
   if (!explanation.is_considered) {
     return fmt::format("is left in place with these options, although {} of {} would be allowed.",
                        allowed, counted(all, "move"));
+  }
+  if (const auto node = inescapable_node(cluster, explanation)) {
+    return fmt::format("cannot leave {} in one move: {} of {} {} allowed, but {} a disk there.",
+                       cluster[*node].alias, allowed, counted(all, "move"),
+                       of_count(allowed, "is", "are"), of_count(allowed, "it keeps", "each keeps"));
   }
   const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
   return fmt::format("can move{}: {} of {} {} allowed.",
@@ -57,7 +76,7 @@ std::string smallest_change_lines(const Explanation& explanation, const Blockers
     const bool moves_other = explanation.change && explanation.change->moves > 0;
     return fmt::format(
         "Allowing it would not help: {}the score would be {}, which is no better than {}.\n",
-        moves_other ? "after the change \"" + explanation.change->text + "\", " : "",
+        moves_other ? "you would have to " + explanation.change->text + ", and " : "",
         fixed(score, 4), score >= explanation.score ? "now" : "the best allowed move");
   }
   const std::string outcome =
@@ -100,7 +119,7 @@ std::string blocker_lines(const std::string& heading, const Blockers& blockers) 
 }
 
 std::string explanation_headline(const Cluster& cluster, const Explanation& explanation) {
-  return cluster[explanation.instance].name + " " + answer_sentence(explanation);
+  return cluster[explanation.instance].name + " " + answer_sentence(cluster, explanation);
 }
 
 std::string conclusion_text(const Cluster& cluster, const Explanation& explanation,

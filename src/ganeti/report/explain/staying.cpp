@@ -154,6 +154,11 @@ class Teller {
 
 }  // namespace
 
+plan::Blocked staying_instance(const Cluster& cluster, const State& state, const Part& part,
+                               const BalanceOptions& options, InstanceId id) {
+  return Teller(cluster, state, part, options).of(id);
+}
+
 std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State& state,
                                              const Part& part, const BalanceOptions& options) {
   const Teller teller(cluster, state, part, options);

@@ -3,6 +3,7 @@
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/plan/downtime.hpp"
 
 #include <fmt/format.h>
 
@@ -199,6 +200,8 @@ std::string reboot_headline(const plan::Plan& plan, std::size_t groups) {
   std::string text =
       fmt::format("Reboot {}{} in {}", part, counted(nodes + plan.deferred.size(), "node"),
                   counted(groups, "group"));
+  if (const std::size_t stopped = plan::downtime_of(plan).names.size(); stopped > 0)
+    text += ", with downtime for " + counted(stopped, "instance");
   if (moved > 0) {
     text += fmt::format("; {} {} away and back", counted(moved, "instance"),
                         of_count(moved, "moves", "move"));

@@ -145,7 +145,14 @@ void add_obstacles(plan::Plan& plan, const Cluster& cluster, const State& state,
 std::string headline_of(const SqueezePlan& found) {
   const std::string nodes = counted(found.nodes.size(), "node");
   const std::string moves = counted(found.balance.steps.size(), "move");
-  if (found.action == SqueezeAction::Nothing) return "No node needs to be powered on or off.";
+  if (found.action == SqueezeAction::Nothing) {
+    // Otherwise the plan lists why each candidate stays on.
+    const bool lacks_candidates = found.offline_candidates.empty() && found.reserved.empty();
+    return fmt::format("No node needs to be powered on, and none can be powered off{}.",
+                       lacks_candidates ? ": every online node is the master or holds local or "
+                                          "DRBD disks"
+                                        : "");
+  }
   if (found.action == SqueezeAction::Squeeze) {
     const auto staying = std::ranges::count(found.cluster.nodes, false, &Node::is_offline);
     return fmt::format(

@@ -81,8 +81,8 @@ class VolumeEdits {
   void compare(const VolumeSpec& before, const VolumeSpec& after) {
     if (size_of(after) < size_of(before) && size_of(after) > 0) {
       changed(after.size,
-              "a PVC cannot shrink. The operator recreates the StatefulSet around the "
-              "running pods, so only new pods get the smaller size");
+              "a PVC cannot shrink. The operator recreates the StatefulSet without "
+              "restarting its pods, so only new pods get the smaller size");
     } else if (size_of(after) > size_of(before) && (!after.is_data || replaces_)) {
       changed(after.size, "the operator expands the PVCs one pod at a time");
     }
@@ -92,11 +92,11 @@ class VolumeEdits {
       edits_.ignored(from.path, "the existing PVCs and their template keep the old class");
     };
     class_changed(before.storage_class, after.storage_class,
-                  "the operator recreates the StatefulSet around the running pods, so only new "
-                  "pods get this class");
+                  "the operator recreates the StatefulSet without restarting its pods, so only "
+                  "new pods get this class");
     class_changed(before.attributes_class, after.attributes_class,
                   "the operator sets this class on the existing PVCs, and recreates the "
-                  "StatefulSet around the running pods");
+                  "StatefulSet without restarting its pods");
   }
 
  private:

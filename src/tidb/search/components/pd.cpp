@@ -85,7 +85,7 @@ bool PdRules::before_add(const LiveSet& live, Line& step) {
   for (const LivePod& pod : live.pods) {
     if (is_healthy_member(pod.name)) continue;
     if (!journal_.block_or_wait(at(live.name, step.object),
-                                {"B-PD-UNHEALTHY", "all members of the set must be healthy",
+                                {"B-PD-UNHEALTHY", "all PD members must be healthy",
                                  fmt::format("{} is not", pod.name)}))
       return false;
     if (Member* member = live_.member_of(pod.name)) member->healthy = true;

@@ -69,8 +69,9 @@ bool PvcManager::is_class_changed(const SetSpec& spec, const LiveSet& live) cons
 }
 
 void PvcManager::expand() {
-  constexpr std::string_view kWorkaround =
-      ". Instead, add a set with the desired storage and scale the old one to 0";
+  const std::string workaround = fmt::format(
+      ". To replace them, add a {} with the desired storage, and scale the old pods to 0",
+      new_set_noun(input_.desired));
   const auto shown = [](const std::string& name) { return name.empty() ? "(default)" : name; };
   for (const SetSpec& spec : sets()) {
     LiveSet* live = running(spec.name);
@@ -79,7 +80,7 @@ void PvcManager::expand() {
       journal_.warn(
           "W-CLASS-IGNORED", live->statefulset,
           fmt::format("the existing PVCs ignore the change of storageClassName from {} to {}{}",
-                      shown(live->spec.storage_class), shown(spec.storage_class), kWorkaround));
+                      shown(live->spec.storage_class), shown(spec.storage_class), workaround));
     }
     const std::optional<std::int64_t> bytes = live->spec.storage_bytes;
     if (!spec.storage_bytes || !bytes || spec.storage_bytes == bytes) continue;
@@ -91,12 +92,13 @@ void PvcManager::expand() {
     if (spec.storage_bytes < bytes) {
       journal_.warn(
           "W-STORAGE-SHRINK", live->statefulset,
-          fmt::format("volumes cannot shrink, so the existing PVCs ignore the change {}{}", change,
-                      kWorkaround));
+          fmt::format("volumes cannot shrink, so the existing PVCs stay at {} instead of {}{}",
+                      kube::format_bytes(*bytes), kube::format_bytes(*spec.storage_bytes),
+                      workaround));
     } else if (is_local) {
       journal_.warn("W-STORAGE-IGNORED", live->statefulset,
                     fmt::format("local volumes cannot grow, so the change {} has no effect{}",
-                                change, kWorkaround));
+                                change, workaround));
     } else {
       journal_.assume("A-EXPANSION", fmt::format("StorageClass {} allows volume expansion",
                                                  shown(spec.storage_class)));

@@ -81,15 +81,16 @@ void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
   old.replicas = 0;
   if (!set.empty())
     set.push_back(set_key(input.desired, spec.component, spec.name, "replicas") + "=0");
-  Remedy& remedy = into.add(
-      fmt::format("add a set {} with the desired resources and {}, and scale {} to 0", beside.name,
-                  counted(beside.replicas, "replica"), spec.name),
-      {Loss::Effort, row_of(spec.component).holds_regions() ? "all data of the set is copied"
-                                                            : "every pod of the set is replaced"},
-      std::move(set), {}, [c = spec.component, beside, old](Input& tried) {
-        *wished_set(tried, c, old.name) = old;
-        tried.desired.of(c).push_back(beside);
-      });
+  Remedy& remedy =
+      into.add(fmt::format("add the {} {} with the desired resources and {}, and scale {} to 0",
+                           new_set_noun(input.desired), beside.name,
+                           counted(beside.replicas, "replica"), spec.statefulset),
+               {Loss::Effort, row_of(spec.component).holds_regions() ? "all its data is copied"
+                                                                     : "all its pods are replaced"},
+               std::move(set), {}, [c = spec.component, beside, old](Input& tried) {
+                 *wished_set(tried, c, old.name) = old;
+                 tried.desired.of(c).push_back(beside);
+               });
   if (input.desired.form != Form::Groups && !adds_tidb_cluster(input.desired))
     remedy.snippet = values_of(spec, beside);
 }

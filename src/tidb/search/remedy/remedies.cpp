@@ -25,12 +25,6 @@ std::string set_key(const ClusterSpec& spec, Component component, const std::str
   return fmt::format("{}.extra[{}].{}", name_of(component), set, key);
 }
 
-bool adds_tidb_cluster(const ClusterSpec& spec) {
-  const auto is_single = [](const auto& sets) { return sets.size() <= 1; };
-  return spec.form == Form::Hetero ||
-         (spec.form == Form::Single && std::ranges::all_of(spec.sets, is_single));
-}
-
 std::string name_beside(const ClusterSpec& spec, Component component, const std::string& set) {
   std::string stem = set == kDefaultSet ? std::string(name_of(component)) : set;
   // Without "-set", the name would be that of a pod, such as shop-tikv-2.

@@ -22,10 +22,10 @@ void more_stores(Candidates& into, const BlockedSet& at) {
       tried.desired.of(beside.component).push_back(beside);
     };
     if (n < at.live->replicas && !block_after(at.input, apply).empty()) continue;
-    into.add(
-        fmt::format("first add stores in a new set, {}, with {}", beside.name, counted(n, "pod")),
-        {Loss::Effort, "an additional set and its volumes"}, set_first_extra(at.input, beside), {},
-        apply);
+    into.add(fmt::format("first add {} in a new {}, {}", counted(n, "store"),
+                         new_set_noun(at.input.desired), beside.name),
+             {Loss::Effort, "additional pods and volumes"}, set_first_extra(at.input, beside), {},
+             apply);
     return;
   }
 }
@@ -96,10 +96,11 @@ void set_for_new_pods(Candidates& into, const BlockedSet& at) {
   const SetSpec beside = set_beside(at.input, *at.spec, at.spec->replicas - stay);
   std::vector<std::string> set = set_first_extra(at.input, beside);
   if (!set.empty()) set.push_back(at.assignment("replicas", stay));
-  into.add(fmt::format("add the new pods as a separate set, {} with {}; {} stays at {}",
-                       beside.name, counted(beside.replicas, "replica"), at.block.set, stay),
-           {Loss::Effort, "an additional set; the PVC and its volume stay"}, std::move(set), {},
-           [name = at.block.set, stay, beside](Input& tried) {
+  into.add(fmt::format("add the new pods as a separate {}, {} with {}; {} stays at {}",
+                       new_set_noun(at.input.desired), beside.name,
+                       counted(beside.replicas, "replica"), at.block.set, stay),
+           {Loss::Effort, "one more object to maintain; the PVC and its volume stay"},
+           std::move(set), {}, [name = at.block.set, stay, beside](Input& tried) {
              if (SetSpec* old = wished_set(tried, beside.component, name)) old->replicas = stay;
              tried.desired.of(beside.component).push_back(beside);
            });

@@ -16,6 +16,10 @@ namespace ballast::ganeti {
 std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State& state,
                                              const Part& part, const BalanceOptions& options);
 
+/// The entry of staying_instances() for one instance that is left behind.
+plan::Blocked staying_instance(const Cluster& cluster, const State& state, const Part& part,
+                               const BalanceOptions& options, InstanceId id);
+
 /// "n1 is not empty afterwards: 2 of 5 instances stay"; empty where nothing stays. `before` is the
 /// state that the plan begins in.
 std::string staying_headline(const Cluster& cluster, const State& before, const State& after,

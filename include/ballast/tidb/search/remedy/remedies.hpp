@@ -30,7 +30,4 @@ std::string name_beside(const ClusterSpec& spec, Component component, const std:
 /// Who waits for whom, the last for the first; empty where the block is a dead end and no cycle.
 std::vector<std::string> cycle_of(const Input& input, const Line& block);
 
-/// Whether another set of this cluster is a heterogeneous TidbCluster, as operator v1 requires.
-bool adds_tidb_cluster(const ClusterSpec& spec);
-
 }  // namespace ballast::tidb
