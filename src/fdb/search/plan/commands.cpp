@@ -6,11 +6,16 @@ namespace ballast::fdb {
 
 namespace {
 
-/// fdbcli removes plain double quotes from a command, which would break the JSON of regions.
-std::string with_escaped_quotes(std::string_view command) {
+/// fdbcli removes double quotes, ends a command at a semicolon and ends a word at a space. The JSON
+/// of the regions must remain one word whatever the IDs of the data centers are.
+std::string escaped_configuration(std::string_view configuration) {
+  const std::size_t regions = configuration.find("regions=[");
+  const std::size_t regions_end = configuration.rfind(']');
   std::string text;
-  for (const char c : command) {
-    if (c == '"') text += '\\';
+  for (std::size_t i = 0; i < configuration.size(); ++i) {
+    const char c = configuration[i];
+    const bool is_in_regions = regions < i && i < regions_end;
+    if (c == '"' || c == '\\' || c == ';' || (c == ' ' && is_in_regions)) text += '\\';
     text += c;
   }
   return text;
@@ -31,7 +36,7 @@ void add_commands(const Cluster& snapshot, const TraceStep& step, plan::Step& ou
   const std::string selector = label_selector(snapshot);
   for (const std::string& command : step.commands) {
     const std::string text = step.action == Action::ConfigureDatabase
-                                 ? "configure " + with_escaped_quotes(command)
+                                 ? "configure " + escaped_configuration(command)
                                  : command;
     out.commands.push_back({plan::CommandUse::Hand, "fdbcli --exec " + shell_quoted(text)});
   }
