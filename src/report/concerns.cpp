@@ -46,7 +46,7 @@ constexpr auto kDangerClauses = std::to_array<CodeClause>({
     {"downgrade", "the older version may be unable to read the data"},
     {"fewer-copies", "only one replica of the data remains"},
     {"low-tolerance", "the data has only one replica"},
-    {"mode-all", "all affected pods are deleted at once"},
+    {"mode-all", "the mode All deletes all affected pods at once"},
     {"no-address", "a process group is removed without exclusion"},
     {"redundancy-unserved", "the database becomes unavailable"},
     {"region-dropped", "a region is dropped with its data"},

@@ -352,7 +352,7 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found
     return {fmt::format("Caution: {}.", join(found.cautions, "; "))};
   }
   // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  if (!is_ganeti) return {blocked, also, advice_on_block(plan)};
+  if (!is_ganeti) return {blocked, advice_on_block(plan), also};
   if (plan.steps.empty()) return {blocked, also};
   if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
   std::vector<std::string> sentences = ganeti_cautions("The steps can run, with caution", found);
@@ -372,10 +372,10 @@ void assess(const plan::Plan& plan, Verdict& verdict) {
   verdict.details.assign(sentences.begin() + 1, sentences.end());
   const bool is_safe = verdict.safety == Safety::Safe;
   if (!found.outage.empty()) {
-    const std::string outage = fmt::format("is briefly unavailable {}.", found.outage);
+    const std::string outage = fmt::format("briefly unavailable {}.", found.outage);
     // "It" needs the database of an assurance before it.
-    if (is_safe) verdict.assessment += " It " + outage;
-    if (!is_safe) verdict.details.push_back("The database " + outage);
+    if (is_safe) verdict.assessment += " It is " + outage;
+    if (!is_safe) verdict.details.push_back("The database is also " + outage);
   }
   if (is_safe && !plan.steps.empty()) verdict.assessment += warnings_hint(plan);
   append_all(verdict.details, found.side_effects);

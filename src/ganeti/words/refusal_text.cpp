@@ -33,9 +33,13 @@ class Teller {
   [[nodiscard]] const NodeState& node_state() const { return state_[refusal_.node]; }
   [[nodiscard]] std::string wanted() const { return rounded(refusal_.wanted); }
   [[nodiscard]] std::string available() const { return rounded(refusal_.available); }
-  /// Where as much as is wanted is there, and still it is refused: something must be left.
-  [[nodiscard]] std::string_view more_than() const {
-    return refusal_.wanted <= refusal_.available ? "more than " : "";
+  /// Ganeti also rejects an instance that fits exactly.
+  [[nodiscard]] std::string memory_shortage() const {
+    if (refusal_.wanted <= refusal_.available)
+      return fmt::format("{} MiB of memory, which would leave none unallocated{}", wanted(),
+                         where());
+    return fmt::format("{} MiB of memory, but only {} MiB is unallocated{}", wanted(), available(),
+                       where());
   }
   [[nodiscard]] std::string where() const {
     return refusal_.node.is_none() ? std::string() : " on " + node().alias;
@@ -194,16 +198,14 @@ class Teller {
   [[nodiscard]] std::string memory_text() const {
     switch (refusal_.rule) {
       case Rule::MemoryUnallocated:
-        return fmt::format("it needs {}{} MiB of memory, but only {} MiB is unallocated{}",
-                           more_than(), wanted(), available(), where());
+        return "it needs " + memory_shortage();
       case Rule::ForthcomingMemory:
         return fmt::format("it needs {} MiB of memory, but {} is free{}, counting {} instances",
                            wanted(),
                            refusal_.available < 0 ? "none" : "only " + available() + " MiB",
                            where(), has_forthcoming() ? "stopped and forthcoming" : "stopped");
       case Rule::SecondaryMemory:
-        return fmt::format("a failover needs {}{} MiB of memory, but only {} MiB is unallocated{}",
-                           more_than(), wanted(), available(), where());
+        return "a failover needs " + memory_shortage();
       default:
         if (wanted() == available()) {
           return fmt::format(

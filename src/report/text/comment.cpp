@@ -63,7 +63,8 @@ std::string plan_to_comment(const plan::Plan& plan) {
     *part = clipped(*part);
   for (std::string& detail : verdict.details) detail = clipped(detail);
   std::string text = verdict_markdown(verdict, "###");
-  add_list(text, "Dangers and warnings", remark_items(summary.alerts));
+  add_list(text, verdict.safety < Safety::Unsafe ? "Warnings and risks" : "Dangers and warnings",
+           remark_items(summary.alerts));
   add_list(text, "Commands", remark_items(summary.start));
   std::vector<std::string> items;
   for (const std::string& change : summary.changes)

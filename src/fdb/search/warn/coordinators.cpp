@@ -138,7 +138,7 @@ void warn_of_quorum(WarningList& list) {
   const int step = list.numbers()[static_cast<std::size_t>(lost->step - 1)];
   list.add(
       "coordinators-lost", plan::Severity::Danger,
-      fmt::format("Only {} of {} coordinators are reachable afterwards, and the old addresses "
+      fmt::format("Afterwards, {} of {} coordinators are reachable, and the old addresses "
                   "never return. The database is down until you set a new connection string (see "
                   "hfdb fix-addresses). To avoid this, set routing.useDNSInClusterFile first.",
                   lost->reachable, lost->all),

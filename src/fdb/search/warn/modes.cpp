@@ -12,11 +12,17 @@ void warn_of_modes(WarningList& list) {
   const auto removes = list.steps_of(Action::DeleteResources);
   const auto recreates = list.steps_of(Action::DeletePod);
   const Automation& rules = list.desired.automation;
-  if ((rules.removal_mode == Mode::All && !removes.empty()) ||
-      (rules.deletion_mode == Mode::All && !recreates.empty())) {
+  const bool removes_all = rules.removal_mode == Mode::All && !removes.empty();
+  const bool recreates_all = rules.deletion_mode == Mode::All && !recreates.empty();
+  if (removes_all || recreates_all) {
+    const std::string_view modes = !removes_all    ? "deletionMode"
+                                   : recreates_all ? "deletionMode and removalMode"
+                                                   : "removalMode";
     list.add("mode-all", plan::Severity::Danger,
-             "All affected pods are deleted at once, with no wait between zones.",
-             removes.empty() ? recreates : removes);
+             fmt::format("All affected pods are deleted at once, with no wait between zones. To "
+                         "avoid this, change {} in automationOptions from All to Zone.",
+                         modes),
+             removes_all ? removes : recreates);
   }
   const auto is_mode_none = [](const TraceStep& step) { return is_block(step, "mode-none"); };
   if (std::ranges::any_of(list.simulation.steps, is_mode_none))

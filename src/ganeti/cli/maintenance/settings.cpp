@@ -21,7 +21,7 @@ const auto kHrollerRows = std::to_array<OptionRow<HrollerSettings>>({
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.full_evacuation = true; return {}; }},
     {0, "skip-non-redundant", Takes::Nothing, "", "none", "skip nodes that have a non-redundant instance",
      kReference, [](HrollerSettings& s, MaybeText) -> Status { s.tool.skip_non_redundant = true; return {}; }},
-    {0, "ignore-non-redundant", Takes::Nothing, "", "none", "plan as if non-redundant instances did not exist", kReference,
+    {0, "ignore-non-redundant", Takes::Nothing, "", "none", "shut down non-redundant instances instead of moving them", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.ignore_non_redundant = true; return {}; }},
     {'f', "force", Takes::Nothing, "", "none", "continue despite warnings", kReference,
      [](HrollerSettings& s, MaybeText) -> Status { s.tool.force = true; return {}; }},

@@ -111,10 +111,10 @@ class Teller {
     const std::string target = place_aliases(cluster_, move.after);
     const double now = ScoreSheet(cluster_, state_, part_.nodes).total();
     if (move.score < now) {
-      blocked.text += fmt::format(
-          "it can move to {}, but an option such as -l, --max-data or --min-score ends the plan "
-          "first",
-          target);
+      blocked.text += fmt::format("it can move to {}, but {} ends the plan first", target,
+                                  options_.max_length >= 0
+                                      ? fmt::format("a limit such as -l {}", options_.max_length)
+                                      : "an option such as --max-data or --min-score");
       return;
     }
     const std::string failing = failing_after(id, move);
@@ -174,23 +174,24 @@ std::string staying_headline(const Cluster& cluster, const State& before, const 
   std::set<std::string> nodes;
   std::size_t at_first = 0;
   std::size_t left = 0;
-  bool has_primary = false;
+  std::size_t primaries = 0;
   for (const InstanceId id : part.instances) {
     if (is_left_behind(cluster, before, id)) ++at_first;
     if (!is_left_behind(cluster, after, id)) continue;
     ++left;
-    has_primary = has_primary || is_emptied(cluster, after[id].primary);
+    if (is_emptied(cluster, after[id].primary)) ++primaries;
     for (const NodeId node : {after[id].primary, after[id].secondary}) {
       if (is_emptied(cluster, node)) nodes.insert(cluster[node].name);
     }
   }
   if (left == 0) return "";
   const std::vector<std::string> names(nodes.begin(), nodes.end());
+  std::string_view what = "keep their primary or secondary there";
+  if (primaries == left) what = of_count(left, "stays", "stay");
+  if (primaries == 0)
+    what = of_count(left, "keeps its DRBD secondary there", "keep their DRBD secondary there");
   return fmt::format("{} {} not fully evacuated: {} of {} instances {}", listed(names),
-                     of_count(names.size(), "is", "are"), left, at_first,
-                     has_primary ? of_count(left, "stays", "stay")
-                                 : of_count(left, "keeps its DRBD secondary there",
-                                            "keep their DRBD secondary there"));
+                     of_count(names.size(), "is", "are"), left, at_first, what);
 }
 
 }  // namespace ballast::ganeti

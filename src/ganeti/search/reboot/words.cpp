@@ -165,10 +165,9 @@ void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
 void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& state,
                       const Part& part, const RebootPlan& found, const RebootOptions& options,
                       bool first_only) {
-  plan.assumptions.push_back({"REBOOT", "a time estimate, if given, excludes the reboots"});
+  plan.assumptions.push_back({"REBOOT", "time estimates exclude the reboots"});
   if (has_mirrors(plan)) {
-    plan.assumptions.push_back(
-        {"RESYNC", "a time estimate, if given, excludes the DRBD resync after a reboot"});
+    plan.assumptions.push_back({"RESYNC", "time estimates exclude the DRBD resync after a reboot"});
   }
   const bool tells_apart = options.skip_non_redundant || options.ignore_non_redundant;
   if (tells_apart || options.shared_is_movable)

@@ -110,8 +110,8 @@ bool PdRules::require_unused(const Target& target) {
 bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int64_t remaining) {
   if (remaining <= 0 || healthy >= majority_of(remaining)) return true;
   return journal_.reject(target, {"U-PD-QUORUM",
-                                  fmt::format("{} of the remaining {} members must be healthy",
-                                              majority_of(remaining), remaining),
+                                  fmt::format("this removal leaves {}, of which {} must be healthy",
+                                              counted(remaining, "member"), majority_of(remaining)),
                                   fmt::format("only {} would be", healthy)});
 }
 
