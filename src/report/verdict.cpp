@@ -89,12 +89,13 @@ void weigh_downtime(const plan::Plan& plan, Evidence& found) {
   const plan::Downtime downtime = plan::downtime_of(plan);
   const std::size_t all = downtime.names.size();
   if (all == 0) return add_clause(found.assurances, std::string(kNoDowntime));
-  const bool is_mixed = downtime.for_reboot > 0 && downtime.for_reboot < all;
-  found.cautions.push_back(fmt::format(
-      "{} {} temporarily shut down{}", counted(all, "instance"), of_count(all, "is", "are"),
-      is_mixed ? fmt::format(" ({} during a reboot, {} for a disk copy)", downtime.for_reboot,
-                             all - downtime.for_reboot)
-               : ""));
+  std::string when = fmt::format("({} during a reboot, {} for a disk copy)", downtime.for_reboot,
+                                 all - downtime.for_reboot);
+  if (downtime.for_reboot == all) when = "during a reboot";
+  if (downtime.for_reboot == 0)
+    when = fmt::format("for as long as {} disks are copied", of_count(all, "its", "their"));
+  found.cautions.push_back(fmt::format("{} {} shut down {}", counted(all, "instance"),
+                                       of_count(all, "is", "are"), when));
 }
 
 /// The phases in which an instance has no synchronized secondary.
@@ -317,9 +318,10 @@ std::string unsafe_sentence(const plan::Plan& plan, const Evidence& found) {
   return found.unsafe.empty() ? "" : fmt::format("Not safe: {}.", join(found.unsafe, "; "));
 }
 
-std::string advice_on_block(const plan::Plan& plan) {
+std::string advice_on_block(const plan::Plan& plan, const Evidence& found) {
   // Without a block, only a change of volumes has no effect.
-  if (plan.blocked.empty()) return "Apart from that, no danger was found.";
+  if (plan.blocked.empty())
+    return found.cautions.empty() ? "Apart from that, no danger was found." : "";
   const auto is_minor = [](const plan::Step& step) {
     return step.action == "wait" || is_bookkeeping(step.action);
   };
@@ -352,7 +354,7 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found
     return {fmt::format("Caution: {}.", join(found.cautions, "; "))};
   }
   // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  if (!is_ganeti) return {blocked, advice_on_block(plan), also};
+  if (!is_ganeti) return {blocked, advice_on_block(plan, found), also};
   if (plan.steps.empty()) return {blocked, also};
   if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
   std::vector<std::string> sentences = ganeti_cautions("The steps can run, with caution", found);

@@ -2,6 +2,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
@@ -13,6 +14,7 @@
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
 #include "ballast/ganeti/search/planning/left_behind.hpp"
+#include "ballast/report/cause_words.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "explanation_page.hpp"
@@ -73,7 +75,7 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
       {"instances", place_columns(), place_rows(snapshot.cluster, snapshot.state, all)});
   const auto page = [&] {
     report::DocumentPage told;
-    told.headline = kind == "node" ? text.substr(0, text.find('\n'))
+    told.headline = kind == "node" ? text.substr(0, std::min(text.find(":\n"), text.find('\n')))
                                    : "What prevents a better balance of group " + name;
     told.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
     return told;
@@ -88,31 +90,53 @@ bool starts_with_repair(const Snapshot& snapshot, const Part& part) {
   return !breaches_of(snapshot.cluster, snapshot.state, part).empty();
 }
 
-/// What the default plan does with the instance, as a sentence.
-std::string fate_in_plan(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
-                         const Explanation& explanation) {
+/// Adds what the default plan does with the instance.
+void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
+              Explanation& explanation) {
   const Cluster& cluster = snapshot.cluster;
-  if (!explanation.best_legal || !explanation.is_considered) return "";
-  if (starts_with_repair(snapshot, part)) return "";
+  if (!explanation.best_legal || !explanation.is_considered || starts_with_repair(snapshot, part))
+    return;
   const InstanceId id = explanation.instance;
   const BalanceResult plan = balance(cluster, snapshot.state, part, options);
   const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
   const bool moves = first != plan.steps.end();
-  const std::string start =
-      moves ? fmt::format("The default plan moves it at step {}", first - plan.steps.begin() + 1)
-            : "The default plan does not move it";
-  if (is_left_behind(cluster, plan.state, id)) {
+  std::string text =
+      moves ? fmt::format("The default plan moves it at step {}.", first - plan.steps.begin() + 1)
+            : "The default plan does not move it.";
+  explanation.is_left_by_plan = is_left_behind(cluster, plan.state, id);
+  if (explanation.is_left_by_plan) {
     const std::string why = staying_instance(cluster, plan.state, part, options, id).text;
-    return fmt::format("{}. At the end of the plan, {}{}.", start,
-                       why.starts_with("stays") ? "it " : "", why);
+    text +=
+        fmt::format(" At the end of the plan, {}{}.", why.starts_with("stays") ? "it " : "", why);
+  } else if (!moves) {
+    // A plan that -l cuts short does not show whether the move would help.
+    if (plan.stop == BalanceStop::LengthLimit) return;
+    if (explanation.moves[*explanation.best_legal].score < explanation.score)
+      text += " Other moves gain more, and after them, moving it no longer helps or fits.";
   }
-  if (moves) return start + ".";
-  // A plan that -l cuts short does not show whether the move would help.
-  if (plan.stop == BalanceStop::LengthLimit) return "";
-  const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
-  return start +
-         (gains ? ". Other moves gain more, and after them, moving it no longer helps or fits."
-                : ".");
+  explanation.in_plan = std::move(text);
+}
+
+/// The moves of a drain compete for space, so an instance may stay although it could leave alone.
+std::string drain_outcome(const Snapshot& snapshot, const Part& part, BalanceOptions options,
+                          NodeId node, const std::vector<InstanceAtPlace>& all) {
+  const Cluster& cluster = snapshot.cluster;
+  if (all.empty() || !cluster[node].is_offline || starts_with_repair(snapshot, part)) return "";
+  options.evacuation = true;
+  const State end = balance(cluster, snapshot.state, part, options).state;
+  std::size_t count = 0;
+  std::string lines;
+  for (const InstanceAtPlace& one : all) {
+    if (end[one.instance].primary != node && end[one.instance].secondary != node) continue;
+    ++count;
+    lines += fmt::format(
+        "  {}{}\n", cluster[one.instance].name,
+        report::after_subject(staying_instance(cluster, end, part, options, one.instance).text));
+  }
+  return fmt::format(
+      "A drain (-E) leaves {} on {}{}\n{}\nEach instance on its own, before any move:\n",
+      count == 0 ? "no instance" : fmt::format("{} of {}", count, counted(all.size(), "instance")),
+      cluster[node].name, count == 0 ? "." : ":", lines);
 }
 
 /// None: the text names no node and no group.
@@ -124,8 +148,10 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
   const State& state = snapshot.state;
   if (const auto node = named_node(cluster, part, text)) {
     const auto all = explain_node(cluster, state, part, settings.balance, *node);
+    const std::string drain =
+        output.json() ? "" : drain_outcome(snapshot, part, settings.balance, *node, all);
     return say_place(snapshot, settings, "node", cluster[*node].name,
-                     node_explanation_text(cluster, state, *node, all), all, output);
+                     drain + node_explanation_text(cluster, state, *node, all), all, output);
   }
   if (!is_group(cluster, part, text)) return std::nullopt;
   const auto all = explain_group(cluster, state, part, settings.balance, kMost);
@@ -160,8 +186,7 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   }
   Explanation explanation =
       explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
-  if (!output.json())
-    explanation.in_plan = fate_in_plan(snapshot, part, settings.balance, explanation);
+  if (!output.json()) add_fate(snapshot, part, settings.balance, explanation);
   output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
                                            : explanation_summary(snapshot.cluster, explanation));
   OutputSettings how = settings.output;

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 #include <vector>
 
 #include "ballast/core/bytes.hpp"
@@ -26,19 +25,6 @@ std::string destination_text(const Cluster& cluster, const ExplainedMove& move) 
                      move.copied_mib == 0 ? "nothing" : size_text(move.copied_mib * kBytesPerMib));
 }
 
-/// The offline or drained node that the instance still uses after every allowed move, if any.
-std::optional<NodeId> inescapable_node(const Cluster& cluster, const Explanation& explanation) {
-  for (const NodeId node : {explanation.placement.primary, explanation.placement.secondary}) {
-    const auto leaves = [&](const ExplainedMove& move) {
-      return !move.refusal && move.after.primary != node && move.after.secondary != node;
-    };
-    if (!node.is_none() && cluster[node].is_offline &&
-        std::ranges::none_of(explanation.moves, leaves))
-      return node;
-  }
-  return std::nullopt;
-}
-
 std::string answer_sentence(const Cluster& cluster, const Explanation& explanation) {
   const std::size_t all = explanation.moves.size();
   if (all == 0) return "cannot move. There is no move to try.";
@@ -52,10 +38,15 @@ std::string answer_sentence(const Cluster& cluster, const Explanation& explanati
     return fmt::format("is left in place with these options, although {} of {} would be allowed.",
                        allowed, counted(all, "move"));
   }
-  if (const auto node = inescapable_node(cluster, explanation)) {
+  if (!explanation.trapped_on.is_none()) {
     return fmt::format("cannot leave {} in one move: {} of {} {} allowed, but {} a disk there.",
-                       cluster[*node].alias, allowed, counted(all, "move"),
+                       cluster[explanation.trapped_on].alias, allowed, counted(all, "move"),
                        of_count(allowed, "is", "are"), of_count(allowed, "it keeps", "each keeps"));
+  }
+  if (explanation.is_left_by_plan) {
+    return fmt::format(
+        "could move now ({} of {} {} allowed), but the default plan leaves it behind.", allowed,
+        counted(all, "move"), of_count(allowed, "is", "are"));
   }
   const bool gains = explanation.moves[*explanation.best_legal].score < explanation.score;
   return fmt::format("can move{}: {} of {} {} allowed.",
@@ -70,7 +61,7 @@ std::string smallest_change_lines(const Explanation& explanation, const Blockers
                            : explanation.moves[*explanation.best_forbidden].score.value_or(0);
   // A change that only allows a bad move must not read like advice, unless nothing else is allowed.
   const auto& best = explanation.best_legal;
-  if (!is_verbose && best &&
+  if (!is_verbose && best && explanation.trapped_on.is_none() &&
       (score >= explanation.score || explanation.moves[*best].score <= score)) {
     // A change may move another instance, which changes the score too.
     const bool moves_other = explanation.change && explanation.change->moves > 0;

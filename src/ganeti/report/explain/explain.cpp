@@ -5,9 +5,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
+#include "ballast/ganeti/search/planning/blocked_by.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
 #include "change.hpp"
 
@@ -60,6 +63,11 @@ Obstacles obstacles_of(const Cluster& cluster, const State& state, const Balance
   return list;
 }
 
+/// Orders forbidden moves by the share of the resource that is missing, then by score.
+std::pair<double, double> distance_of(const ExplainedMove& move) {
+  return {lack_of(*move.refusal), *move.score};
+}
+
 class Explainer {
  public:
   Explainer(const Cluster& cluster, const State& state, const Part& part,
@@ -80,6 +88,7 @@ class Explainer {
     result.is_considered = is_considered(cluster_, state_, options_, id_);
     result.moves = all_moves();
     choose_best(result);
+    choose_way_out(result);
     if (result.best_forbidden) {
       const Wish wish{id_, result.moves[*result.best_forbidden].move,
                       *result.moves[*result.best_forbidden].refusal};
@@ -139,6 +148,7 @@ class Explainer {
       return *result.moves[a].score < *result.moves[b].score;
     });
     forbidden.resize(std::min(forbidden.size(), kMost));
+    append_once(forbidden, *result.best_forbidden);
     for (const std::size_t i : forbidden)
       result.moves[i].blockers =
           blockers_of(cluster_, state_, id_, result.moves[i].move, options_.ignore_soft_errors);
@@ -151,6 +161,28 @@ class Explainer {
       if (!move.score) continue;
       std::optional<std::size_t>& best = move.refusal ? result.best_forbidden : result.best_legal;
       if (!best || *move.score < *result.moves[*best].score) best = i;
+    }
+  }
+
+  /// If the instance must leave a node, the score matters less than how little is missing.
+  void choose_way_out(Explanation& result) const {
+    for (const NodeId node : {result.placement.primary, result.placement.secondary}) {
+      if (node.is_none() || !cluster_[node].is_offline) continue;
+      std::optional<std::size_t> nearest;
+      bool can_leave = false;
+      for (std::size_t i = 0; i < result.moves.size(); ++i) {
+        const ExplainedMove& move = result.moves[i];
+        if (!move.score || move.after.primary == node || move.after.secondary == node) continue;
+        if (!move.refusal) {
+          can_leave = true;
+        } else if (!nearest || distance_of(move) < distance_of(result.moves[*nearest])) {
+          nearest = i;
+        }
+      }
+      if (can_leave) continue;
+      result.trapped_on = node;
+      if (nearest) result.best_forbidden = nearest;
+      return;
     }
   }
 

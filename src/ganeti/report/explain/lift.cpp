@@ -137,6 +137,19 @@ std::string more_of(const Refusal& refusal, std::string_view what, std::string_v
   return fmt::format("free {} MiB more {} on {}", missing_of(refusal) + 1, what, where);
 }
 
+/// Freeing space cannot help if the disk is larger than the whole unit.
+std::string more_of_unit(const Cluster& cluster, const NodeState& state, const Refusal& refusal) {
+  const Node& node = cluster[refusal.node];
+  const std::string name = to_string(cluster[refusal.unit]);
+  const bool is_too_small = std::ranges::any_of(node.units, [&](const StorageUnit& unit) {
+    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    return unit.key == refusal.unit && static_cast<double>(capacity.total_mib) < refusal.wanted;
+  });
+  return is_too_small
+             ? fmt::format("extend {} on {} by {} MiB", name, node.alias, missing_of(refusal))
+             : fmt::format("free {} MiB more in {} on {}", missing_of(refusal), name, node.alias);
+}
+
 }  // namespace
 
 bool lift(const Refusal& refusal, Cluster& cluster, NodeState& state, Instance& instance) {
@@ -196,8 +209,7 @@ std::string change_for(const Cluster& cluster, const NodeState& state, const Ins
       return more_of(refusal, "disk", where);
     case Rule::UnitFull:
     case Rule::ForthcomingUnitFull:
-      return fmt::format("free {} MiB more in {} on {}", missing_of(refusal),
-                         to_string(cluster[refusal.unit]), where);
+      return more_of_unit(cluster, state, refusal);
     case Rule::UnitMissing:
       return fmt::format("add a storage unit {} to {}", to_string(cluster[refusal.unit]), where);
     case Rule::NodeReserve:

@@ -10,6 +10,7 @@
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
 #include "ballast/ganeti/search/balance/move_bounds.hpp"
+#include "ballast/ganeti/search/planning/blocked_by.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -30,8 +31,8 @@ InstanceAtPlace choose_for_place(const Cluster& cluster, const State& state, con
   InstanceAtPlace result;
   result.instance = id;
   const auto order = [](const ExplainedMove& move) {
-    return std::tuple(!move.blockers.is_all, move.blockers.texts.size(), !move.score,
-                      move.score.value_or(0));
+    return std::tuple(!move.blockers.is_all, move.blockers.texts.size(), lack_of(*move.refusal),
+                      !move.score, move.score.value_or(0));
   };
   for (ExplainedMove& move : explained_moves(cluster, state, part, options, id)) {
     if (!is_meant(move)) continue;

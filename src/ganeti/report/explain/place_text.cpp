@@ -74,10 +74,8 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
             (one.obstacles.empty() ? "there is no move to try" : join(one.obstacles, "; ")) + "\n";
   }
   if (all.size() > 1) {
-    leaving += fmt::format(
-        "{}Each move is checked alone. To see whether they fit together, plan the drain with -O {} "
-        "-E.\n",
-        kLegend, cluster[node].alias);
+    leaving += fmt::format("{}Each move is checked alone. To see the whole drain, use -O {} -E.\n",
+                           kLegend, cluster[node].alias);
   }
   return text + leaving;
 }

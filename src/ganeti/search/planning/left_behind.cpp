@@ -22,7 +22,8 @@ void warn_of_staying(const Cluster& cluster, const State& after, const Part& par
   if (names.empty()) return;
   plan.warnings.push_back({"LEFT_ON_OFFLINE",
                            plan::Severity::Warning,
-                           fmt::format("{} {} on an offline or drained node. hbal -E says why",
+                           fmt::format("{} {} on an offline or drained node. Run hbal -E to plan "
+                                       "the evacuation, or to see what prevents it",
                                        listed(names, 3), of_count(names.size(), "stays", "stay")),
                            {},
                            {}});

@@ -158,11 +158,10 @@ class ComponentReview : public ComponentView {
         claims.push_back(claim_name(claim_template, step.object));
     }
     if (claims.empty()) return;
-    journal_.warn(
-        "W-CLAIM-LEFT", std::string(row_.name),
-        fmt::format(
-            "these PVCs are marked for deletion but kept, so their disk space stays in use: {}",
-            join(claims, ", ")));
+    journal_.warn("W-CLAIM-LEFT", std::string(row_.name),
+                  fmt::format("these PVCs are marked for deletion but kept, so their disk space "
+                              "stays in use until you delete them or scale out again: {}",
+                              join(claims, ", ")));
   }
 
   /// A pod whose PVC is missing starts without its data.

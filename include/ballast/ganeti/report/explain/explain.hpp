@@ -52,6 +52,10 @@ struct Explanation {
   /// whole plan.
   std::string in_plan = {};
   bool is_considered = true;  ///< false if balancing skips the instance; `obstacles` says why
+  /// The offline or drained node that it still uses after every allowed move. `best_forbidden` is
+  /// then the move that leaves this node and lacks the least.
+  NodeId trapped_on = {};
+  bool is_left_by_plan = false;  ///< on an offline or drained node; set together with `in_plan`
 };
 
 /// Each move that the balancer could make of the instance, allowed or not, in its order.

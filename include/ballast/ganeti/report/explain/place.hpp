@@ -15,10 +15,11 @@ namespace ballast::ganeti {
 /// One instance of a node or group.
 struct InstanceAtPlace {
   InstanceId instance;
-  std::optional<ExplainedMove> allowed;    ///< the best legal one
-  std::optional<ExplainedMove> forbidden;  ///< with its blockers; node: the one against which the
-                                           ///< fewest rules stand, group: the best by score
-  std::vector<std::string> obstacles;      ///< why no move is tried
+  std::optional<ExplainedMove> allowed;  ///< the best legal one
+  std::optional<ExplainedMove>
+      forbidden;  ///< with its blockers; node: the one against which the
+                  ///< fewest rules stand and which lacks the least, group: the best by score
+  std::vector<std::string> obstacles;  ///< why no move is tried
 };
 
 /// All instances with their primary or mirror on the node, in index order; moves that leave it.
