@@ -167,6 +167,8 @@ class Worth {
       if (step.subject.kind != "instance" || step.to.is_null()) continue;
       const double after = score();
       const std::vector<std::string> failing = failing_nodes();
+      if (after >= before && step.reason.text.starts_with("lowers the score"))
+        step.reason.text.insert(0, "in the state that was planned for, it ");
       if (!step.system.is_map()) step.system = Value::map();
       step.system.set("score_after", after).set("n_plus_one", failing.empty());
       step.detail =
@@ -330,6 +332,8 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
   if (!back) return back;
   back->options = plan.options;
   back->score = plan.score;
+  // The replay needs to know which nodes have gone offline since.
+  back->before = plan.before;
   back->notes.push_back(
       {"UNDO",
        is_untouched

@@ -6,6 +6,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
+#include "ballast/ganeti/moves/kinds.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/tier_step.hpp"
@@ -141,6 +142,11 @@ PlanState::PlanState(Cluster cluster, State start, std::vector<NodeId> nodes, bo
       nodes_(std::move(nodes)),
       force_(force) {
   for (const Node& node : cluster_.nodes) is_on_.push_back(!node.is_offline);
+  for (const NodeId id : nodes_) {
+    const Value* then = cluster_[id].is_offline ? plan.before.find(cluster_[id].name) : nullptr;
+    if (then != nullptr && then->find("offline") == nullptr && !cluster_[id].is_drained)
+      lost_.insert(id);
+  }
   for (const plan::Step& step : plan.steps) {
     if (step.action != kPowerOff && step.action != kStart) continue;
     const auto resolved = resolver_.resolve(step);
@@ -234,6 +240,15 @@ std::optional<Problem> PlanState::apply_move(const std::string& name, const Reso
     if (target.is_none() || !cluster_[target].is_offline) continue;
     return Problem{ProblemKind::BrokenRule,
                    fmt::format("is rejected: {} is offline", cluster_[target].name)};
+  }
+  // A plan copies from a node that it knows as offline, because that may mean drained.
+  if (copied_mib(cluster_, step.instance, step.move) > 0) {
+    const NodeId source = copy_source(step.move.kind, now);
+    if (lost_.contains(source) && !is_on_[source.index()]) {
+      return Problem{ProblemKind::BrokenRule,
+                     fmt::format("is rejected: its disks would be copied from {}, which is offline",
+                                 cluster_[source].name)};
+    }
   }
   auto effect = evaluate(cluster_, state_, step.instance, step.move, force_);
   if (!effect) return refused(cluster_, state_, step.instance, effect.error());
