@@ -2,19 +2,18 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
-#include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
 #include "ballast/ganeti/model/group_name.hpp"
 #include "ballast/ganeti/model/near_name.hpp"
+#include "ballast/ganeti/report/explain/drain.hpp"
 #include "ballast/ganeti/report/explain/place.hpp"
 #include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/balance/balance.hpp"
 #include "ballast/ganeti/search/planning/left_behind.hpp"
-#include "ballast/report/cause_words.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "explanation_page.hpp"
@@ -75,7 +74,7 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
       {"instances", place_columns(), place_rows(snapshot.cluster, snapshot.state, all)});
   const auto page = [&] {
     report::DocumentPage told;
-    told.headline = kind == "node" ? text.substr(0, std::min(text.find(":\n"), text.find('\n')))
+    told.headline = kind == "node" ? text.substr(0, text.find('\n'))
                                    : "What prevents a better balance of group " + name;
     told.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
     return told;
@@ -104,7 +103,12 @@ void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& 
       moves ? fmt::format("The default plan moves it at step {}.", first - plan.steps.begin() + 1)
             : "The default plan does not move it.";
   explanation.is_left_by_plan = is_left_behind(cluster, plan.state, id);
-  if (explanation.is_left_by_plan) {
+  if (explanation.is_left_by_plan && !explanation.trapped_on.is_none()) {
+    // The obstacle at the end of the plan may be on another node than the one that is shown below.
+    text = fmt::format(
+        "The default plan leaves it there too. --explain node={} shows what the whole drain needs.",
+        cluster[explanation.trapped_on].alias);
+  } else if (explanation.is_left_by_plan) {
     const std::string why = staying_instance(cluster, plan.state, part, options, id).text;
     text +=
         fmt::format(" At the end of the plan, {}{}.", why.starts_with("stays") ? "it " : "", why);
@@ -117,28 +121,6 @@ void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& 
   explanation.in_plan = std::move(text);
 }
 
-/// The moves of a drain compete for space, so an instance may stay although it could leave alone.
-std::string drain_outcome(const Snapshot& snapshot, const Part& part, BalanceOptions options,
-                          NodeId node, const std::vector<InstanceAtPlace>& all) {
-  const Cluster& cluster = snapshot.cluster;
-  if (all.empty() || !cluster[node].is_offline || starts_with_repair(snapshot, part)) return "";
-  options.evacuation = true;
-  const State end = balance(cluster, snapshot.state, part, options).state;
-  std::size_t count = 0;
-  std::string lines;
-  for (const InstanceAtPlace& one : all) {
-    if (end[one.instance].primary != node && end[one.instance].secondary != node) continue;
-    ++count;
-    lines += fmt::format(
-        "  {}{}\n", cluster[one.instance].name,
-        report::after_subject(staying_instance(cluster, end, part, options, one.instance).text));
-  }
-  return fmt::format(
-      "A drain (-E) leaves {} on {}{}\n{}\nEach instance on its own, before any move:\n",
-      count == 0 ? "no instance" : fmt::format("{} of {}", count, counted(all.size(), "instance")),
-      cluster[node].name, count == 0 ? "." : ":", lines);
-}
-
 /// None: the text names no node and no group.
 std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& part,
                                           const HbalSettings& settings, const std::string& text,
@@ -148,10 +130,14 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
   const State& state = snapshot.state;
   if (const auto node = named_node(cluster, part, text)) {
     const auto all = explain_node(cluster, state, part, settings.balance, *node);
-    const std::string drain =
-        output.json() ? "" : drain_outcome(snapshot, part, settings.balance, *node, all);
-    return say_place(snapshot, settings, "node", cluster[*node].name,
-                     drain + node_explanation_text(cluster, state, *node, all), all, output);
+    std::string answer = node_explanation_text(cluster, state, *node, all);
+    if (cluster[*node].is_offline && !all.empty() && !output.json() &&
+        !starts_with_repair(snapshot, part)) {
+      // The remedies of single instances would only mislead beside those of the whole drain.
+      const std::string singles = settings.output.verbosity > 1 ? "\n" + answer : "";
+      answer = drain_explanation_text(cluster, state, part, settings.balance, *node) + singles;
+    }
+    return say_place(snapshot, settings, "node", cluster[*node].name, answer, all, output);
   }
   if (!is_group(cluster, part, text)) return std::nullopt;
   const auto all = explain_group(cluster, state, part, settings.balance, kMost);

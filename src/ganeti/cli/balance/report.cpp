@@ -3,11 +3,13 @@
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/tables/steps.hpp"
+#include "ballast/ganeti/report/explain/drain.hpp"
 #include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/left_behind.hpp"
@@ -148,6 +150,11 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
       plan.headline =
           fmt::format("Drain {} completely. {}", ballast::listed(drained), plan.headline);
     return;
+  }
+  // Once is enough, because the answer covers all instances of the node.
+  if (plan::Blocked* shortage = find_where(plan.blocked, is_lack_of_capacity)) {
+    shortage->remedies.push_back(
+        {"add capacity; --explain node=NODE says how much the whole drain needs", {}, {}});
   }
   plan.result = plan::Outcome::Blocked;
   plan.headline =
