@@ -46,7 +46,7 @@ constexpr auto kDangerClauses = std::to_array<CodeClause>({
     {"downgrade", "the older version may be unable to read the data"},
     {"fewer-copies", "only one replica of the data remains"},
     {"low-tolerance", "the data has only one replica"},
-    {"mode-all", "the mode All deletes all affected pods at once"},
+    {"mode-all", "the operator is set to delete all affected pods at once"},
     {"no-address", "a process group is removed without exclusion"},
     {"redundancy-unserved", "the database becomes unavailable"},
     {"region-dropped", "a region is dropped with its data"},
@@ -123,8 +123,9 @@ std::string ganeti_sentence(const plan::Plan& plan) {
       staying.size() == 1 ? std::string(*staying.begin()) : counted(staying.size(), "instance");
   // A rolling reboot goes on around what cannot move.
   if (contains(plan.steps, "reboot", &plan::Step::action))
-    return fmt::format("Blocked in part: the nodes reboot, but {} cannot move away first.",
-                       staying.empty() ? "some instances" : instances);
+    return fmt::format(
+        "Blocked in part: the nodes reboot, but {} cannot move away first.",
+        staying.empty() ? "some instances" : counted(staying.size(), "redundant instance"));
   const std::string_view start = plan.steps.empty() ? "Blocked" : "Blocked in part";
   if (!staying.empty()) {
     return fmt::format("{}: {} still {} an offline or drained node afterwards.", start, instances,

@@ -210,9 +210,11 @@ class Summariser {
       const bool is_explained = plan_.system == plan::System::Tidb && !blocked.remedies.empty();
       if (!blocked.cycle.empty() && !is_explained) remark.lines.push_back({deadlock_text(blocked)});
       add_remedies(blocked, remark.lines);
-      groups.add(blocked.code, std::move(remark));
+      // Instances that stay for different reasons need different fixes.
+      const bool is_ganeti = plan_.system == plan::System::Ganeti;
+      groups.add(is_ganeti ? blocked.code + " " + blocked.gate : blocked.code, std::move(remark));
     }
-    groups.move_to(out_.alerts, 6);
+    groups.move_to(out_.alerts, plan_.system == plan::System::Ganeti ? 4 : 6);
   }
 
   void add_downtime() {

@@ -45,8 +45,8 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
   for (const auto sum : kFootprintSums) more.*sum -= now.*sum;
   if (more.pods <= 0) return;
   list.add("unbounded-replacement", plan::Severity::Warning,
-           fmt::format("maxConcurrentReplacements is not set, so old and new pods run at the same "
-                       "time. This needs capacity for up to {} more pods: {}",
+           fmt::format("maxConcurrentReplacements is not set, so all replacements run at "
+                       "once. This needs capacity for up to {} more pods: {}",
                        more.pods, room_text(more)),
            misfits.steps);
 }

@@ -99,19 +99,23 @@ void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& 
   const BalanceResult plan = balance(cluster, snapshot.state, part, options);
   const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
   const bool moves = first != plan.steps.end();
-  std::string text =
-      moves ? fmt::format("The default plan moves it at step {}.", first - plan.steps.begin() + 1)
-            : "The default plan does not move it.";
+  const auto step = first - plan.steps.begin() + 1;
+  std::string text = moves ? fmt::format("The default plan moves it at step {}.", step)
+                           : "The default plan does not move it.";
   explanation.is_left_by_plan = is_left_behind(cluster, plan.state, id);
-  if (explanation.is_left_by_plan && !explanation.trapped_on.is_none()) {
-    // The obstacle at the end of the plan may be on another node than the one that is shown below.
-    text = fmt::format(
-        "The default plan leaves it there too. --explain node={} shows what the whole drain needs.",
-        cluster[explanation.trapped_on].alias);
-  } else if (explanation.is_left_by_plan) {
-    const std::string why = staying_instance(cluster, plan.state, part, options, id).text;
-    text +=
-        fmt::format(" At the end of the plan, {}{}.", why.starts_with("stays") ? "it " : "", why);
+  if (explanation.is_left_by_plan) {
+    const Placement& end = plan.state[id];
+    const std::string& node =
+        cluster[cluster[end.primary].is_offline ? end.primary : end.secondary].alias;
+    if (moves)
+      text = fmt::format("Step {} of the default plan moves it, but not off {}.", step, node);
+    // For an instance that cannot leave even now, the obstacle below is the one that matters.
+    if (explanation.trapped_on.is_none()) {
+      const std::string why = staying_instance(cluster, plan.state, part, options, id).text;
+      text +=
+          fmt::format(" After the other moves, {}{}.", why.starts_with("stays") ? "it " : "", why);
+    }
+    text += fmt::format("\nTo see what the whole drain needs, use --explain node={}.", node);
   } else if (!moves) {
     // A plan that -l cuts short does not show whether the move would help.
     if (plan.stop == BalanceStop::LengthLimit) return;

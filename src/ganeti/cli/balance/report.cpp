@@ -153,8 +153,14 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
   }
   // Once is enough, because the answer covers all instances of the node.
   if (plan::Blocked* shortage = find_where(plan.blocked, is_lack_of_capacity)) {
+    const Placement& at =
+        result_.state[InstanceId(*resolve_name(cluster.instances, shortage->subject.name))];
+    const Node& node = cluster[cluster[at.primary].is_offline ? at.primary : at.secondary];
     shortage->remedies.push_back(
-        {"add capacity; --explain node=NODE says how much the whole drain needs", {}, {}});
+        {fmt::format("add capacity; --explain node={} says how much the whole drain needs",
+                     node.alias),
+         {},
+         {}});
   }
   plan.result = plan::Outcome::Blocked;
   plan.headline =

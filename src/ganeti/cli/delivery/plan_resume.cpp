@@ -254,12 +254,14 @@ void renew_health_warning(const plan::Plan& saved, plan::Plan& derived) {
                               {}});
 }
 
-/// The warnings come from a copy, because the steps of `derived` already have their states.
+/// This works on a copy, because fill_states() would also add losses that the steps already have.
 void warn_of_soft_limits(const Start& start, const Part& part, plan::Plan& derived) {
   plan::Plan copy = derived;
   copy.warnings.clear();
   (void)fill_states(copy, start.cluster, start.state, part, true);
   append_all(derived.warnings, copy.warnings);
+  for (std::size_t i = 0; i < copy.steps.size(); ++i)
+    derived.steps[i].system = copy.steps[i].system;
 }
 
 void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& derived) {

@@ -137,7 +137,12 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
     text += fmt::format("  During this move, it runs on {} while its disks are copied.\n",
                         cluster[now.secondary].alias);
   }
-  return text + smallest_change_lines(explanation, best.blockers, is_verbose);
+  text += smallest_change_lines(explanation, best.blockers, is_verbose);
+  if (explanation.is_left_by_plan)
+    text +=
+        "  That is about this move alone. In a drain, other instances may use the capacity "
+        "first.\n";
+  return text;
 }
 
 std::string grouped_reasons(const Cluster& cluster, const Explanation& explanation) {

@@ -73,4 +73,11 @@ plan::Warning warning_of(const Cluster& cluster, const SoftViolation& violation)
       {"instance", name, ""}};
 }
 
+void record(const SoftViolation& violation, plan::Step& step) {
+  if (!step.system.is_map()) step.system = Value::map();
+  step.system.set("soft_limit", std::string(name_of(violation.refusal.rule)));
+  if (violation.duration == SoftViolation::Duration::Temporary)
+    step.system.set("soft_limit_is_temporary", true);
+}
+
 }  // namespace ballast::ganeti

@@ -31,4 +31,7 @@ void update_duration(const Cluster& cluster, const State& state, SoftViolation& 
 
 plan::Warning warning_of(const Cluster& cluster, const SoftViolation& violation);
 
+/// Adds to the step what the verdict needs, so that it does not depend on the text of the warning.
+void record(const SoftViolation& violation, plan::Step& step);
+
 }  // namespace ballast::ganeti

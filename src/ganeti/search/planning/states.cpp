@@ -43,8 +43,10 @@ class WatchedState final : public plan::ReplayState {
 
   void describe(plan::Plan& plan) {
     std::vector<plan::Step>& steps = plan.steps;
-    for (const SoftViolation& violation : violations_)
+    for (const SoftViolation& violation : violations_) {
       plan.warnings.push_back(warning_of(state_.cluster(), violation));
+      record(violation, steps[static_cast<std::size_t>(violation.step) - 1]);
+    }
     for (plan::Step& step : steps) {
       const auto known = figures_.find(step.n);
       if (known == figures_.end()) continue;
