@@ -56,6 +56,7 @@ constexpr auto kDangerClauses = std::to_array<CodeClause>({
     {"tight-space", "the disks can fill up"},
     {"tls-and-pods", "the processes switch to TLS before they have their certificates"},
     {"zone-shortage", "too few zones remain to replicate the data"},
+    {"SOURCE_DOWN", "some steps will fail, because they copy disks from a node that is down"},
     {"U-CAPACITY", "a pod fits on no node"},
     {"U-DATA-SUBDIR", "the pods start without their data"},
     {"U-DELETE-WITH-DATA", "pods are deleted before their data has moved"},

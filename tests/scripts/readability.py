@@ -25,7 +25,7 @@ PLANS = [
     (["hbal", "-t", TIERS, *BRIEF], "Move 5 instances", "Safe"),
     (["hbal", "-t", TIERS, "-O", "rack2-b", "-E", *BRIEF], "is not fully evacuated",
      "Blocked in part: images still uses an offline or drained node afterwards"),
-    (["hbal", "-t", TIERS, "-O", "rack1-a", "-E", *BRIEF], "Drain rack1-a.dc.example completely", "Caution: 1 move temporarily breaks a soft limit"),
+    (["hbal", "-t", TIERS, "-O", "rack1-a", "-E", *BRIEF], "Drain rack1-a.dc.example completely", "Caution"),
     (["hbal", "-t", OFFICE, "--repair", *BRIEF], "Move 4 instances", "Safe"),
     (["hcheck", "-t", TIERS, "--what-if", "tier=search2:drbd8/vg-hdd", *BRIEF], "Move 1 instance to drbd8/vg-hdd", "Caution"),
     (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked in part"),

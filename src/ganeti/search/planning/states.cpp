@@ -6,6 +6,7 @@
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
 #include "ballast/plan/exposure.hpp"
+#include "offline_sources.hpp"
 #include "soft_limits.hpp"
 
 #include <map>
@@ -122,6 +123,7 @@ std::vector<plan::StepProblem> fill_states(plan::Plan& plan, const Cluster& clus
   WatchedState watched(state, part);
   plan::ReplayReport report = plan::replay(plan, watched);
   watched.describe(plan);
+  check_offline_sources(cluster, plan);
   plan.weakest = plan::weakest_moments(plan, std::move(report.weakest));
   plan.before = node_summary(cluster, start, part);
   plan.after = node_summary(state.cluster(), state.state(), part);
