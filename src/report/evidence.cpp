@@ -11,6 +11,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/downtime.hpp"
@@ -136,8 +137,25 @@ void weigh_soft_limits(const plan::Plan& plan, Evidence& found) {
                                          : ""));
 }
 
+/// The script ends when the master reboots, so this downtime lasts until somebody resumes it.
+void weigh_master_reboot(const plan::Plan& plan, Evidence& found) {
+  const plan::Step* reboot = find_where(plan.steps, [](const plan::Step& step) {
+    return contains(step.risks, "MASTER", &plan::CodedText::code);
+  });
+  if (reboot == nullptr) return;
+  std::vector<std::string> waiting;
+  for (const plan::Step& step : plan.steps) {
+    if (step.action == "start" && step.n > reboot->n) waiting.push_back(step.subject.name);
+  }
+  if (waiting.empty()) return;
+  found.side_effects.push_back(
+      fmt::format("After the master reboots, {} {} down until you resume the script.",
+                  listed(waiting), of_count(waiting.size(), "stays", "stay")));
+}
+
 void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   weigh_downtime(plan, found);
+  weigh_master_reboot(plan, found);
   std::vector<Resync> resyncs;
   std::set<std::string_view> failing;
   for (const plan::Step& step : plan.steps) {

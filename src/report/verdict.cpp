@@ -70,8 +70,8 @@ std::string also_sentence(std::span<const std::string> cautions) {
   return cautions.empty() ? "" : fmt::format("Also, {}.", join(cautions, "; "));
 }
 
-/// A Ganeti plan can have several unrelated cautions, so only the first one follows `start`.
-std::vector<std::string> ganeti_cautions(std::string_view start, const Evidence& found) {
+/// A plan can have several unrelated cautions, so only the first one follows `start`.
+std::vector<std::string> caution_lines(std::string_view start, const Evidence& found) {
   return {fmt::format("{}: {}.", start, found.cautions.front()),
           also_sentence(std::span(found.cautions).subspan(1)),
           contains(found.assurances, kNoDowntime) ? "No instance is shut down." : ""};
@@ -85,14 +85,15 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found
   if (!unsafe.empty()) return {unsafe, blocked, also};
   if (blocked.empty()) {
     if (found.cautions.empty()) return {plan.steps.empty() ? "" : safe_text("Safe", plan, found)};
-    if (is_ganeti) return ganeti_cautions("Caution", found);
+    if (is_ganeti) return caution_lines("Caution", found);
     return {fmt::format("Caution: {}.", join(found.cautions, "; "))};
   }
   // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  if (!is_ganeti) return {blocked, advice_on_block(plan, found), also};
+  const bool only_keeps_volumes = plan.blocked.empty() && !plan.steps.empty() && !also.empty();
+  if (!is_ganeti && !only_keeps_volumes) return {blocked, advice_on_block(plan, found), also};
   if (plan.steps.empty()) return {blocked, also};
   if (found.cautions.empty()) return {blocked, safe_text("The steps are safe", plan, found)};
-  std::vector<std::string> sentences = ganeti_cautions("The steps can run, with caution", found);
+  std::vector<std::string> sentences = caution_lines("The steps can run, with caution", found);
   sentences.insert(sentences.begin(), blocked);
   return sentences;
 }

@@ -292,7 +292,7 @@ class RebootWriter {
         step.waits_for.push_back(wait_for(stopped_at, cluster_[i].name + " must be stopped first"));
     }
     order_.add(step, trips_.state(), node, group.nodes);
-    if (node == options_.master) step.risks.push_back(master_risk(cluster_, node, stopped_.size()));
+    if (node == options_.master) step.risks.push_back(master_risk(cluster_, node));
     // All nodes are told to reboot before the first is waited for.
     const bool is_last = node == group.nodes.back();
     if (is_last) finish_reboots(step, cluster_, group.nodes, running_mirrors(group));

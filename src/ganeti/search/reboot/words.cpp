@@ -134,15 +134,11 @@ plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
   return why;
 }
 
-plan::CodedText master_risk(const Cluster& cluster, NodeId master, std::size_t stopped) {
-  const std::string downtime =
-      stopped == 0 ? ""
-                   : fmt::format(". {} {} down until you do", counted(stopped, "instance"),
-                                 of_count(stopped, "stays", "stay"));
+plan::CodedText master_risk(const Cluster& cluster, NodeId master) {
   return {"MASTER",
           fmt::format("{} is the master, so its reboot ends the script. When it is back, run the "
-                      "script again with --resume-from and the last step that it announced{}",
-                      cluster[master].name, downtime)};
+                      "script again with --resume-from and the last step that it announced",
+                      cluster[master].name)};
 }
 
 void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,

@@ -92,9 +92,9 @@ void PvcManager::expand() {
     if (spec.storage_bytes < bytes) {
       journal_.warn(
           "W-STORAGE-SHRINK", live->statefulset,
-          fmt::format("volumes cannot shrink, so the existing PVCs stay at {} instead of {}{}",
-                      kube::format_bytes(*bytes), kube::format_bytes(*spec.storage_bytes),
-                      workaround));
+          fmt::format("volumes cannot shrink, so the PVCs of {} stay at {} instead of {}{}",
+                      live->statefulset, kube::format_bytes(*bytes),
+                      kube::format_bytes(*spec.storage_bytes), workaround));
     } else if (is_local) {
       journal_.warn("W-STORAGE-IGNORED", live->statefulset,
                     fmt::format("local volumes cannot grow, so the change {} has no effect{}",
