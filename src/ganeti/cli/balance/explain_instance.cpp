@@ -93,8 +93,8 @@ bool starts_with_repair(const Snapshot& snapshot, const Part& part) {
 void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
               Explanation& explanation) {
   const Cluster& cluster = snapshot.cluster;
-  if (!explanation.best_legal || !explanation.is_considered || starts_with_repair(snapshot, part))
-    return;
+  const bool may_move = explanation.best_legal || !explanation.trapped_on.is_none();
+  if (!may_move || !explanation.is_considered || starts_with_repair(snapshot, part)) return;
   const InstanceId id = explanation.instance;
   const BalanceResult plan = balance(cluster, snapshot.state, part, options);
   const auto first = std::ranges::find(plan.steps, id, &BalanceStep::instance);
@@ -105,17 +105,17 @@ void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& 
   explanation.is_left_by_plan = is_left_behind(cluster, plan.state, id);
   if (explanation.is_left_by_plan) {
     const Placement& end = plan.state[id];
-    const std::string& node =
-        cluster[cluster[end.primary].is_offline ? end.primary : end.secondary].alias;
+    const NodeId node = cluster[end.primary].is_offline ? end.primary : end.secondary;
     if (moves)
-      text = fmt::format("Step {} of the default plan moves it, but not off {}.", step, node);
+      text = fmt::format("Step {} of the default plan moves it, but not off {}.", step,
+                         cluster[node].alias);
     // For an instance that cannot leave even now, the obstacle below is the one that matters.
     if (explanation.trapped_on.is_none()) {
       const std::string why = staying_instance(cluster, plan.state, part, options, id).text;
       text +=
           fmt::format(" After the other moves, {}{}.", why.starts_with("stays") ? "it " : "", why);
     }
-    text += fmt::format("\nTo see what the whole drain needs, use --explain node={}.", node);
+    explanation.drain_fix = drain_fix_text(cluster, snapshot.state, part, options, node);
   } else if (!moves) {
     // A plan that -l cuts short does not show whether the move would help.
     if (plan.stop == BalanceStop::LengthLimit) return;

@@ -126,7 +126,7 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
     text += fmt::format("Best allowed move: {}\n",
                         destination_text(cluster, explanation.moves[*explanation.best_legal]));
   }
-  if (!explanation.best_forbidden) return text;
+  if (!explanation.best_forbidden) return text + explanation.drain_fix;
   const ExplainedMove& best = explanation.moves[*explanation.best_forbidden];
   const std::string heading = "Best forbidden move: " + destination_text(cluster, best);
   text += best.blockers.texts.empty() ? fmt::format("{}\n  - {}\n", heading, best.why)
@@ -137,12 +137,10 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
     text += fmt::format("  During this move, it runs on {} while its disks are copied.\n",
                         cluster[now.secondary].alias);
   }
-  text += smallest_change_lines(explanation, best.blockers, is_verbose);
-  if (explanation.is_left_by_plan)
-    text +=
-        "  That is about this move alone. In a drain, other instances may use the capacity "
-        "first.\n";
-  return text;
+  // In a drain, another instance may take the capacity that the change for one move adds.
+  if (!is_verbose && !explanation.drain_fix.empty()) return text + explanation.drain_fix;
+  return text + smallest_change_lines(explanation, best.blockers, is_verbose) +
+         explanation.drain_fix;
 }
 
 std::string grouped_reasons(const Cluster& cluster, const Explanation& explanation) {

@@ -15,6 +15,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
 #include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/search/balance/candidates.hpp"
@@ -76,6 +77,22 @@ bool uses(const Placement& placement, NodeId node) {
   return placement.primary == node || placement.secondary == node;
 }
 
+/// Balancing skips an allowed move after which a node fails N+1, because the score rises.
+std::vector<Refusal> n_plus_one_shortages(const Cluster& cluster, const State& state, InstanceId id,
+                                          Move move) {
+  std::vector<Refusal> shortages;
+  const auto effect = evaluate_unchecked(cluster, state, id, move);
+  if (!effect) return shortages;
+  for (const MoveEffect::Changed& changed : changed_nodes(*effect)) {
+    const Node& node = cluster[changed.node];
+    const std::int64_t free = unallocated_mem(node, changed.state);
+    if (node.is_offline || free > changed.state.reserved_mem) continue;
+    shortages.push_back(
+        refusal(FailReason::Mem, Rule::NPlusOne, changed.node, changed.state.reserved_mem, free));
+  }
+  return shortages;
+}
+
 /// The shortages of the move that leaves the node and lacks the least. Empty if capacity would
 /// not allow any such move.
 std::vector<Refusal> nearest_shortages(const Cluster& cluster, const State& state, const Part& part,
@@ -83,8 +100,14 @@ std::vector<Refusal> nearest_shortages(const Cluster& cluster, const State& stat
   // Each try copies the cluster.
   constexpr std::size_t kMostTries = 16;
   std::vector<ExplainedMove> moves = explained_moves(cluster, state, part, options, id);
-  std::erase_if(moves, [&](const ExplainedMove& move) {
-    return uses(move.after, node) || !move.refusal || resource_of(*move.refusal) == nullptr;
+  std::erase_if(moves, [&](const ExplainedMove& move) { return uses(move.after, node); });
+  for (const ExplainedMove& move : moves) {
+    if (move.refusal) continue;
+    auto shortages = n_plus_one_shortages(cluster, state, id, move.move);
+    if (!shortages.empty()) return shortages;
+  }
+  std::erase_if(moves, [](const ExplainedMove& move) {
+    return !move.refusal || resource_of(*move.refusal) == nullptr;
   });
   std::ranges::stable_sort(moves, {},
                            [](const ExplainedMove& move) { return lack_of(*move.refusal); });
@@ -130,17 +153,26 @@ Additions additions_for(Cluster cluster, State start, const Part& part,
   return {};
 }
 
-std::string fix_text(const Cluster& cluster, const Additions& additions, bool has_unmovable) {
-  std::string text =
-      fmt::format("Fix: with all of these additions, the drain {}:\n",
-                  has_unmovable ? "leaves only what balancing cannot move" : "is complete");
-  for (const auto& [key, mib] : additions)
+}  // namespace
+
+std::string drain_fix_text(const Cluster& cluster, const State& state, const Part& part,
+                           BalanceOptions options, NodeId node) {
+  options.evacuation = true;
+  const Additions additions = additions_for(cluster, state, part, options, node);
+  if (additions.empty()) return "";
+  const bool has_unmovable = std::ranges::any_of(part.instances, [&](InstanceId id) {
+    return uses(state[id], node) && !is_considered(cluster, state, options, id);
+  });
+  std::string text = fmt::format(
+      "Fix: with {}, the drain of {} {}:\n",
+      additions.size() == 1 ? "this addition" : "all of these additions", cluster[node].alias,
+      has_unmovable ? "leaves only what balancing cannot move" : "is complete");
+  for (const auto& [key, mib] : additions) {
     text += fmt::format("  - add {} GiB of {} to {}\n", mib / kMibPerGib, key.second,
                         cluster[key.first].alias);
+  }
   return text;
 }
-
-}  // namespace
 
 bool is_lack_of_capacity(const plan::Blocked& blocked) {
   return std::ranges::any_of(
@@ -161,7 +193,6 @@ std::string drain_explanation_text(const Cluster& cluster, const State& state, c
     return fmt::format("A drain (-E) empties {}: {} can leave it.\n", cluster[node].name, all);
   std::string text =
       fmt::format("A drain (-E) leaves {} of {} on {}.\n", left.size(), all, cluster[node].name);
-  bool has_unmovable = false;
   for (const InstanceId id : left) {
     const plan::Blocked why = staying_instance(cluster, end, part, options, id);
     text += fmt::format("  {}{}{}\n", cluster[id].name, why.text.starts_with("stays") ? " " : ": ",
@@ -170,11 +201,9 @@ std::string drain_explanation_text(const Cluster& cluster, const State& state, c
       text += fmt::format("    Fix: {}\n", remedy.text);
       for (const std::string& command : remedy.commands) text += fmt::format("      {}\n", command);
     }
-    has_unmovable = has_unmovable || !is_considered(cluster, end, options, id);
   }
-  const Additions additions = additions_for(cluster, state, part, options, node);
-  if (!additions.empty()) text += fix_text(cluster, additions, has_unmovable);
-  return text + "Use -v to see what each instance would need on its own.\n";
+  return text + drain_fix_text(cluster, state, part, options, node) +
+         "Use -v to see what each instance would need on its own.\n";
 }
 
 }  // namespace ballast::ganeti

@@ -13,8 +13,12 @@ namespace ballast::ganeti {
 /// Whether an instance stays because another node lacks memory or disk space.
 bool is_lack_of_capacity(const plan::Blocked& blocked);
 
-/// `node` must be offline or drained. The additions that the text proposes are sufficient in a
-/// simulation, but not always minimal.
+/// Lines with additions of memory and disk space after which the simulated drain of the offline or
+/// drained `node` is complete. They are not always minimal. Empty if no such additions are found.
+std::string drain_fix_text(const Cluster& cluster, const State& state, const Part& part,
+                           BalanceOptions options, NodeId node);
+
+/// The instances that the drain leaves on the offline or drained `node`, and the fix.
 std::string drain_explanation_text(const Cluster& cluster, const State& state, const Part& part,
                                    BalanceOptions options, NodeId node);
 

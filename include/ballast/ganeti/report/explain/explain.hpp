@@ -56,6 +56,7 @@ struct Explanation {
   /// then the move that leaves this node and lacks the least.
   NodeId trapped_on = {};
   bool is_left_by_plan = false;  ///< on an offline or drained node; set together with `in_plan`
+  std::string drain_fix = {};    ///< likewise: what lets the plan take it off that node, as lines
 };
 
 /// Each move that the balancer could make of the instance, allowed or not, in its order.
