@@ -156,6 +156,8 @@ void weigh_master_reboot(const plan::Plan& plan, Evidence& found) {
 void weigh_ganeti(const plan::Plan& plan, Evidence& found) {
   weigh_downtime(plan, found);
   weigh_master_reboot(plan, found);
+  if (const plan::CodedText* up = find_by(plan.assumptions, "SOURCE_UP", &plan::CodedText::code))
+    found.side_effects.push_back(fmt::format("This works only if {}.", up->text));
   std::vector<Resync> resyncs;
   std::set<std::string_view> failing;
   for (const plan::Step& step : plan.steps) {

@@ -32,7 +32,7 @@ namespace {
 constexpr auto kRoutineCodes = std::to_array<std::string_view>(
     {"random-ids", "long-wait", "auto-replace-default", "wave-peak", "optimistic-world",
      "re-replication", "replacement-queue", "TIME", "A-LEADER", "N-PROPOSAL", "N-SET-ORDER",
-     "GROUPS", "INSTANCES", "EMPTY"});
+     "GROUPS", "INSTANCES", "EMPTY", "SOURCE_UP"});
 
 std::string with_steps(std::string text, const std::vector<int>& steps) {
   if (steps.empty()) return text;

@@ -127,7 +127,9 @@ std::vector<std::string> nodes_failing_n_plus_one(const Value& nodes) {
   if (const auto* map = nodes.get<ValueMap>()) {
     for (const auto& [name, node] : *map) {
       const Value* passes = node.find("n_plus_one");
-      if (passes != nullptr && *passes == Value(false)) names.push_back(name);
+      // An offline node reports no memory, and takes over no instances.
+      const bool is_online = node.find("offline") == nullptr;
+      if (is_online && passes != nullptr && *passes == Value(false)) names.push_back(name);
     }
   }
   return names;

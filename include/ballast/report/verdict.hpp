@@ -28,7 +28,7 @@ struct Verdict {
 /// Derived from the plan alone, so a stored plan gets the same verdict as a fresh one.
 Verdict verdict_of(const plan::Plan& plan);
 
-/// `nodes` is Plan::before or Plan::after of a Ganeti plan.
+/// `nodes` is Plan::before or Plan::after of a Ganeti plan. Offline nodes are left out.
 std::vector<std::string> nodes_failing_n_plus_one(const Value& nodes);
 
 /// Adds the warning PLAN_EDITED to a plan whose file does not match its checksum. The verdict of

@@ -168,7 +168,7 @@ std::string drain_fix_text(const Cluster& cluster, const State& state, const Par
       additions.size() == 1 ? "this addition" : "all of these additions", cluster[node].alias,
       has_unmovable ? "leaves only what balancing cannot move" : "is complete");
   for (const auto& [key, mib] : additions) {
-    text += fmt::format("  - add {} GiB of {} to {}\n", mib / kMibPerGib, key.second,
+    text += fmt::format("  - add {} MiB ({} GiB) of {} to {}\n", mib, mib / kMibPerGib, key.second,
                         cluster[key.first].alias);
   }
   return text;

@@ -49,7 +49,8 @@ void warn_totals(const Input& input, Outcome& outcome) {
     };
     if (row.is_member() && pods > 0 && pods % 2 == 0)
       warn("W-EVEN-PD",
-           fmt::format("{} PD members tolerate no more failures than {}", pods, pods - 1));
+           fmt::format("{} PD members are an even number, and no more resilient than {}", pods,
+                       pods - 1));
     if (row.is_member() && pods > 0 && pods < 3)
       warn("W-PD-SMALL", counted(pods, "PD member") + " cannot tolerate any failure");
     if (row.holds_regions() && pods < input.max_replicas) {

@@ -112,7 +112,7 @@ bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int
   return journal_.reject(target, {"U-PD-QUORUM",
                                   fmt::format("this removal leaves {}, of which {} must be healthy",
                                               counted(remaining, "member"), majority_of(remaining)),
-                                  fmt::format("only {} would be", healthy)});
+                                  fmt::format("only {} of them would be healthy", healthy)});
 }
 
 bool PdRules::check_restart(const Target& target, std::int64_t healthy, std::string_view cause) {
