@@ -76,7 +76,12 @@ void weigh_warnings(const plan::Plan& plan, Evidence& found) {
 void weigh_downtime(const plan::Plan& plan, Evidence& found) {
   const plan::Downtime downtime = plan::downtime_of(plan);
   const std::size_t all = downtime.names.size();
-  if (all == 0) return add_clause(found.assurances, std::string(kNoDowntime));
+  const bool is_recovery = contains(plan.warnings, "NODE_DOWN", &plan::Warning::code);
+  if (is_recovery)
+    found.cautions.emplace_back(
+        "instances are down with their node, and each failover starts or restarts one");
+  if (all == 0 && !is_recovery) add_clause(found.assurances, std::string(kNoDowntime));
+  if (all == 0) return;
   std::string when = fmt::format("({} during a reboot, {} for a disk copy)", downtime.for_reboot,
                                  all - downtime.for_reboot);
   if (downtime.for_reboot == all) when = "during a reboot";

@@ -88,7 +88,8 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Evidence& found
     if (is_ganeti) return caution_lines("Caution", found);
     return {fmt::format("Caution: {}.", join(found.cautions, "; "))};
   }
-  // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
+  // A user can run only the first part of a Ganeti plan, but cannot stop an operator there. If only
+  // a change of volumes has no effect, the operator does not stop either.
   const bool only_keeps_volumes = plan.blocked.empty() && !plan.steps.empty() && !also.empty();
   if (!is_ganeti && !only_keeps_volumes) return {blocked, advice_on_block(plan, found), also};
   if (plan.steps.empty()) return {blocked, also};

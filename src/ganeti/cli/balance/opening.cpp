@@ -135,7 +135,9 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalS
                                     : "the plan does not fix " + names(left);
     warn("NOT_N_PLUS_ONE", fmt::format("N+1 fails now on {}; {}", names(health.bad), outcome));
   }
-  if (health.violating.empty()) return;
+  // A node that is down has no capacity, so it violates every ratio, but it restricts no move.
+  const auto is_offline = [&](NodeId id) { return snapshot.cluster[id].is_offline; };
+  if (std::ranges::all_of(health.violating, is_offline)) return;
   warn("POLICY_VIOLATIONS", fmt::format("The cluster contains {} policy-violating nodes: {}",
                                         health.violating.size(), names(health.violating)));
   if (settings.balance.ignore_soft_errors) {

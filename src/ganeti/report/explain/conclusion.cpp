@@ -137,8 +137,10 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
     text += fmt::format("  During this move, it runs on {} while its disks are copied.\n",
                         cluster[now.secondary].alias);
   }
-  // In a drain, another instance may take the capacity that the change for one move adds.
-  if (!is_verbose && !explanation.drain_fix.empty()) return text + explanation.drain_fix;
+  if (!is_verbose && !explanation.drain_fix.empty()) {
+    return text + "Capacity for this move alone may go to another instance of the drain first.\n" +
+           explanation.drain_fix;
+  }
   return text + smallest_change_lines(explanation, best.blockers, is_verbose) +
          explanation.drain_fix;
 }

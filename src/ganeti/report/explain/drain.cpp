@@ -143,7 +143,7 @@ Additions additions_for(Cluster cluster, State start, const Part& part,
       const Resource& resource = *resource_of(shortage);
       const std::string name =
           resource.name.empty() ? to_string(cluster[shortage.unit]) : std::string(resource.name);
-      // Whole GiB are easier to order, and Ganeti rejects an exact fit.
+      // This rounds up beyond the shortage, because Ganeti rejects an exact fit.
       const std::int64_t mib =
           (floored((shortage.wanted - shortage.available) / kMibPerGib) + 1) * kMibPerGib;
       additions[{shortage.node, name}] += mib;

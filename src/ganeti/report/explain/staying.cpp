@@ -25,9 +25,9 @@ bool is_emptied(const Cluster& cluster, NodeId node) {
   return !node.is_none() && cluster[node].is_offline;
 }
 
-/// Does the move take the instance off every node that is emptied?
-bool leaves(const Cluster& cluster, const ExplainedMove& move) {
-  return !is_emptied(cluster, move.after.primary) && !is_emptied(cluster, move.after.secondary);
+int emptied_nodes(const Cluster& cluster, const Placement& placement) {
+  return (is_emptied(cluster, placement.primary) ? 1 : 0) +
+         (is_emptied(cluster, placement.secondary) ? 1 : 0);
 }
 
 struct Choice {
@@ -36,11 +36,12 @@ struct Choice {
   std::size_t refused = 0;
 };
 
-/// Moves to a node that is emptied itself say nothing.
-Choice choose(const Cluster& cluster, const std::vector<ExplainedMove>& moves) {
+/// Only moves that leave an emptied node count. An instance on two such nodes needs two of them.
+Choice choose(const Cluster& cluster, const Placement& now,
+              const std::vector<ExplainedMove>& moves) {
   Choice choice;
   for (const ExplainedMove& move : moves) {
-    if (!leaves(cluster, move)) continue;
+    if (emptied_nodes(cluster, move.after) >= emptied_nodes(cluster, now)) continue;
     if (!move.refusal) {
       if (choice.allowed == nullptr || move.score < choice.allowed->score) choice.allowed = &move;
       continue;
@@ -131,7 +132,7 @@ class Teller {
 
   void add_refusal(InstanceId id, plan::Blocked& blocked) const {
     const auto moves = explained_moves(cluster_, state_, part_, options_, id);
-    const Choice choice = choose(cluster_, moves);
+    const Choice choice = choose(cluster_, state_[id], moves);
     if (choice.allowed != nullptr) {
       add_unused_move(id, *choice.allowed, blocked);
     } else if (choice.nearest != nullptr) {

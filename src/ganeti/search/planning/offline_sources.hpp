@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Steps that copy disks from an offline node. Like htools, the search treats a drained node and a
-// failed one alike, but only the first can be read.
+// Steps that start from an offline node. Like htools, the search treats a drained node and a failed
+// one alike, but only the first still runs its instances and can be read.
 #pragma once
 
 #include "ballast/ganeti/model/cluster.hpp"
@@ -8,8 +8,9 @@
 
 namespace ballast::ganeti {
 
-/// Adds the danger SOURCE_DOWN for each such node that reports no memory, because it does not
-/// respond. For the others that are not known to be drained, it adds the assumption SOURCE_UP.
+/// A node that reports no memory is down. This adds the warning NODE_DOWN if steps move its
+/// instances, and the danger SOURCE_DOWN if they copy disks from it. Copying from another offline
+/// node that is not known to be drained adds the assumption SOURCE_UP.
 void check_offline_sources(const Cluster& cluster, plan::Plan& plan);
 
 }  // namespace ballast::ganeti

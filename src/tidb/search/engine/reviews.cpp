@@ -159,7 +159,7 @@ class ComponentReview : public ComponentView {
     }
     if (claims.empty()) return;
     journal_.warn("W-CLAIM-LEFT", std::string(row_.name),
-                  fmt::format("these PVCs are marked for deletion but kept, so their disk space "
+                  fmt::format("the operator keeps these PVCs, so their disk space "
                               "stays in use until you delete them or scale out again: {}",
                               join(claims, ", ")));
   }
