@@ -138,7 +138,9 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
                         cluster[now.secondary].alias);
   }
   if (!is_verbose && !explanation.drain_fix.empty()) {
-    return text + "Capacity for this move alone may go to another instance of the drain first.\n" +
+    return text +
+           "Another instance could use what is added for this one, so the fix covers the whole "
+           "drain.\n" +
            explanation.drain_fix;
   }
   return text + smallest_change_lines(explanation, best.blockers, is_verbose) +

@@ -155,11 +155,13 @@ void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
          {}});
     return;
   }
-  plan.warnings.push_back({"NOT_REDUNDANT",
-                           plan::Severity::Warning,
-                           "instances that cannot be migrated are down during the reboot",
-                           steps,
-                           {}});
+  plan.warnings.push_back(
+      {"NOT_REDUNDANT",
+       plan::Severity::Warning,
+       fmt::format("{} {} down during the reboot", counted(steps.size(), "non-redundant instance"),
+                   of_count(steps.size(), "is", "are")),
+       steps,
+       {}});
 }
 
 void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& state,
