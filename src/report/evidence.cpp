@@ -78,8 +78,7 @@ void weigh_downtime(const plan::Plan& plan, Evidence& found) {
   const std::size_t all = downtime.names.size();
   const bool is_recovery = contains(plan.warnings, "NODE_DOWN", &plan::Warning::code);
   if (is_recovery)
-    found.cautions.emplace_back(
-        "instances are down with their node, and each failover starts or restarts one");
+    found.cautions.emplace_back("a node is down, so its instances are restarted on other nodes");
   if (all == 0 && !is_recovery) add_clause(found.assurances, std::string(kNoDowntime));
   if (all == 0) return;
   std::string when = fmt::format("({} during a reboot, {} for a disk copy)", downtime.for_reboot,

@@ -139,8 +139,8 @@ std::string conclusion_text(const Cluster& cluster, const Explanation& explanati
   }
   if (!is_verbose && !explanation.drain_fix.empty()) {
     return text +
-           "Another instance could use what is added for this one, so the fix covers the whole "
-           "drain.\n" +
+           "The instances of a drained node compete for capacity. The fix below covers all of "
+           "them.\n" +
            explanation.drain_fix;
   }
   return text + smallest_change_lines(explanation, best.blockers, is_verbose) +

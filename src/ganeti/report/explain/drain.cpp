@@ -171,7 +171,7 @@ std::string drain_fix_text(const Cluster& cluster, const State& state, const Par
     text += fmt::format("  - add {} MiB ({} GiB) of {} to {}\n", mib, mib / kMibPerGib, key.second,
                         cluster[key.first].alias);
   }
-  return text;
+  return text + "  Smaller additions may also be enough.\n";
 }
 
 bool is_lack_of_capacity(const plan::Blocked& blocked) {
