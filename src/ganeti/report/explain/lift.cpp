@@ -8,6 +8,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/ganeti/model/unit_rules.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
 #include "ballast/ganeti/words/rule_text.hpp"
@@ -141,10 +142,11 @@ std::string more_of(const Refusal& refusal, std::string_view what, std::string_v
 std::string more_of_unit(const Cluster& cluster, const NodeState& state, const Refusal& refusal) {
   const Node& node = cluster[refusal.node];
   const std::string name = to_string(cluster[refusal.unit]);
-  const bool is_too_small = std::ranges::any_of(node.units, [&](const StorageUnit& unit) {
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
-    return unit.key == refusal.unit && static_cast<double>(capacity.total_mib) < refusal.wanted;
-  });
+  const StorageUnit* unit = find_by(node.units, refusal.unit, &StorageUnit::key);
+  const bool is_too_small =
+      unit != nullptr &&
+      static_cast<double>(state.capacities[static_cast<std::size_t>(unit->capacity)].total_mib) <
+          refusal.wanted;
   return is_too_small
              ? fmt::format("extend {} on {} by {} MiB", name, node.alias, missing_of(refusal))
              : fmt::format("free {} MiB more in {} on {}", missing_of(refusal), name, node.alias);
