@@ -339,6 +339,9 @@ class Loader {
                               request_.operator_version, groups ? "v2" : "v1"));
     }
     result_.profile = groups && !request_.profile_given ? Profile::V2 : request_.profile;
+    if (!groups && !request_.profile_given &&
+        is_modelled_release(request_.operator_version, Profile::V10))
+      result_.profile = Profile::V10;
     if (groups != (result_.profile == Profile::V2)) {
       errors_.add("E020", "-",
                   groups ? fmt::format("groups need --profile v2, not {}", name_of(result_.profile))

@@ -6,7 +6,10 @@
 #include <array>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "ballast/tidb/search/placement/capacity.hpp"
 #include "parts.hpp"
 
 namespace ballast::tidb {
@@ -54,12 +57,100 @@ void check_limits(const SetSpec& spec, const LiveSet* live, plan::Plan& plan) {
   }
 }
 
+bool is_valid_label_value(std::string_view text) {
+  constexpr std::size_t kLongest = 63;
+  const auto is_alphanumeric = [](unsigned char c) { return std::isalnum(c) != 0; };
+  const auto is_allowed = [&](char c) {
+    return is_alphanumeric(static_cast<unsigned char>(c)) || c == '-' || c == '.' || c == '_';
+  };
+  return text.empty() ||
+         (text.size() <= kLongest && std::ranges::all_of(text, is_allowed) &&
+          std::ranges::all_of(std::array{text.front(), text.back()}, is_alphanumeric));
+}
+
+/// Covers the fields that the verdict takes as understood. It calls all others "not checked".
+bool is_valid_in_pod(const plan::Change& change) {
+  const auto* text = change.to.get<std::string>();
+  const auto keys = split(change.path, '.');
+  if (change.to.is_null() || keys.size() < 2 || contains(keys, "config")) return true;
+  const auto is_among = [](std::string_view word, std::string_view words) {
+    return contains(split(words, ' '), word);
+  };
+  if (is_among(keys[keys.size() - 2], "limits requests"))
+    return is_among(keys.back(), "cpu ephemeral-storage memory storage") ||
+           keys.back().starts_with("hugepages-") || keys.back().find('/') != std::string_view::npos;
+  if (text == nullptr || text->empty()) return true;
+  if (contains(keys, "labels") || contains(keys, "nodeSelector"))
+    return is_valid_label_value(*text);
+  if (!changes_placement(change) || contains(keys, "matchLabels")) return true;
+  if (keys.back() == "effect") return is_among(*text, "NoExecute NoSchedule PreferNoSchedule");
+  return keys.back() != "operator" ||
+         is_among(*text, contains(keys, "affinity") ? "DoesNotExist Exists Gt In Lt NotIn"
+                                                    : "Equal Exists");
+}
+
+void check_values(const Line& step, plan::Plan& plan) {
+  for (const plan::Change& change : step.changes) {
+    if (change.path.ends_with("tidb.tlsClient.enabled") && !change.to.is_null())
+      append_once(plan.assumptions, {"A-TLS-SECRETS",
+                                     "you have created the server and client Secrets of TiDB; "
+                                     "otherwise the first restarted pod does not start"});
+    if (is_valid_in_pod(change)) continue;
+    append_once(plan.warnings,
+                {"W-INVALID-TEMPLATE",
+                 plan::Severity::Danger,
+                 fmt::format("{} is not valid in a pod, so Kubernetes rejects the new template",
+                             change.path),
+                 {},
+                 {}});
+  }
+}
+
+/// The simulation skips the pods whose node is not known. Yet they cannot fit if the set is too
+/// large for the nodes.
+void check_unplaced_set(const Input& input, const Outcome& outcome, const LiveSet& live,
+                        plan::Plan& plan) {
+  const auto has_step = [&](Action action) {
+    return std::ranges::any_of(outcome.steps, [&](const Line& step) {
+      return step.action == action && step.component == live.component && step.set == live.name;
+    });
+  };
+  const SetSpec* desired = input.desired.find(live.component, live.name);
+  if (desired == nullptr || !std::ranges::all_of(live.pods, &std::string::empty, &LivePod::node))
+    return;
+  // A pod that does not restart can stay on a cordoned node.
+  if (!has_step(Action::RestartPod) &&
+      (!has_step(Action::ScaleOut) || contains(input.live.nodes, true, &Machine::unschedulable)))
+    return;
+  SetSpec spec = *desired;
+  spec.claim_templates.clear();
+  Capacity capacity(input);
+  for (const LivePod& pod : live.pods) capacity.remove(pod.name);
+  const auto pods = mapped(ordinals(spec.replicas, spec.slots), [&](std::int64_t ordinal) {
+    return pod_name(spec.statefulset, ordinal);
+  });
+  std::vector<Capacity::Placed> placed;
+  if (const auto refusal =
+          capacity.add(spec, pods, total_replicas(input.desired.of(spec.component)), placed)) {
+    plan.warnings.push_back({"W-TOO-FEW-NODES",
+                             plan::Severity::Warning,
+                             fmt::format("the {} pods of {} do not all fit on the given nodes: {}",
+                                         spec.replicas, spec.statefulset, refusal->text),
+                             {},
+                             {}});
+  }
+}
+
 }  // namespace
 
 void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
+  if (input.live.nodes_known && !contains(outcome.warnings, "U-CAPACITY", &plan::Warning::code)) {
+    for (const LiveSet& live : all_sets(input.live)) check_unplaced_set(input, outcome, live, plan);
+  }
   const bool knows_volumes = input.live.nodes_known && input.live.volumes_known;
   for (const Line& step : outcome.steps) {
     if (!step.component || step.changes.empty()) continue;
+    check_values(step, plan);
     if (const SetSpec* spec = input.desired.find(*step.component, step.set))
       check_limits(*spec, input.live.find(*step.component, step.set), plan);
     // A local or zonal volume cannot follow its pod to the nodes that new rules select.

@@ -119,6 +119,20 @@ def starting_member_becomes_leader(case):
 KNOWN = (eviction_by_annotation, eviction_starts_early, new_pods_restart_together, offline_store_becomes_tombstone, majority_never_returns,
          eviction_is_requested_again, upgrade_is_forced_after_unsafe_removal, pod_never_becomes_ready, starting_member_becomes_leader)
 
+# The code with which a plan must warn of each difference. The two entries without one change nothing that a user can observe: the
+# annotation's steps say that they run concurrently, and PD ignores a scheduler that it already has.
+FLAGS = {"eviction_by_annotation": None, "eviction_is_requested_again": None, "pod_never_becomes_ready": "A-POD-STARTS",
+         "starting_member_becomes_leader": "A-POD-STARTS"}
+
+
+def missing_flags(plan, entries, is_mismatch):
+    codes = {one["code"] for one in plan["warnings"] + plan["assumptions"]}
+    needed = {FLAGS.get(entry, "W-STEPS-UNCERTAIN") for entry in entries} - {None}
+    if is_mismatch:
+        needed = set() if "W-NOT-PLANNED" in codes else {"W-STEPS-UNCERTAIN"}
+    return sorted(needed - codes)
+
+
 # Scenarios whose plan is wrong or incomplete, by file and seed. Each must keep exactly this first difference, so that a change shows.
 MISMATCHES = {
     # A new config key makes the operator manage the ConfigMap. The plan says that it is incomplete.

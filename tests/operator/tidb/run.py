@@ -54,6 +54,7 @@ def main():
                 caught[c] += 1
         difference, entries = (case.difference(), []) if args.strict else known.remaining_difference(case)
         expected = None if args.strict else known.MISMATCHES.get((record["file"], record["seed"]))
+        problems += [f"{where}: the plan differs without {code}" for code in known.missing_flags(plan, entries, bool(expected))]
         if expected:
             mismatches += 1
             problems += [f"{where}: known.py expects '{expected}', not '{difference}'"] * (difference != expected)

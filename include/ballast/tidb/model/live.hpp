@@ -85,6 +85,7 @@ struct Claim {
   std::string volume;  // bound volume
   std::optional<std::int64_t> request_bytes;
   bool is_foreign = false;  // of another workload, by its labels or by the pod that mounts it
+  std::optional<std::int64_t> capacity_bytes{};
 };
 
 struct LivePod {
@@ -231,6 +232,8 @@ struct Live {
 
   Isolation isolation{};           // of PD's configuration; placement rules have their own
   std::string operator_version{};  // the image tag of the discovery pod; empty: not known
+  /// The StorageClasses without allowVolumeExpansion. The empty name stands for the default class.
+  std::vector<std::string> fixed_size_classes{};
 
   const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }

@@ -20,13 +20,27 @@ namespace {
 
 using doc::Tree;
 
-/// Whether the operator replaces the pod of the discovery service.
-bool is_discovery_changed(const Tree& before, const Tree& after) {
+/// The operator merges labels and annotations into the Deployment of the discovery service.
+void discovery_edits(const Tree& before, const Tree& after, const std::string& path,
+                     EditList& edits) {
+  if (after.find("pd") == nullptr && !is_true(after.find("acrossK8s"))) return;
   const auto template_of = [](const Tree& spec) {
-    return canonical(pod_inputs("discovery", value_at(spec, {"discovery"}), spec).pod_template);
+    return pod_inputs("discovery", value_at(spec, {"discovery"}), spec).pod_template;
   };
-  const bool has_discovery = after.find("pd") != nullptr || is_true(after.find("acrossK8s"));
-  return has_discovery && template_of(before) != template_of(after);
+  const Tree running = template_of(before);
+  Tree desired = template_of(after);
+  for (const char* kind : {"annotations", "labels"}) {
+    for (const auto& [key, value] : entries_of(running.find(kind))) {
+      if (desired.at({kind, key}) != nullptr) continue;
+      edits.ignored(fmt::format("{}.{}", path, kind),
+                    "the operator removes no label or annotation from the discovery pod");
+      if (!value_at(desired, {kind}).is_map()) desired.set(kind, Tree::map());
+      desired.find(kind)->set(key, value);
+    }
+  }
+  if (canonical(running) != canonical(desired))
+    edits.add(Edit::Kind::InPlace, "N-IN-PLACE", path,
+              "the discovery pod is replaced, which does not affect the database");
 }
 
 bool is_modelled_annotation(std::string_view key) {
@@ -118,10 +132,7 @@ class ClusterEdits {
     edits_.compare(Scope::TidbCluster, "", before, after, path);
     edits_.compare(Scope::Component, "discovery", value_at(before, {"discovery"}),
                    value_at(after, {"discovery"}), path + ".discovery");
-    if (is_discovery_changed(before, after)) {
-      edits_.add(Edit::Kind::InPlace, "N-IN-PLACE", path + ".discovery",
-                 "the discovery pod is replaced, which does not affect the database");
-    }
+    discovery_edits(before, after, path + ".discovery", edits_);
     const auto differs = [&](std::initializer_list<std::string_view> keys) {
       return canonical(value_at(before, keys)) != canonical(value_at(after, keys));
     };

@@ -187,8 +187,15 @@ std::vector<Edit> group_edits(const Documents& current, const Documents& desired
               fmt::format("{} {}, but htidb does not plan this component", name, what));
   };
   const bool stays_suspended = is_suspended(current) && is_suspended(desired);
+  const bool is_bootstrapping = std::ranges::any_of(current.objects, [](const Tree& object) {
+    return kind_of_object(object) == "Cluster" && object.at({"status", "conditions"}) != nullptr &&
+           text_at(object, {"status", "id"}).empty();
+  });
   for (const Tree& object : desired.objects) {
     const Tree* known = counterpart(current, object);
+    if (is_bootstrapping && known != nullptr && edits_spec(*known, object))
+      edits.unplanned(kind_and_name(object),
+                      "PD has not bootstrapped yet (the Cluster has no status.id)");
     if (stays_suspended && (known == nullptr || edits_spec(*known, object)))
       edits.unplanned(kind_and_name(object), "the operator applies it when the cluster is resumed");
     if (known == nullptr) {

@@ -4,6 +4,7 @@
 
 #include "../manifests/manifests.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/toml/toml.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/blocks.hpp"
 #include "edits.hpp"
@@ -43,6 +44,9 @@ void validate_containers(const Tree& block, const Requirer& require) {
     for (const auto& [kind, source] : sources) {
       require(is_listed("configMapKeyRef secretKeyRef", kind), key, kind + " is not supported");
       require(source.find("name") != nullptr, key, "its source has no name");
+      const std::string item = text_at(source, {"key"});
+      require(!kind.ends_with("KeyRef") || (!item.empty() && std::ranges::all_of(item, is_allowed)),
+              key, "the key of its source is invalid");
     }
   }
   for (const Tree& one : items_of(block.find("additionalContainers")))
@@ -65,6 +69,23 @@ void validate_volumes(const Tree& block, const Requirer& require) {
   log_volume("slowLogVolumeName", text_at(block, {"separateSlowLog"}) != "false");
   log_volume("raftLogVolumeName", is_true(block.find("separateRaftLog")));
   log_volume("rocksDBLogVolumeName", is_true(block.find("separateRocksDBLog")));
+}
+
+void validate_settings(const Tree& block, const Requirer& require) {
+  for (const Tree& range : items_of(block.at({"service", "loadBalancerSourceRanges"})))
+    require(range.text().find('/') != std::string::npos, "service.loadBalancerSourceRanges",
+            "a range has no prefix length");
+  const std::string timeout = text_at(block, {"evictLeaderTimeout"});
+  require(timeout.empty() || timeout.find_first_of("123456789") != std::string::npos,
+          "evictLeaderTimeout", "it must be positive");
+  // Only TiFlash has a configuration below `config.config`.
+  const Tree& given = value_at(block, {"config", "config"});
+  const Tree config = given.as_string() ? doc::parse_toml(given.text()).value_or(Tree()) : given;
+  for (const Tree* log :
+       {config.at({"logger", "log"}), config.at({"logger", "errorlog"}),
+        config.at({"flash", "flash_cluster", "log"}), config.at({"flash", "proxy", "log-file"})})
+    require(log == nullptr || std::ranges::count(log->text(), '/') >= 2, "config.config",
+            "a log path has no directory");
 }
 
 bool has_storage(const Tree& block) {
@@ -146,6 +167,7 @@ std::vector<Edit> invalid_fields(const Documents& current, const Documents& desi
       const Requirer inner{fmt::format("{}.{}", require.path, row.name), edits};
       validate_containers(block, inner);
       validate_volumes(block, inner);
+      validate_settings(block, inner);
       // A component cannot have started without a size, so such a current spec is an excerpt.
       const Tree* old = find_block(before, row.component);
       if (!row.data_volume.empty() && (old == nullptr || has_storage(*old)))

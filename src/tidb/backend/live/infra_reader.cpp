@@ -145,6 +145,9 @@ void read_infra(const LoadRequest& request, Live& live, Diagnostics& errors) {
         live.volumes.push_back(read_volume(object, errors));
       } else if (kind_of_object(object) != "StorageClass") {
         reject_document(object, source.file, "unknown content: " + expected, errors);
+      } else if (!is_true(object.find("allowVolumeExpansion"))) {
+        live.fixed_size_classes.push_back(object_name_of(object));
+        if (scheduling->classes.back().is_default) live.fixed_size_classes.emplace_back();
       }
     }
     live.volumes_known = true;

@@ -121,7 +121,8 @@ Claim read_kube_claim(const Tree& object, Diagnostics& errors) {
           .storage_class = read.storage_class,
           .volume = read.volume,
           .request_bytes = read.request_bytes,
-          .is_foreign = !component.empty() && !component_named(component)};
+          .is_foreign = !component.empty() && !component_named(component),
+          .capacity_bytes = read.capacity_bytes};
 }
 
 void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {

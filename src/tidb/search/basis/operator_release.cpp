@@ -2,6 +2,8 @@
 // What other releases of the operator do differently in ways that the simulation does not follow.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "../../model/release.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include "checks.hpp"
@@ -9,7 +11,22 @@
 namespace ballast::tidb {
 namespace {
 
+/// These differences also hold for the releases before v1.4.
+std::string_view rollout_difference(const Input& input, const LiveSet& live, const SetSpec* spec) {
+  const std::string_view running = input.live.operator_version;
+  const auto release = parse_release(running.substr(0, running.find('-')));
+  if (!release || spec == nullptr || !live.rolling()) return "";
+  if (*release < Release{1, 1, 3} && (spec->replicas != live.replicas || !live.failures.empty()))
+    return "does not scale or fail over during a rollout, so one pod that is not Ready blocks both";
+  if (*release < Release{1, 5, 1} && !restart_fields(live.spec, *spec).empty())
+    return "does not roll updated pods back if this edit reverts the rollout; delete them yourself";
+  return "";
+}
+
 std::string_view release_difference(const Input& input, const LiveSet& live, const SetSpec* spec) {
+  if (input.options.profile == Profile::V10 ||
+      !is_modelled_release(input.live.operator_version, input.options.profile))
+    return rollout_difference(input, live, spec);
   if (spec == nullptr) {
     const bool drains = input.options.profile == Profile::V2 && !live.pods.empty() &&
                         row_of(live.component).is_store() &&
@@ -29,10 +46,10 @@ std::string_view release_difference(const Input& input, const LiveSet& live, con
   if (grows && live.component == Component::Tikv && predates(input.live, {1, 5, 0}))
     return "evicts the leaders of each store before it expands the volume, which can stall if "
            "the disks are full";
-  if (live.rolling() && !restart_fields(live.spec, *spec).empty() &&
-      predates(input.live, {1, 5, 1}))
-    return "does not roll updated pods back if this edit reverts the rollout; delete them yourself";
-  return "";
+  if (live.component == Component::Pd && live.spec.service != spec->service &&
+      predates(input.live, {1, 5, 0}))
+    return "does not update the labels and annotations of PD's Service";
+  return rollout_difference(input, live, spec);
 }
 
 }  // namespace
@@ -40,16 +57,27 @@ std::string_view release_difference(const Input& input, const LiveSet& live, con
 void check_operator_release(const Input& input, Outcome& outcome) {
   const std::string& running = input.live.operator_version;
   if (running.empty() || (outcome.steps.empty() && input.desired.edits.empty())) return;
-  if (!is_modelled_release(running, input.options.profile)) {
+  // The rules of v1.0 come from its source alone, and that release has many more faults.
+  if (input.options.profile == Profile::V10 ||
+      !is_modelled_release(running, input.options.profile)) {
     outcome.assumptions.push_back(
         {"A-OPERATOR-VERSION",
          fmt::format("operator {} behaves like {}", running, name_of(input.options.profile))});
-    return;
   }
   if (predates(input.live, {1, 6, 0})) {
     outcome.assumptions.push_back(
         {"A-OLDER-OPERATOR",
          fmt::format("operator {} differs from v1.6.6 only in the known ways", running)});
+  }
+  const auto evicts = [](const Line& step) {
+    return step.action == Action::RestartPod && step.component == Component::Tikv;
+  };
+  if (predates(input.live, {1, 5, 3}) && std::ranges::any_of(outcome.steps, evicts)) {
+    outcome.assumptions.push_back(
+        {"A-EVICTION-KEPT",
+         fmt::format("PD keeps each eviction scheduler. Operator {} does not add a lost one again, "
+                     "and then waits for the whole evictLeaderTimeout",
+                     running)});
   }
   for (const LiveSet& live : all_sets(input.live)) {
     const std::string_view difference =

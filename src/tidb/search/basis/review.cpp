@@ -217,13 +217,18 @@ std::string_view known_difference(const Input& input, const LiveSet& live, const
   if (spec.storage_class != live.spec.storage_class &&
       input.options.features.contains("VolumeModifying"))
     return "the operator modifies the existing volumes through the cloud provider's API";
+  if (spec.component == Component::Tikv && added > 0 && (live.rolling() || !fields.empty()))
+    return "the first leader eviction can start on another store, and new pods can restart "
+           "together";
   if (fields.empty()) return "";
   if (added <= -2 && (contains(fields, "labels") || contains(fields, "annotations")))
     return "pods that are removed later also restart, without moving their leaders first";
   if (spec.component == Component::Ticdc && std::abs(added) >= 2)
     return "the operator scales and restarts these pods at the same time";
-  if (spec.component == Component::Tikv && added > 0)
-    return "the first leader eviction can start on another store";
+  if (spec.component == Component::Tikv && added == 0 &&
+      contains(input.live.stores, StoreState::Offline, &Store::state))
+    return "an Offline store can become Tombstone first, and its pod then restarts with the next "
+           "one";
   if (spec.component == Component::Pump && resizes)
     return "the operator restarts Pump without waiting for PD and TiKV";
   const bool suspends = std::ranges::any_of(all_sets(input.desired), [&](const SetSpec& other) {
@@ -232,7 +237,58 @@ std::string_view known_difference(const Input& input, const LiveSet& live, const
   return suspends ? "the rollout can stop earlier or later, because of the suspension" : "";
 }
 
+/// The operator gets through some reconciles before it reaches a block that follows scaling.
+bool races_with_block(const Input& input, const Outcome& outcome) {
+  const Line* block = outcome.first_block();
+  if (block == nullptr ||
+      (block->code != "B-VOLUME-MOUNT" && std::ranges::none_of(outcome.steps, is_scaling)))
+    return false;
+  return std::ranges::any_of(all_sets(input.live), [&](const LiveSet& live) {
+    const SetSpec* spec = input.desired.find(live.component, live.name);
+    return spec != nullptr && !restart_fields(live.spec, *spec).empty();
+  });
+}
+
+void assume_starting_pods(const Input& input, Outcome& outcome) {
+  for (const Line& line : outcome.steps) {
+    if (line.action != Action::Wait || !line.component) continue;
+    const Member* member = input.live.member_of(line.object);
+    const bool is_joining =
+        row_of(*line.component).is_member() && (member == nullptr || !member->healthy);
+    const auto is_starting = [&](const LivePod& pod) {
+      return pod.name == line.object && (!pod.ready || is_joining);
+    };
+    if (std::ranges::none_of(all_pods(input.live, *line.component), is_starting)) continue;
+    append_once(outcome.assumptions,
+                {"A-POD-STARTS",
+                 fmt::format("{} becomes Ready; otherwise the operator stops there{}", line.object,
+                             row_of(*line.component).is_member()
+                                 ? ". The leader can then move to it instead of the member shown"
+                                 : "")});
+  }
+}
+
+/// The chart names each ConfigMap after its content, and Helm deletes the previous one.
+void check_chart_config_maps(const Input& input, Outcome& outcome) {
+  if (input.desired.form != Form::Values) return;
+  for (const LiveSet& live : all_sets(input.live)) {
+    const SetSpec* spec = input.desired.find(live.component, live.name);
+    if (spec == nullptr || !live.rolling() || !contains(restart_fields(live.spec, *spec), "config"))
+      continue;
+    add_warning(outcome, "W-CONFIGMAP-DELETED", live.statefulset,
+                "Helm deletes the ConfigMap of the rollout in progress, so a pod that is being "
+                "recreated can stay in ContainerCreating. Wait until the rollout has finished");
+  }
+}
+
 void check_known_differences(const Input& input, Outcome& outcome) {
+  if (contains(outcome.warnings, "U-PD-QUORUM", &plan::Warning::code)) {
+    add_warning(outcome, "W-STEPS-UNCERTAIN", input.desired.name,
+                "without a PD quorum, the later steps may never happen, or be forced all at once");
+  } else if (races_with_block(input, outcome)) {
+    add_warning(outcome, "W-STEPS-UNCERTAIN", input.desired.name,
+                "before the block, the rollout can get further, or less far, than the plan shows");
+  }
   for (const LiveSet& live : all_sets(input.live)) {
     const SetSpec* spec = input.desired.find(live.component, live.name);
     const std::string_view difference = spec == nullptr ? "" : known_difference(input, live, *spec);
@@ -337,6 +393,8 @@ void review(const Input& input, Outcome& outcome) {
   if (!outcome.steps.empty() || !edits.empty()) add_operator_assumptions(input, outcome);
   check_operator_release(input, outcome);
   check_offline_stores(input, outcome);
+  check_chart_config_maps(input, outcome);
+  assume_starting_pods(input, outcome);
   note_rebalancing(input, outcome);
 }
 

@@ -52,11 +52,15 @@ bool StoreRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
     if (store->id == 0) step.commands.push_back(pdctl(CommandUse::Check, "store"));
     drain(*store, pod, step);
     store->state = StoreState::Tombstone;
-  } else if (pod.store_label && store->id != 0 && *pod.store_label != store->id) {
+  } else if (store->id != 0 && pod.store_label != store->id &&
+             (pod.store_label ||
+              (pod.ready && std::ranges::any_of(live.pods, [](const LivePod& other) {
+                 return other.store_label.has_value();
+               })))) {
     return journal_.block(
         at(live.name, pod.name),
         {"B-STORE-UNKNOWN", fmt::format("the pod's store-id label must name {}", describe(*store)),
-         fmt::format("it is {}", *pod.store_label)});
+         pod.store_label ? fmt::format("it is {}", *pod.store_label) : "it is missing"});
   }
   return true;
 }

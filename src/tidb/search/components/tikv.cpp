@@ -211,7 +211,8 @@ std::string TikvRules::danger_of_removing(std::int64_t count) const {
   const std::int64_t up = live_.up_stores();
   return fmt::format(
       "{} stores go offline at once ({} -> {} Up stores). Of the {} replicas of a Region, up to {} "
-      "are on these stores. To drain one store at a time, lower replicas by 1 in each edit",
+      "are on these stores. To drain one store at a time, lower replicas by 1 in each edit, as "
+      "--stages does",
       count, up + count, up, input_.max_replicas, std::min(count, input_.max_replicas));
 }
 

@@ -94,9 +94,11 @@ void PvcManager::expand() {
             "W-STORAGE-SHRINK", live->statefulset,
             fmt::format("volumes cannot shrink, so the PVCs of {} stay at {} instead of {}{}",
                         live->statefulset, from, to, workaround));
-      } else if (is_local) {
+      } else if (is_local || contains(live_.fixed_size_classes, resize.storage_class)) {
         journal_.warn("W-STORAGE-IGNORED", live->statefulset,
-                      fmt::format("local volumes cannot grow, so the change {}->{} has no effect{}",
+                      fmt::format("{}, so the change {}->{} has no effect{}",
+                                  is_local ? "local volumes cannot grow"
+                                           : "the StorageClass lacks allowVolumeExpansion",
                                   from, to, workaround));
       } else {
         journal_.assume("A-EXPANSION", fmt::format("StorageClass {} allows volume expansion",
@@ -137,6 +139,13 @@ void PvcManager::expand_claim(const LiveSet& live, const LivePod& pod, const Res
   if (!is_last && known != nullptr && known->request_bytes >= resize.to_bytes) return;
   const std::string from = kube::format_bytes(resize.from_bytes);
   const std::string size = kube::format_bytes(resize.to_bytes);
+  if (known != nullptr && known->capacity_bytes > resize.to_bytes) {
+    return journal_.warn(
+        "W-STORAGE-SHRINK", live.statefulset,
+        fmt::format(
+            "the operator takes {} for a shrink and skips the PVCs whose capacity is already {}",
+            size, kube::format_bytes(known->capacity_bytes.value_or(0))));
+  }
   Line& step = emit(Action::ExpandVolume, at(live.name, name), "STORAGE_RAISED",
                     "the PVC is expanded in place, lowest ordinal first", from + "->" + size);
   step.ordinal = pod.ordinal;

@@ -190,6 +190,8 @@ bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
 }
 
 bool Upgrader::roll_out(const SetSpec& spec, LiveSet& live) {
+  // The pods that remain in a rollout need nodes too.
+  if (changed_fields(live.spec, spec).empty() && !check_template(spec, live)) return false;
   if (!rules_.before_upgrade(spec, live) || !update_template(spec, live)) return false;
   if (is_v16() && !live.rolling()) return rules_.end_rollout(live, live.pods, false);
   if (is_manual(spec, live)) return rules_.await_deletion(live);

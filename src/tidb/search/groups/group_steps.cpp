@@ -150,6 +150,12 @@ void GroupUpdater::expand() {
             "with the desired storage and scale the old one to 0",
             change));
   }
+  if (contains(input_.live.fixed_size_classes, group_.live->spec.storage_class)) {
+    return journal_.warn(
+        "W-STORAGE-IGNORED", group_.spec().statefulset,
+        fmt::format("the StorageClass lacks allowVolumeExpansion, so the change {} has no effect",
+                    change));
+  }
   for (const Instance& instance : group_.instances) {
     const std::string claim = claim_name("data", instance.pod.name);
     Line& step = emit(Action::ExpandVolume, on(claim), "STORAGE_RAISED",

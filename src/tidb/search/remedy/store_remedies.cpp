@@ -152,6 +152,17 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
           if (one.name == name) one.no_store_since = changed.options.now - 1000;
         }
       });
+  if (const Store* store = input.live.store_of(block.object);
+      store != nullptr && pod != nullptr && !pod->store_label) {
+    into.add("label the pod with the ID of its Tombstone store", {}, {},
+             {kubectl(input, fmt::format("label pod {} tidb.pingcap.com/store-id={}", block.object,
+                                         store->id))},
+             [c = at.component, name = block.object, label = store->id](Input& changed) {
+               for (LivePod& one : all_pods(changed.live, c)) {
+                 if (one.name == name) one.store_label = label;
+               }
+             });
+  }
   // A store that nobody knows cannot be deleted; v1.0 waits for it for ever, so there it is looked
   // for.
   if (id == 0 && input.options.profile != Profile::V10) return;

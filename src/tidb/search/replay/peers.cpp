@@ -69,7 +69,11 @@ Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
       }
     } else {
       for (const LivePod& pod : all_pods(input.live, row.component))
-        side.add(pod.name, pod.ready && pod.healthy);
+        side.add(pod.name, pod.healthy);
+    }
+    // PD notices a failure later than the kubelet does.
+    for (const LivePod& pod : all_pods(input.live, row.component)) {
+      if (!pod.ready) side.well.erase(pod.name);
     }
   }
 }

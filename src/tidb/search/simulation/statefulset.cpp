@@ -43,7 +43,9 @@ bool StatefulSetControl::check_template(const SetSpec& spec, const LiveSet& live
   }
 
   std::vector<std::string> pods;
-  for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) pods.push_back(pod->name);
+  for (auto pod = live.pods.rbegin(); pod != live.pods.rend(); ++pod) {
+    if (!fields.empty() || !pod->updated) pods.push_back(pod->name);
+  }
   const auto refusal = simulation_.capacity.restart(spec, pods, total_target());
   return !refusal ||
          journal_.reject(at(spec.name, refusal->pod),
