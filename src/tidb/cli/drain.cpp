@@ -110,6 +110,10 @@ class DrainPlanner {
     return {"pod", one.pod->name, fmt::format("{}/{}", name_of(one.set->component), one.set->name)};
   }
 
+  [[nodiscard]] bool stops(const std::string& pod) const {
+    return contains(pods_, pod, [](const DrainedPod& one) { return one.pod->name; });
+  }
+
   void cordon() {
     for (const std::string& node : nodes_) {
       add_step("cordon-node", {"node", node, ""}, "no pod may be scheduled on it",
@@ -121,9 +125,6 @@ class DrainPlanner {
   }
 
   void transfer_pd_leader() {
-    const auto stops = [&](const std::string& pod) {
-      return contains(pods_, pod, [](const DrainedPod& one) { return one.pod->name; });
-    };
     const DrainedPod* leader = find_where(pods_, [&](const DrainedPod& one) {
       return row_of(one.set->component).is_member() &&
              (live_.leader.empty() || live_.leader == one.pod->name);
@@ -161,9 +162,9 @@ class DrainPlanner {
         fmt::format("{} stays Pending until its node is back: {}", one.pod->name, cause);
     if (row.is_store()) {
       text +=
-          ". After max-store-down-time (30 min by default), PD copies its Regions to other "
-          "stores. Raise that setting for a longer maintenance, or delete the store first if "
-          "the node does not return";
+          ". After max-store-down-time (30 min by default), PD gives the store up. For a longer "
+          "maintenance, first run: " +
+          pdctl(input_, "config set max-store-down-time DURATION");
     } else if (row.is_member() && input_.options.profile != Profile::V2 &&
                input_.options.auto_failover) {
       text += fmt::format(". After {} s, the operator's failover can delete the member and its PVC",
@@ -174,6 +175,38 @@ class DrainPlanner {
                               std::move(text),
                               {plan_.steps.back().n},
                               subject_of(one)});
+  }
+
+  /// Both manuals replace a member or store whose local volume is lost with its node.
+  std::string replacement_of(const DrainedPod& one) const {
+    const ComponentRow& row = row_of(one.set->component);
+    const std::string& pod = one.pod->name;
+    if (input_.options.profile == Profile::V2) {
+      const std::string instance = one.set->name + pod.substr(one.set->statefulset.size());
+      return fmt::format(
+          "Run {}{}",
+          kubectl(input_, fmt::format("delete {} {} --wait=false", row.name, shell_word(instance))),
+          row.is_store()
+              ? "; before operator v2.0.1, also set its spec.offline to true. Wait until it is gone"
+              : "");
+    }
+    if (row.is_member())
+      return fmt::format(
+          "Run {}; then delete its PVCs and the pod",
+          pdctl(input_, "member delete name " + shell_word(member_name(input_, pod))));
+    const Store* store = live_.store_of(pod);
+    const auto remains = [&](const Store& other) {
+      return !other.tiflash && other.state == StoreState::Up && !stops(other.pod);
+    };
+    const bool needs_store =
+        row.holds_regions() && std::ranges::count_if(live_.stores, remains) < input_.max_replicas;
+    return fmt::format(
+        "{}Run {}; when the store is Tombstone, delete its PVCs and the pod",
+        needs_store
+            ? fmt::format("Scale TiKV out until {} other stores are Up. ", input_.max_replicas)
+            : "",
+        pdctl(input_, "store delete " +
+                          (store != nullptr && store->id != 0 ? std::to_string(store->id) : "ID")));
   }
 
   /// Empty if the pod can start on another node.
@@ -208,6 +241,13 @@ class DrainPlanner {
       } else {
         capacity.remove(name);
         warn_of_pending(one, cause);
+        const ComponentRow& row = row_of(one.set->component);
+        if ((row.is_member() || row.is_store()) &&
+            volumes.bound_node(one.set->spec, name) == one.pod->node)
+          removals_.push_back(
+              {"N-NODE-REMOVAL",
+               fmt::format("if {} does not return, replace {} between the cordon and the drain. {}",
+                           one.pod->node, name, replacement_of(one))});
       }
     }
     for (const ballast::Remark& one : capacity.assumptions()) assume(one.code, one.text);
@@ -219,9 +259,20 @@ class DrainPlanner {
   void add_instructions() {
     const std::string nodes = joined(nodes_, " ", shell_word);
     afterwards_.insert(afterwards_.begin(), "kubectl uncordon " + nodes);
-    plan_.notes.push_back({"N-DRAIN", fmt::format("when the leaders have moved, run: kubectl drain "
-                                                  "{} --ignore-daemonsets",
-                                                  nodes)});
+    // The operator keeps TiDB's slow log in an emptyDir, and v2 also the pre-stop tools.
+    const bool has_empty_dir = std::ranges::any_of(pods_, [&](const DrainedPod& one) {
+      const Component c = one.set->component;
+      return c == Component::Tidb || (input_.options.profile == Profile::V2 &&
+                                      (c == Component::Tikv || c == Component::Ticdc));
+    });
+    append_all(plan_.notes, removals_);
+    plan_.notes.push_back(
+        {"N-DRAIN",
+         fmt::format("when the leaders have moved, run: kubectl drain {} --ignore-daemonsets{}",
+                     nodes,
+                     has_empty_dir ? " --delete-emptydir-data. This also deletes the emptyDir "
+                                     "volumes of other applications"
+                                   : "")});
     plan_.notes.push_back(
         {"N-AFTER-DRAIN", "after the maintenance, run: " + joined(afterwards_, "; ")});
   }
@@ -241,8 +292,9 @@ class DrainPlanner {
   const std::vector<std::string>& nodes_;
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;
-  std::vector<std::string> unplaced_;    ///< the pods whose node is not known
-  std::vector<std::string> afterwards_;  ///< the commands that end the maintenance
+  std::vector<std::string> unplaced_;      ///< the pods whose node is not known
+  std::vector<std::string> afterwards_;    ///< the commands that end the maintenance
+  std::vector<plan::CodedText> removals_;  ///< what to do instead if a node does not return
   bool is_evicting_ = false;
 };
 
