@@ -4,8 +4,8 @@
     fdb_test.py --bin DIR [--show] [SCENARIO.json ...]
 
 Each scenario in tests/operator/fdb holds a cluster at rest or in the middle of something (the three files that hfdb reads), an edit of its
-spec, and what release 2.33 of the operator then did: for each pass that did anything, the effects in their order. fdb_effects.py says what is
-compared and what cannot be; fdb_known.py lists the differences that are meant, each with its reason."""
+spec, and what release 2.33 of the operator (1.55 in 15*.json) then did: for each pass that did anything, the effects in their order. fdb_effects.py
+says what is compared and what cannot be; fdb_known.py lists the differences that are meant, each with its reason."""
 import argparse
 import collections
 import json

@@ -280,6 +280,12 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
     if (const auto address = parse_address(item.text()))
       db.incompatible_connections.push_back(*address);
   }
+  db.datacenter_lag_seconds =
+      section.child("datacenter_lag").value("seconds").as_double().value_or(0);
+  for (const auto& [id, process] : section.value("processes").entries()) {
+    const MapReader node = MapReader::lenient(&process);
+    if (node.flag("degraded") || !node.children("messages").empty()) ++db.degraded_processes;
+  }
   read_qos(section.child("qos"), db);
   read_data(section.child("data"), db);
   read_logs(section, db);

@@ -20,13 +20,22 @@ inline constexpr Version kNewDefaults{2, 0, 0};         ///< unified image, DNS,
 inline constexpr Version kFixedNames{2, 0, 0};          ///< of PVCs and the ConfigMap
 inline constexpr Version kExclusionFirst{2, 2, 0};
 inline constexpr Version kFamilyReplacement{2, 2, 0};  ///< for a new podIPFamily
+inline constexpr Version kMaintenanceLag{2, 2, 0};     ///< keeps maintenance mode on
+inline constexpr Version kPodStartWait{2, 2, 0};       ///< before the next pods are recreated
+inline constexpr Version kMetadataCondition{2, 3, 0};  ///< apart from IncorrectPodSpec
+inline constexpr Version kExclusionDelay{2, 3, 0};     ///< 5 min after a partial exclusion
+inline constexpr Version kRemovalDelay{2, 5, 0};       ///< 15 s while an exclusion runs
 inline constexpr Version kPodsFirst{2, 6, 0};          ///< with DNS names, before the status
 inline constexpr Version kForcedDowngrade{2, 7, 0};    ///< with ignoreUpgradabilityChecks
 inline constexpr Version kUpgradeAlone{2, 9, 0};       ///< pod changes wait for an upgrade
+inline constexpr Version kTlsAlone{2, 11, 0};          ///< pod changes wait for a change of TLS
+inline constexpr Version kMarkedMetadata{2, 12, 0};    ///< is updated, too
 inline constexpr Version kCoordinatorWait{2, 17, 0};
+inline constexpr Version kMaintenanceReset{2, 19, 0};  ///< counts in the same reconcile
 inline constexpr Version kTerminalPods{2, 27, 0};      ///< are deleted
 inline constexpr Version kZoneVariable{2, 27, 0};      ///< faultDomain.valueFrom groups the pods
 inline constexpr Version kGroupMaintenance{2, 27, 0};  ///< with deletionMode ProcessGroup
+inline constexpr Version kExclusionRecheck{2, 32, 0};  ///< if the processes no longer report
 inline constexpr Version kNewest{2, 33, 0};
 inline constexpr Version kUnknown{2, 34, 0};
 }  // namespace since
@@ -35,5 +44,8 @@ inline constexpr Version kUnknown{2, 34, 0};
 inline bool predates(const ClusterSpec& spec, const Version& release) {
   return spec.operator_version.is_known() && spec.operator_version < release;
 }
+
+/// The classes whose pods change for another reason than the version.
+PerClass<bool> changed_beyond_version(const ClusterSpec& before, ClusterSpec after);
 
 }  // namespace ballast::fdb

@@ -129,4 +129,11 @@ PerClass<bool> changed_pod_shapes(const ClusterSpec& before, const ClusterSpec& 
   return differs;
 }
 
+PerClass<bool> changed_beyond_version(const ClusterSpec& before, ClusterSpec after) {
+  after.version = before.version;
+  after.main_image = before.main_image;
+  after.sidecar_image = before.sidecar_image;
+  return changed_pod_shapes(before, after);
+}
+
 }  // namespace ballast::fdb

@@ -87,6 +87,8 @@ struct Database {
   bool is_locked{};            ///< by `lock` in fdbcli, a restore or a DR switchover
   /// How many more zones may fail before data or availability is lost, whichever is fewer.
   std::optional<int> zone_failures{};
+  int degraded_processes{};         ///< marked as degraded, or with error messages
+  double datacenter_lag_seconds{};  ///< of the remote region
 };
 
 }  // namespace ballast::fdb

@@ -82,6 +82,15 @@ std::vector<Remark> problems_of(const Cluster& cluster) {
       std::max(db.data_lag_seconds.value_or(0), db.durability_lag_seconds.value_or(0));
   if (lag > kMostLag)
     found.push_back({"lag", fmt::format("a storage server lags by {:.0f} s", lag)});
+  if (db.datacenter_lag_seconds > kMostLag)
+    found.push_back(
+        {"lag", fmt::format("the remote region lags by {:.0f} s", db.datacenter_lag_seconds)});
+  if (db.is_available && !db.recovery_state.empty() && db.recovery_state != "fully_recovered")
+    found.push_back({"recovery-state", "the recovery state is " + db.recovery_state});
+  if (db.degraded_processes > 0)
+    found.push_back(
+        {"status-message",
+         fmt::format("processes that are degraded or report errors: {}", db.degraded_processes)});
   if (contains(cluster.disagreements, "no-pods-listed", &Remark::code))
     found.push_back({"no-pods-listed", "the given Kubernetes objects include no pods"});
   if (std::string low = low_zone_tolerance(cluster); !low.empty())

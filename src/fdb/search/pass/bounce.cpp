@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
@@ -35,14 +36,14 @@ std::optional<Time> ignored_from(const World& world, const Member& group) {
 bool is_match(const World& world, const Member& group) {
   const Conditions& conditions = group.conditions;
   if (!conditions.has(Condition::IncorrectCommandLine)) return false;
-  if (world.is_upgrading) {
-    return !conditions.has(Condition::IncorrectSidecarImage) &&
-           !conditions.has(Condition::IncorrectConfigMap);
-  }
-  if (conditions.has(Condition::SidecarUnreachable) ||
-      conditions.has(Condition::IncorrectConfigMap))
+  if (conditions.has(Condition::IncorrectConfigMap) ||
+      conditions.has(world.is_upgrading ? Condition::IncorrectSidecarImage
+                                        : Condition::SidecarUnreachable))
     return false;
-  return world.is_tls_conversion() || !conditions.has(Condition::IncorrectPodSpec);
+  if (conditions.has(Condition::IncorrectPodMetadata) &&
+      predates(world.spec, since::kMetadataCondition))
+    return false;
+  return world.defers_pod_changes() || !conditions.has(Condition::IncorrectPodSpec);
 }
 
 std::int64_t uptime(const World& world) {

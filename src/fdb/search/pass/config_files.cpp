@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
@@ -61,6 +62,14 @@ std::vector<std::string> new_templates(const World& world,
     append_all(lines, sections(world, key));
   }
   return lines;
+}
+
+/// Older releases have no condition for the sidecar's image. They ask a sidecar for the new binary,
+/// and treat its absence like an outdated file.
+bool awaits_binary(const World& world, const Member& group) {
+  return world.is_upgrading && predates(world.spec, since::kUpgradeAlone) && !group.is_marked() &&
+         group.pod->image_type == ImageType::Split &&
+         (group.pod_created || group.conditions.has(Condition::IncorrectSidecarImage));
 }
 
 }  // namespace
@@ -132,6 +141,11 @@ void update_pod_config(World& world) {
   std::vector<std::string> late;
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
+    if (group.pod && can_sync(group) && awaits_binary(world, group)) {
+      if (!group.pod_created) group.conditions.set(Condition::IncorrectConfigMap, world.now);
+      late.push_back(group.id);
+      continue;
+    }
     if (!group.pod || (group.pod_created && !world.pass.config_map_written)) continue;
     const int wanted = world.config_id(group);
     if (group.pod->config == wanted) continue;

@@ -361,7 +361,8 @@ void exclude_processes(World& world) {
   if (!admission.chosen.empty() && !try_exclude(world, admission.chosen, admission.uses_slack))
     return;
   if (admission.held.empty()) return;
-  world.delay_pass(admission.chosen.empty() ? 2 : 300);
+  world.delay_pass(admission.chosen.empty() || predates(world.spec, since::kExclusionDelay) ? 2
+                                                                                            : 300);
   hold(world, work, admission);
 }
 

@@ -2,6 +2,7 @@
 // Labels and annotations, patched in place.
 #include <algorithm>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 
@@ -42,6 +43,7 @@ void update_metadata(World& world) {
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
     if (group.conditions.has(Condition::ResourcesTerminating)) continue;
+    if (group.is_marked() && predates(world.spec, since::kMarkedMetadata)) continue;
     if (group.pod && !group.pod_created && group.pod->metadata_differs) {
       patch_pod(world, group);
       pods.push_back(group.id);

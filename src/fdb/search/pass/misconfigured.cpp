@@ -127,7 +127,7 @@ std::vector<std::string> replacement_differences(const World& world, const Membe
        grows(pod.init_containers, wanted.pod.init_containers) || gains_init_container(pod, spec))) {
     reasons.emplace_back("resources-increased");
   }
-  if (!pod.spec_differs) return reasons;
+  if (!world.is_outdated(group)) return reasons;
   if (pod.node_selector != wanted.pod.node_selector) reasons.emplace_back("node-selector");
   if (spec.density(ProcessClass::Storage) == 1 && pod.image_type != spec.image_type)
     reasons.emplace_back("image-type");
@@ -153,7 +153,7 @@ std::string replacement_reason(const World& world, const Member& group) {
 }
 
 void replace_misconfigured(World& world) {
-  if (world.is_upgrading || world.is_tls_conversion()) {
+  if (world.defers_pod_changes()) {
     world.delay_pass(5);
     return;
   }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
@@ -196,7 +197,7 @@ void remove_groups(World& world) {
               "buggify.blockRemoval prevents its removal");
   std::vector<Member*>& terminating = work.terminating;
   if (work.ready.empty() && terminating.empty()) {
-    if (!work.waiting.empty()) world.end_pass(15);
+    if (!work.waiting.empty()) world.end_pass(predates(world.spec, since::kRemovalDelay) ? 2 : 15);
     return;
   }
   std::vector<Member*> all = work.ready;

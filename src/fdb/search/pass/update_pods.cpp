@@ -48,7 +48,7 @@ std::vector<Member*> candidates(World& world) {
   for (const std::size_t i : world.awake()) {
     Member& group = world.groups[i];
     if (!is_looked_at(world, group) || !group.pod || group.pod_created) continue;
-    if (!group.pod->spec_differs) continue;
+    if (!world.is_outdated(group)) continue;
     // The operator asks the pod for its zone, and passes over one that cannot answer.
     if (group.pod->phase != Phase::Running) continue;
     if (!replacement_reason(world, group).empty()) continue;
@@ -81,7 +81,8 @@ bool is_unsettled(World& world) {
   return std::ranges::any_of(world.awake(), [&](std::size_t i) {
     const Member& group = world.groups[i];
     if (!is_looked_at(world, group)) return false;
-    if (group.pod_created || group.pod_deleted) return true;
+    if (group.pod_deleted) return true;
+    if (group.pod_created) return !predates(world.spec, since::kPodStartWait);
     const Conditions& c = group.conditions;
     if (c.has(Condition::MissingPod) && world.now - c.since(Condition::MissingPod) < 90)
       return true;
@@ -98,12 +99,13 @@ std::vector<Member*> batch(const World& world, const std::vector<Member*>& list,
   if (mode == Mode::All) return list;
   std::map<std::string, std::vector<Member*>> zones;
   for (Member* group : list) zones[zone_or_own(*group)].push_back(group);
+  const std::string& maintained = world.db.maintenance_zone.empty()
+                                      ? world.pass.former_maintenance_zone
+                                      : world.db.maintenance_zone;
   for (const auto& [name, members] : zones) {
     const bool has_storage = contains(members, ProcessClass::Storage, &Member::process_class);
     // One by one, nobody asks for a maintenance that the operator itself did not begin.
-    if (mode == Mode::Zone && !world.db.maintenance_zone.empty() &&
-        name != world.db.maintenance_zone && has_storage)
-      continue;
+    if (mode == Mode::Zone && !maintained.empty() && name != maintained && has_storage) continue;
     zone = name;
     return mode == Mode::Zone ? members : std::vector<Member*>{members.front()};
   }
@@ -151,7 +153,7 @@ bool enter_maintenance(World& world, const std::vector<Member*>& list, const std
 }  // namespace
 
 void update_pods(World& world) {
-  if (world.is_upgrading || world.is_tls_conversion()) {
+  if (world.defers_pod_changes()) {
     world.delay_pass(5);
     return;
   }
@@ -237,8 +239,10 @@ void check_maintenance(World& world) {
   const Database& db = world.db;
   if (!passes(world, {Reconciler::MaintenanceModeChecker, 0, true, {}})) return;
   constexpr std::int64_t kQueue = 250LL << 20;
-  if (db.data_lag_seconds.value_or(0) > 60 || db.durability_lag_seconds.value_or(0) > 60 ||
-      db.log_queue_bytes.value_or(0) > kQueue || db.storage_queue_bytes.value_or(0) > kQueue) {
+  const bool lags =
+      db.data_lag_seconds.value_or(0) > 60 || db.durability_lag_seconds.value_or(0) > 60 ||
+      db.log_queue_bytes.value_or(0) > kQueue || db.storage_queue_bytes.value_or(0) > kQueue;
+  if (lags && !predates(world.spec, since::kMaintenanceLag)) {
     world.block(Reconciler::MaintenanceModeChecker, "lag", {}, "the database lags behind");
     return;
   }
@@ -246,6 +250,8 @@ void check_maintenance(World& world) {
                                {db.maintenance_zone});
   step.because = "all pods of the zone are back";
   step.commands = {"maintenance off"};
+  if (predates(world.spec, since::kMaintenanceReset))
+    world.pass.former_maintenance_zone = db.maintenance_zone;
   end_maintenance(world);
 }
 

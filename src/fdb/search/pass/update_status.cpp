@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
 #include "ballast/fdb/search/world/listen_addresses.hpp"
@@ -102,7 +103,7 @@ bool pod_conditions(World& world, Member& group) {
   const Pod& pod = *group.pod;
   // The new image is asked of pods once the servers run it; one that hangs is not asked again.
   if (!(world.is_upgrading && pod.terminating_since))
-    conditions.assign(Condition::IncorrectPodSpec, pod.spec_differs, world.now);
+    conditions.assign(Condition::IncorrectPodSpec, world.is_outdated(group), world.now);
   conditions.assign(Condition::IncorrectPodMetadata, pod.metadata_differs, world.now);
   if (!pod.sidecar_version.empty()) {
     conditions.assign(Condition::IncorrectSidecarImage,
@@ -112,8 +113,11 @@ bool pod_conditions(World& world, Member& group) {
   // While versions change, the files are compared and not the hash that is noted of them.
   // A pod of this very pass is held against the map that it was made with.
   const bool is_ahead = group.pod_created && pod.created == world.now && pod.config == -1;
-  const bool is_synced = pod.config == config || is_ahead ||
-                         (world.is_upgrading && (group.is_marked() || can_sync(group)));
+  const bool has_files =
+      can_sync(group) && (world.defers_pod_changes() || lookup(world.config_map, "cluster-file") ==
+                                                            world.status.connection_string);
+  const bool is_synced =
+      pod.config == config || is_ahead || (world.is_upgrading && (group.is_marked() || has_files));
   conditions.assign(Condition::IncorrectConfigMap, !is_synced, world.now);
   conditions.assign(Condition::MissingService,
                     world.spec.routing.public_ip_source == IpSource::Service && !group.has_service,

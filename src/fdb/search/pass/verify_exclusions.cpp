@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/exclusions.hpp"
@@ -130,7 +131,9 @@ Removals collect_removals(World& world) {
   for (const std::size_t i : world.departing()) {
     Member& group = world.groups[i];
     if (!group.is_marked()) continue;
-    const bool needs_check = !group.is_excluded() || group.processes.empty();
+    const bool needs_check =
+        !group.is_excluded() ||
+        (group.processes.empty() && !predates(world.spec, since::kExclusionRecheck));
     if (needs_check) {
       work.to_verify.push_back(&group);
     } else if (holds_up_as_coordinator(world, group)) {

@@ -43,6 +43,20 @@ std::string own_port(const ClusterSpec& spec, ProcessClass c) {
   return "customParameters sets an address, but the operator supports only its own ports.";
 }
 
+std::string own_identity(const ClusterSpec& spec, ProcessClass c) {
+  for (const char* key :
+       {"class", "locality_zoneid", "locality_instance_id", "locality_process_id"}) {
+    const std::string value = spec.parameter(c, key, "");
+    // A variable can give each process its own value.
+    if (value.empty() || value == name(c) || value.starts_with('$')) continue;
+    return fmt::format(
+        "customParameters gives all {} processes {}={}, which overrides the value that the "
+        "operator and the replication policy rely on.",
+        name(c), key, value);
+  }
+  return "";
+}
+
 std::string invalid_zone_source(const ClusterSpec& spec, ProcessClass /*c*/) {
   const std::string& source = spec.fault_domain.value_from;
   if (source.empty() || spec.fault_domain.key.starts_with("foundationdb.org/") ||
@@ -75,6 +89,7 @@ struct ManualRule {
 constexpr auto kManualRules = std::to_array<ManualRule>({
     {"tls-certificate", plan::Severity::Danger, missing_certificate},
     {"zone-source", plan::Severity::Danger, invalid_zone_source},
+    {"custom-identity", plan::Severity::Danger, own_identity},
     {"custom-address", plan::Severity::Warning, own_port},
     {"fake-zones", plan::Severity::Warning, fake_zones},
     {"prefix-missing", plan::Severity::Warning, missing_prefix},
@@ -92,13 +107,10 @@ void warn_of_rule(WarningList& list, const ManualRule& rule) {
 }
 
 void warn_of_mixed_upgrade(WarningList& list) {
-  ClusterSpec others = list.desired;
   const ClusterSpec& old = list.snapshot.spec;
-  if (list.snapshot.groups.empty() || is_protocol_compatible(old.version, others.version)) return;
-  others.version = old.version;
-  others.main_image = old.main_image;
-  others.sidecar_image = old.sidecar_image;
-  const PerClass<bool> changed = changed_pod_shapes(old, others);
+  if (list.snapshot.groups.empty() || is_protocol_compatible(old.version, list.desired.version))
+    return;
+  const PerClass<bool> changed = changed_beyond_version(old, list.desired);
   if (std::ranges::none_of(list.snapshot.groups, [&](const ProcessGroup& group) {
         return group.is_marked() || changed[index(group.process_class)];
       }))
@@ -111,12 +123,14 @@ void warn_of_mixed_upgrade(WarningList& list) {
                                 : "the operator's manual advises against"));
 }
 
+bool recreates_pods(const TraceStep& step) {
+  return step.reconciler == Reconciler::UpdatePods && step.action == Action::DeletePod;
+}
+
 void warn_of_zone_variable(WarningList& list) {
   const ClusterSpec& spec = list.desired;
   const FaultDomain& domain = spec.fault_domain;
-  const auto steps = list.steps_with([](const TraceStep& step) {
-    return step.reconciler == Reconciler::UpdatePods && step.action == Action::DeletePod;
-  });
+  const auto steps = list.steps_with(recreates_pods);
   const auto* container =
       spec.image_type == ImageType::Split ? "foundationdb-kubernetes-sidecar" : "foundationdb";
   if (!predates(spec, since::kZoneVariable) || steps.size() < 2 ||
@@ -130,6 +144,25 @@ void warn_of_zone_variable(WarningList& list) {
                        "to ProcessGroup.",
                        domain.value_from),
            steps);
+}
+
+void warn_of_zone_overlap(WarningList& list) {
+  if (!predates(list.desired, since::kPodStartWait)) return;
+  // A pod is recreated in the reconcile after its deletion.
+  int recreated_in = 0;
+  std::vector<int> early;
+  for (const TraceStep& step : list.simulation.steps) {
+    if (!recreates_pods(step)) continue;
+    if (step.pass == recreated_in) early.push_back(list.number_of(step));
+    recreated_in =
+        (step.classes & (class_bit(ProcessClass::Log) | class_bit(ProcessClass::Transaction))) != 0
+            ? step.pass + 1
+            : 0;
+  }
+  list.add_for(
+      early, "operator-overlaps-zones", plan::Severity::Warning,
+      "Before 2.2, the operator deletes the next pods without waiting for recreated log pods to "
+      "start, so two zones can be down at once. The default podUpdateStrategy avoids this.");
 }
 
 bool is_custom_name(const std::string& path) {
@@ -167,11 +200,21 @@ void warn_of_release_fields(WarningList& list) {
 
 }  // namespace
 
+/// The operator picks the next zone by iterating over a Go map.
+void warn_of_zone_order(WarningList& list) {
+  if (list.options.profile == Profile::Today && (list.steps_with(recreates_pods).size() > 1 ||
+                                                 list.steps_of(Action::DeleteResources).size() > 1))
+    list.add("random-order", plan::Severity::Note,
+             "The operator may take the zones in another order, because it picks among equal zones "
+             "at random.");
+}
+
 void warn_of_operator_rules(WarningList& list) {
   if (list.simulation.ending == Ending::Skipped) return;
   for (const ManualRule& rule : kManualRules) warn_of_rule(list, rule);
   warn_of_mixed_upgrade(list);
   warn_of_zone_variable(list);
+  warn_of_zone_overlap(list);
   warn_of_release_fields(list);
   const auto is_unsettled = [](const ProcessGroup& group) {
     return group.is_marked() || group.carried.any() || group.processes.empty();

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
@@ -57,10 +58,15 @@ void warn_of_tls(WarningList& list) {
   const bool wished = list.desired.enable_tls;
   if (now == wished) return;
   if (contains(changed_pod_shapes(list.snapshot.spec, list.desired), true)) {
-    list.add("tls-and-pods", plan::Severity::Danger,
-             "TLS and the pod templates change in one edit. The pods are updated only after the "
-             "TLS conversion, but the processes need the certificates before it. Roll out the "
-             "certificates first.");
+    list.add(
+        "tls-and-pods", plan::Severity::Danger,
+        predates(list.desired, since::kTlsAlone)
+            ? "TLS and the pod templates change in one edit. Before 2.11, the operator does not "
+              "restart processes in outdated pods, so the TLS conversion can get stuck. Change the "
+              "pods first."
+            : "TLS and the pod templates change in one edit. The pods are updated only after the "
+              "TLS conversion, but the processes need the certificates before it. Roll out the "
+              "certificates first.");
   } else if (wished) {
     list.add("tls-unchecked", plan::Severity::Warning,
              "The pods, the operator and every client need a valid certificate before the switch "

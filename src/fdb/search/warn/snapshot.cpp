@@ -91,7 +91,9 @@ void warn_of_unchecked(WarningList& list) {
   } else {
     if (!db.replicas_remaining) unchecked.emplace_back("the replication of the data");
     if (!db.logs) unchecked.emplace_back("the replication of the logs");
-    if (!db.recovered_at) unchecked.emplace_back("the time since the last recovery");
+    const Version& running = list.snapshot.status.running_version;
+    if (!db.recovered_at && (!running.is_known() || reports_recovery_age(running)))
+      unchecked.emplace_back("the time since the last recovery");
   }
   if (!(db.is_given && db.lists_processes) && list.snapshot.status.is_configured &&
       list.desired.shares_database()) {

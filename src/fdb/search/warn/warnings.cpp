@@ -19,6 +19,7 @@ std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterS
   warn_of_space(list);
   warn_of_configuration(list);
   warn_of_snapshot(list);
+  warn_of_zone_order(list);
   return list.take();
 }
 

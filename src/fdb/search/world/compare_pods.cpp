@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "../../model/operator_release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/search/world/world.hpp"
@@ -230,13 +231,27 @@ bool metadata_differs(const World& world, const Member& group, const Volume& vol
 
 }  // namespace
 
+bool World::defers_pod_changes() const {
+  return (is_upgrading && !predates(spec, since::kUpgradeAlone)) ||
+         (is_tls_conversion() && !predates(spec, since::kTlsAlone));
+}
+
+bool World::is_outdated(const Member& group) const {
+  // Until the processes restart, pods are compared with the spec of the running version.
+  return group.pod && group.pod->spec_differs &&
+         (!is_upgrading || defers_pod_changes() || group.differs_beyond_version);
+}
+
 void compare_specs(World& world) {
+  const PerClass<bool> beyond_version = changed_beyond_version(world.snapshot->spec, world.spec);
   const PerClass<bool> shape_differs = changed_pod_shapes(world.snapshot->spec, world.spec);
   const bool has_annotations = std::ranges::any_of(
       world.groups, [](const Member& group) { return group.pod && group.pod->has_node_note; });
   for (Member& group : world.groups) {
     if (group.pod) {
       group.pod->spec_differs = differs(world, group, shape_differs[index(group.process_class)]);
+      group.differs_beyond_version = beyond_version[index(group.process_class)] ||
+                                     is_noted(group, Condition::IncorrectPodSpec);
       group.pod->metadata_differs = metadata_differs(world, group, has_annotations);
     }
     if (group.volume)

@@ -84,5 +84,6 @@ void warn_of_space(WarningList& list);
 void warn_of_operator_rules(WarningList& list);
 void warn_of_configuration(WarningList& list);
 void warn_of_snapshot(WarningList& list);  ///< what is sick, stale, inconsistent or unchecked
+void warn_of_zone_order(WarningList& list);
 
 }  // namespace ballast::fdb

@@ -38,6 +38,7 @@ struct Member : ProcessGroup {
   int pods_started = 0;            ///< by the plan: each has an address of its own
   int settled_in = 0;  ///< epoch of the world in which its conditions were found to be lasting
   bool has_bound_domain = false;  ///< fault_domain is a logical one, fixed for life
+  bool differs_beyond_version{};  ///< its pod would change without an upgrade, too
 };
 
 /// What the snapshot's pods of a class tell of sizes.
@@ -85,6 +86,8 @@ struct PassState {
   std::optional<std::string> tolerance_lack;
   /// Groups that handed the role over in this pass; that status still has them as coordinators.
   std::set<std::string> former_coordinators;
+  /// The zone whose maintenance ended in this pass, if that status still has it.
+  std::string former_maintenance_zone{};
 };
 
 struct World;
@@ -152,6 +155,10 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   [[nodiscard]] bool is_tls_conversion() const {
     return status.required.tls && status.required.non_tls;
   }
+  /// Whether replacements and pod updates wait for an upgrade or a change of TLS.
+  [[nodiscard]] bool defers_pod_changes() const;
+  /// Whether the operator sees a difference between the group's pod and the spec now.
+  [[nodiscard]] bool is_outdated(const Member& group) const;
   Member* find(std::string_view id);
   [[nodiscard]] const Member* find(std::string_view id) const;
 
