@@ -4,6 +4,7 @@
 #include "ballast/ganeti/model/units_of.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <utility>
 
@@ -83,17 +84,39 @@ class Failure {
   }
 
  private:
-  /// In the order of the N+1 check: mirrored, shared, then the rest by memory.
+  /// The steps of empty_by(). None stops it, because every instance needs a fate.
+  struct Departure {
+    Failure& failure;
+    NodeId node;
+    std::vector<NodeId> targets{};
+
+    [[nodiscard]] bool fail_over(InstanceId id) const {
+      failure.fail_over(id);
+      return false;
+    }
+    bool surely_take(const std::vector<InstanceId>& /*shared*/,
+                     const std::vector<InstanceId>& /*fixed*/) {
+      targets = failure.targets_of(node);
+      assert(!contains(targets, node));
+      failure.steps_.score_on(failure.scored_nodes(node, targets));
+      return false;
+    }
+    [[nodiscard]] bool restart(InstanceId id) const {
+      failure.restart(id, targets);
+      return false;
+    }
+    [[nodiscard]] bool recreate(InstanceId id) const {
+      failure.recreate(id, targets);
+      return false;
+    }
+  };
+
   void leave(NodeId node) {
     if (!damage_.is_gone(node) && !damage_.has_lost_units()) return;
-    const auto all = residents_of(hit_primaries(node),
-                                  [&](InstanceId id) -> const Instance& { return cluster_[id]; });
-    for (const InstanceId id : all.mirrored) fail_over(id);
-    if (all.shared.empty() && all.fixed.empty()) return;
-    const std::vector<NodeId> targets = targets_of(node);
-    steps_.score_on(scored_nodes(node, targets));
-    for (const InstanceId id : all.shared) restart(id, targets);
-    for (const InstanceId id : all.fixed) recreate(id, targets);
+    Departure departure{*this, node};
+    empty_by(departure, residents_of(hit_primaries(node), [&](InstanceId id) -> const Instance& {
+               return cluster_[id];
+             }));
   }
 
   /// Each once, though an allocator request attaches it twice.
