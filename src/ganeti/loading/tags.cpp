@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "../model/cluster_tags.hpp"
 #include "ballast/core/contains.hpp"
 #include "steps.hpp"
 
@@ -22,37 +23,27 @@ struct TagRules {
       allowed_migrations;  ///< (needed tag, tag that may receive it)
 };
 
-/// What follows `prefix`, where there is something.
-std::optional<std::string> rest_after(std::string_view tag, std::string_view prefix) {
-  if (!tag.starts_with(prefix) || tag.size() == prefix.size()) return std::nullopt;
-  return std::string(tag.substr(prefix.size()));
+Texts declared_prefixes(const Texts& tags, const cluster_tags::Declaration& declaration) {
+  Texts prefixes;
+  for (const std::string& tag : tags) {
+    if (!tag.starts_with(declaration.prefix)) continue;
+    std::string prefix = declaration.declared_by(tag);
+    if (!prefix.empty()) prefixes.push_back(std::move(prefix));
+  }
+  return prefixes;
 }
 
-void add_allowed_migration(TagRules& rules, std::string_view text) {
-  const std::size_t at = text.find("::");
-  if (at == std::string_view::npos) return;
-  const std::string_view receiver = text.substr(at + 2);
-  if (receiver.find("::") != std::string_view::npos) return;
-  rules.allowed_migrations.emplace_back(text.substr(0, at), receiver);
-}
-
-TagRules rules_of(const Texts& cluster_tags, const Texts& exclusion_prefixes) {
-  constexpr std::string_view kLocation = "htools:nlocation:";
-  constexpr std::string_view kMigration = "htools:migration:";
-  constexpr std::string_view kAllow = "htools:allowmigration:";
-  TagRules rules;
+TagRules rules_of(const Texts& tags, const Texts& exclusion_prefixes) {
+  TagRules rules{declared_prefixes(tags, cluster_tags::kExclusion),
+                 declared_prefixes(tags, cluster_tags::kDesiredLocation),
+                 declared_prefixes(tags, cluster_tags::kLocation),
+                 declared_prefixes(tags, cluster_tags::kMigration),
+                 {}};
   for (const std::string& prefix : exclusion_prefixes)
     rules.exclusion_prefixes.push_back(prefix + ":");
-  for (const std::string_view tag : cluster_tags) {
-    if (auto rest = rest_after(tag, "htools:iextags:")) rules.exclusion_prefixes.push_back(*rest);
-    if (auto rest = rest_after(tag, "htools:desiredlocation:"))
-      rules.desired_prefixes.push_back(*rest);
-    if (tag.starts_with(kLocation))
-      rules.location_prefixes.push_back(std::string(tag.substr(kLocation.size())) + ":");
-    if (tag.starts_with(kMigration)) {
-      rules.migration_prefixes.push_back(std::string(tag.substr(kMigration.size())) + ":");
-    }
-    if (tag.starts_with(kAllow)) add_allowed_migration(rules, tag.substr(kAllow.size()));
+  for (const std::string& tag : tags) {
+    if (auto allowed = cluster_tags::allowed_migration(tag))
+      rules.allowed_migrations.push_back(std::move(*allowed));
   }
   return rules;
 }

@@ -8,6 +8,7 @@
 #include <array>
 #include <optional>
 
+#include "../../model/cluster_tags.hpp"
 #include "ballast/core/contains.hpp"
 #include "checks.hpp"
 
@@ -16,20 +17,9 @@ namespace {
 
 constexpr std::string_view kOwn = "htools:";
 
-struct Role {
-  std::string_view prefix;  ///< of the cluster tag
-  bool is_for_nodes;        ///< the declared tags stand on nodes, else on instances
-};
-constexpr std::array kRoles{Role{"htools:iextags:", false}, Role{"htools:desiredlocation:", false},
-                            Role{"htools:nlocation:", true}, Role{"htools:migration:", true}};
-constexpr std::string_view kAllow = "htools:allowmigration:";
-
-const Role* role_of(std::string_view tag) {
-  for (const Role& role : kRoles) {
-    if (tag.starts_with(role.prefix)) return &role;
-  }
-  return nullptr;
-}
+using cluster_tags::Declaration;
+using cluster_tags::declaration_of;
+using cluster_tags::kAllowMigration;
 
 Finding about(std::string_view code, const std::string& tag) {
   Finding finding;
@@ -43,16 +33,16 @@ Finding about(std::string_view code, const std::string& tag) {
 std::optional<std::string_view> meant_by(std::string_view tag) {
   const std::size_t end = tag.find(':', kOwn.size());
   const std::string_view word = end == std::string_view::npos ? tag : tag.substr(0, end + 1);
-  static constexpr std::array kKnown{kRoles[0].prefix, kRoles[1].prefix, kRoles[2].prefix,
-                                     kRoles[3].prefix, kAllow};
-  return nearest(word, kKnown, 3);  // more changes make another word, not a slip
+  std::array<std::string_view, cluster_tags::kDeclarations.size() + 1> known{};
+  std::ranges::transform(cluster_tags::kDeclarations, known.begin(), &Declaration::prefix);
+  known.back() = kAllowMigration;
+  return nearest(word, known, 3);  // more changes make another word, not a slip
 }
 
 void look_at_cluster_tag(const std::string& tag, Findings& findings) {
-  if (!tag.starts_with(kOwn) || role_of(tag) != nullptr) return;
-  if (tag.starts_with(kAllow)) {
-    const std::size_t colons = tag.find("::", kAllow.size());
-    if (colons != std::string::npos && tag.find("::", colons + 2) == std::string::npos) return;
+  if (!tag.starts_with(kOwn) || declaration_of(tag) != nullptr) return;
+  if (tag.starts_with(kAllowMigration)) {
+    if (cluster_tags::allowed_migration(tag)) return;
     Finding finding = about("tag-malformed", tag);
     finding.text =
         fmt::format("the cluster tag {} has no effect, because it needs exactly one \"::\"", tag);
@@ -82,10 +72,10 @@ bool is_carried_by_any(const std::vector<Tagged>& all, std::string_view prefix) 
 }
 
 /// "lic:oracle" is a tag, not a prefix: the wish can never equal a node's location.
-std::string vain_action(const Cluster& cluster, const Role& role, const std::string& prefix,
+std::string vain_action(const Cluster& cluster, const Declaration& role, const std::string& prefix,
                         std::string_view who) {
   const std::size_t colon = prefix.find(':');
-  const bool is_tag = role.prefix == "htools:desiredlocation:" && colon != std::string::npos &&
+  const bool is_tag = &role == &cluster_tags::kDesiredLocation && colon != std::string::npos &&
                       is_carried_by_any(cluster.nodes, prefix);
   if (!is_tag)
     return fmt::format("give the {}s tags that begin with {}:, or remove the declaration", who,
@@ -98,11 +88,11 @@ std::string vain_action(const Cluster& cluster, const Role& role, const std::str
 }
 
 void look_for_carriers(const Cluster& cluster, const std::string& tag, Findings& findings) {
-  const Role* role = role_of(tag);
+  const Declaration* role = declaration_of(tag);
   if (role == nullptr) return;
   const std::string prefix = tag.substr(role->prefix.size());
-  if (role->is_for_nodes ? is_carried_by_any(cluster.nodes, prefix + ":")
-                         : is_carried_by_any(cluster.instances, prefix))
+  if (role->is_for_nodes ? is_carried_by_any(cluster.nodes, role->declared_by(tag))
+                         : is_carried_by_any(cluster.instances, role->declared_by(tag)))
     return;
   Finding finding = about("tag-declared-in-vain", tag);
   const std::string_view who = role->is_for_nodes ? "node" : "instance";
@@ -122,7 +112,7 @@ struct Meaning {
 };
 
 Meaning meaning_of(const std::string& tag, std::string_view kind) {
-  const Role* role = role_of(tag);
+  const Declaration* role = declaration_of(tag);
   if (role == nullptr) return {{tag}, ""};
   const std::string value = tag.substr(role->prefix.size());
   const std::size_t colon = value.find(':');
@@ -132,8 +122,8 @@ Meaning meaning_of(const std::string& tag, std::string_view kind) {
   const std::string prefix = value.substr(0, colon);
   Meaning meaning{{std::string(role->prefix) + prefix}, value};
   // A wish is held against the location tags of nodes, which have to be declared, too.
-  if (role->prefix == "htools:desiredlocation:")
-    meaning.cluster_tags.push_back("htools:nlocation:" + prefix);
+  if (role == &cluster_tags::kDesiredLocation)
+    meaning.cluster_tags.push_back(cluster_tags::kLocation.tag_for(prefix));
   return meaning;
 }
 
@@ -162,7 +152,7 @@ void look_for_misplaced(const Cluster& cluster, const std::vector<Tagged>& all,
   std::vector<std::pair<std::string, std::vector<std::string>>> carriers;
   for (const Tagged& one : all) {
     for (const std::string& tag : one.tags) {
-      if (role_of(tag) == nullptr && !tag.starts_with(kAllow)) continue;
+      if (declaration_of(tag) == nullptr && !tag.starts_with(kAllowMigration)) continue;
       auto known = std::ranges::find(carriers, tag, &decltype(carriers)::value_type::first);
       if (known == carriers.end()) {
         carriers.emplace_back(tag, std::vector<std::string>());

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "../../model/cluster_tags.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/moves/move.hpp"
@@ -36,9 +37,9 @@ ByPrefix carriers_of(const std::vector<Tagged>& all) {
   return result;
 }
 
-bool is_declared(const Cluster& cluster, std::string_view role, std::string_view prefix) {
-  return std::any_of(cluster.tags.begin(), cluster.tags.end(), [&](const std::string& tag) {
-    return tag.starts_with(role) && std::string_view(tag).substr(role.size()) == prefix;
+bool is_declared(const Cluster& cluster, bool is_for_nodes, std::string_view prefix) {
+  return std::ranges::any_of(cluster_tags::kDeclarations, [&](const auto* one) {
+    return one->is_for_nodes == is_for_nodes && contains(cluster.tags, one->tag_for(prefix));
   });
 }
 
@@ -115,7 +116,8 @@ Finding undeclared_on_nodes(const Patient& patient, const std::string& prefix,
   finding.action = fmt::format(
       "gnt-cluster add-tags {} if instances must not migrate between these nodes, or {} if the "
       "tags mark failure domains",
-      shell_word("htools:migration:" + prefix), shell_word("htools:nlocation:" + prefix));
+      shell_word(cluster_tags::kMigration.tag_for(prefix)),
+      shell_word(cluster_tags::kLocation.tag_for(prefix)));
   return finding;
 }
 
@@ -159,7 +161,7 @@ Finding undeclared_on_instances(const Patient& patient, const std::string& prefi
       .set("values", values.size())
       .set("together", same_node);
   finding.action = fmt::format("gnt-cluster add-tags {} if replicas must not share a node",
-                               shell_word("htools:iextags:" + prefix));
+                               shell_word(cluster_tags::kExclusion.tag_for(prefix)));
   return finding;
 }
 
@@ -168,16 +170,14 @@ Finding undeclared_on_instances(const Patient& patient, const std::string& prefi
 void look_at_undeclared_tags(const Patient& patient, Findings& findings) {
   const Cluster& cluster = patient.cluster;
   for (const auto& [prefix, values] : carriers_of(cluster.nodes)) {
-    const bool is_known = is_declared(cluster, "htools:migration:", prefix) ||
-                          is_declared(cluster, "htools:nlocation:", prefix) ||
-                          is_ruled(cluster, prefix);
+    const bool is_known =
+        is_declared(cluster, /*is_for_nodes=*/true, prefix) || is_ruled(cluster, prefix);
     if (!is_known && divides_nodes(values))
       findings.push_back(undeclared_on_nodes(patient, prefix, values));
   }
   for (const auto& [prefix, values] : carriers_of(cluster.instances)) {
-    const bool is_known = is_declared(cluster, "htools:iextags:", prefix) ||
-                          is_declared(cluster, "htools:desiredlocation:", prefix) ||
-                          is_ruled(cluster, prefix);
+    const bool is_known =
+        is_declared(cluster, /*is_for_nodes=*/false, prefix) || is_ruled(cluster, prefix);
     if (!is_known && looks_like_replicas(values, cluster.instances.size()))
       findings.push_back(undeclared_on_instances(patient, prefix, values));
   }
