@@ -64,6 +64,9 @@ void read_pod_annotations(FieldReader notes, LivePod& pod, Time& newest) {
 
 void copy_pod_status(const kube::Pod& read, LivePod& pod, Time& newest) {
   pod.running = read.phase.empty() || read.phase == "Running";
+  // A Pending pod has no Ready condition until a kubelet reports it.
+  pod.ready = pod.running;
+  pod.ready_known = !pod.running;
   for (const kube::Condition& condition : read.conditions) {
     if (condition.since) newest = std::max(newest, *condition.since);
     if (condition.type == "PodScheduled") pod.scheduled = condition.holds;

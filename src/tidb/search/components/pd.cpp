@@ -46,6 +46,33 @@ std::vector<const LiveSet*> PdRules::running_sets(bool with_removed) const {
   return result;
 }
 
+/// With one or two members, PD is unavailable during each restart of a rollout. The StatefulSet
+/// controller completes that restart without the operator, which then continues. Returns whether
+/// the snapshot shows such a restart.
+bool PdRules::expect_return() {
+  std::optional<bool>& synced = live_.synced_of(component_);
+  if (!is_v16() || members() >= 3 || (synced.value_or(true) && !is_quorum_lost())) return false;
+  for (LiveSet& live : live_.of(component_)) {
+    const auto pod = std::find_if(live.pods.rbegin(), live.pods.rend(),
+                                  [](const LivePod& one) { return !one.updated || !one.ready; });
+    if (pod == live.pods.rend() || !live.rolling() || !live.rolling_update ||
+        live.partition.value_or(pod->ordinal + 1) > pod->ordinal)
+      continue;
+    const auto is_other_down = [&](const LivePod& one) { return &one != &*pod && !one.ready; };
+    const auto since = pod->ready ? std::nullopt : pod->not_ready_since;
+    if (std::ranges::any_of(live.pods, is_other_down) ||
+        !stuck_because(*pod, since, input_.options).empty())
+      continue;
+    // An outdated pod gets its restart step from the upgrader, which must then come first.
+    if (!pod->updated && (target(live.name) != live.replicas || !changed_fields(live.name).empty()))
+      continue;
+    if (pod->updated && !await_healthy(live, *pod)) return false;
+    synced = true;
+    return true;
+  }
+  return false;
+}
+
 /// A lost quorum is reported even if the spec has not changed.
 bool PdRules::require_quorum() {
   if (!is_quorum_lost() || live_.of(component_).empty()) return true;

@@ -19,7 +19,7 @@ class PdRules final : public ComponentRules {
 
   [[nodiscard]] bool is_healthy(const LivePod& pod) const override;
   [[nodiscard]] bool is_available() const override;
-  bool before_sync() override { return force_upgrade() && require_quorum(); }
+  bool before_sync() override { return force_upgrade() && (expect_return() || require_quorum()); }
   bool before_resume(const SetSpec& spec) override;
   bool before_add(const LiveSet& live, Line& step) override;
   bool before_scale_in(const LiveSet& /*live*/, std::span<const std::int64_t> /*batch*/) override {
@@ -43,6 +43,7 @@ class PdRules final : public ComponentRules {
   /// The running sets: first the desired ones, then the removed ones if `with_removed`.
   [[nodiscard]] std::vector<const LiveSet*> running_sets(bool with_removed) const;
   void warn_if_too_small_to_restart();
+  bool expect_return();
   bool require_quorum();
   bool require_unused(const Target& target);
   /// Rejects a removal that leaves `healthy` of `remaining` members, if that is no majority.

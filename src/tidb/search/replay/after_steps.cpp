@@ -282,6 +282,8 @@ class Applier {
     pod->asked_eviction.clear();
     if (!row_of(set.component).is_store()) join(set.component, pod->name);
     heal(set, *pod);
+    if (auto& synced = live_.synced_of(set.component); synced && row_of(set.component).is_member())
+      synced = true;
     if (step.partition) set.partition = step.partition;
     if (!step.leader.empty()) live_.leader = step.leader;
     if (is_v2() && live_.leader == pod->name) live_.leader.clear();
