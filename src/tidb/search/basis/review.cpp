@@ -219,7 +219,7 @@ std::string_view known_difference(const Input& input, const LiveSet& live, const
     return "the operator modifies the existing volumes through the cloud provider's API";
   if (spec.component == Component::Tikv && added > 0 && (live.rolling() || !fields.empty()))
     return "the first leader eviction can start on another store, and new pods can restart "
-           "together";
+           "together or twice";
   if (fields.empty()) return "";
   if (added <= -2 && (contains(fields, "labels") || contains(fields, "annotations")))
     return "pods that are removed later also restart, without moving their leaders first";
