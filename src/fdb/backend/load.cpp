@@ -101,7 +101,9 @@ class Loader {
                                                : request_.clock);
     read_snapshot(*object, objects);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
-    read_objects(objects, cluster, context_, request_.has_peers);
+    // The plugin lists the objects of other clusters on purpose, even if this one has none.
+    read_objects(objects, cluster, context_,
+                 request_.has_peers || (was_looked_up_ && !cluster.groups.empty()));
     if (status) read_database(*status, cluster, request_.now, context_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     read_desired(*object);
