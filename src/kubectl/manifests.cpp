@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/manifest.hpp"
@@ -85,6 +86,19 @@ Status add_files(const std::filesystem::path& path, bool is_recursive,
   return {};
 }
 
+Status add_previous_revisions(const std::string& file, std::vector<Manifest>& manifests) {
+  std::vector<Manifest> revisions;
+  if (Status added = add_files(file, true, revisions); !added) return added;
+  for (Manifest& manifest : manifests) {
+    const auto same = filtered(revisions, [&](const Manifest& old) {
+      return qualified_name(old.object) == qualified_name(manifest.object) &&
+             object_namespace(old.object) == object_namespace(manifest.object);
+    });
+    if (same.size() == 1) manifest.previous = same.front().object;
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::vector<Manifest>> read_manifests(const Options& options, Client& client) {
@@ -106,6 +120,9 @@ Result<std::vector<Manifest>> read_manifests(const Options& options, Client& cli
     return fail(fmt::format("found no FoundationDBCluster, TidbCluster or TiDB group in {}",
                             join(sources, ", ")));
   }
+  if (options.previous.empty()) return manifests;
+  if (Status added = add_previous_revisions(options.previous, manifests); !added)
+    return fail(added.error());
   return manifests;
 }
 

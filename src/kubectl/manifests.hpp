@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,8 @@ struct Manifest {
   /// else.
   std::string text;
   std::vector<Remark> assumptions;
-  std::string name_space{};  ///< where it will be applied; empty: in that of the context
+  std::string name_space{};             ///< where it will be applied; empty: in that of the context
+  std::optional<doc::Tree> previous{};  ///< the same object in the file of --previous
 };
 
 /// The objects of -f or -k that have a planner. The others, including Secrets, are dropped here and

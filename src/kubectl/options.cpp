@@ -134,6 +134,9 @@ void add_plan_options(CLI::App& app, Options& options) {
                  "(default: detected)")
       ->type_name("TOOL")
       ->check(CLI::IsMember({"kubectl", "server-side", "helm", "flux", "argocd"}));
+  app.add_option("--previous", options.previous,
+                 "The output of helm get manifest, which client-side Helm compares the chart with")
+      ->type_name("FILE");
   app.add_flag("--server-side", options.is_server_side, "Merge as server-side apply does");
   app.add_flag("--force-conflicts", options.forces_conflicts,
                "With --server-side, take over conflicting fields");

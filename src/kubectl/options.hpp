@@ -19,6 +19,7 @@ struct Options {
   std::string kustomization;
   std::vector<std::string> sets;
   std::string applied_by;  ///< empty: detect the tool
+  std::string previous;    ///< the file with the deployed revision of a chart
   std::string field_manager;
   bool is_server_side = false;
   bool forces_conflicts = false;

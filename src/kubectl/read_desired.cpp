@@ -16,6 +16,7 @@
 #include "ballast/kube/apply.hpp"
 #include "ballast/kube/write.hpp"
 #include "ballast/operators/input/schema.hpp"
+#include "helm_patch.hpp"
 #include "readers.hpp"
 #include "removed_fields.hpp"
 
@@ -26,9 +27,10 @@ constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
 
 /// One manifest on its way to the server.
 struct Edit {
-  const Manifest* manifest;
+  Manifest manifest;      ///< for client-side Helm, the patch
   const doc::Tree* live;  ///< null if the object does not exist yet
   Applier applier;
+  std::string file = manifest.object.place().file;
 
   [[nodiscard]] bool is_patch() const {
     return applier.method == Method::HelmPatch || applier.method == Method::Replace;
@@ -53,8 +55,9 @@ class DesiredReader {
     for (const Manifest& manifest : manifests) {
       const doc::Tree* live =
           find_by(capture_.current, qualified_name(manifest.object), qualified_name);
-      Edit edit{&manifest, live, choose_applier(options_, doc::or_null(live), manifest.object)};
+      Edit edit{manifest, live, choose_applier(options_, doc::or_null(live), manifest.object)};
       if (live == nullptr && edit.is_patch()) edit.applier = {};
+      if (edit.applier.method == Method::HelmPatch) make_helm_patch(edit);
       if (live != nullptr)
         names_by_description[describe(edit.applier, *live, manifest.object)].push_back(
             qualified_name(*live));
@@ -91,6 +94,26 @@ class DesiredReader {
   }
 
  private:
+  void make_helm_patch(Edit& edit) {
+    HelmPatch helm = helm_patch(*edit.live, edit.manifest);
+    const std::string name = qualified_name(*edit.live);
+    if (!helm.guessed.empty()) {
+      capture_.assume("A-CHART-CONFIG",
+                      fmt::format("the previous revision of the chart had the live keys of {} in "
+                                  "{}; otherwise Helm sends other keys, or none",
+                                  visible(listed(helm.guessed)), name));
+    }
+    if (!helm.lost.empty()) {
+      capture_.assume("A-CONFIG-KEYS-LOST",
+                      fmt::format("{} runs without {}, because Helm replaces the operator's text "
+                                  "with only the changed keys. Write config as TOML text",
+                                  name, visible(listed(helm.lost))));
+    }
+    if (helm.patch == edit.manifest.object) return;
+    edit.manifest.text = doc::emit_json(helm.patch) + "\n";
+    edit.manifest.object = std::move(helm.patch);
+  }
+
   [[nodiscard]] Words arguments_for(const Edit& edit) const {
     if (edit.is_patch()) {
       return {"patch", resource_and_name(*capture_.kind, *edit.live), "--type=merge",
@@ -126,10 +149,10 @@ class DesiredReader {
     // The leading separator stops kubectl from reading a first document in braces as JSON.
     std::string text;
     for (const Edit& edit : edits)
-      text += (text.empty() || text.ends_with('\n') ? "---\n" : "\n---\n") + edit.manifest->text;
+      text += (text.empty() || text.ends_with('\n') ? "---\n" : "\n---\n") + edit.manifest.text;
     if (Status written = write_file(scratch_file_, text); !written) return written;
     const auto stored = dry_run_or_force(arguments);
-    const Place file{edits.front().manifest->object.place().file};
+    const Place file{edits.front().file};
     if (stored) {
       if (stored->size() != edits.size())
         return fail("the dry run did not return all objects of the manifests");
@@ -150,11 +173,13 @@ class DesiredReader {
 
   /// Adds what the tool does beyond the dry run. `stored` is null if there was none.
   Status complete(const Edit& edit, const doc::Tree* stored) {
-    const doc::Tree& manifest = edit.manifest->object;
+    const doc::Tree& manifest = edit.manifest.object;
     doc::Tree desired = stored == nullptr ? manifest : *stored;
     // The planners can do the merge of kubectl apply themselves.
     const bool is_merged_here = edit.live != nullptr && edit.applier.method != Method::ClientSide;
-    if (is_merged_here) {
+    if (edit.applier.method == Method::HelmPatch && edit.manifest.previous) {
+      if (stored == nullptr) desired = doc::merged(*edit.live, manifest);
+    } else if (is_merged_here) {
       doc::Tree kept = *edit.live;
       const ForeignFields foreign =
           remove_omitted_fields(edit.applier, *edit.live, manifest, false, kept);

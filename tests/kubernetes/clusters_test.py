@@ -6,7 +6,7 @@ import copy
 import json
 
 from recorded import PluginTest, example, main, pod, tidb_labels
-from server import as_list, assumptions, resource
+from server import actions, as_list, assumptions, resource
 
 DENIED = 'Error from server (Forbidden): x is forbidden: User "ci" cannot list resource "x"\n'
 HELM = {"annotations": {"meta.helm.sh/release-name": "a"}}
@@ -169,6 +169,54 @@ class Clusters(PluginTest):
             self.serve(foundationdbclusters=example("fdb.yaml"), pods=[operator])
             done = self.plugin("plan", "fdb/orders", "-n", "db", "--json")
             self.assertEqual(f"Operator {version[1:]} is not modelled" in done.stdout, expected, done.stdout + done.stderr)
+
+    def test_foundationdb_cluster_without_pods(self):
+        (orders,) = example("fdb.yaml")
+        orders["status"] = {"configured": True, "processGroups": [{"processGroupID": "storage-1", "processClass": "storage"}]}
+        labels = {"foundationdb.org/fdb-cluster-name": "other", "foundationdb.org/fdb-process-group-id": "storage-1"}
+        neighbour, remote = pod("other-storage-1", labels), pod("other-storage-1", labels)
+        remote["metadata"]["namespace"] = "qa"
+        claim = resource("PersistentVolumeClaim", "other-storage-1-data", "db", labels=labels)
+        plans = []
+        for pods, claims in (([], []), ([remote], []), ([neighbour], []), ([], [claim])):
+            self.serve(foundationdbclusters=[orders], pods=pods, persistentvolumeclaims=claims, nodes=NODES)
+            done = self.plugin("plan", "fdb/orders", "-n", "db", "--json")
+            self.assertIn(done.returncode, (0, 3), done.stderr)
+            plans.append(json.loads(done.stdout))
+            self.assertIn("A-NO-PODS", assumptions(plans[-1]))
+            self.assertEqual(actions(plans[-1]), actions(plans[0]))
+
+    def plan_helm_config(self, live, wanted, previous=None):
+        """Returns the TiKV config that Helm leaves, the number of restarts, and the assumptions."""
+        def with_config(config, **metadata):
+            cluster = tidb("shop", **metadata)
+            cluster["spec"]["tikv"]["config"] = config
+            return cluster
+
+        stored = with_config(live, managedFields=[{"manager": "helm", "operation": "Update", "fieldsV1": {"f:spec": {}}}], **HELM)
+        self.serve(tidbclusters=[stored], pods=pods_of("shop"))
+        (self.directory / "previous.json").write_text(json.dumps(with_config(previous)))
+        flags = [] if previous is None else ["--previous", self.directory / "previous.json"]
+        done = self.plugin("plan", "-n", "db", "--json", "--save", self.saved, *flags, manifests=[with_config(wanted)])
+        self.assertIn(done.returncode, (0, 3), done.stderr)
+        plan, (desired,) = json.loads(done.stdout), json.loads((self.saved / "desired.json").read_text())["items"]
+        codes = {code: text for code, text in assumptions(plan).items() if code in ("A-CHART-CONFIG", "A-CONFIG-KEYS-LOST")}
+        return desired["spec"]["tikv"]["config"], plan["totals"]["restarted"], codes
+
+    def test_helm_replaces_a_config_with_its_changed_keys(self):
+        text, storage = '[storage]\n  reserve-space = "2GB"\n', {"storage": {"reserve-space": "2GB"}}
+        self.assertEqual(self.plan_helm_config(text, storage), (text, 0, {}))
+        for previous, expected in ((None, {"A-CHART-CONFIG", "A-CONFIG-KEYS-LOST"}), (storage, {"A-CONFIG-KEYS-LOST"})):
+            config, restarts, codes = self.plan_helm_config(text, storage | {"log-level": "error"}, previous)
+            self.assertEqual((config, restarts, codes.keys()), ({"log-level": "error"}, 3, expected))
+            self.assertIn("spec.tikv.config.storage.reserve-space", codes["A-CONFIG-KEYS-LOST"])
+
+    def test_keys_that_helm_lost_do_not_return(self):
+        text, chart = 'log-level = "error"\n', {"log-level": "error", "storage": {"reserve-space": "2GB"}}
+        config, restarts, codes = self.plan_helm_config(text, chart, chart)
+        self.assertEqual((config, restarts, codes.keys()), (text, 0, {"A-CONFIG-KEYS-LOST"}))
+        # Removing a lost key from the chart empties the live config.
+        self.assertEqual(self.plan_helm_config(text, {"log-level": "error"}, chart)[:2], ({}, 3))
 
 
 if __name__ == "__main__":
