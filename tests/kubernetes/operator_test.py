@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Compares the plans of kubectl-ballast with what a running TiDB Operator v1.6 does after seeded edits.
 
-The operator, Helm and the Kubernetes control plane are real. The kubelet, the volumes and the database are stand-ins.
+The operator, Helm, Flux (with --flux) and the Kubernetes control plane are real. The kubelet, the volumes and the database are stand-ins.
 Each seed has a namespace of its own, and all seeds run at the same time.
 Exit status 77 means that no operator was given, or that the control plane cannot run here.
 """
@@ -22,7 +22,7 @@ import traceback
 import types
 
 from appliers import has_helm
-from rollouts import endpoints, kubelet, sandbox
+from rollouts import endpoints, flux, kubelet, sandbox
 from rollouts.deployers import DEPLOYERS, deployer_for
 from rollouts.site import Site
 from rollouts.trial import Result, Trial
@@ -31,12 +31,14 @@ from server import HERE, SHARED, Server, documents, wait_for
 SKIP = 77
 
 
-def install_crds(server, file):
+def install_crds(server, file, others):
     """The operator watches all its kinds. Only TidbCluster keeps its schema, because large schemas slow kubectl and Helm down."""
     crds = documents(gzip.decompress(file.read_bytes()) if file.suffix == ".gz" else file.read_bytes())
     for crd in crds:
         for version in crd["spec"]["versions"] if crd["spec"]["names"]["kind"] != "TidbCluster" else ():
             version["schema"] = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    crds += others
+    for crd in crds:
         server.create(crd)
     wait_for("the CRDs are established", lambda: all(
         any(one["type"] == "Established" and one["status"] == "True" for one in server.get(crd)["status"].get("conditions") or []) for crd in crds))
@@ -77,7 +79,9 @@ def run_trials(options, directory):
     server = Server(directory / "control-plane", options.bin.resolve())
     seeds = range(options.seed, options.seed + options.seeds)
     sites = {site.namespace: site for seed in seeds for site in [Site(server, f"{deployer_for(options.tool, seed).__name__.lower()}-{seed}")]}
-    install_crds(server, options.crds)
+    install_crds(server, options.crds, flux.crds() if options.flux else [])
+    if options.flux:
+        flux.start(server, options.flux.resolve(), directory)
     endpoints.serve(server, sites)
     endpoints.wrap_kubectl(server, directory)
     kubelet.start(server, sites)
@@ -107,6 +111,7 @@ def parse_options():
     parser.add_argument("--crds", type=pathlib.Path, default=os.environ.get("BALLAST_TIDB_CRDS") or SHARED / "samples/kubernetes/crds/tidb-v1.6.6.yaml.gz",
                         help="its manifests/crd.yaml (default: $BALLAST_TIDB_CRDS, or the copy in $BALLAST_SHARED)")
     parser.add_argument("--tool", choices=DEPLOYERS, default="all", help="what deploys the edits; the seeds take turns with its variants")
+    parser.add_argument("--flux", type=pathlib.Path, help="the program kustomize-controller, for --tool flux-controller")
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
     parser.add_argument("--seeds", type=int, default=3, help="the number of seeds")
     parser.add_argument("--edits", type=int, default=3, help="the number of edits for each seed")
@@ -114,7 +119,10 @@ def parse_options():
     parser.add_argument("--keep", action="store_true", help="keep the logs, the plans and their inputs")
     parser.add_argument("--verbose", action="store_true", help="also print what matches")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)
-    return parser.parse_args()
+    options = parser.parse_args()
+    if (options.tool == "flux-controller") != bool(options.flux):
+        parser.error("--tool flux-controller and --flux need each other")
+    return options
 
 
 def abort(failure):
@@ -128,7 +136,7 @@ def main():
     if not options.operator:
         print("skipping: give --operator or set BALLAST_TIDB_OPERATOR")
         return SKIP
-    for file in (options.operator, options.crds):
+    for file in filter(None, (options.operator, options.crds, options.flux)):
         if not file.is_file():
             sys.exit(f"{file}: no such file")
     cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")

@@ -4,6 +4,8 @@ import json
 
 from server import resource
 
+from . import flux
+
 
 class Deployer:
     def __init__(self, server, namespace, directory):
@@ -16,6 +18,9 @@ class Deployer:
         done = self.server.run(*command, "-n", self.namespace, environment=homes)
         assert done.returncode == 0, f"{command}: {done.stderr}"
         return done.stdout
+
+    def plan_flags(self, _history):
+        return []
 
     def write(self, manifests):
         self.file.write_text("".join(f"---\n{json.dumps(manifest)}\n" for manifest in manifests))
@@ -32,11 +37,22 @@ class Helm(Deployer):
 
     def deploy(self):
         self.run("helm", "upgrade", "--install", "shop", self.directory / "chart", "--disable-openapi-validation", *self.flags)
+        self.previous = None
+
+    def plan_flags(self, history):
+        """The guide asks for the deployed revision if a config is a mapping. Otherwise the plugin has to infer it."""
+        if all(cluster.has_text_config for cluster in history.clusters.values()):
+            return []
+        if not self.previous:
+            self.previous = self.directory / "previous.yaml"
+            self.previous.write_text(self.run("helm", "get", "manifest", "shop"))
+        return ["--previous", self.previous]
 
 
 class ServerSideHelm(Helm):
     # The operator rewrites configs and quantities, and so becomes their field manager.
     flags = ("--server-side=true", "--force-conflicts")
+    plan_flags = Deployer.plan_flags
 
 
 class Flux(Deployer):
@@ -58,7 +74,16 @@ class Flux(Deployer):
         self.names = names
 
 
-DEPLOYERS = {"all": [Helm, ServerSideHelm, Flux], "helm": [Helm, ServerSideHelm], "flux": [Flux]}
+class FluxController(Flux):
+    """The real kustomize-controller."""
+    revision = 0
+
+    def deploy(self):
+        self.revision += 1
+        flux.publish(self.server, self.namespace, self.revision, self.file, self.directory.parent)
+
+
+DEPLOYERS = {"all": [Helm, ServerSideHelm, Flux], "helm": [Helm, ServerSideHelm], "flux": [Flux], "flux-controller": [FluxController]}
 
 
 def deployer_for(tool, seed):

@@ -34,7 +34,7 @@ class Trial:
         # The plugin saves the input of only one cluster.
         save = [] if "blog" in {*self.history.clusters, *self.site.objects["TidbCluster"]} else ["--save", self.directory / name]
         output = self.server.plan("kubectl-ballast", "plan", "-f", "-", "-n", self.site.namespace, "--allow-unsafe", "--no-nodes", *self.flags, *save,
-                                  text=rendering)
+                                  *self.deployer.plan_flags(self.history), text=rendering)
         (self.directory / f"{name}.json").write_text(json.dumps(output))
         return output
 
