@@ -75,7 +75,9 @@ HelmPatch helm_patch(const doc::Tree& live, const Manifest& manifest) {
     const doc::Tree change = merge_patch_between(before, config.mapping);
     const bool is_changed = !change.entries().empty();
     sent = is_changed ? doc::merged({}, change) : config.text;
-    if (is_changed) result.guessed.push_back(config.path);
+    // Even without a difference, the chart may have dropped a key that the text had already lost.
+    // That patch would empty the text, so it is harmless only if the mapping is empty too.
+    if (is_changed || !config.mapping.entries().empty()) result.guessed.push_back(config.path);
   };
   if (manifest.previous) {
     result.patch = merge_patch_between(*manifest.previous, manifest.object);

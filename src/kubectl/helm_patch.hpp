@@ -10,7 +10,7 @@ namespace ballast::kubectl {
 
 struct HelmPatch {
   doc::Tree patch;
-  Words guessed;  ///< the changed configs whose previous revision is taken to be the live text
+  Words guessed;  ///< the configs whose previous revision is taken to be the live text
   Words lost;     ///< the settings of the manifest that the patched object lacks
 };
 

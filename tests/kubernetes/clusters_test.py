@@ -205,7 +205,8 @@ class Clusters(PluginTest):
 
     def test_helm_replaces_a_config_with_its_changed_keys(self):
         text, storage = '[storage]\n  reserve-space = "2GB"\n', {"storage": {"reserve-space": "2GB"}}
-        self.assertEqual(self.plan_helm_config(text, storage), (text, 0, {}))
+        self.assertEqual(self.plan_helm_config(text, storage, storage), (text, 0, {}))
+        self.assertEqual(self.plan_helm_config("", {}), ("", 0, {}))
         for previous, expected in ((None, {"A-CHART-CONFIG", "A-CONFIG-KEYS-LOST"}), (storage, {"A-CONFIG-KEYS-LOST"})):
             config, restarts, codes = self.plan_helm_config(text, storage | {"log-level": "error"}, previous)
             self.assertEqual((config, restarts, codes.keys()), ({"log-level": "error"}, 3, expected))
@@ -217,6 +218,9 @@ class Clusters(PluginTest):
         self.assertEqual((config, restarts, codes.keys()), (text, 0, {"A-CONFIG-KEYS-LOST"}))
         # Removing a lost key from the chart empties the live config.
         self.assertEqual(self.plan_helm_config(text, {"log-level": "error"}, chart)[:2], ({}, 3))
+        # Only the previous revision shows that edit.
+        config, restarts, codes = self.plan_helm_config(text, {"log-level": "error"})
+        self.assertEqual((config, restarts, codes.keys()), (text, 0, {"A-CHART-CONFIG"}))
 
 
 if __name__ == "__main__":
