@@ -71,6 +71,9 @@ class Database:
         stores = [self.store_json(store) for store in self.stores.values() if (store["state"] == "Tombstone") == tombstones]
         return {"count": len(stores), "stores": stores}
 
+    def is_evicting(self):
+        return any(store["state"] == "Up" and store["pod"] in self.running for number, store in self.stores.items() if number in self.evicting)
+
     def begin_eviction(self, number):
         if number not in self.evicting:
             self.evicting.add(number)

@@ -125,8 +125,11 @@ class Site:
             self.server.patch(stateful_set, {"metadata": {"generateName": f"resync-{time.time_ns()}-"}})
 
     def has_work(self):
-        """Waits until there is work, or until the operator has nothing left to do."""
-        self.wait(lambda: self.work or self.is_idle())
+        """Waits until there is work, or until the operator has nothing left to do.
+
+        The reconciles of a TidbCluster without PD cannot be counted, and they back off during an eviction, so that must have ended too.
+        """
+        self.wait(lambda: self.work or (self.is_idle() and not any(one.is_evicting() for one in self.databases.values())))
         return bool(self.work)
 
     def advance(self):
