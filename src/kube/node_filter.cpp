@@ -166,15 +166,18 @@ std::string NodeFilter::refusal(std::size_t node) const {
   return topology_refusal(machine);
 }
 
+bool NodeFilter::accepts(std::size_t node) const {
+  // A bound volume usually rules out all nodes but one, so it is tested first.
+  const auto can_mount = [&](const auto& bound) {
+    return selects(bound.first, state_.nodes[node]);
+  };
+  return std::ranges::all_of(claims_.bound, can_mount) && refusal(node).empty();
+}
+
 std::vector<std::size_t> NodeFilter::feasible_nodes() const {
   std::vector<std::size_t> feasible;
   for (std::size_t node = 0; node < loads_.size(); ++node) {
-    // A bound volume usually rules out all nodes but one, so it is tested first.
-    const auto can_mount = [&](const auto& bound) {
-      return selects(bound.first, state_.nodes[node]);
-    };
-    if (std::ranges::all_of(claims_.bound, can_mount) && refusal(node).empty())
-      feasible.push_back(node);
+    if (accepts(node)) feasible.push_back(node);
   }
   return feasible;
 }

@@ -20,6 +20,7 @@ class NodeFilter {
   /// The first rule that keeps the pod off the node; empty if there is none. If a resource is
   /// short, this is the name of the resource.
   [[nodiscard]] std::string refusal(std::size_t node) const;
+  [[nodiscard]] bool accepts(std::size_t node) const;
   /// The nodes without a refusal, in ascending order.
   [[nodiscard]] std::vector<std::size_t> feasible_nodes() const;
   /// Why none of the nodes fits. `otherwise` is the reason for nodes that pass this filter.

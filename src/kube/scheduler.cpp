@@ -4,61 +4,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <random>
 #include <set>
-#include <span>
-#include <tuple>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
+#include "node_chooser.hpp"
 #include "node_filter.hpp"
 
 namespace ballast::kube {
 namespace {
-
-// kube-scheduler scores the feasible nodes and breaks ties at random, so its choice cannot be
-// predicted. A strategy is one way to choose. Numbers above these seed a random choice.
-constexpr std::uint64_t kSpreadGroup = 0;
-constexpr std::uint64_t kLeastAllocated = 1;
-constexpr std::uint64_t kMostAllocated = 2;
-
-double free_share(const Machine& node, const NodeLoad& load) {
-  const auto share = [](std::int64_t free, std::int64_t total) {
-    return total > 0 ? static_cast<double>(free) / static_cast<double>(total) : 0.0;
-  };
-  return share(amount_of(load.free, "cpu"), node.cpu_milli) +
-         share(amount_of(load.free, "memory"), node.memory_bytes);
-}
-
-/// The first node with the lowest key. Unlike std::ranges::min_element, it computes each key once.
-template <class Key>
-std::size_t lowest(const std::vector<std::size_t>& nodes, const Key& key) {
-  std::pair best(key(nodes.front()), nodes.front());
-  for (const std::size_t node : std::span(nodes).subspan(1)) {
-    if (const auto own = key(node); own < best.first) best = {own, node};
-  }
-  return best.second;
-}
-
-/// Prefers the pod's former node, then the domain and the node with the fewest pods of its group,
-/// then the node with the most free capacity.
-std::size_t spread_choice(const std::vector<Machine>& nodes, const std::vector<NodeLoad>& loads,
-                          const std::vector<std::size_t>& feasible, const PodRules& pod,
-                          const std::string& spread_key) {
-  if (feasible.size() == 1) return feasible.front();
-  const auto domain = [&](std::size_t i) -> const std::string& {
-    const auto label = nodes[i].labels.find(spread_key);
-    return label == nodes[i].labels.end() ? nodes[i].name : label->second;
-  };
-  std::map<std::string, std::int64_t> by_domain;
-  for (std::size_t i = 0; i < nodes.size() && !spread_key.empty(); ++i)
-    by_domain[domain(i)] += amount_of(loads[i].groups, pod.group);
-  return lowest(feasible, [&](std::size_t i) {
-    return std::tuple(nodes[i].name != pod.node, amount_of(by_domain, domain(i)),
-                      amount_of(loads[i].groups, pod.group), -amount_of(loads[i].free, "memory"),
-                      -amount_of(loads[i].free, "cpu"), std::string_view(nodes[i].name));
-  });
-}
 
 void add_load(NodeLoad& load, const PodPointer& pod) {
   for (const auto& [name, amount] : pod->requests) load.free[name] -= amount;
@@ -194,40 +148,32 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
                                                                    const Change& change,
                                                                    std::uint64_t strategy) const {
   const std::vector<Machine>& nodes = state_->nodes;
-  std::mt19937_64 random(strategy + placements.pods.size() * 1000);
+  NodeChooser chooser(nodes, placements.loads, change.policy, strategy,
+                      strategy + placements.pods.size() * 1000);
   std::vector<Binding> bindings;
   for (const PodPointer& pod : change.pods) {
-    placements.remove(pod->name);
-    const NodeFilter filter(*state_, placements.loads, placements.volumes, *pod);
-    std::vector<std::size_t> feasible;
-    // Most recreated pods stay where they are, so the other nodes need no check.
-    const auto former = node_index_->find(pod->node);
-    if (const auto bound = placements.volumes.bound_node(*pod)) {
-      if (filter.refusal(*bound).empty()) feasible = {*bound};
-    } else if (strategy == kSpreadGroup && former != node_index_->end() &&
-               !change.policy.extender && filter.refusal(former->second).empty()) {
-      feasible = {former->second};
-    } else {
-      feasible = filter.feasible_nodes();
+    if (const auto replaced = placements.pods.find(pod->name); replaced != placements.pods.end()) {
+      const std::size_t freed = replaced->second.second;
+      placements.remove(pod->name);
+      chooser.load_changed(freed);
     }
-    if (change.policy.extender) change.policy.extender(nodes, placements.loads, feasible);
-    if (feasible.empty()) {
+    const NodeFilter filter(*state_, placements.loads, placements.volumes, *pod);
+    const auto former = node_index_->find(pod->node);
+    const auto chosen =
+        chooser.choose(*pod, filter, placements.volumes.bound_node(*pod),
+                       former == node_index_->end() ? std::nullopt : std::optional(former->second));
+    if (!chosen) {
       std::string reason = filter.explain(change.policy.extender_refusal);
       if (!pod->priority_class.empty())
         reason +=
             fmt::format("; preemption by priority class {} is not modelled", pod->priority_class);
       return tl::unexpected(Unschedulable{pod->name, std::move(reason)});
     }
-    const auto share = [&](std::size_t i) { return free_share(nodes[i], placements.loads[i]); };
-    std::size_t node = feasible[random() % feasible.size()];
-    if (strategy == kSpreadGroup)
-      node = spread_choice(nodes, placements.loads, feasible, *pod, change.policy.spread_key);
-    if (strategy == kLeastAllocated)
-      node = lowest(feasible, [&](std::size_t i) { return -share(i); });
-    if (strategy == kMostAllocated) node = lowest(feasible, share);
+    const std::size_t node = *chosen;
     const auto match = placements.volumes.match(placements.volumes.claims_of(*pod), node);
     placements.volumes.bind(*pod, match);
     placements.add(pod, node);
+    chooser.load_changed(node);
     bindings.push_back(
         {pod->name, nodes[node].name,
          match.volumes.empty() ? "" : state_->volumes[match.volumes.begin()->second].name});
@@ -237,12 +183,15 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
 
 tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     const std::vector<PodPointer>& pods, const SchedulingPolicy& policy) {
+  const bool is_first = !start_;
   remember_start();
   auto change = std::make_shared<const Change>(Change{pods, policy, "", ""});
   const VolumeBinder volumes_before = now_.volumes;
   // A failed attempt to add a single pod changes nothing, so it needs no copy to go back to.
-  const bool is_atomic = pods.size() == 1 && !now_.pods.contains(pods.front()->name);
-  const std::optional<Placements> before = is_atomic ? std::nullopt : std::optional(now_);
+  const bool is_atomic =
+      pods.empty() || (pods.size() == 1 && !now_.pods.contains(pods.front()->name));
+  std::shared_ptr<const Placements> before;
+  if (!is_atomic) before = is_first ? start_ : std::make_shared<const Placements>(now_);
   auto bindings = place(now_, *change, kSpreadGroup);
   if (!bindings) {
     if (!before) return bindings;

@@ -145,7 +145,7 @@ void check_values(const Line& step, plan::Plan& plan) {
 /// The simulation skips the pods whose node is not known. Yet they cannot fit if the set is too
 /// large for the nodes.
 void check_unplaced_set(const Input& input, const Outcome& outcome, const LiveSet& live,
-                        plan::Plan& plan) {
+                        std::optional<Capacity>& at_start, plan::Plan& plan) {
   const auto has_step = [&](Action action) {
     return std::ranges::any_of(outcome.steps, [&](const Line& step) {
       return step.action == action && step.component == live.component && step.set == live.name;
@@ -160,7 +160,7 @@ void check_unplaced_set(const Input& input, const Outcome& outcome, const LiveSe
     return;
   SetSpec spec = *desired;
   spec.claim_templates.clear();
-  Capacity capacity(input);
+  Capacity capacity = at_start ? *at_start : at_start.emplace(input);
   for (const LivePod& pod : live.pods) capacity.remove(pod.name);
   const auto pods = mapped(ordinals(spec.replicas, spec.slots), [&](std::int64_t ordinal) {
     return pod_name(spec.statefulset, ordinal);
@@ -194,7 +194,9 @@ void add_plan_warning(plan::Plan& plan, const Remark& warning) {
 
 void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   if (input.live.nodes_known && !contains(outcome.warnings, "U-CAPACITY", &plan::Warning::code)) {
-    for (const LiveSet& live : all_sets(input.live)) check_unplaced_set(input, outcome, live, plan);
+    std::optional<Capacity> at_start;
+    for (const LiveSet& live : all_sets(input.live))
+      check_unplaced_set(input, outcome, live, at_start, plan);
   }
   const bool knows_volumes = input.live.nodes_known && input.live.volumes_known;
   for (const Line& step : outcome.steps) {

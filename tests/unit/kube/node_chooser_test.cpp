@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "../../../src/kube/node_chooser.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+namespace ballast::kube {
+namespace {
+
+/// Nodes of a few sizes in three zones. Some have no zone, and about half are cordoned.
+SchedulingState random_machines(std::uint64_t seed) {
+  std::mt19937_64 random(seed);
+  SchedulingState state;
+  for (int i = 0; i < 48; ++i) {
+    Machine& node = state.nodes.emplace_back();
+    node.name = std::to_string(i);
+    node.cpu_milli = static_cast<std::int64_t>(6 + random() % 3);
+    node.memory_bytes = static_cast<std::int64_t>(6 + random() % 3);
+    node.unschedulable = random() % 2 == 0;
+    if (random() % 8 != 0) node.labels["zone"] = std::string(1 + random() % 3, 'z');
+  }
+  return state;
+}
+
+/// The rule of SpreadOrder, computed from the loads alone.
+std::string spread_by_scan(const Scheduler& scheduler, const PodRules& pod,
+                           const std::string& key) {
+  const auto domain = [&](const Machine& node) {
+    return node.labels.contains(key) ? node.labels.at(key) : node.name;
+  };
+  Resources by_domain;
+  for (std::size_t i = 0; i < scheduler.nodes().size(); ++i)
+    by_domain[domain(scheduler.nodes()[i])] += amount_of(scheduler.loads()[i].groups, pod.group);
+  std::set<std::pair<std::vector<std::int64_t>, std::string>> ranked;
+  for (std::size_t i = 0; i < scheduler.nodes().size(); ++i) {
+    const Machine& node = scheduler.nodes()[i];
+    const NodeLoad& load = scheduler.loads()[i];
+    if (node.unschedulable || load.free.at("memory") < pod.requests.at("memory")) continue;
+    ranked.insert({{by_domain[domain(node)], amount_of(load.groups, pod.group),
+                    -load.free.at("memory"), -load.free.at("cpu")},
+                   node.name});
+  }
+  return ranked.empty() ? "" : ranked.begin()->second;
+}
+
+TEST_CASE("a run of new and replaced pods gets the nodes that a full scan would choose") {
+  std::vector<PodPointer> pods;
+  for (int i = 0; i < 60; ++i) {
+    PodRules pod;
+    pod.name = std::to_string(i % 35);
+    pod.group = i < 45 ? "storage" : "log";
+    pod.requests = {{"memory", 1 + i % 3}};
+    pods.push_back(std::make_shared<const PodRules>(pod));
+  }
+  for (std::uint64_t seed = 0; seed < 10; ++seed) {
+    const SchedulingPolicy policy{seed % 2 == 0 ? "zone" : ""};
+    Scheduler stepwise(random_machines(seed), "db");
+    const auto bindings = Scheduler(stepwise).schedule(pods, policy).value();
+    for (std::size_t i = 0; i < pods.size(); ++i) {
+      stepwise.remove(pods[i]->name);
+      REQUIRE(bindings[i].node == spread_by_scan(stepwise, *pods[i], policy.spread_key));
+      REQUIRE(stepwise.schedule({pods[i]}, policy));
+    }
+  }
+}
+
+TEST_CASE("a random strategy reaches every feasible node and no other") {
+  const SchedulingState state = random_machines(1);
+  const Scheduler scheduler(state, "db");
+  const PodRules pod;
+  const SchedulingPolicy policy;
+  const NodeFilter filter(state, scheduler.loads(), scheduler.volumes(), pod);
+  NodeChooser chooser(state.nodes, scheduler.loads(), policy, kMostAllocated + 1, 1);
+  std::set<std::size_t> chosen;
+  for (int i = 0; i < 1000; ++i) chosen.insert(chooser.choose(pod, filter, {}, {}).value());
+  CHECK(chosen.size() < state.nodes.size());
+  CHECK(std::ranges::equal(chosen, filter.feasible_nodes()));
+}
+
+}  // namespace
+}  // namespace ballast::kube
