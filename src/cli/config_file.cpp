@@ -3,6 +3,7 @@
 // change how the other lines are read.
 #include "config_file.hpp"
 
+#include "../core/trimmed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/utf8.hpp"
 
@@ -19,11 +20,6 @@ namespace {
 
 using Items = std::vector<std::string>;
 constexpr std::size_t kNowhere = std::string_view::npos;
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\f\v"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\f\v") + 1);
-}
 
 /// The place of an error counts from the start of `statement`.
 Result<toml::table> parse_statement(std::string_view statement) {

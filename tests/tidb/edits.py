@@ -1,23 +1,19 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """htidb on edits as users make them: live objects, manifests, --set, heterogeneous clusters, groups and pd-ctl output."""
-import argparse
 import json
 import os
 import subprocess
-import sys
 import tomllib
 import unittest
 
 import yaml
-from manifests import Htidb, codes, edited, group, groups, part, subjects, tidb_cluster
-
-BIN = None
+from manifests import Htidb, codes, edited, group, groups, part, run_tests, subjects, tidb_cluster
 
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.htidb = Htidb(BIN)
+        self.htidb = Htidb()
 
     def plan(self, *assignments, words=(), **files):
         files.setdefault("current", tidb_cluster())
@@ -447,8 +443,4 @@ class SetInsideConfig(Case):
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", required=True)
-    options, rest = parser.parse_known_args()
-    BIN = options.bin
-    unittest.main(argv=[sys.argv[0], *rest])
+    run_tests(__doc__)

@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Small manifests, and a way to run htidb on them, for the tests in this directory."""
+import argparse
 import atexit
 import copy
 import json
 import pathlib
 import shutil
 import subprocess
+import sys
 import tempfile
+import unittest
 
 import yaml
 
@@ -55,8 +58,10 @@ def edited(document, path, value):
 class Htidb:
     """Runs htidb in a temporary directory. Keyword arguments become input files for the options of the same name."""
 
-    def __init__(self, bin_directory):
-        self.program = pathlib.Path(bin_directory).resolve() / "htidb"
+    default_bin_directory = None
+
+    def __init__(self, bin_directory=None):
+        self.program = pathlib.Path(bin_directory or self.default_bin_directory).resolve() / "htidb"
         self.directory = pathlib.Path(tempfile.mkdtemp())
         atexit.register(shutil.rmtree, self.directory)
 
@@ -78,6 +83,15 @@ class Htidb:
         done = self.run("convert", "--to", target, *words, **files)
         assert done.returncode == 0, done.stderr
         return list(yaml.safe_load_all(done.stdout))
+
+
+def run_tests(description):
+    """Runs the test cases of the main script on the htidb that --bin names."""
+    parser = argparse.ArgumentParser(description=description)
+    parser.add_argument("--bin", required=True)
+    options, rest = parser.parse_known_args()
+    Htidb.default_bin_directory = options.bin
+    unittest.main(argv=[sys.argv[0], *rest])
 
 
 def codes(plan):

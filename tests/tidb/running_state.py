@@ -1,14 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """htidb judges an edit by what runs, which can differ from the current spec."""
-import argparse
 import json
-import sys
 import unittest
 
-from manifests import NOW, Htidb, codes, edited, groups, part, subjects, tidb_cluster
-
-BIN = None
+from manifests import NOW, Htidb, codes, edited, groups, part, run_tests, subjects, tidb_cluster
 
 
 def running(component, config="", env=(), labels=None, **pod):
@@ -32,11 +28,11 @@ def stores(count, used_gib, first="Up", regions=900):
 
 
 def plan(*assignments, **files):
-    return Htidb(BIN).plan(*(f"--set={one}" for one in assignments), **{"current": tidb_cluster()} | files)
+    return Htidb().plan(*(f"--set={one}" for one in assignments), **{"current": tidb_cluster()} | files)
 
 
 def text(*assignments, **files):
-    done = Htidb(BIN).run("plan", *(f"--set={one}" for one in assignments), **{"current": tidb_cluster()} | files)
+    done = Htidb().run("plan", *(f"--set={one}" for one in assignments), **{"current": tidb_cluster()} | files)
     assert done.returncode in (0, 3), done.stderr
     return " ".join(done.stdout.split())
 
@@ -127,13 +123,10 @@ class Connections(unittest.TestCase):
         self.assertNotIn("U-CONFIG-SETTING", codes(plan(port, "sql.template.spec.config.port=3306", current=groups())))
 
     def test_source_ranges(self):
-        for cidr, is_valid in (("10.0.0.0/24", True), (" fd00::/64", True), ("10.0.0/24", False), ("10.0.0.0/33", False), ("10.0.0.0", False)):
+        for cidr, is_valid in (("10.0.0.0/24", True), (" fd00::/64", True), ("10.0.0/24", False), ("10.0.0.0/33", False), ("10.0.0.0", False),
+                               ("10.0. 0.0/24", False)):
             self.assertEqual("B-INVALID-SPEC" not in codes(plan(f"tidb.service.loadBalancerSourceRanges=['{cidr}']")), is_valid, cidr)
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", required=True)
-    options, rest = parser.parse_known_args()
-    BIN = options.bin
-    unittest.main(argv=[sys.argv[0], *rest])
+    run_tests(__doc__)

@@ -1,20 +1,17 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """The four uses of several sets, from --set to the staged manifests, with heterogeneous TidbClusters and with groups."""
-import argparse
 import json
 import pathlib
 import re
-import sys
 import unittest
 
 import yaml
-from manifests import Htidb, codes, subjects
+from manifests import Htidb, codes, run_tests, subjects
 
 DATA = pathlib.Path(__file__).resolve().parent / "several_sets"
 USES = yaml.safe_load((DATA / "uses.yaml").read_text())
 NODES = f"--nodes={DATA / 'nodes.yaml'}"
-BIN = None
 
 
 def nodes_of_new_sets(plan):
@@ -27,7 +24,7 @@ class Clusters(unittest.TestCase):
     one_more = "{}.{}.replicas={}"
 
     def setUp(self):
-        self.htidb = Htidb(BIN)
+        self.htidb = Htidb()
         self.current = list(yaml.safe_load_all((DATA / f"{self.form}.yaml").read_text()))
 
     def check(self, name, component="tikv"):
@@ -79,8 +76,4 @@ class Groups(Clusters):
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", required=True)
-    options, rest = parser.parse_known_args()
-    BIN = options.bin
-    unittest.main(argv=[sys.argv[0], *rest])
+    run_tests(__doc__)

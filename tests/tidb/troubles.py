@@ -1,14 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """htidb names the causes of stuck clusters, and the accepted settings that lead to them."""
-import argparse
 import json
-import sys
 import unittest
 
-from manifests import NOW, Htidb, codes, edited, groups, subjects, tidb_cluster
+from manifests import NOW, Htidb, codes, edited, groups, run_tests, subjects, tidb_cluster
 
-BIN = None
 EARLY, STOPPED, LATE = "2025-01-01T00:00:00Z", "2025-03-01T10:00:00Z", "2025-03-01T10:05:00Z"
 
 
@@ -52,7 +49,7 @@ def node(name="n1", ready="True"):
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.htidb = Htidb(BIN)
+        self.htidb = Htidb()
 
     def text(self, *words, **files):
         done = self.htidb.run(*words, **{"current": tidb_cluster()} | files)
@@ -314,8 +311,4 @@ class Groups(Case):
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", required=True)
-    options, rest = parser.parse_known_args()
-    BIN = options.bin
-    unittest.main(argv=[sys.argv[0], *rest])
+    run_tests(__doc__)

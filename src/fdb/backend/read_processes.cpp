@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "../../core/trimmed.hpp"
 #include "../model/operator_release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/canonical.hpp"
@@ -233,10 +234,7 @@ ProcessSettings settings_of(const Entry& own, const Entry& general, const Cluste
 }  // namespace
 
 std::string parameter_name(std::string_view parameter) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  parameter = parameter.substr(0, parameter.find('='));
-  parameter.remove_prefix(std::min(parameter.size(), parameter.find_first_not_of(kSpace)));
-  return std::string(parameter.substr(0, parameter.find_last_not_of(kSpace) + 1));
+  return std::string(trimmed(parameter.substr(0, parameter.find('='))));
 }
 
 bool is_monitor_option(std::string_view name) { return contains(kReserved, name); }

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
+#include "../../../core/trimmed.hpp"
 #include "../manifests/manifests.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
@@ -73,9 +74,8 @@ void validate_volumes(const Tree& block, const Requirer& require) {
   log_volume("rocksDBLogVolumeName", is_true(block.find("separateRocksDBLog")));
 }
 
-bool is_cidr(std::string text) {
-  std::erase(text, ' ');
-  const auto parts = split(text, '/');
+bool is_cidr(std::string_view text) {
+  const auto parts = split(trimmed(text), '/');
   const bool is_v6 = text.find(':') != std::string::npos;
   const auto length = parts.size() == 2 ? parse_count<int>(parts[1]) : std::nullopt;
   in6_addr address{};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/pd_config.hpp"
 
+#include "../../../core/trimmed.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
@@ -14,19 +15,16 @@ namespace {
 
 using doc::Tree;
 
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\"'");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\"'") - first + 1);
-}
+std::string_view without_quotes(std::string_view text) { return trimmed(text, " \t\r\"'"); }
 
 std::vector<std::string> labels_in(std::string_view text) {
-  text = trimmed(text);
+  text = without_quotes(text);
   if (text.starts_with('[')) text.remove_prefix(1);
   if (text.ends_with(']')) text.remove_suffix(1);
   std::vector<std::string> result;
   for (const std::string_view part : split(text, ',')) {
-    if (const std::string_view label = trimmed(part); !label.empty()) result.emplace_back(label);
+    if (const std::string_view label = without_quotes(part); !label.empty())
+      result.emplace_back(label);
   }
   return result;
 }
@@ -34,11 +32,11 @@ std::vector<std::string> labels_in(std::string_view text) {
 void read_line(std::string_view line, Replication& result) {
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) return;
-  const std::string_view key = trimmed(line.substr(0, equals));
+  const std::string_view key = without_quotes(line.substr(0, equals));
   std::string_view value = line.substr(equals + 1);
   value = value.substr(0, value.find('#'));
   if (key == "max-replicas" || key == "replication.max-replicas")
-    result.max_replicas = parse_number<std::int64_t>(trimmed(value));
+    result.max_replicas = parse_number<std::int64_t>(without_quotes(value));
   if (key == "location-labels" || key == "replication.location-labels") {
     result.location_labels = labels_in(value);
   }
@@ -75,11 +73,11 @@ std::optional<std::vector<std::int64_t>> read_slots(const Tree& value) {
       slots.push_back(*slot);
     }
   } else {
-    std::string_view text = trimmed(value.text());
+    std::string_view text = without_quotes(value.text());
     if (!text.starts_with('[') || !text.ends_with(']')) return std::nullopt;
-    text = trimmed(text.substr(1, text.size() - 2));
+    text = without_quotes(text.substr(1, text.size() - 2));
     for (const std::string_view part : split(text, ',')) {
-      const auto slot = parse_number<std::int64_t>(trimmed(part));
+      const auto slot = parse_number<std::int64_t>(without_quotes(part));
       if (!slot || *slot < 0 || part.find('"') != std::string_view::npos) return std::nullopt;
       slots.push_back(*slot);
     }

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+namespace ballast {
+
+/// The text without any of `characters` at either end.
+inline std::string_view trimmed(std::string_view text,
+                                std::string_view characters = " \t\n\v\f\r") {
+  text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
+  return text.substr(0, text.find_last_not_of(characters) + 1);
+}
+
+}  // namespace ballast
