@@ -143,7 +143,8 @@ void Live::mark_healthy(Component component, LivePod& pod) {
     store->state = StoreState::Up;
 }
 
-Claim& Live::claim_named(const std::string& name) {
+// An insertion moves all later claims, and in a large unit GCC does not inline those moves itself.
+[[gnu::flatten]] Claim& Live::claim_named(const std::string& name) {
   const auto place = std::ranges::lower_bound(claims, name, {}, &Claim::name);
   if (place != claims.end() && place->name == name) return *place;
   Claim& claim = *claims.emplace(place);

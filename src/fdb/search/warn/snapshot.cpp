@@ -68,7 +68,7 @@ void warn_of_degradation(WarningList& list) {
   if (!db.is_given || !db.is_available || list.options.assume_healthy || steps.empty() ||
       std::ranges::any_of(steps, reports_it))
     return;
-  const auto lack = lacks_fault_tolerance(make_world(list.snapshot, list.desired, list.options));
+  const auto lack = lacks_fault_tolerance(list.start());
   if (!lack) {
     const std::string low = low_zone_tolerance(list.snapshot);
     if (low.empty()) return;

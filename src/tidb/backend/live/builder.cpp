@@ -26,6 +26,8 @@ class Builder {
   Live build() {
     live_.exists = from_.current != nullptr;
     choose_namespace();
+    config_maps_ = filtered(from_.kube.config_maps,
+                            [&](const doc::Tree& one) { return here(namespace_of_object(one)); });
     auto scheduling = std::make_shared<kube::SchedulingState>(*live_.scheduling);
     scheduling->append(from_.kube.scheduling);
     live_.scheduling = std::move(scheduling);
@@ -230,9 +232,8 @@ class Builder {
                              kube.status.replicas == kube.replicas;
     if (kube.slots) set.spec.slots = *kube.slots;
     overlay_running_template(kube, set.spec);
-    const auto is_here = [&](const doc::Tree& one) { return here(namespace_of_object(one)); };
     SetSpec applied = set.spec;
-    overlay_applied_template(kube, filtered(from_.kube.config_maps, is_here), applied);
+    overlay_applied_template(kube, config_maps_, applied);
     if (may_hold_edits_back()) {
       set.spec = std::move(applied);
     } else if (from_.current->form != Form::Values && set.spec.manages_config) {
@@ -415,6 +416,7 @@ class Builder {
   const LiveSources& from_;
   std::string cluster_;
   Live live_;
+  std::vector<doc::Tree> config_maps_;  ///< of the cluster's namespace
   std::map<std::string, const KubePod*> pod_index_;
 };
 

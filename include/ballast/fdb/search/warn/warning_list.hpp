@@ -2,6 +2,7 @@
 // Warnings of a plan as they are found: what each look at the plan gets and adds to.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,11 @@ class WarningList {
                std::string text) {
     if (!steps.empty()) add(std::move(code), severity, std::move(text), std::move(steps));
   }
+  /// The world before the first step. It is built once, because hashing the configurations is slow.
+  const World& start() {
+    if (!start_) start_ = std::make_shared<const World>(make_world(snapshot, desired, options));
+    return *start_;
+  }
   /// Number of each step of the trace in the plan; 0 for dead ends.
   [[nodiscard]] const std::vector<int>& numbers() const { return numbers_; }
   /// `step` must be an element of simulation.steps.
@@ -55,6 +61,7 @@ class WarningList {
   std::vector<plan::Warning> take() { return std::move(found_); }
 
  private:
+  std::shared_ptr<const World> start_;
   std::vector<int> numbers_;
   std::vector<plan::Warning> found_;
 };
