@@ -43,6 +43,7 @@ bool is_plain_ascii(std::string_view text) {
 }  // namespace
 
 bool is_hidden(char32_t code) {
+  if (code >= U' ' && code <= U'~') return false;
   return std::ranges::any_of(
       kHidden, [code](const auto& range) { return code >= range.first && code <= range.second; });
 }

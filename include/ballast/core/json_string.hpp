@@ -22,10 +22,13 @@ template <class Write>
 std::string json_string(std::string_view text, Write&& write) {
   constexpr char32_t kNone = 0xFFFD;
   std::string result = "\"";
+  result.reserve(text.size() + 2);
   while (!text.empty()) {
-    const std::size_t length = utf8_sequence_length(text);
+    // Most text is ASCII, which needs no decoding.
+    const char32_t first = static_cast<unsigned char>(text.front());
+    const std::size_t length = first < 0x80 ? 1 : utf8_sequence_length(text);
     const std::string_view bytes = text.substr(0, std::max<std::size_t>(1, length));
-    const char32_t code = length == 0 ? kNone : utf8_decode(text);
+    const char32_t code = length == 1 ? first : length == 0 ? kNone : utf8_decode(text);
     if (code == U'"' || code == U'\\') {
       result += '\\';
       result += bytes;
@@ -34,7 +37,8 @@ std::string json_string(std::string_view text, Write&& write) {
     }
     text.remove_prefix(bytes.size());
   }
-  return result + '"';
+  result += '"';
+  return result;
 }
 
 }  // namespace ballast
