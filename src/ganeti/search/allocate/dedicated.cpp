@@ -2,6 +2,7 @@
 #include "dedicated.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "ballast/ganeti/model/units_of.hpp"
 #include "ballast/ganeti/search/allocate/new_on_shared.hpp"
@@ -12,6 +13,8 @@ namespace ballast::ganeti::alloc {
 namespace {
 
 using Vector = std::vector<std::int64_t>;
+
+using TestInstances = std::map<std::pair<GroupId, StorageKeyId>, std::vector<Instance>>;
 
 /// The storage unit in which a new instance takes space from later ones; none without units.
 StorageKeyId contested_unit(const Cluster& cluster, const Node& node, const Instance& wanted) {
@@ -68,7 +71,7 @@ Vector allocation_vector(const Cluster& cluster, NodeId node, const NodeState& s
   return counts;
 }
 
-Solution place_dedicated(const ScopedCluster& scope, const Record& wanted,
+Solution place_dedicated(const ScopedCluster& scope, const Record& wanted, TestInstances& known,
                          const EngineOptions& options, NodeId primary, NodeId secondary) {
   Solution solution;
   Chosen chosen;
@@ -91,8 +94,9 @@ Solution place_dedicated(const ScopedCluster& scope, const Record& wanted,
   chosen.metric.lost.assign(policy.ranges.size(), 0);
   chosen.metric.price = price_of_change(scope, wanted, {}, {primary, secondary, 0});
   const auto count = [&](NodeId node, NodeState&& state) {
-    const auto tests =
-        test_instances(policy, contested_unit(cluster, cluster[node], *wanted.instance));
+    const StorageKeyId unit = contested_unit(cluster, cluster[node], *wanted.instance);
+    std::vector<Instance>& tests = known[{cluster[primary].group, unit}];
+    if (tests.empty()) tests = test_instances(policy, unit);
     const Vector before = allocation_vector(cluster, node, scope[node], tests);
     const Vector after = allocation_vector(cluster, node, state, tests);
     for (std::size_t i = 0; i < tests.size(); ++i) chosen.metric.lost[i] += before[i] - after[i];
@@ -112,15 +116,16 @@ Solution place_dedicated(const ScopedCluster& scope, const Record& wanted,
 Solution search_dedicated(const ScopedCluster& scope, const Record& wanted,
                           const Candidates& candidates, const EngineOptions& options) {
   Solution solution;
+  TestInstances tests;
   for (const NodeId primary : candidates.primaries) {
     if (!candidates.is_pair) {
-      fold(solution, place_dedicated(scope, wanted, options, primary, NodeId()));
+      fold(solution, place_dedicated(scope, wanted, tests, options, primary, NodeId()));
       continue;
     }
     Solution of_primary;
     for (const NodeId secondary : candidates.secondaries) {
       if (secondary != primary)
-        fold(of_primary, place_dedicated(scope, wanted, options, primary, secondary));
+        fold(of_primary, place_dedicated(scope, wanted, tests, options, primary, secondary));
     }
     fold(solution, std::move(of_primary));
   }

@@ -292,13 +292,20 @@ void FailureSimulator::fail_over_all() {
 }
 
 Verdict FailureSimulator::simulate(std::size_t position) {
-  for (;; ++position) {
+  for (const Footprint* previous = nullptr;; ++position) {
     const Footprint& footprint = footprint_at(position);
-    targets_.clear();
+    const auto is_full = [&](NodeId node) { return !arrays_.fits(footprint, node); };
     work_ += std::ssize(cluster_.nodes);
-    for (const NodeId node : members_[cluster_[failed_].group.index()]) {
-      if (arrays_.fits(footprint, node) && is_target(position, node)) targets_.push_back(node);
+    // An equal instance fits on the same nodes, except perhaps on the one that was just used.
+    if (std::exchange(previous, &footprint) != &footprint) {
+      fitting_ = members_[cluster_[failed_].group.index()];
+      std::erase_if(fitting_, is_full);
+    } else if (is_full(targets_.front())) {
+      std::erase(fitting_, targets_.front());
     }
+    assert(std::ranges::none_of(fitting_, is_full));
+    targets_ = fitting_;
+    std::erase_if(targets_, [&](NodeId node) { return !is_target(position, node); });
     if (targets_.empty()) return Verdict::Fails;
     if (position + 1 == uncertain_) return Verdict::Holds;
     // A recreated instance also stays on the failed node, as it does in htools.

@@ -124,6 +124,7 @@ class FailureSimulator {
   std::vector<double> largest_;  ///< by resource: of the homeless before the one being judged
   std::vector<double> sum_;      ///< the same
   std::vector<TagChange> tag_changes_;
+  std::vector<NodeId> fitting_;
   std::vector<NodeId> targets_;
   std::vector<double> costs_;  ///< of the targets
 };
