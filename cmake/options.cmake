@@ -29,6 +29,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast -Wzero-as-null-pointer-constant)
   # GCC takes an included source for a header, in which local types would be a mistake.
   target_compile_options(ballast_options INTERFACE -Wno-subobject-linkage)
+  # GCC's garbage collector finds little to free in a large unit. Starting it at 1 GiB saves time and adds little to the peak.
+  target_compile_options(ballast_options INTERFACE --param=ggc-min-heapsize=1048576)
 endif()
 if(BALLAST_WERROR)
   target_compile_options(ballast_options INTERFACE -Werror)
