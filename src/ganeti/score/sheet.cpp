@@ -166,7 +166,7 @@ void ScoreSheet::update_tag_pairs(Slot& slot) {
   if (slot.tag_pairs == now) return;
   if (tag_pairs_.use_count() > 1) tag_pairs_ = std::make_shared<TagPairs>(*tag_pairs_);
   tag_pairs_->change(slot.tag_pairs, now);
-  tag_pairs_->drop_unused();
+  if (!slot.tag_pairs.empty()) tag_pairs_->drop_unused();
   slot.tag_pairs = now;
 }
 

@@ -88,7 +88,7 @@ std::optional<Token> decimal_token(std::string_view text) {
                text.substr(length), false};
 }
 
-std::optional<Token> unsigned_token(std::string_view text) {
+[[gnu::flatten]] std::optional<Token> unsigned_token(std::string_view text) {
   text = skip_spaces(text);
   if (auto token = based_token(text)) return token;
   if (auto token = decimal_token(text)) return token;

@@ -3,6 +3,8 @@
 // all, so it is worked out once for each class.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,7 +20,10 @@ namespace ballast::ganeti::alloc {
 /// Appends the bytes of the values, which must have no padding.
 template <class... Values>
 void append_to_key(std::string& key, const Values&... values) {
-  (key.append(reinterpret_cast<const char*>(&values), sizeof values), ...);
+  std::array<char, (sizeof(Values) + ...)> bytes{};
+  char* end = bytes.data();
+  ((end = std::copy_n(reinterpret_cast<const char*>(&values), sizeof values, end)), ...);
+  key.append(bytes.data(), bytes.size());
 }
 
 /// Everything of the node that decides what an instance without tags does to it.

@@ -225,8 +225,8 @@ Footprint FailureArrays::footprint_of(const Instance& instance) const {
 
 bool FailureArrays::are_alike(NodeId a, NodeId b) const {
   const auto is_equal = [&](const auto& row) { return row[a.index()] == row[b.index()]; };
-  for (std::size_t resource = 0; resource < resources(); ++resource) {
-    if (free(resource, a) != free(resource, b)) return false;
+  for (std::size_t row = 0; row < free_.size(); row += count_) {
+    if (free_[row + a.index()] != free_[row + b.index()]) return false;
   }
   return is_equal(reserved_) && is_equal(residents_) &&
          std::ranges::all_of(columns_, [&](const Column& column) {

@@ -38,14 +38,18 @@ struct Widest {
 
 Widest widest_field(const std::vector<std::vector<double>>& rows,
                     const std::vector<double>& largest, const Members& members) {
+  std::vector<double> lows = rows[static_cast<std::size_t>(members.front())];
+  std::vector<double> highs = lows;
+  for (const std::int32_t member : members) {
+    for (std::size_t f = 0; f < largest.size(); ++f) {
+      lows[f] = std::min(lows[f], rows[static_cast<std::size_t>(member)][f]);
+      highs[f] = std::max(highs[f], rows[static_cast<std::size_t>(member)][f]);
+    }
+  }
   Widest widest;
   for (std::size_t f = 0; f < largest.size(); ++f) {
-    double low = rows[static_cast<std::size_t>(members.front())][f];
-    double high = low;
-    for (const std::int32_t member : members) {
-      low = std::min(low, rows[static_cast<std::size_t>(member)][f]);
-      high = std::max(high, rows[static_cast<std::size_t>(member)][f]);
-    }
+    const double low = lows[f];
+    const double high = highs[f];
     const double spread =
         largest[f] > 0 ? (std::max(high, 0.0) - std::max(low, 0.0)) / largest[f] : 0;
     // A class that asks for something and one that does not never share a box.
@@ -55,11 +59,12 @@ Widest widest_field(const std::vector<std::vector<double>>& rows,
   return widest;
 }
 
-Layout::Box box_around(const std::vector<Amounts>& classes, const Members& members) {
+Layout::Box box_around(const std::vector<Amounts>& classes,
+                       const std::vector<std::vector<double>>& rows, const Members& members) {
   Layout::Box box{classes[static_cast<std::size_t>(members.front())],
                   classes[static_cast<std::size_t>(members.front())], members.size() == 1};
   for (const std::int32_t member : members) {
-    std::vector<double> row = flat(classes[static_cast<std::size_t>(member)]);
+    const std::vector<double>& row = rows[static_cast<std::size_t>(member)];
     std::size_t f = 0;
     visit_fields(box.low, [&](double& low) { low = std::min(low, row[f++]); });
     f = 0;
@@ -119,7 +124,7 @@ void make_boxes(Layout& layout) {
   for (std::size_t b = 0; b < boxes.size(); ++b) {
     for (const std::int32_t member : boxes[b])
       layout.box_of[static_cast<std::size_t>(member)] = static_cast<std::int32_t>(b);
-    layout.boxes.push_back(box_around(layout.classes, boxes[b]));
+    layout.boxes.push_back(box_around(layout.classes, rows, boxes[b]));
   }
 }
 

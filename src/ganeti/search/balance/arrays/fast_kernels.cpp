@@ -50,7 +50,7 @@ BALLAST_WIDE_VECTORS std::array<double, kKinds> source_terms(const SourceJob& jo
                                                              SourcePlace place) {
   assert(place.amounts >= 0);
   const std::size_t width = job.width;
-  const Amounts& amounts = job.classes[place.amounts];
+  const double* amounts = job.amounts + 2 * static_cast<std::size_t>(place.amounts) * width;
   const std::size_t p = static_cast<std::size_t>(place.primary) * width;
   const std::size_t s = static_cast<std::size_t>(place.secondary) * width;
   double sums[kKinds][kGroup] = {};
@@ -58,8 +58,8 @@ BALLAST_WIDE_VECTORS std::array<double, kKinds> source_terms(const SourceJob& jo
     for_each_lane<kGroup>([&](std::size_t j) {
       double change[kKinds];
       const std::size_t c = c0 + j;
-      const double primary = amounts.primary[c];
-      const double secondary = amounts.secondary[c];
+      const double primary = amounts[c];
+      const double secondary = amounts[width + c];
       const double squeeze = job.squeeze[c];
       const double lean_p = job.node_lean[p + c];
       const double lean_s = job.node_lean[s + c];

@@ -40,7 +40,7 @@ struct SourceJob {
   const double* squeeze = nullptr;    ///< [channel]
   const double* node_lean = nullptr;  ///< [node][channel]
   const double* node_scale = nullptr;
-  const Amounts* classes = nullptr;
+  const double* amounts = nullptr;  ///< [class][primary, secondary][channel]
   double* low = nullptr;  ///< [kind][channel], smallest change of a spread by the sources of a move
   double* high = nullptr;
 };

@@ -2,6 +2,7 @@
 #include "fast_bounds.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <cmath>
 
 #include "ballast/core/numbers.hpp"
@@ -26,6 +27,11 @@ Bounds::Bounds(const Layout& layout, const Arrays& arrays, std::size_t movable, 
   targets_seen_.resize(ranges, {0, 0});
   slopes_.resize(kKinds * layout.width);
   squeeze_.resize(layout.width);
+  for (const Amounts& one : layout.classes) {
+    for (const auto* row : {&one.primary, &one.secondary})
+      amounts_.insert(amounts_.end(), row->begin(), row->end());
+  }
+  assert(amounts_.size() == 2 * layout.classes.size() * layout.width);
   own_.resize(movable * kKinds);
   base_.resize(movable * kKinds);
   const std::size_t rows = 2 * layout.boxes.size() * kSlots;

@@ -132,7 +132,8 @@ class Bounds {
   std::array<double, kKinds> constant_{};
   std::array<LoosestChords, kKinds> loosest_{};
   std::vector<double> squeeze_;
-  std::vector<double> own_;  ///< [kind][movable]
+  std::vector<double> amounts_;  ///< of all classes in one array, which avoids cache misses
+  std::vector<double> own_;      ///< [kind][movable]
   std::vector<double> base_;
   std::vector<double> rows_;          ///< [relaxed, box, slot][target]
   std::vector<double> row_blocks_;    ///< [relaxed, box, slot][block of targets]: least of the row

@@ -115,7 +115,7 @@ void Bounds::update_source(const Movable& movable, const SourcePlace& place, std
                       squeeze_.data(),
                       arrays_.node_lean.data(),
                       arrays_.node_scale.data(),
-                      layout_.classes.data(),
+                      amounts_.data(),
                       seen.low.data(),
                       seen.high.data()};
   pass_reserved(movable, place, index, source_terms(job, place).data(), seen);
