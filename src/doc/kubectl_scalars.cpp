@@ -54,9 +54,10 @@ Result<Tree> decode_binary(const std::string& text) {
 }  // namespace
 
 Tree kubectl_plain(const std::string& text) {
-  if (contains(kYesWords, text) || contains(kNoWords, text))
+  const std::string_view first = std::string_view(text).substr(0, 1);
+  if (first.find_first_of("yYnNoO") == 0 && (contains(kYesWords, text) || contains(kNoWords, text)))
     return Tree::boolean(contains(kYesWords, text));
-  const bool may_be_number = text.find_first_of("+-.0123456789") == 0;
+  const bool may_be_number = first.find_first_of("+-.0123456789") == 0;
   if (!may_be_number) return resolve_plain(text);
   std::string digits = text;
   if (!text.starts_with("._")) std::erase(digits, '_');

@@ -68,11 +68,16 @@ void NodeFilter::count_affinity(const Machine& node, const PodRules& other) {
     if (const std::string* value = label_value(node.labels, term.topology_key))
       domains[term.topology_key].insert(*value);
   };
-  for (const PodTerm& term : other.anti_affinity) {
-    if (term_matches(term, other, pod_)) mark(repelled_, term);
-  }
+  const std::string* avoided_key = nullptr;
   for (const PodTerm& term : pod_.anti_affinity) {
-    if (term_matches(term, pod_, other)) mark(avoided_, term);
+    if (!term_matches(term, pod_, other)) continue;
+    mark(avoided_, term);
+    avoided_key = &term.topology_key;
+  }
+  // Anti-affinity is usually mutual, and a domain that the pod avoids needs no second reason.
+  for (const PodTerm& term : other.anti_affinity) {
+    if (avoided_key != nullptr && *avoided_key == term.topology_key) continue;
+    if (term_matches(term, other, pod_)) mark(repelled_, term);
   }
   // kube-scheduler counts a pod for affinity only if it matches all terms.
   for (const PodTerm& term : pod_.affinity) {

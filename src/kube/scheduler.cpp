@@ -81,8 +81,9 @@ Scheduler::Scheduler(SchedulingState state, std::string name_space)
       name_space_(std::move(name_space)),
       now_{{}, VolumeBinder(state_), {}} {
   std::map<std::string, std::size_t> index;
+  now_.loads.reserve(state_->nodes.size());
   for (const Machine& node : state_->nodes) {
-    index.emplace(node.name, now_.loads.size());
+    index.emplace_hint(index.end(), node.name, now_.loads.size());
     NodeLoad& load = now_.loads.emplace_back();
     load.free = node.other_resources;
     load.free["cpu"] = node.cpu_milli - node.used_cpu_milli;
@@ -147,6 +148,7 @@ void Scheduler::delete_claim(const std::string& claim) {
 tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& placements,
                                                                    const Change& change,
                                                                    std::uint64_t strategy) const {
+  if (change.pods.empty()) return {};
   const std::vector<Machine>& nodes = state_->nodes;
   NodeChooser chooser(nodes, placements.loads, change.policy, strategy,
                       strategy + placements.pods.size() * 1000);
@@ -183,13 +185,13 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
 
 tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     const std::vector<PodPointer>& pods, const SchedulingPolicy& policy) {
+  if (pods.empty()) return {};
   const bool is_first = !start_;
   remember_start();
   auto change = std::make_shared<const Change>(Change{pods, policy, "", ""});
   const VolumeBinder volumes_before = now_.volumes;
   // A failed attempt to add a single pod changes nothing, so it needs no copy to go back to.
-  const bool is_atomic =
-      pods.empty() || (pods.size() == 1 && !now_.pods.contains(pods.front()->name));
+  const bool is_atomic = pods.size() == 1 && !now_.pods.contains(pods.front()->name);
   std::shared_ptr<const Placements> before;
   if (!is_atomic) before = is_first ? start_ : std::make_shared<const Placements>(now_);
   auto bindings = place(now_, *change, kSpreadGroup);

@@ -8,9 +8,11 @@
 namespace ballast::kube {
 
 SpreadOrder::Rank SpreadOrder::rank_of(std::size_t node) const {
+  static const std::string kMemory = "memory";
+  static const std::string kCpu = "cpu";
   const NodeLoad& load = loads_[node];
-  return {amount_of(load.groups, group_), amount_of(load.free, "memory"),
-          amount_of(load.free, "cpu"), nodes_[node].name, node};
+  return {amount_of(load.groups, group_), amount_of(load.free, kMemory), amount_of(load.free, kCpu),
+          nodes_[node].name, node};
 }
 
 void SpreadOrder::rank_all() {
@@ -24,6 +26,7 @@ void SpreadOrder::rank_all() {
   }
   pods_by_domain_.assign(std::max<std::size_t>(domains.size(), 1), 0);
   ranks_.clear();
+  ranks_.reserve(nodes_.size());
   for (std::size_t i = 0; i < nodes_.size(); ++i)
     pods_by_domain_[domain_of_[i]] += ranks_.emplace_back(rank_of(i)).pods;
   std::stable_sort(ranks_.begin(), ranks_.end());

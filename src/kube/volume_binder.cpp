@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <string_view>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
@@ -45,7 +46,7 @@ bool can_serve(const PersistentVolume& volume, const ClaimRequest& claim) {
 }  // namespace
 
 struct VolumeBinder::Index {
-  std::map<std::string, std::size_t> by_name;
+  std::map<std::string, std::size_t> by_name;  ///< empty if no claim could name a volume
   std::map<std::string, std::size_t> by_claim;
   std::map<std::string, const ExistingClaim*> claims;
   std::vector<std::optional<std::size_t>> node_of;  ///< by volume; only local volumes have one
@@ -58,11 +59,12 @@ struct VolumeBinder::Index {
 
   explicit Index(const SchedulingState& state)
       : node_of(state.volumes.size()), all(state.volumes.size()), local(state.nodes.size()) {
-    std::multimap<std::string, std::size_t> hosts;
+    std::multimap<std::string_view, std::size_t> hosts;
     for (std::size_t i = 0; i < state.nodes.size(); ++i) {
       hosts.emplace(state.nodes[i].name, i);
       const auto label = state.nodes[i].labels.find("kubernetes.io/hostname");
-      if (label != state.nodes[i].labels.end()) hosts.emplace(label->second, i);
+      if (label != state.nodes[i].labels.end() && label->second != state.nodes[i].name)
+        hosts.emplace(label->second, i);
     }
     std::iota(all.begin(), all.end(), 0);
     std::ranges::stable_sort(all, {}, [&](std::size_t i) { return state.volumes[i].bytes; });
@@ -76,9 +78,9 @@ struct VolumeBinder::Index {
   }
 
   void add_volume(const SchedulingState& state,
-                  const std::multimap<std::string, std::size_t>& hosts, std::size_t i) {
+                  const std::multimap<std::string_view, std::size_t>& hosts, std::size_t i) {
     const PersistentVolume& volume = state.volumes[i];
-    by_name.emplace(volume.name, i);
+    if (!state.claims.empty()) by_name.emplace(volume.name, i);
     if (!volume.claim.empty()) by_claim.emplace(claim_key(volume.claim_namespace, volume.claim), i);
     const Requirement* host = host_requirement(volume);
     if (host == nullptr) {

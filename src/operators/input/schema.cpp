@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <deque>
 #include <limits>
 #include <map>
@@ -22,7 +23,7 @@ class SchemaTable {
     using Int = std::numeric_limits<std::int32_t>;
     using Long = std::numeric_limits<std::int64_t>;
     named_ = {{"any", keep({Type::Any})},
-              {"string", keep({Type::String})},
+              {"string", &string_},
               {"bool", keep({Type::Boolean})},
               {"scalar", keep({Type::IntOrString})},
               {"quantity", keep({Type::Quantity})},
@@ -60,7 +61,10 @@ class SchemaTable {
   }
 
   std::string_view read_word() {
-    const std::string_view word = rest_.substr(0, rest_.find_first_of(" \n!:)"));
+    const auto ends_word = [](char c) {
+      return c == ' ' || c == '\n' || c == '!' || c == ':' || c == ')';
+    };
+    const std::string_view word(rest_.begin(), std::ranges::find_if(rest_, ends_word));
     if (word.empty()) throw std::logic_error(fmt::format("schema syntax at {:.40}", rest_));
     rest_.remove_prefix(word.size());
     return word;
@@ -69,7 +73,7 @@ class SchemaTable {
   Schema::Field read_field() {
     const std::string_view name = read_word();
     const bool is_required = take('!');
-    return {name, take(':') ? read_type() : named_.at("string"), is_required};
+    return {name, take(':') ? read_type() : &string_, is_required};
   }
 
   const Schema* read_type() {
@@ -100,6 +104,7 @@ class SchemaTable {
     return keep(std::move(object));
   }
 
+  Schema string_{Schema::Type::String};  ///< the type of most fields
   std::string_view rest_;
   std::deque<Schema> schemas_;  ///< a deque does not move its elements
   std::map<std::string_view, const Schema*> named_;

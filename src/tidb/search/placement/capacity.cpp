@@ -72,11 +72,17 @@ Capacity::Capacity(const Input& input)
       if (pod->name_space == namespace_) given.emplace(pod->name, pod.get());
     }
   }
+  // Only a bound volume can locate a pod whose node is not given.
+  const bool has_claims =
+      !input.live.claims.empty() ||
+      !std::ranges::all_of(input.live.volumes, &std::string::empty, &Volume::claim) ||
+      (input.live.scheduling && !input.live.scheduling->volumes.empty());
   for (const LiveSet& set : all_sets(input.live)) {
     for (const LivePod& pod : set.pods) {
       const auto found = given.find(pod.name);
-      scheduler_.add_running(
-          shared(running_pod(set, pod, found == given.end() ? nullptr : found->second)));
+      if (has_claims || !pod.node.empty())
+        scheduler_.add_running(
+            shared(running_pod(set, pod, found == given.end() ? nullptr : found->second)));
       if (pod.scheduled && scheduler_.node_of(pod.name) == nullptr) has_unplaced_pods_ = true;
     }
   }

@@ -19,6 +19,7 @@ void add_persistent_volumes(const Live& live, const kube::SchedulingState& given
                             kube::SchedulingState& state) {
   std::map<std::string_view, const kube::PersistentVolume*> details;
   for (const kube::PersistentVolume& volume : given.volumes) details.emplace(volume.name, &volume);
+  state.volumes.reserve(live.volumes.size());
   for (const Volume& volume : live.volumes) {
     if (const auto found = details.find(volume.name); found != details.end()) {
       state.volumes.push_back(*found->second);
@@ -35,7 +36,8 @@ void add_persistent_volumes(const Live& live, const kube::SchedulingState& given
     added.available = volume.available;
     added.claim = volume.claim;
     if (!volume.node.empty())
-      added.node_terms = {{{}, {{"metadata.name", Requirement::Op::In, {volume.node}}}}};
+      added.node_terms.emplace_back().fields.push_back(
+          {"metadata.name", Requirement::Op::In, {volume.node}});
   }
 }
 
