@@ -13,6 +13,7 @@ ballast_unit(COLD report_words report_json report_text report_html report_metric
 ballast_unit(HOT ganeti_model ganeti_rules ganeti_moves ganeti_score ganeti_kernel ganeti_balance ganeti_redundancy ganeti_allocate
   ganeti_ends ganeti_walk ganeti_draft ganeti_order ganeti_bound ganeti_improve)
 ballast_unit(COLD ganeti_loading ganeti_shown ganeti_words ganeti_planning ganeti_room ganeti_mend)
+# The backends cannot join the next unit, because `Value` means json::Value in them and ballast::Value there.
 ballast_unit(COLD ganeti_json ganeti_objects ganeti_transport ganeti_text ganeti_iallocator ganeti_luxi ganeti_rapi ganeti_simulate
   ganeti_mond ganeti_storage ganeti_rules_file)
 ballast_unit(COLD ganeti_explain ganeti_embedding ganeti_tables ganeti_options ganeti_sources ganeti_delivery ganeti_execute
