@@ -6,6 +6,10 @@ import os
 import resource
 import subprocess
 
+import baseline
+
+BASELINE = os.environ.get("BALLAST_BASELINE")
+
 
 @dataclasses.dataclass
 class Measured:
@@ -17,9 +21,16 @@ class Measured:
 
 def run(command, limit=None, accepted=(0,)):
     """None where the process passed `limit` CPU seconds or ended with a status that is not accepted."""
+    if BASELINE:
+        return baseline.compare(command, BASELINE, lambda words: run_once(words, limit, accepted))
+    return run_once(command, limit, accepted)
+
+
+def run_once(command, limit, accepted):
     environment = {k: v for k, v in os.environ.items() if k != "HTOOLS"}  # it would choose another role of the reference
-    guard = None if limit is None else lambda: resource.setrlimit(resource.RLIMIT_CPU, (limit, limit))
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, env=environment, preexec_fn=guard) as process:
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, env=environment) as process:
+        if limit is not None:
+            resource.prlimit(process.pid, resource.RLIMIT_CPU, (limit, limit))
         output = process.stdout.read()
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
@@ -31,7 +42,7 @@ def run(command, limit=None, accepted=(0,)):
 def least(command, limit=None, accepted=(0,)):
     """As run(): the quickest of five runs, or of as many as begin within three CPU seconds."""
     runs = [run(command, limit, accepted)]
-    while runs[-1] and len(runs) < 5 and sum(one.cpu for one in runs) < 3:
+    while not BASELINE and runs[-1] and len(runs) < 5 and sum(one.cpu for one in runs) < 3:
         runs.append(run(command, limit, accepted))
     return runs[-1] and min(runs, key=lambda one: one.cpu)
 
