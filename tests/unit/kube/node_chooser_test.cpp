@@ -58,7 +58,8 @@ TEST_CASE("a run of new and replaced pods gets the nodes that a full scan would 
   for (std::uint64_t seed = 0; seed < 10; ++seed) {
     const SchedulingPolicy policy{seed % 2 == 0 ? "zone" : ""};
     Scheduler stepwise(random_machines(seed), "db");
-    const auto bindings = Scheduler(stepwise).schedule(pods, policy).value();
+    Scheduler at_once = stepwise;
+    const auto bindings = at_once.schedule(pods, policy).value();
     for (std::size_t i = 0; i < pods.size(); ++i) {
       stepwise.remove(pods[i]->name);
       REQUIRE(bindings[i].node == spread_by_scan(stepwise, *pods[i], policy.spread_key));
