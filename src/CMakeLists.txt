@@ -22,7 +22,7 @@ foreach(table IN LISTS code_tables)  # The programs need neither the heading nor
   string(APPEND rows "${content}")
 endforeach()
 file(CONFIGURE OUTPUT embedded/codes.inc CONTENT "R\"codes(\n@rows@)codes\"\n" @ONLY)
-target_include_directories(ballast_report_words PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/embedded")
+target_include_directories(${archive_of_ballast_report_words} PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/embedded")
 ballast_library(report_json report/json ballast_report_words ballast_doc)
 ballast_library(report_text report/text ballast_report_words)
 ballast_library(report_html report/html ballast_report_words ballast_ganeti_metrics)
@@ -64,7 +64,7 @@ ballast_library(ganeti_luxi ganeti/backend/luxi ballast_ganeti_objects ballast_g
 ballast_library(ganeti_rapi ganeti/backend/rapi ballast_ganeti_objects ballast_ganeti_transport)
 ballast_library(ganeti_simulate ganeti/backend/simulate ballast_ganeti_json ballast_ganeti_model)
 ballast_library(ganeti_mond ganeti/backend/mond ballast_ganeti_objects ballast_ganeti_transport)
-ballast_library(ganeti_storage ganeti/backend/storage ballast_ganeti_luxi ballast_ganeti_rapi nlohmann_json::nlohmann_json)
+ballast_library(ganeti_storage ganeti/backend/storage ballast_ganeti_luxi ballast_ganeti_rapi)
 ballast_library(ganeti_rules_file ganeti/backend/rules ballast_ganeti_simulate ballast_ganeti_json ballast_ganeti_model ballast_doc)
 ballast_bundle(ganeti_backend ballast_ganeti_rules_file ballast_ganeti_text ballast_ganeti_iallocator ballast_ganeti_simulate ballast_ganeti_mond
   ballast_ganeti_storage)

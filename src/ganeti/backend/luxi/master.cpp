@@ -16,6 +16,7 @@
 #include "ballast/ganeti/backend/luxi/client.hpp"
 #include "ballast/ganeti/backend/luxi/reply.hpp"
 #include "lenient.hpp"
+#include "request.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -46,10 +47,6 @@ ballast::Value tree_of(json::Value value, int depth = 0) {
   }
   if (value.is(json::Kind::Array)) return list;
   return map;
-}
-
-std::string request_text(std::string_view method, std::string_view arguments) {
-  return fmt::format(R"({{"method":"{}","args":[{}]}})", method, arguments);
 }
 
 std::optional<std::int64_t> job_id(const ballast::Value& value) {

@@ -8,9 +8,9 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/json_string.hpp"
 #include "ballast/core/shell.hpp"
 #include "lenient.hpp"
+#include "request.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -36,12 +36,6 @@ DiskSync sync_of_disk(const ballast::Value& disk) {
   const ballast::Value no(false);
   const bool is_whole = lenient::element(primary, 5) == no && lenient::element(secondary, 5) == no;
   return is_whole ? DiskSync::InSync : DiskSync::Degraded;
-}
-
-std::string quoted_for_json(const std::string& name) {
-  return json_string(name, [](std::string& out, char32_t code, std::string_view bytes) {
-    out += code < U' ' ? json_escape(code) : std::string(bytes);
-  });
 }
 
 class MirrorReader {

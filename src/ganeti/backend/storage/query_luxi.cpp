@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-
+#include "../luxi/request.hpp"
 #include "answers.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/backend/luxi/reply.hpp"
 #include "job_wait.hpp"
 
@@ -11,25 +11,21 @@ namespace ballast::ganeti {
 namespace {
 
 using json::Value;
-using Json = nlohmann::ordered_json;
 
-Result<LuxiReply> call_luxi(LuxiClient& client, std::string_view method, Json arguments) {
-  Json message = Json::object();
-  message["method"] = std::string(method);
-  message["args"] = std::move(arguments);
-  auto answer = client.call(message.dump());
+Result<LuxiReply> call_luxi(LuxiClient& client, std::string_view method,
+                            std::string_view arguments) {
+  auto answer = client.call(request_text(method, arguments));
   if (!answer) return fail(std::move(answer.error()));
   return parse_luxi_reply(std::move(*answer));
 }
 
-/// Submits one operation and gives its result to `read`.
+/// Submits the opcode with these JSON members, and gives its result to `read`.
 template <class Read>
-Status run_luxi_job(LuxiClient& client, Json operation, std::chrono::seconds timeout, Read read) {
-  operation["debug_level"] = 0;
-  operation["priority"] = 0;
-  operation["dry_run"] = false;
-  operation["reason"] = Json::array();
-  const auto submitted = call_luxi(client, "SubmitJob", Json::array({Json::array({operation})}));
+Status run_luxi_job(LuxiClient& client, std::string_view members, std::chrono::seconds timeout,
+                    Read read) {
+  const auto submitted = call_luxi(
+      client, "SubmitJob",
+      fmt::format(R"([{{{},"debug_level":0,"priority":0,"dry_run":false,"reason":[]}}])", members));
   if (!submitted) return fail(submitted.error());
   const auto id = json::to_int(submitted->result);
   if (!id)
@@ -38,8 +34,7 @@ Status run_luxi_job(LuxiClient& client, Json operation, std::chrono::seconds tim
   const std::string job = std::to_string(*id);
   return wait_for_job(job, timeout, [&]() -> Result<bool> {
     const auto reply =
-        call_luxi(client, "QueryJobs",
-                  Json::array({Json::array({*id}), Json::array({"status", "opresult"})}));
+        call_luxi(client, "QueryJobs", fmt::format(R"([{}],["status","opresult"])", *id));
     if (!reply) return fail(reply.error());
     const Value rows = reply->result;
     if (!rows.is(json::Kind::Array) || rows.size() != 1 || !rows.first().is(json::Kind::Array) ||
@@ -54,28 +49,17 @@ Status run_luxi_job(LuxiClient& client, Json operation, std::chrono::seconds tim
   });
 }
 
-Json node_query(const Json& nodes, const std::string& type) {
-  Json operation = Json::object();
-  operation["OP_ID"] = "OP_NODE_QUERY_STORAGE";
-  operation["nodes"] = nodes;
-  operation["storage_type"] = type;
-  operation["output_fields"] = Json::array({"node", "name", "size", "free"});
-  operation["name"] = nullptr;
-  return operation;
+std::string node_query(const std::vector<std::string>& nodes, const std::string& type) {
+  return fmt::format(R"("OP_ID":"OP_NODE_QUERY_STORAGE","nodes":[{}],"storage_type":{},)"
+                     R"("output_fields":["node","name","size","free"],"name":null)",
+                     joined(nodes, ",", quoted_for_json), quoted_for_json(type));
 }
 
-Json instance_data_query() {
-  Json operation = Json::object();
-  operation["OP_ID"] = "OP_INSTANCE_QUERY_DATA";
-  operation["instances"] = Json::array();
-  operation["static"] = true;
-  operation["use_locking"] = false;
-  return operation;
-}
+constexpr std::string_view kInstanceDataQuery =
+    R"("OP_ID":"OP_INSTANCE_QUERY_DATA","instances":[],"static":true,"use_locking":false)";
 
 Status query_metadata_groups(LuxiClient& client, MetadataGroups& names) {
-  const auto reply = call_luxi(
-      client, "Query", Json::array({"group", Json::array({"uuid", "diskparams"}), nullptr}));
+  const auto reply = call_luxi(client, "Query", R"("group",["uuid","diskparams"],null)");
   if (!reply) return fail(reply.error());
   const auto rows = luxi_rows(reply->result);
   if (!rows) return fail(rows.error());
@@ -92,13 +76,10 @@ Status query_metadata_groups(LuxiClient& client, MetadataGroups& names) {
 Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
                                    std::chrono::seconds timeout) {
   StorageFacts facts;
-  const auto info = call_luxi(client, "QueryClusterInfo", Json::array());
+  const auto info = call_luxi(client, "QueryClusterInfo", "");
   if (!info) return fail(info.error());
   if (auto status = read_templates(facts, info->result); !status) return fail(status.error());
-  Json nodes = Json::array();
-  for (const Node& node : cluster.nodes) {
-    if (is_queried(node)) nodes.push_back(node.name);
-  }
+  const std::vector<std::string> nodes = filtered(cluster.nodes, is_queried, &Node::name);
   for (const std::string& type : queried_types(facts)) {
     if (nodes.empty()) break;  // an empty list would mean all
     const auto status = run_luxi_job(client, node_query(nodes, type), timeout, [&](Value rows) {
@@ -106,7 +87,7 @@ Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
     });
     if (!status) return fail(status.error());
   }
-  Status status = run_luxi_job(client, instance_data_query(), timeout,
+  Status status = run_luxi_job(client, kInstanceDataQuery, timeout,
                                [&](Value details) { return read_details(facts, details); });
   if (status && has_several_volume_groups(facts))
     status = query_metadata_groups(client, facts.metadata_groups);

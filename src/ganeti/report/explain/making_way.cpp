@@ -4,10 +4,7 @@
 #include "ballast/ganeti/moves/trial_state.hpp"
 
 #include <algorithm>
-#include <range/v3/action/sort.hpp>
-#include <range/v3/action/unique.hpp>
-#include <range/v3/range/conversion.hpp>
-#include <range/v3/view/concat.hpp>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -26,8 +23,8 @@ struct OtherMove {
 std::vector<OtherMove> other_moves(const Cluster& cluster, const State& state, const Part& part,
                                    const BalanceOptions& options, const Wish& wish) {
   const NodeState& node = state[wish.refusal.node];
-  const auto others = ranges::views::concat(node.primaries, node.secondaries) |
-                      ranges::to<std::vector>() | ranges::actions::sort | ranges::actions::unique;
+  std::set<InstanceId> others(node.primaries.begin(), node.primaries.end());
+  others.insert(node.secondaries.begin(), node.secondaries.end());
   const std::vector<NodeId> targets = target_nodes(cluster, part);
   std::vector<OtherMove> moves;
   for (const InstanceId id : others) {
