@@ -38,8 +38,10 @@ std::optional<SqueezeObstacle> find_full_node(const Cluster& cluster, const Stat
   for (const NodeId id : node_ids(cluster)) {
     if (ignores_powered_off && cluster[id].is_offline && cluster[id].total_mem == 0) continue;
     NodeState node = state[id];
-    const MaybeRefusal no = add_primary(
-        cluster, id, node, {InstanceId(), &instance, Placement{id, NodeId(), 0}}, false);
+    MaybeRefusal no = add_primary(cluster, id, node,
+                                  {InstanceId(), &instance, Placement{id, NodeId(), 0}}, false);
+    // Offline nodes are tested only because htools tests them, and htools has no reserves.
+    if (!no && !cluster[id].is_offline) no = check_reserve(cluster, id, state[id], node);
     if (no) return SqueezeObstacle{InstanceId(), id, *no};
   }
   return std::nullopt;
