@@ -88,7 +88,7 @@ tl::expected<std::string, FileError> read_all(int fd, std::size_t max_bytes) {
   }
 }
 
-RawStatus write_all(int fd, std::string_view content) {
+RawStatus write_fully(int fd, std::string_view content) {
   while (!content.empty()) {
     const ssize_t count = ::write(fd, content.data(), content.size());
     if (count >= 0) {
@@ -241,14 +241,14 @@ void bring_to_disk(const std::string& folder) {
 RawStatus write_through(const std::string& path, std::string_view content) {
   const Descriptor fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
   if (fd.get() < 0) return failure(errno);
-  return write_all(fd.get(), content);
+  return write_fully(fd.get(), content);
 }
 
 RawStatus put_in_place(const std::string& target, std::string_view content) {
   NewFile file(target);
   if (file.get() < 0) return failure(errno);
   if (!take_over(file.get(), target)) return write_through(target, content);
-  if (auto written = write_all(file.get(), content); !written) return written;
+  if (auto written = write_fully(file.get(), content); !written) return written;
   if (::fsync(file.get()) != 0) return failure(errno);
   return file.replace();
 }
@@ -300,7 +300,7 @@ Result<std::string> read_file(const std::string& path) {
 }
 
 tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content) {
-  if (path == "-") return write_all(STDOUT_FILENO, content);
+  if (path == "-") return write_fully(STDOUT_FILENO, content);
   if (is_input(path)) return tl::unexpected(FileError{EEXIST, false, true});
   if (is_not_regular(path)) return write_through(path, content);
   const std::string target = resolved(path);

@@ -19,7 +19,7 @@ struct Escape {
   char ambiguous_before = 0;  ///< '0' for "any digit", 'H', or 0: what may not follow directly
 };
 
-Escape escaped(char32_t code) {
+Escape escape_of(char32_t code) {
   if (code == '"' || code == '\\') return {std::string("\\") + static_cast<char>(code), 0};
   if (code < kControlNames.size()) {
     return {"\\" + std::string(kControlNames[code]), code == 14 ? 'H' : '\0'};
@@ -74,7 +74,7 @@ std::string shown_string(std::string_view text) {
     const std::size_t length = utf8_sequence_length(text);
     const char32_t code =
         length == 0 ? static_cast<unsigned char>(text.front()) : utf8_decode(text);
-    const Escape piece = escaped(code);
+    const Escape piece = escape_of(code);
     if (must_separate(ambiguous, piece.text.front())) result += "\\&";
     result += piece.text;
     ambiguous = piece.ambiguous_before;

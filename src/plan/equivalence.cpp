@@ -13,12 +13,12 @@ bool is_respelled_integer(const Value& integer, const Value& real) {
   return whole != nullptr && number != nullptr && static_cast<double>(*whole) == *number;
 }
 
-bool matches(const Value& a, const Value& b, bool allows_new_keys) {
+bool same_content(const Value& a, const Value& b, bool allows_new_keys) {
   const auto* a_list = a.get<ValueList>();
   const auto* b_list = b.get<ValueList>();
   if (a_list != nullptr && b_list != nullptr) {
     return std::ranges::equal(*a_list, *b_list, [&](const Value& x, const Value& y) {
-      return matches(x, y, allows_new_keys);
+      return same_content(x, y, allows_new_keys);
     });
   }
   const auto* a_map = a.get<ValueMap>();
@@ -31,15 +31,17 @@ bool matches(const Value& a, const Value& b, bool allows_new_keys) {
     // The order is nearly always the same, which saves the linear search.
     const bool is_aligned = i < b_map->size() && (*b_map)[i].first == key;
     const Value* other = is_aligned ? &(*b_map)[i].second : b.find(key);
-    if (other == nullptr || !matches(item, *other, allows_new_keys)) return false;
+    if (other == nullptr || !same_content(item, *other, allows_new_keys)) return false;
   }
   return true;
 }
 
 }  // namespace
 
-bool equivalent(const Value& a, const Value& b) { return matches(a, b, false); }
+bool equivalent(const Value& a, const Value& b) { return same_content(a, b, false); }
 
-bool is_preserved(const Value& stored, const Value& today) { return matches(stored, today, true); }
+bool is_preserved(const Value& stored, const Value& today) {
+  return same_content(stored, today, true);
+}
 
 }  // namespace ballast::plan

@@ -28,7 +28,7 @@ std::int64_t transfers_of_step(const Plan& plan, const Transfer& transfer) {
   return plan.system == System::Ganeti ? 1 : transfer.parallel;
 }
 
-double wait_seconds(const Step& step) {
+double seconds_waited(const Step& step) {
   double seconds = 0;
   for (const Wait& wait : step.waits_for)
     seconds += static_cast<double>(wait.seconds_at_least.value_or(0));
@@ -147,7 +147,7 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
       const double copy = copy_seconds(step.cost.bytes, transfer);
       if (transfer.rate_mib && step.cost.bytes) step.cost.seconds_at_least = whole(copy / of_step);
       tell_downtime(step, transfer);
-      longest = std::max(longest, wait_seconds(step) + copy / of_step);
+      longest = std::max(longest, seconds_waited(step) + copy / of_step);
       copies += copy;
     }
     total += std::max({longest, copies / parallel, pause_after(plan, first, i, end)});

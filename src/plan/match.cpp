@@ -18,7 +18,7 @@ namespace {
 
 using Key = std::tuple<std::string, std::string, std::string, std::string>;
 
-Key key_of(const Step& step) {
+Key match_key(const Step& step) {
   return {step.action, step.subject.kind, step.subject.name, step.subject.group};
 }
 
@@ -28,7 +28,7 @@ std::string name_of(const Step& step) {
   return fmt::format("{} {} {}", step.action, step.subject.kind, step.subject.name);
 }
 
-const Step& step_of(const Plan& plan, int number) {
+const Step& step_numbered(const Plan& plan, int number) {
   return plan.steps[static_cast<std::size_t>(number) - 1];
 }
 
@@ -105,7 +105,8 @@ void find_disorder(const Plan& planned, const Plan& today, const Match& match,
       last = pair;
       continue;
     }
-    if (!is_strict && step_of(today, pair.today).phase == step_of(today, last.today).phase)
+    if (!is_strict &&
+        step_numbered(today, pair.today).phase == step_numbered(today, last.today).phase)
       continue;
     problems.push_back(other_state(
         pair.planned,
@@ -117,8 +118,8 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
                          std::vector<StepProblem>& problems) {
   const bool is_strict = is_of_one_snapshot(planned, today);
   for (const Match::Pair& pair : match.pairs) {
-    const Step& step = step_of(planned, pair.planned);
-    const Step& now = step_of(today, pair.today);
+    const Step& step = step_numbered(planned, pair.planned);
+    const Step& now = step_numbered(today, pair.today);
     if (const auto names = new_targets(step, now); !names.empty()) {
       problems.push_back(
           other_state(step.n, fmt::format("now also affects {}, which the plan does not include",
@@ -137,7 +138,7 @@ void find_other_waits(const Plan& planned, const Plan& today, std::vector<StepPr
   if (!is_of_one_snapshot(planned, today) || !problems.empty()) return;
   const auto differ =
       std::ranges::mismatch(planned.steps, today.steps, [&](const Step& a, const Step& b) {
-        return key_of(a) == key_of(b) &&
+        return match_key(a) == match_key(b) &&
                (!is_wait(a) || differing_parts(a, b, is_of_one_release(planned, today)).empty());
       });
   if (differ.in1 == planned.steps.end() && differ.in2 == today.steps.end()) return;
@@ -161,7 +162,7 @@ class OpenSteps {
  public:
   explicit OpenSteps(const Plan& plan) {
     for (const Step& step : plan.steps) {
-      if (!is_wait(step)) open_[key_of(step)].push_back(&step);
+      if (!is_wait(step)) open_[match_key(step)].push_back(&step);
     }
   }
   /// Takes the last step that does the same as `step` with the same targets.
@@ -177,7 +178,7 @@ class OpenSteps {
  private:
   template <class Predicate>
   std::optional<int> take(const Step& step, Predicate fits) {
-    const auto known = open_.find(key_of(step));
+    const auto known = open_.find(match_key(step));
     if (known == open_.end()) return std::nullopt;
     auto& steps = known->second;
     const auto last = std::find_if(steps.rbegin(), steps.rend(), fits);
@@ -243,18 +244,18 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
   find_other_contents(planned, today, match, problems);
   std::map<Key, int> number_in_plan;
   for (const int left : match.left) {
-    const Step& step = step_of(planned, left);
-    number_in_plan.emplace(key_of(step), step.n);
+    const Step& step = step_numbered(planned, left);
+    number_in_plan.emplace(match_key(step), step.n);
   }
   for (const int added : match.added) {
     int before = static_cast<int>(planned.steps.size());
     for (auto i = static_cast<std::size_t>(added); i < today.steps.size(); ++i) {
-      const auto known = number_in_plan.find(key_of(today.steps[i]));
+      const auto known = number_in_plan.find(match_key(today.steps[i]));
       if (known == number_in_plan.end()) continue;
       before = known->second;
       break;
     }
-    const Step& step = step_of(today, added);
+    const Step& step = step_numbered(today, added);
     problems.push_back(other_state(
         before, fmt::format("the operator would now also run a step that the plan lacks: {} ({})",
                             name_of(step), step.reason.text)));
