@@ -9,6 +9,10 @@
 
 # hbal needs only these units.
 ballast_unit(COLD core plan doc report_words report_json report_text report_html report_metrics report_check cli)
+if(NOT BALLAST_QUICK_BUILD)
+  # A program that links only the base libraries should not have to build or link the reports.
+  ballast_unit(COLD report_words report_json report_text report_html report_metrics report_check cli)
+endif()
 ballast_unit(HOT ganeti_model ganeti_rules ganeti_moves ganeti_score ganeti_kernel ganeti_balance ganeti_redundancy ganeti_allocate
   ganeti_ends ganeti_walk ganeti_draft ganeti_order ganeti_bound ganeti_improve)
 ballast_unit(COLD ganeti_loading ganeti_shown ganeti_words ganeti_planning ganeti_room ganeti_mend)
