@@ -126,6 +126,8 @@ std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
   std::string text = check_summary(plan, check) + "\n";
   if (!check.sync_unknown.empty())
     text += fmt::format("Warning: {}.\n", sync_unknown_text(check.sync_unknown));
+  if (plan.options.find("ignore-storage") != nullptr)
+    text += "Not checked: free space per storage unit, because the plan has --ignore-storage.\n";
   if (!plan.blocked.empty())
     text +=
         "The plan was blocked when it was made, so its steps do not reach its goal. See hplan "
