@@ -4,9 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
@@ -109,15 +111,21 @@ void warn_disk_sums(const Cluster& cluster, Lines& lines) {
 }
 
 void warn_unknown_units(const Cluster& cluster, Lines& lines) {
+  // Ganeti reports no units for these templates, so --default-storage has none to select.
+  constexpr std::array kUnreported{DiskTemplate::Rbd, DiskTemplate::Ext, DiskTemplate::Blockdev};
   NameList names;
+  std::string_view alternative;
   for (const Instance& instance : cluster.instances) {
-    if (instance.is_unit_unknown) names.push_back(instance.name);
+    if (!instance.is_unit_unknown) continue;
+    names.push_back(instance.name);
+    if (contains(kUnreported, instance.disk_template))
+      alternative = ", or --ignore-storage for rbd, ext and blockdev disks";
   }
   if (names.empty()) return;
   lines.push_back(
-      "these instances are not moved, because their storage unit is unknown (use --default-storage "
-      "TYPE=KEY): " +
-      listed(names));
+      fmt::format("these instances are not moved, because their storage unit is unknown (use "
+                  "--default-storage TYPE=KEY{}): {}",
+                  alternative, listed(names)));
 }
 
 /// Free space plus what the instances on the node take must not be above the total.
