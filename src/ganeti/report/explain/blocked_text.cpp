@@ -14,14 +14,13 @@
 namespace ballast::ganeti {
 namespace {
 
-constexpr std::string_view kNotMirrored = "Can't relocate non-mirrored instances";  // as in htools
 constexpr std::string_view kNoCopy = "its disks are not mirrored, so it cannot be moved";
 
 struct Word {
   std::string_view code;
   std::string_view word;
 };
-constexpr std::array<Word, 12> kWords{{
+constexpr std::array<Word, 9> kWords{{
     {"FailMem", "memory"},
     {"FailDiskCount", "the number of disks"},
     {"FailDisk", "disk or policy"},
@@ -31,9 +30,6 @@ constexpr std::array<Word, 12> kWords{{
     {"FailMig", "migration tags"},
     {"FailSpindles", "spindles"},
     {"FailInternal", "an internal error"},
-    {"No valid allocation solutions, failure reasons: ", "no node fits; rejected because of "},
-    {"it was rejected for unknown reasons", "no node was tried"},
-    {"Group ", "group "},
 }};
 
 std::string in_words(std::string text) {
@@ -46,16 +42,16 @@ std::string in_words(std::string text) {
   return text;
 }
 
-/// What was refused before any node was tried: by the choice of a group, or as a whole.
-std::string refused_text(const std::string& text) {
-  if (text.starts_with("no groups for evacuation"))
-    return "there is no other group that it may move to";
-  if (text == kNotMirrored) return std::string(kNoCopy);
-  if (text.starts_with("Unsupported request: excluded nodes"))
-    return "the request names a node that the instance cannot leave";
-  if (text.find("No valid allocation solutions") != std::string::npos)
-    return "no allowed group can take it: " + in_words(text);
-  return in_words(text);
+/// Whether the request leaves a group with nodes that none of its instances is in.
+bool has_target_group(const Cluster& cluster, const State& state,
+                      const ChangeGroupRequest& request) {
+  return std::ranges::any_of(cluster.nodes, [&](const Node& node) {
+    const auto is_there = [&](InstanceId id) {
+      return cluster[state[id].primary].group == node.group;
+    };
+    return (request.targets.empty() || contains(request.targets, node.group)) &&
+           std::ranges::none_of(request.instances, is_there);
+  });
 }
 
 }  // namespace
@@ -78,6 +74,7 @@ BlockedTexts::BlockedTexts(const Cluster& cluster, const State& state, const Req
                            const AllocatorOptions& options)
     : cluster_(cluster),
       state_(state),
+      request_(request),
       explanations_(explain_request(cluster, state, request, options, false)) {}
 
 std::string BlockedTexts::refusals_of(const InstanceExplanation& one) const {
@@ -104,6 +101,25 @@ void BlockedTexts::set_nearest_rule(plan::Blocked& blocked, const InstanceExplan
   if (nearest != nullptr) set_rule(blocked, cluster_, *nearest);
 }
 
+bool BlockedTexts::is_unmirrored_relocation() const {
+  const auto* relocation = std::get_if<RelocateRequest>(&request_);
+  return relocation != nullptr && relocation->required_nodes == 1 &&
+         mirroring_of(cluster_[relocation->instance].disk_template) == Mirroring::None;
+}
+
+/// What was refused before any node was tried: by the choice of a group, or as a whole.
+std::string BlockedTexts::refused_text(const FailedInstance& failed) const {
+  if (is_unmirrored_relocation()) return std::string(kNoCopy);
+  const auto* relocation = std::get_if<RelocateRequest>(&request_);
+  if (relocation != nullptr && relocation->required_nodes == 1)
+    return "the request names a node that the instance cannot leave";
+  const auto* change = std::get_if<ChangeGroupRequest>(&request_);
+  if (change == nullptr) return in_words(failed.text);
+  return has_target_group(cluster_, state_, *change)
+             ? "no allowed group can take it: " + in_words(failed.text)
+             : "there is no other group that it may move to";
+}
+
 plan::Blocked BlockedTexts::of(const FailedInstance& failed) const {
   plan::Blocked blocked;
   blocked.code = "NO_PLACE";
@@ -117,12 +133,12 @@ plan::Blocked BlockedTexts::of(const FailedInstance& failed) const {
     return blocked;
   }
   if (found == explanations_.end() || found->explanation.candidates.empty()) {
-    blocked.text = found == explanations_.end() ? refused_text(failed.text)
+    blocked.text = found == explanations_.end() ? refused_text(failed)
                                                 : std::string(no_candidates_text(*found));
     blocked.gate = "no_target";
     const bool lacks_copy =
         found == explanations_.end()
-            ? failed.text == kNotMirrored
+            ? is_unmirrored_relocation()
             : found->role != InstanceExplanation::Role::Mirrored &&
                   mirroring_of(found->instance.disk_template) == Mirroring::None;
     if (lacks_copy) set_without_copy(blocked, template_of(failed.name));

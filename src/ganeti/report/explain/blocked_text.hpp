@@ -17,12 +17,15 @@ class BlockedTexts {
   [[nodiscard]] plan::Blocked of(const FailedInstance& failed) const;
 
  private:
+  [[nodiscard]] bool is_unmirrored_relocation() const;
+  [[nodiscard]] std::string refused_text(const FailedInstance& failed) const;
   [[nodiscard]] std::string refusals_of(const InstanceExplanation& one) const;
   [[nodiscard]] DiskTemplate template_of(std::string_view name) const;
   void set_nearest_rule(plan::Blocked& blocked, const InstanceExplanation& one) const;
 
   const Cluster& cluster_;
   const State& state_;
+  const Request& request_;
   std::vector<InstanceExplanation> explanations_;
 };
 

@@ -30,12 +30,14 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
   const Running base = table.running();
   Screen screen;
   std::string failures;
+  FailReason last_reason = FailReason::Internal;
   for (std::size_t i = 0; i < plan.targets.size(); ++i) {
     Overlay overlay = start;
     Record moved = record;
     if (const auto no = step(plan.targets[i], overlay, moved)) {
       failures += " Node " + (*scope_.cluster)[plan.targets[i]].name +
                   " failed: " + std::string(text_of(no->reason)) + ";";
+      last_reason = no->reason;
       continue;
     }
     Running running = base;
@@ -62,8 +64,12 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
     best->job.push_back(
         {is_mirrored ? AllocatorOperation::Kind::ReplaceSecondary : move_kind(record), target});
   }
-  if (!best) return tl::unexpected("Can't find any good node: " + failures);
-  return std::move(*best);
+  if (best) return std::move(*best);
+  if (plan.primary.is_none()) return tl::unexpected("Can't find any good node: " + failures);
+  // The text about a set of instances already names the new primary.
+  if (!is_mirrored) return tl::unexpected(std::string(text_of(last_reason)));
+  return tl::unexpected(failures.empty() ? "no node is available for its secondary"
+                                         : "its secondary:" + failures);
 }
 
 /// Every pair in order, or only those that can be the best.

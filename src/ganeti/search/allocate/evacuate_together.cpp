@@ -39,17 +39,6 @@ RuleId rule_of(const Cluster& cluster, const std::vector<Evacuator::Leaving>& se
   return cluster[set.front().instance].rules.front();
 }
 
-/// What one instance's failure says behind the allocator's opening words.
-std::string short_failure(std::string text, bool is_mirrored_record) {
-  constexpr std::string_view kOpening = "Can't find any good node: ";
-  if (!text.starts_with(kOpening)) return text;
-  text.erase(0, kOpening.size());
-  if (is_mirrored_record)
-    return text.empty() ? "no node is available for its secondary" : "its secondary:" + text;
-  const std::size_t code = text.rfind("failed: ");
-  return code == std::string::npos ? text : text.substr(code + 8, text.size() - code - 9);
-}
-
 }  // namespace
 
 /// A scope that is put back as it was.
@@ -168,8 +157,7 @@ void Evacuator::refuse_together(const std::vector<Leaving>& set) {
       }
       if (seen_) seen_(scope_, record, one.plan, false);
       failures += fmt::format(" Node {} failed for {}: {};", cluster[target].name,
-                              cluster[one.instance].name,
-                              short_failure(moved.error(), is_mirrored_record(record)));
+                              cluster[one.instance].name, moved.error());
       break;
     }
   }

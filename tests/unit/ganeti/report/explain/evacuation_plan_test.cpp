@@ -130,8 +130,8 @@ TEST_CASE("a group that takes nothing is told in words") {
   text.instances = line("large", "n1|", "ext", 8000);
   const EvacuationScene scene(text);
   CHECK(blocked_of(scene.plan(ChangeGroupRequest{{scene.id("large")}, {}}), "large") ==
-        "NO_PLACE: no allowed group can take it: group h (preferred): no node fits; "
-        "rejected because of memory: 1");
+        "NO_PLACE: no allowed group can take it: Group h (preferred): No valid allocation "
+        "solutions, failure reasons: memory: 1");
   const ChangeGroupRequest home{{scene.id("large")}, {GroupId(0)}};
   CHECK(blocked_of(scene.plan(home), "large") ==
         "NO_PLACE: there is no other group that it may move to");
