@@ -12,7 +12,7 @@ PAGE = ROOT / "man/ballast-codes.7"
 SECTIONS = {"GANETI": "ganeti", "HPLAN": "hplan", "KUBERNETES": "kubernetes", "FOUNDATIONDB": "fdb", "TIDB": "tidb"}
 EFFECTS = {
     "": "", "routine": "", "confirms": "Passes the check", "fails": "Fails the check", "existing": "An existing problem for the check",
-    "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
+    "worsens": "Worsens an existing problem for the check", "cures": "The plan cures", "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
 }
 MARKUP = re.compile(r"(`[^`]+`|\b[a-z][\w-]*\([1578]\))([.,;:)]*) *")
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/cli/plan_output.hpp"
 
+#include "../report/review.hpp"
 #include "ballast/cli/option_makers.hpp"
 #include "ballast/cli/values.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/plan/unplanned.hpp"
-#include "ballast/report/checks.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/render.hpp"
 #include "ballast/report/summary.hpp"
@@ -88,10 +88,8 @@ Option fail_on_option(FailOn& into) {
 
 bool fails(const plan::Plan& plan, FailOn level) {
   if (level == FailOn::Nothing) return false;
-  return std::ranges::any_of(report::checks_of(plan), [&](const report::Check& check) {
-    if (check.result == report::CheckResult::Passed || check.is_preexisting) return false;
-    return level == FailOn::Unchecked || check.is_danger || check.code == report::kCompletion;
-  });
+  return report::review_of(plan).level >=
+         (level == FailOn::Danger ? report::Level::Unsafe : report::Level::Unchecked);
 }
 
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
@@ -143,7 +141,7 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
       "detailed-exit-code",
       "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error",
       [&output] { output.detailed_exit_code = true; }));
-  options.push_back(only_for({"show", "resume", "undo"}, fail_on_option(output.fail_on)));
+  options.push_back(only_for({"show", "check", "resume", "undo"}, fail_on_option(output.fail_on)));
   return options;
 }
 

@@ -5,9 +5,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <tuple>
 
+#include "../operators/cli/health_report.hpp"
+#include "../report/review.hpp"
 #include "ballast/core/collect.hpp"
+#include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/table.hpp"
@@ -15,7 +19,6 @@
 #include "ballast/core/words.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/plan/changed_fields.hpp"
-#include "ballast/report/checks.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/summary.hpp"
 
@@ -24,11 +27,19 @@ namespace {
 
 using cli::PlanFormat;
 
+/// In the order of Rank. They include the verdicts of plans and of health reports.
+constexpr auto kRankWords = std::to_array<std::string_view>(
+    {"error", "deleted", "may-be-deleted", "blocked", "unsafe", "unhealthy", "caution", "unchecked",
+     "existing-problem", "safe", "unchanged", "healthy"});
+
 std::string word_of(Rank rank) {
-  constexpr std::array kWords{"error",  "deleted",   "may-be-deleted", "blocked",
-                              "unsafe", "unhealthy", "caution",        "unchecked",
-                              "safe",   "unchanged", "healthy"};
-  return kWords.at(static_cast<std::size_t>(rank));
+  return std::string(kRankWords.at(static_cast<std::size_t>(rank)));
+}
+
+Rank rank_named(std::string_view word) {
+  const auto* found = std::ranges::find(kRankWords, word);
+  assert(found != kRankWords.end());
+  return static_cast<Rank>(found - kRankWords.begin());
 }
 
 doc::Tree parsed(const std::string& json) {
@@ -43,18 +54,10 @@ Row planner_error_row(const Capture& capture, const doc::Tree& document) {
 
 /// Sets the rank and the summary of a plan that has steps or needs attention.
 void judge(Row& row, const plan::Plan& plan) {
-  const report::Verdict verdict = report::verdict_of(plan);
-  const bool has_failure =
-      contains(report::checks_of(plan), report::CheckResult::Failed, &report::Check::result);
-  if (verdict.safety == report::Safety::Blocked) {
-    row.rank = Rank::Blocked;
-  } else if (verdict.safety == report::Safety::Unsafe) {
-    row.rank = Rank::Unsafe;
-  } else if (verdict.safety == report::Safety::Caution) {
-    row.rank = has_failure ? Rank::Caution : Rank::Unchecked;
-  } else {
-    row.rank = plan.result == plan::Outcome::NoChange ? Rank::Caution : Rank::Safe;
-  }
+  const report::Review review = report::review_of(plan);
+  const report::Verdict verdict = report::verdict_from(plan, review);
+  row.rank = rank_named(report::verdict_word(review.level));
+  row.needs_attention = true;
   row.summary = verdict.goal;
   if (verdict.safety != report::Safety::Safe) row.summary += " " + verdict.assessment;
 }
@@ -138,7 +141,7 @@ std::string table_text(const std::vector<Row>& rows) {
 std::string plans_text(const Options& options, const std::vector<Row>& rows) {
   std::string text;
   for (const Row& row : rows) {
-    if (!row.plan || (row.rank == Rank::Unchanged && !options.style.verbose)) continue;
+    if (!row.plan || (!row.needs_attention && !options.style.verbose)) continue;
     const std::string title = visible(row.name_space + " " + row.cluster);
     text += options.format == PlanFormat::Markdown ? fmt::format("\n## `{}`\n\n", title)
                                                    : fmt::format("\n=== {} ===\n", title);
@@ -162,17 +165,23 @@ std::string overview_text(const Options& options, const std::vector<Row>& rows) 
              : text + plans;
 }
 
-Rank rank_of_finding(const doc::Tree& finding) {
-  constexpr auto kUnhealthy = std::to_array<std::string_view>(
-      {"unhealthy", "store-unhealthy", "member-unhealthy", "pod-not-ready"});
-  constexpr auto kUnread =
-      std::to_array<std::string_view>({"A-NO-DATABASE-STATUS", "A-PARTIAL-DATABASE-STATUS",
-                                       "A-QUERY-FAILED", "A-NO-PODS", "A-NO-STATEFULSETS"});
-  const std::string code = text_at(finding, {"code"});
-  const std::string severity = text_at(finding, {"severity"});
-  if (severity == "error" || contains(kUnhealthy, code)) return Rank::Unhealthy;
-  if (severity == "warning") return Rank::Caution;
-  return contains(kUnread, code) ? Rank::Unchecked : Rank::Healthy;
+Finding finding_in(const doc::Tree& finding) {
+  const std::string word = text_at(finding, {"severity"});
+  const Severity severity = word == "error"     ? Severity::Error
+                            : word == "warning" ? Severity::Warning
+                                                : Severity::Note;
+  return {severity, text_at(finding, {"code"}), text_at(finding, {"text"})};
+}
+
+Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
+  report::Metrics metrics;
+  for (const Row& row : rows) {
+    const report::Labels cluster{{"namespace", row.name_space},
+                                 {"cluster", row.cluster.substr(row.cluster.find('/') + 1)},
+                                 {"kind", row.cluster.substr(0, row.cluster.find('/'))}};
+    operators::add_health_metric(cluster, word_of(row.rank), metrics);
+  }
+  return write_file(file, metrics.text());
 }
 
 /// The exit status of a row that no planner has judged.
@@ -212,6 +221,7 @@ Row plan_row(const Capture& capture, const std::string& json, int status, bool i
   auto read = report::plan_from_json(json, "");
   if (!read) return planner_error_row(capture, parsed(json));
   Row row{capture.index.name_space, capture.label(), Rank::Unchanged, "No changes.", status};
+  row.needs_attention = false;
   if (!is_quiet) judge(row, read->plan);
   row.plan = std::move(read->plan);
   return row;
@@ -220,17 +230,23 @@ Row plan_row(const Capture& capture, const std::string& json, int status, bool i
 Row analysis_row(const Options& options, const Capture& capture, const std::string& json) {
   const doc::Tree document = parsed(json);
   if (text_at(document, {"kind"}) != "report") return planner_error_row(capture, document);
-  std::map<Rank, Words> texts;
-  for (const doc::Tree& finding : doc::items_of(document.find("findings"))) {
-    const Rank rank = rank_of_finding(finding);
-    texts[rank].push_back((rank == Rank::Unchecked ? "assumed: " : "") +
-                          text_at(finding, {"text"}));
+  Row row{capture.index.name_space, capture.label()};
+  row.needs_attention = false;
+  std::map<report::Health, Words> texts;
+  for (const doc::Tree& item : doc::items_of(document.find("findings"))) {
+    const Finding finding = finding_in(item);
+    const report::Health health = report::health_of(finding);
+    texts[health].push_back((health == report::Health::Unchecked ? "assumed: " : "") +
+                            finding.text);
+    row.needs_attention = row.needs_attention || report::needs_attention(finding);
   }
-  texts[Rank::Healthy] = {"No problems were found."};
-  const auto& [rank, worst] = *texts.begin();
-  return {capture.index.name_space, capture.label(),          rank,
-          listed(worst, 2),         status_of(options, rank), std::nullopt,
-          document.to_value()};
+  texts[report::Health::Healthy] = {"No problems were found."};
+  const auto& [health, worst] = *texts.rbegin();
+  row.rank = rank_named(report::health_word(health));
+  row.summary = listed(worst, 2);
+  row.status = status_of(options, row.rank);
+  row.report = document.to_value();
+  return row;
 }
 
 int present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
@@ -243,8 +259,15 @@ int present_overview(const Options& options, std::vector<Row> rows, cli::Streams
         visible(fmt::format("{}: {} {}: {}", kTool, row.name_space, row.cluster, row.summary)) +
         "\n");
   }
-  if (!options.quiet_if_nothing || (!rows.empty() && rows.front().rank < Rank::Unchanged))
+  const auto is_news = [](const Row& row) {
+    return row.needs_attention || row.status == cli::kBlocked;
+  };
+  if (!options.quiet_if_nothing || std::ranges::any_of(rows, is_news))
     streams.out(overview_text(options, rows));
+  if (!options.metrics.empty()) {
+    if (const Status written = write_metrics(options.metrics, rows); !written)
+      return cli::report_failure(streams, kTool, written.error(), false);
+  }
   for (const int status : {cli::kFailed, cli::kBlocked, cli::kHasChanges}) {
     if (contains(rows, status, &Row::status)) return status;
   }

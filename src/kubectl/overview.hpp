@@ -23,6 +23,7 @@ enum class Rank : std::uint8_t {
   Unhealthy,
   Caution,
   Unchecked,
+  ExistingProblem,
   Safe,
   Unchanged,
   Healthy
@@ -32,10 +33,11 @@ struct Row {
   std::string name_space;
   std::string cluster;  ///< KIND/NAME
   Rank rank = Rank::Error;
-  std::string summary;
+  std::string summary{};
   int status = cli::kFailed;  ///< as if the cluster were the only one
   std::optional<plan::Plan> plan{};
-  Value report{};  ///< the document of an analysis
+  Value report{};               ///< the document of an analysis
+  bool needs_attention = true;  ///< --quiet-if-nothing prints the table if any row does
 };
 
 Row error_row(const Capture& capture, std::string message);

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "ballast/core/shell.hpp"
 #include "ballast/report/words.hpp"
 #include "sentences.hpp"
 #include "systems/findings.hpp"
@@ -62,6 +63,16 @@ std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocke
   if (!blocked.observed.is_null()) lines.push_back("Found: " + value_text(blocked.observed));
   if (has_operator(plan.system) && is_unsafe_block(blocked))
     lines.emplace_back("The operator does not check this. --allow-unsafe shows what it would do.");
+  return lines;
+}
+
+std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked) {
+  std::vector<RemarkLine> lines;
+  for (const plan::Remedy& remedy : blocked.remedies) {
+    lines.push_back({remedy_text(remedy)});
+    for (const std::string& set : remedy.set) lines.push_back({"--set " + shell_word(set), true});
+    for (const std::string& command : remedy.commands) lines.push_back({command, true});
+  }
   return lines;
 }
 

@@ -29,18 +29,20 @@ struct Mention {
   bool has_steps = false;
 };
 
+bool is_failure(Effect effect) {
+  return effect == Effect::Fails || effect == Effect::Existing || effect == Effect::Worsens;
+}
+
 /// A danger always fails a check, even if no table knows it.
 CodeRow code_row_of(std::string_view code, plan::Severity severity, const SystemTable& table) {
   const CodeRow* known = code_row(code);
   CodeRow row = known == nullptr ? CodeRow{} : *known;
-  if (severity == plan::Severity::Danger && row.effect != Effect::Fails &&
-      row.effect != Effect::Existing)
+  if (severity == plan::Severity::Danger && !is_failure(row.effect))
     row = {Effect::Fails, "other", "", ""};
   const auto has_check = [&](std::string_view check) {
     return contains(table.checks, check, &CheckRow::code) || check == "input";
   };
-  const bool counts_always = row.effect == Effect::Fails || row.effect == Effect::Existing ||
-                             row.effect == Effect::Unchecked;
+  const bool counts_always = is_failure(row.effect) || row.effect == Effect::Unchecked;
   if (counts_always && std::ranges::none_of(split(row.checks, ' '), has_check))
     row.checks = "other";
   return row;
@@ -67,7 +69,7 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
     add(text.code, text.text, plan::Severity::Note);
   for (const plan::CodedText& note : plan.notes) {
     // A note may share its code with a warning, but it fails no check.
-    if (const CodeRow* row = code_row(note.code); row != nullptr && row->effect != Effect::Fails)
+    if (const CodeRow* row = code_row(note.code); row != nullptr && !is_failure(row->effect))
       add(note.code, note.text, plan::Severity::Note);
   }
   for (const plan::Step& step : plan.steps) {
@@ -84,27 +86,40 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
   return mentions;
 }
 
+/// The clause of the plan's note that cures `code`. Empty if it has none.
+std::string_view cure_of(const plan::Plan& plan, std::string_view code) {
+  for (const plan::CodedText& note : plan.notes) {
+    const CodeRow* row = code_row(note.code);
+    if (row != nullptr && row->effect == Effect::Cures && contains(split(row->checks, ' '), code))
+      return row->clause;
+  }
+  return "";
+}
+
 void add_failure(const Mention& mention, Findings& found) {
   const auto clauses = split(mention.row.clause, '|');
   const std::string_view clause = clauses.empty()     ? ""
                                   : mention.is_danger ? clauses.back()
                                                       : clauses.front();
-  Check& check =
+  Judged& check =
       found.fail(clause.empty() ? first_clause(std::string(mention.text)) : std::string(clause));
   check.is_danger = mention.is_danger;
   check.is_implied = mention.is_block;
-  // To stop a process of a database that is already in danger is a new danger.
+  // To stop a process of a database that is already in danger adds to that danger.
   const auto stops = [](const plan::Step& step) {
     return is_kind(step.action, ActionKind::Disruptive);
   };
-  check.is_preexisting = mention.row.effect == Effect::Existing && !mention.has_steps &&
-                         !(mention.is_danger && std::ranges::any_of(found.plan.steps, stops));
+  const bool is_existing = mention.row.effect == Effect::Existing && !mention.has_steps;
+  check.is_worsened =
+      mention.row.effect == Effect::Worsens ||
+      (is_existing && mention.is_danger && std::ranges::any_of(found.plan.steps, stops));
+  check.is_preexisting = is_existing && !check.is_worsened;
+  if (check.is_preexisting && !check.is_danger) check.cure = cure_of(found.plan, mention.code);
 }
 
 void apply_mention(const Mention& mention, Findings& found, Review& review) {
   const CodeRow& row = mention.row;
-  if (row.effect == Effect::Fails || row.effect == Effect::Existing)
-    return add_failure(mention, found);
+  if (is_failure(row.effect)) return add_failure(mention, found);
   if (row.effect == Effect::Unchecked) return found.unknown(row.needs, row.clause);
   // The other effects concern only checks that the steps make relevant.
   if (found.results.empty()) return;
@@ -118,32 +133,49 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
     found.pass(std::string(row.clause));
 }
 
+/// A problem counts as cured only if nothing else keeps its check from passing.
+void apply_cures(Findings& found) {
+  const auto is_curable = [](const Judged& one) { return !one.cure.empty(); };
+  const Judged* cured = find_where(found.results, is_curable);
+  if (cured == nullptr || !std::ranges::all_of(found.results, [&](const Judged& one) {
+        return is_curable(one) || one.result == CheckResult::Passed;
+      }))
+    return;
+  std::string clause(cured->cure);
+  found.results.clear();
+  found.cure(std::move(clause));
+}
+
 /// Appends the distinct results of one check. It has passed only if it has no other result.
-void settle(std::vector<Check> results, std::vector<Check>& checks) {
+void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
   const auto has_passed = [](const Check& check) { return check.result == CheckResult::Passed; };
   if (!std::ranges::all_of(results, has_passed)) std::erase_if(results, has_passed);
-  for (Check& result : results) {
+  for (Judged& result : results) {
     Check* same = find_where(checks, [&](const Check& check) {
       return std::tie(check.code, check.result, check.text, check.is_danger) ==
              std::tie(result.code, result.result, result.text, result.is_danger);
     });
     if (same == nullptr) {
       checks.push_back(std::move(result));
-    } else if (same->needs.find(result.needs) == std::string::npos) {
-      same->needs += (same->needs.empty() ? "" : " and ") + result.needs;
+      continue;
     }
+    // A failure is inherited only if all its causes are, but one cure makes a pass a cure.
+    same->is_preexisting = has_passed(result) ? same->is_preexisting || result.is_preexisting
+                                              : same->is_preexisting && result.is_preexisting;
+    if (same->needs.find(result.needs) == std::string::npos)
+      same->needs += (same->needs.empty() ? "" : " and ") + result.needs;
   }
 }
 
 }  // namespace
 
-Review review_of(const plan::Plan& plan, StepNumbers numbers) {
+Review review_of(const plan::Plan& plan) {
   Review review;
   const std::vector<Mention> mentions = mentions_in(plan);
   for (const auto rows :
        {table_of(plan.system).checks, std::span<const CheckRow>(kGeneralChecks)}) {
     for (const CheckRow& row : rows) {
-      Findings found(plan, row, numbers);
+      Findings found(plan, row);
       if (row.assess != nullptr) row.assess(found);
       // Without steps there is nothing to vouch for.
       std::erase_if(found.results, [&](const Check& check) {
@@ -153,14 +185,36 @@ Review review_of(const plan::Plan& plan, StepNumbers numbers) {
         if (contains(split(mention.row.checks, ' '), row.code))
           apply_mention(mention, found, review);
       }
+      apply_cures(found);
       settle(std::move(found.results), review.checks);
       append_all(review.side_effects, found.side_effects);
     }
   }
+  review.level = level_from(plan, review.checks);
   return review;
 }
 
-std::vector<Check> checks_of(const plan::Plan& plan) { return review_of(plan).checks; }
+std::vector<Check> checks_of(const plan::Plan& plan) {
+  const Review review = review_of(plan);
+  return {review.checks.begin(), review.checks.end()};
+}
+
+std::string_view origin_word(Origin origin) {
+  return std::to_array<std::string_view>({"introduced", "worsened", "inherited", "cured"})
+      .at(static_cast<std::size_t>(origin));
+}
+
+Value checks_value(const std::vector<Judged>& checks) {
+  return value_list(checks, [](const Judged& check) {
+    Value item = Value::map();
+    item.set("code", check.code).set("result", to_string(check.result)).set("text", check.text);
+    if (!check.needs.empty()) item.set("needs", check.needs);
+    if (check.is_danger) item.set("danger", true);
+    if (check.origin() == Origin::Inherited) item.set("preexisting", true);
+    if (const auto origin = check.origin()) item.set("origin", origin_word(*origin));
+    return item;
+  });
+}
 
 std::string_view to_string(CheckResult result) {
   return std::to_array<std::string_view>({"passed", "failed", "not_checked"})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Two parts of a step cannot be reworded where they are made: its detail is a column of
-// --format brief, and hplan check compares its substeps with those of stored plans.
+// The detail of a step is a column of --format brief, so it has a fixed format for programs.
+// This file spells it out for people.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -29,25 +29,6 @@ constexpr auto kDetails = std::to_array<DetailRow>({
     {"kill-processes", "processes ", "restarted processes: {}"},
     {"create-statefulset", "replicas ", "replicas: {}"},
     {"failover-clear", "records ", "cleared records: {}"},
-});
-
-constexpr auto kSubstepWords = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"mark claim ", "mark PVC "},
-    {"delete claim ", "delete PVC "},
-    {" and its claims", " and its PVCs"},
-    {", for its store is gone", ", because its store is gone"},
-    {"transfer to the peer healthy longest", "transfer to the peer that has been healthy longest"},
-    {" (+digest)", ", with a hash of its content in the name"},
-    {"comes to ", "it is placed in "},
-    {", then: ", "; instances afterwards: "},
-    {"the operator passes over", "the operator skips"},
-    {"with its pods kept, create it again with the new claim template",
-     "but keep its pods, then recreate it with the new PVC template"},
-    {", from fdbmonitor-conf", ", configured by fdbmonitor-conf"},
-    {"and of other objects ", "from other FoundationDBClusters: "},
-    {"the operator draws ", "the operator picks "},
-    {"other than those of groups that are there or leaving", "except those in use"},
-    {"the lowest free ones stand for them here", "this plan shows the lowest free ones instead"},
 });
 
 /// "+a ~b" becomes "adds the key a, changes the key b".
@@ -80,14 +61,6 @@ std::string part_words(const plan::Step& step, std::string_view part) {
 bool is_named_wait(const plan::Step& step) {
   return step.action == "wait" && !step.waits_for.empty() &&
          step.waits_for.front().gate == step.reason.code;
-}
-
-std::string substep_text(std::string stored) {
-  for (const auto& [written, shown] : kSubstepWords) {
-    if (const std::size_t at = stored.find(written); at != std::string::npos)
-      stored.replace(at, written.size(), shown);
-  }
-  return stored;
 }
 
 std::string detail_text(const plan::Step& step) {

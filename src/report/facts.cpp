@@ -2,11 +2,11 @@
 #include "ballast/report/facts.hpp"
 
 #include "ballast/core/collect.hpp"
-#include "ballast/core/shell.hpp"
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/checks.hpp"
 #include "ballast/report/figures.hpp"
 #include "ballast/report/words.hpp"
+#include "review.hpp"
 #include "sentences.hpp"
 #include "systems/table.hpp"
 
@@ -84,8 +84,7 @@ std::vector<Fact> facts_of(const plan::Step& step) {
     facts.add(FactKind::Unprotected, text);
   for (const plan::CodedText& risk : step.risks)
     facts.add(FactKind::Risk, risk.text.empty() ? risk.code : risk.text);
-  for (const Value& substep : step.substeps)
-    facts.add(FactKind::Substep, substep_text(value_text(substep)));
+  for (const Value& substep : step.substeps) facts.add(FactKind::Substep, value_text(substep));
   return facts.take();
 }
 
@@ -122,23 +121,20 @@ std::string_view command_word(plan::System system, plan::CommandUse use) {
 std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {
   std::vector<std::string> lines;
   if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
-  for (const plan::Remedy& remedy : blocked.remedies) {
-    lines.push_back(remedy_text(remedy));
-    for (const std::string& assignment : remedy.set)
-      lines.push_back("  --set " + shell_word(assignment));
-    for (const std::string& command : remedy.commands) lines.push_back("  " + command);
-  }
+  for (const RemarkLine& line : remedy_lines(blocked))
+    lines.push_back((line.is_command ? "  " : "") + line.text);
   return lines;
 }
 
 std::vector<Section> sections_of(const plan::Plan& plan) {
   std::vector<Section> sections;
   std::vector<std::string> checks;
-  for (const Check& check : checks_of(plan)) {
+  for (const Judged& check : review_of(plan).checks) {
     // The verdict and the warnings already say why a check failed.
     std::string line = fmt::format("{}: {}", check.code, key_in_words(to_string(check.result)));
     if (check.result != CheckResult::Failed) line += ": " + check.text;
-    if (check.is_preexisting) line += ", also without the change";
+    if (const auto origin = check.origin())
+      line += fmt::format(" ({} by the change)", origin_word(*origin));
     if (!check.needs.empty()) line += " (give " + check.needs + ")";
     append_once(checks, std::move(line));
   }

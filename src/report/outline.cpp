@@ -207,19 +207,6 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   return item;
 }
 
-/// A step that no item has counts as a part of the item before it.
-std::vector<int> numbers_by_item(const plan::Plan& plan, const std::vector<Run>& runs) {
-  std::vector<int> numbers(plan.steps.size());
-  for (std::size_t item = 0; item < runs.size(); ++item) {
-    for (const Entry& entry : runs[item])
-      numbers[static_cast<std::size_t>(entry.step - plan.steps.data())] =
-          static_cast<int>(item) + 1;
-  }
-  int previous = 1;
-  for (int& number : numbers) previous = number = number == 0 ? previous : number;
-  return numbers;
-}
-
 }  // namespace
 
 bool is_instance_move(const plan::Step& step) {
@@ -234,9 +221,7 @@ std::string OutlineItem::range() const {
   return first == last ? std::to_string(first) : fmt::format("{}-{}", first, last);
 }
 
-std::string Outline::label(std::size_t item) const {
-  return shown_numbers.empty() ? items[item].range() : std::to_string(item + 1);
-}
+std::string Outline::label(std::size_t item) const { return items[item].range(); }
 
 Outline outline_of(const plan::Plan& plan) {
   Outline outline;
@@ -253,8 +238,13 @@ Outline outline_of(const plan::Plan& plan) {
   if (runs.size() > most) runs = folded(plan, entries, Folding::ByGroup);
   if (runs.size() > 2 * most) runs = folded(plan, entries, Folding::ByAction);
   for (const Run& run : runs) outline.items.push_back(item_of(plan, run));
-  // People resume a Ganeti plan by the numbers of its steps, so only those of operators change.
-  if (!is_ganeti) outline.shown_numbers = numbers_by_item(plan, runs);
+  // A range is shorter, and clear if its gaps are only steps that the outline leaves out.
+  for (OutlineItem& item : outline.items) {
+    const auto overlaps = [&](const OutlineItem& other) {
+      return &other != &item && other.first < item.last && item.first < other.last;
+    };
+    if (!is_ganeti && std::ranges::none_of(outline.items, overlaps)) item.numbers.clear();
+  }
   return outline;
 }
 

@@ -5,8 +5,10 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ballast/plan/plan.hpp"
+#include "ballast/report/summary.hpp"
 
 namespace ballast::report {
 
@@ -31,11 +33,11 @@ std::string member_noun(std::string_view component);
 /// "Deadlock: a needs b, which needs a". The cycle must not be empty.
 std::string deadlock_text(const plan::Blocked& blocked);
 
+/// Each fix of a block, followed by its settings and commands.
+std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked);
+
 /// The detail of a step in words. Empty if the other lines of the step say the same.
 std::string detail_text(const plan::Step& step);
-
-/// A substep in the words that the manual uses.
-std::string substep_text(std::string stored);
 
 /// Whether the step only waits, and its reason already says for what.
 bool is_named_wait(const plan::Step& step);

@@ -11,7 +11,6 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
-#include "ballast/core/shell.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/changed_fields.hpp"
@@ -27,10 +26,9 @@
 namespace ballast::report {
 namespace {
 
-std::string with_steps(std::string text, const std::vector<int>& steps, StepNumbers shown) {
+std::string with_steps(std::string text, const std::vector<int>& steps) {
   if (steps.empty()) return text;
-  std::set<int> distinct;
-  for (const int step : steps) distinct.insert(shown_number(shown, step));
+  const std::set<int> distinct(steps.begin(), steps.end());
   const auto numbers = mapped(distinct, [](int number) { return std::to_string(number); });
   if (text.ends_with('.')) text.pop_back();
   return fmt::format("{} ({} {})", text, of_count(numbers.size(), "step", "steps"),
@@ -58,13 +56,15 @@ std::vector<plan::Change> pod_count_changes(const plan::Plan& plan) {
   return changes;
 }
 
-/// Whether the summary says the same as a cause or in its list of the instances that are shut down.
+/// Whether the summary says the same in its headline, as a cause, or in its list of the instances
+/// that are shut down.
 bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
   const bool follows_from_block = warning.code == "left-unhealthy" && !plan.blocked.empty();
   const bool repeats_block = std::ranges::any_of(plan.blocked, [&](const plan::Blocked& blocked) {
     return blocked.code == warning.code && blocked.text == warning.text;
   });
-  return follows_from_block || warning.code == "STOPPED" || repeats_block;
+  return follows_from_block || warning.code == "STOPPED" || warning.code == "W-UNHEALTHY" ||
+         repeats_block;
 }
 
 /// Neighbouring warnings that differ only in their subject become one.
@@ -117,13 +117,14 @@ class Summariser {
 
   Summary run() {
     out_.outline = outline_of(plan_);
-    review_ = review_of(plan_, out_.outline.shown_numbers);
-    out_.verdict = verdict_from(plan_, review_, out_.outline.shown_numbers);
+    review_ = review_of(plan_);
+    out_.verdict = verdict_from(plan_, review_);
     add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
     add_blocks();
     add_downtime();
     add_warnings(plan::Severity::Warning, "Warning", Safety::Caution, out_.alerts);
     add_risks();
+    name_hidden_warnings();
     add_changes();
     add_texts(plan_.deferred, "Not in this plan");
     add_texts(plan_.later, "Later");
@@ -177,18 +178,22 @@ class Summariser {
       if (is_unplanned) warning.subject.kind.clear();
       std::string text = warning.text;
       if (!warning.subject.name.empty()) text.insert(0, subject_text(warning.subject) + ": ");
-      text = with_steps(text, warning.steps, out_.outline.shown_numbers);
+      text = with_steps(text, warning.steps);
       groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
   }
 
-  static void add_remedies(const plan::Blocked& blocked, std::vector<RemarkLine>& lines) {
-    for (const plan::Remedy& remedy : blocked.remedies) {
-      lines.push_back({remedy_text(remedy)});
-      for (const std::string& set : remedy.set) lines.push_back({"--set " + shell_word(set), true});
-      for (const std::string& command : remedy.commands) lines.push_back({command, true});
+  void name_hidden_warnings() {
+    std::vector<std::string> codes;
+    std::size_t count = 0;
+    for (const plan::Warning& warning : plan_.warnings) {
+      if (warning.severity != plan::Severity::Warning || !is_hidden(warning.code)) continue;
+      append_once(codes, warning.code);
+      ++count;
     }
+    if (count > 0)
+      out_.omitted = fmt::format("{} not shown: {}.", counted(count, "warning"), join(codes, ", "));
   }
 
   void add_blocks() {
@@ -204,7 +209,7 @@ class Summariser {
       // An unmet requirement and its fixes already say what the chain of waits says.
       const bool is_explained = blocked.required.is_string() && !blocked.remedies.empty();
       if (!blocked.cycle.empty() && !is_explained) remark.lines.push_back({deadlock_text(blocked)});
-      add_remedies(blocked, remark.lines);
+      append_all(remark.lines, remedy_lines(blocked));
       // Instances that stay for different reasons need different fixes.
       groups.add(blocked.code + " " + blocked.gate, std::move(remark));
     }
@@ -231,10 +236,7 @@ class Summariser {
     for (const plan::CodedText& risk : risks) {
       if (is_hidden(risk.code)) continue;
       const std::string& text = risk.text.empty() ? risk.code : risk.text;
-      groups.add(risk.code, {"Risk",
-                             with_steps(text, steps[risk.text], out_.outline.shown_numbers),
-                             {},
-                             Safety::Caution});
+      groups.add(risk.code, {"Risk", with_steps(text, steps[risk.text]), {}, Safety::Caution});
     }
     groups.move_to(out_.alerts, 3);
   }

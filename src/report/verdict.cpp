@@ -4,13 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/plan/unplanned.hpp"
 #include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
 #include "effort.hpp"
@@ -27,7 +27,7 @@ struct Clauses {
   std::vector<std::string> blocks, dangers, cautions, existing, passed;
   std::vector<std::pair<std::string, std::vector<std::string>>> unchecked;  ///< by missing input
 
-  explicit Clauses(const std::vector<Check>& checks) {
+  explicit Clauses(const std::vector<Judged>& checks) {
     for (const Check& check : checks) {
       if (!check.is_implied) append_once(list_of(check), check.text);
     }
@@ -64,13 +64,12 @@ std::string unchecked_sentence(const Clauses& found) {
   return sentence("Not checked: ", parts, parts.size());
 }
 
-std::string blocked_sentence(const plan::Plan& plan, const Clauses& found, StepNumbers numbers) {
+std::string blocked_sentence(const plan::Plan& plan, const Clauses& found) {
   if (found.blocks.empty()) return "";
   std::string start =
       plan.result == plan::Outcome::Changes || !plan.steps.empty() ? " in part" : "";
   if (has_operator(plan.system) && !plan.blocked.empty()) {
-    const int last = shown_number(numbers, static_cast<int>(plan.steps.size()));
-    start = last == 0 ? "" : fmt::format(" after step {}", last);
+    start = plan.steps.empty() ? "" : fmt::format(" after step {}", plan.steps.size());
     if (is_unsafe_block(plan.blocked.front())) start = " as unsafe";
   }
   return fmt::format("Blocked{}: {}.", start, found.blocks.front());
@@ -82,34 +81,26 @@ std::string advice_on_block(const plan::Plan& plan) {
   };
   return std::ranges::all_of(plan.steps, is_minor)
              ? "Do not go ahead until that is resolved."
-             : "Do not go ahead: the operator would take the steps below and leave the change half "
-               "done.";
+             : "Do not go ahead: the operator would leave the change half done.";
 }
 
 /// "Safe" must not make the reader skip the warnings.
 std::string warnings_hint(const plan::Plan& plan) {
-  const std::int64_t count = std::ranges::count_if(plan.warnings, [](const plan::Warning& warning) {
-    return warning.severity == plan::Severity::Warning && !is_routine(warning.code);
-  });
-  return count == 0 ? "" : fmt::format(" See {} below.", counted(count, "warning"));
+  const std::int64_t count =
+      std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
+  return count == 0 ? "" : fmt::format(" See {}.", counted(count, "warning"));
 }
 
-Safety safety_of(const std::vector<Check>& checks) {
-  Safety worst = Safety::Safe;
-  for (const Check& check : checks) {
-    if (check.result == CheckResult::Passed) continue;
-    const bool is_unsafe = check.is_danger && !check.is_preexisting;
-    worst = std::max(worst, is_unsafe ? Safety::Unsafe : Safety::Caution);
-    if (check.code == kCompletion && check.result == CheckResult::Failed) return Safety::Blocked;
-  }
-  return worst;
+Safety safety_of(Level level) {
+  if (level == Level::Blocked) return Safety::Blocked;
+  if (level == Level::Unsafe) return Safety::Unsafe;
+  return level > Level::Safe ? Safety::Caution : Safety::Safe;
 }
 
 /// The sentences that say whether the plan is safe. The worst finding comes first.
-std::vector<std::string> judgement(const plan::Plan& plan, const Review& review,
-                                   StepNumbers numbers) {
+std::vector<std::string> judgement(const plan::Plan& plan, const Review& review) {
   const Clauses found(review.checks);
-  const Safety safety = safety_of(review.checks);
+  const Safety safety = safety_of(review.level);
   if (safety == Safety::Safe) {
     if (plan.steps.empty()) return {};
     return {(found.passed.empty() ? "Safe: all checks passed." : sentence("Safe: ", found.passed)) +
@@ -117,7 +108,7 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Review& review,
   }
   // Scripts written for earlier releases search the text for "danger:".
   std::vector<std::string> sentences{sentence("Not safe. The danger: ", found.dangers, 3),
-                                     blocked_sentence(plan, found, numbers)};
+                                     blocked_sentence(plan, found)};
   // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
   const bool is_stuck = has_operator(plan.system) && !plan.blocked.empty();
   if (is_stuck && found.dangers.empty()) sentences.push_back(advice_on_block(plan));
@@ -163,13 +154,41 @@ void mark_as_edited(plan::Plan& plan) {
        {}});
 }
 
-Verdict verdict_from(const plan::Plan& plan, const Review& review, StepNumbers numbers) {
+std::string_view verdict_word(Level level) {
+  return std::to_array<std::string_view>(
+             {"unchanged", "safe", "existing-problem", "unchecked", "caution", "unsafe", "blocked"})
+      .at(static_cast<std::size_t>(level));
+}
+
+Level check_level(const Check& check) {
+  if (check.result == CheckResult::Passed) return Level::Safe;
+  if (check.result == CheckResult::NotChecked) return Level::Unchecked;
+  if (check.code == kCompletion) return Level::Blocked;
+  if (check.is_preexisting) return Level::ExistingProblem;
+  return check.is_danger ? Level::Unsafe : Level::Caution;
+}
+
+Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks) {
+  const bool is_empty = plan.steps.empty() && plan.result != plan::Outcome::Changes;
+  Level worst = is_empty ? Level::Unchanged : Level::Safe;
+  for (const Check& check : checks) {
+    if (check.result != CheckResult::Passed) worst = std::max(worst, check_level(check));
+  }
+  return worst;
+}
+
+std::string assessment_text(const Verdict& verdict) {
+  std::vector<std::string> sentences{verdict.assessment};
+  append_all(sentences, verdict.details);
+  std::erase(sentences, "");
+  return join(sentences, " ");
+}
+
+Verdict verdict_from(const plan::Plan& plan, const Review& review) {
   Verdict verdict;
   verdict.goal = headline_text(plan);
-  const std::string notice = plan::incomplete_notice(plan);
-  if (!verdict.goal.starts_with(notice)) verdict.goal = notice + " " + verdict.goal;
-  verdict.safety = safety_of(review.checks);
-  if (const auto sentences = judgement(plan, review, numbers); !sentences.empty()) {
+  verdict.safety = safety_of(review.level);
+  if (const auto sentences = judgement(plan, review); !sentences.empty()) {
     verdict.assessment = sentences.front();
     verdict.details.assign(sentences.begin() + 1, sentences.end());
   }

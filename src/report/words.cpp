@@ -5,6 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/changed_fields.hpp"
+#include "ballast/plan/unplanned.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/document_words.hpp"
 
@@ -314,6 +315,7 @@ std::string_view outcome_text(plan::Outcome outcome) {
 
 std::string headline_text(const plan::Plan& plan) {
   if (!plan.headline.empty()) return plan.headline;
+  if (std::string notice = plan::incomplete_notice(plan); !notice.empty()) return notice;
   if (plan.steps.empty() && plan.result == plan::Outcome::NoChange) return "Nothing to do.";
   if (plan.result == plan::Outcome::Skipped) return "The cluster is skipped.";
   if (plan.steps.empty() && plan.cluster.find("name") != nullptr)

@@ -188,9 +188,9 @@ class Model:
         if self.has_groups:
             order = ["offline: true", "Removed", "delete the instance"]
         elif state == "Tombstone":
-            order = ["mark claim", "lower replicas"]
+            order = ["mark PVC", "lower replicas"]
         else:
-            order = ["Tombstone", "mark claim", "lower replicas"]
+            order = ["Tombstone", "mark PVC", "lower replicas"]
             if state != "Offline":
                 order.insert(0, "delete")
         at = -1

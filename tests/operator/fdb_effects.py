@@ -154,7 +154,7 @@ def of_plan(plan):
     return outcome([passes[n] for n in sorted(passes)], end)
 
 
-OTHERS = "and of other objects "
+OTHERS = "from other FoundationDBClusters: "
 
 
 def of_others(names):

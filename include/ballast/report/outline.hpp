@@ -28,8 +28,7 @@ struct Outline {
   std::vector<OutlineItem> items;  ///< in the order of their first steps
   std::size_t bookkeeping = 0;     ///< steps that are only counted: status and ConfigMap updates
   std::size_t waits = 0;           ///< likewise
-  /// For each step of the plan, the number of its item. Empty if the items show the steps' own
-  /// numbers.
+  /// Always empty, because the items show the steps' own numbers.
   std::vector<int> shown_numbers{};
 
   /// The number or range that stands before an item.

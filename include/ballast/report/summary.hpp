@@ -35,7 +35,7 @@ struct Summary {
   std::vector<std::string> changes;
   Outline outline;
   std::vector<Remark> remarks;  ///< what is left out, what is assumed, notes
-  std::string omitted;          ///< always empty
+  std::string omitted;          ///< counts and names the warnings that are left out; may be empty
   std::vector<Remark> start;    ///< the commands with which the user starts the plan, if it has any
   std::vector<std::string> fullest{};  ///< "memory: a 91 % -> b 74 %", for each resource of Ganeti
 };

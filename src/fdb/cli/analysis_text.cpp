@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <span>
 
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/visible.hpp"
@@ -51,9 +53,9 @@ std::string reconciled_text(const Analysis& analysis) {
   return analysis.left.empty() ? "yes" : "no: " + listed(analysis.left);
 }
 
-std::string_view health_text(const Analysis& analysis) {
+std::string_view health_text(const Analysis& analysis, const Cluster& cluster) {
   if (!analysis.is_available) return "the database is unavailable";
-  if (!analysis.is_well()) return "needs attention";
+  if (!analysis.is_well() || !cluster.disagreements.empty()) return "needs attention";
   return analysis.is_known ? "healthy" : "reconciled, but the database was not checked";
 }
 
@@ -97,9 +99,13 @@ std::string class_table(const Analysis& analysis) {
 
 std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
   std::string text = fmt::format("{}/{} at {}: {}\n", cluster.name_space, cluster.name,
-                                 kube::format_time(cluster.now), health_text(analysis));
+                                 kube::format_time(cluster.now), health_text(analysis, cluster));
   text += database_lines(analysis);
   for (const Remark& problem : analysis.problems) text += line("problem", problem.text);
+  for (const Remark& remark : cluster.disagreements) {
+    if (!contains(analysis.problems, remark.code, &Remark::code))
+      text += line("problem", remark.text);
+  }
   text += line("reconciled", reconciled_text(analysis));
   text += line("unhealthy", listed(analysis.unhealthy));
   text += line("terminating", listed(mapped(analysis.terminating, &terminating_text)));
@@ -137,6 +143,13 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
   for (const std::string& text : analysis.unhealthy) find(Severity::Warning, "unhealthy", text);
   if (!analysis.maintenance_zone.empty())
     find(Severity::Note, "maintenance", "zone " + analysis.maintenance_zone);
+  if (!analysis.is_well() && !contains(document.findings, Severity::Warning, &Finding::severity) &&
+      !contains(document.findings, Severity::Error, &Finding::severity)) {
+    find(Severity::Warning, "not-reconciled",
+         "operator steps, an exclusion, a deletion or a maintenance are in progress");
+  }
+  if (!analysis.is_known)
+    find(Severity::Note, "database-assumed", "the database's own status was not checked");
   report::DataTable classes{
       "classes",
       {"class", "wanted", "groups", "unhealthy", "leaving", "zones", "stored_bytes"},

@@ -36,9 +36,7 @@ std::string drain_to_text(const Drain& drain) {
                          {"excluded", Align::Left},
                          {"removed", Align::Left}},
                         rows};
-  std::string text = without_trailing_blanks(table.render(" "));
-  for (const plan::CodedText& note : drain_notes(drain)) text += "Note: " + note.text + "\n";
-  return text;
+  return without_trailing_blanks(table.render(" "));
 }
 
 std::vector<plan::CodedText> drain_notes(const Drain& drain) {

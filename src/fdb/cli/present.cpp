@@ -5,11 +5,13 @@
 
 #include <fmt/format.h>
 
+#include "../../operators/cli/health_report.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/fdb/cli/drain_report.hpp"
 #include "ballast/fdb/cli/groups_report.hpp"
@@ -78,6 +80,18 @@ std::string operator_text(const Simulation& simulation) {
 }
 
 }  // namespace
+
+std::string input_remarks(const Cluster& cluster, bool with_assumptions) {
+  std::string lines;
+  for (const Remark& remark : cluster.notes) {
+    if (remark.code != "not-in-crd")
+      lines += fmt::format("hfdb: note: {}: {}\n", remark.code, remark.text);
+  }
+  if (!with_assumptions) return lines;
+  for (const Remark& remark : cluster.assumptions)
+    lines += fmt::format("hfdb: assumed: {}\n", visible(remark.text));
+  return lines;
+}
 
 Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
   if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, "groups");
@@ -214,20 +228,20 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   const ClusterSpec desired = with_removals(loaded.desired, ids);
   const auto preface = [&](const std::vector<TraceStep>& steps) -> Opening {
     const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
-    Opening opening{
-        "Process groups to replace, with the step numbers of -v:\n" + drain_to_text(drain) +
-            "\nTo start the drain, run these commands. The removal cannot be cancelled.\n",
-        drain_notes(drain), drain_goal(loaded.snapshot, parts, ids)};
-    for (const std::string& command : drain_commands(loaded.snapshot, parts, wanted, desired)) {
-      opening.text += "  " + command + "\n";
-      opening.commands.push_back(command);
+    Opening opening{"Process groups to replace:\n" + drain_to_text(drain), drain_notes(drain),
+                    drain_goal(loaded.snapshot, parts, ids),
+                    drain_commands(loaded.snapshot, parts, wanted, desired)};
+    // Without a status, nothing shows that there is any fault tolerance to keep.
+    if (!given.database && drain.weak_moments.empty()) opening.notes.clear();
+    for (const std::string& command : opening.commands)
       opening.notes.push_back({"drain-start", std::string(report::kStartNote) + command});
-    }
-    if (!wanted.nodes.empty() || !wanted.node_labels.empty())
-      opening.text +=
-          "When these groups are removed (see hfdb groups), run kubectl drain for the other pods.\n"
-          "After the maintenance, run kubectl uncordon.\n";
-    opening.text += "\n";
+    const bool has_nodes = !wanted.nodes.empty() || !wanted.node_labels.empty();
+    opening.notes.push_back(
+        {"drain-end", fmt::format("the removal cannot be cancelled once it has started{}",
+                                  has_nodes ? ". When these groups are removed (see hfdb groups), "
+                                              "run kubectl drain for the other pods. After the "
+                                              "maintenance, run kubectl uncordon"
+                                            : "")});
     return opening;
   };
   return present_plan(loaded, desired, settings, preface, streams);
@@ -237,10 +251,13 @@ Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Str
   if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, "analyze");
   if (loaded.snapshot.groups.empty()) return refuse_no_groups(settings);
   const Analysis analysis = analyse(loaded.snapshot, loaded.desired, settings.plan);
-  streams.out(render_answer(
-      settings, with_remarks(analysis_document(analysis, loaded.snapshot), loaded.snapshot),
-      analysis_to_text(analysis, loaded.snapshot)));
-  return settings.detailed_exit_code && !analysis.is_well() ? cli::kHasChanges : cli::kDone;
+  const Cluster& cluster = loaded.snapshot;
+  return operators::present_health(
+      kProgram, settings,
+      {cluster.name_space, cluster.name,
+       with_remarks(analysis_document(analysis, cluster), cluster),
+       analysis_to_text(analysis, cluster), input_remarks(cluster, true), !analysis.is_well()},
+      streams);
 }
 
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,

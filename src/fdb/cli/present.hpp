@@ -31,7 +31,7 @@ OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOp
 /// The plan or its rollback for another program, which prints it.
 OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback);
 
-/// What is said besides the plan: before it in the form text, as its notes in the other forms.
+/// What a subcommand adds to its plan. Only the text format shows `text`.
 struct Opening {
   std::string text;
   std::vector<plan::CodedText> notes;
@@ -50,6 +50,10 @@ std::vector<LoadRequest> requests_of(const Settings& settings);
 /// One plan for all of them.
 Answer present_plan_together(const std::vector<Loaded>& objects, const Settings& settings,
                              cli::Streams& streams);
+
+/// The lines for standard error about what was read under another name, kept without being
+/// understood, or assumed.
+std::string input_remarks(const Cluster& cluster, bool with_assumptions);
 
 Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Streams& streams);

@@ -88,7 +88,6 @@ Answer present(plan::Plan& plan, const std::vector<TraceStep>& trace, const std:
   operators::OwnForms own;
   own.opening = opening;
   own.brief = [&trace] { return to_brief(trace); };
-  own.tells_dangers = true;
   own.needs_attention = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
     return contains(kInputWarnings, warning.code);
   });
@@ -126,10 +125,8 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
   const Opening opening = preface ? preface(planned.simulation.steps) : Opening{};
   if (!opening.goal.empty())
     set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
-  if (settings.format != Format::Text) {
-    append_all(planned.plan.notes, opening.notes);
-    planned.plan.start_commands = opening.commands;
-  }
+  append_all(planned.plan.notes, opening.notes);
+  planned.plan.start_commands = opening.commands;
   return present(planned.plan, planned.simulation.steps, opening.text, settings, streams);
 }
 

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/visible.hpp"
 #include "ballast/fdb.hpp"
 #include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/fdb/cli/settings.hpp"
@@ -30,21 +29,13 @@ constexpr std::array<std::pair<std::string_view, Presenter>, 6> kAnswers{
      {"drain", present_drain},
      {"fix-addresses", present_fixed_addresses}}};
 
-/// What was read under another name or kept without being understood.
-void note(const Cluster& cluster, cli::Streams& streams) {
-  for (const Remark& remark : cluster.notes) {
-    if (remark.code != "not-in-crd")
-      streams.err(fmt::format("hfdb: note: {}: {}\n", remark.code, remark.text));
-  }
-}
-
 /// Several objects of one database.
 Answer plan_objects(const Settings& settings, cli::Streams& streams) {
   const auto objects = load_together(requests_of(settings));
   if (!objects) return tl::unexpected(objects.error());
   Answer answer = present_plan_together(*objects, settings, streams);
   for (const Loaded& loaded : *objects) {
-    if (answer) note(loaded.snapshot, streams);
+    if (answer) streams.err(input_remarks(loaded.snapshot, false));
   }
   return answer;
 }
@@ -71,12 +62,9 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   const auto* const found =
       std::ranges::find(kAnswers, command, &std::pair<std::string_view, Presenter>::first);
   Answer answer = found->second(*loaded, settings, streams);
-  if (answer) note(loaded->snapshot, streams);
-  // A plan lists its assumptions itself.
-  if (answer && command != "plan" && command != "drain") {
-    for (const Remark& remark : loaded->snapshot.assumptions)
-      streams.err(fmt::format("hfdb: assumed: {}\n", visible(remark.text)));
-  }
+  // A plan lists its assumptions itself, and a health report may have to stay quiet.
+  if (answer && command != "analyze")
+    streams.err(input_remarks(loaded->snapshot, command != "plan" && command != "drain"));
   return answer;
 }
 

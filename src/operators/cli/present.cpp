@@ -5,6 +5,8 @@
 
 #include <system_error>
 
+#include "../../report/review.hpp"
+#include "../../report/text/plan_text.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/core/visible.hpp"
@@ -21,6 +23,13 @@ using cli::PlanFormat;
 
 void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan,
                   cli::Streams& streams) {
+  // An empty list of steps would otherwise read as "no changes".
+  if (const report::Review review = report::review_of(plan);
+      review.level != report::Level::Unchanged) {
+    streams.err(
+        fmt::format("{}: verdict: {}: {}\n", tool, report::verdict_word(review.level),
+                    report::one_line(report::assessment_text(report::verdict_from(plan, review)))));
+  }
   for (const plan::Blocked& blocked : plan.blocked) {
     streams.err(fmt::format("{}: blocked: {}: {}\n", tool, blocked.code, blocked.text));
     for (const plan::Remedy& remedy : blocked.remedies) {
@@ -56,14 +65,11 @@ std::string rendered(const CommonSettings& settings, const plan::Plan& plan, con
   const bool is_file = !settings.output.empty();
   const cli::PlanStyle style{settings.colour.value_or(!is_file && cli::is_colour_wanted()),
                              settings.verbosity > 0, settings.summary};
-  std::string text = cli::display_plan(plan, settings.format, style);
-  if (settings.format != PlanFormat::Text) return text;
-  // The verdict stays first. It ends at the first empty line.
-  std::string own_head = style.verbose ? own.below_headline : "";
-  if (!own.opening.empty()) own_head += "\n" + own.opening;
-  while (own_head.ends_with("\n\n")) own_head.pop_back();
-  text.insert(std::min(text.find("\n\n"), text.size() - 1) + 1, own_head);
-  return text + own.ending;
+  if (settings.format != PlanFormat::Text) return cli::display_plan(plan, settings.format, style);
+  const std::string opening = own.opening.empty() ? "" : "\n" + own.opening;
+  return (style.verbose ? report::full_text_with(plan, {style.colour}, own.below_headline + opening)
+                        : report::summary_with(plan, style.colour, opening)) +
+         own.ending;
 }
 
 }  // namespace
@@ -82,7 +88,7 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
       !is_in_doubt(plan))
     return cli::kDone;
   streams.out(rendered(settings, plan, own));
-  if (settings.format == PlanFormat::Brief && own.tells_dangers)
+  if (settings.format == PlanFormat::Brief && (own.brief || own.tells_dangers))
     tell_dangers(program.tool, settings.verbosity > 0, plan, streams);
   if (plan.result == plan::Outcome::Blocked || own.is_blocked || fails) return cli::kBlocked;
   const bool has_changes = !plan.steps.empty() || plan.result == plan::Outcome::Changes;

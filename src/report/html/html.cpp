@@ -3,6 +3,8 @@
 #include "ballast/core/words.hpp"
 #include "ballast/report/render.hpp"
 
+#include "../review.hpp"
+#include "../sentences.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/facts.hpp"
@@ -19,7 +21,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 namespace ballast::report {
 namespace {
@@ -31,10 +32,8 @@ class HtmlPrinter {
   std::string run() {
     const Verdict verdict = verdict_of(plan_);
     out_ = html_head(plan_.tool + ": " + verdict.goal);
-    std::string assessment = verdict.assessment;
-    for (const std::string& detail : verdict.details) assessment += " " + detail;
-    out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal), assessment,
-                         verdict.effort);
+    out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
+                         assessment_text(verdict), verdict.effort);
     const std::string map = html_map(page_);
     print_navigation(!map.empty());
     print_warnings("dangers", "Dangers", dangers_of(plan_));
@@ -158,12 +157,11 @@ class HtmlPrinter {
       std::string text = html_text(page_.names.shorten(cause_text(plan_, blocked)));
       std::vector<std::string> lines = cause_values(plan_, blocked);
       if (!blocked.gate.empty()) lines.push_back("Precondition: " + blocked.gate);
-      std::ranges::move(blocked_lines(blocked), std::back_inserter(lines));
-      for (const std::string& line : lines) {
-        // Settings and commands are the indented lines.
-        text += line.starts_with("  ") ? "<pre>" + html_text(line.substr(2)) + "</pre>"
-                                       : "<div>" + html_text(line) + "</div>";
-      }
+      if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
+      for (const std::string& line : lines) text += "<div>" + html_text(line) + "</div>";
+      for (const RemarkLine& line : remedy_lines(blocked))
+        text +=
+            fmt::format("<{0}>{1}</{0}>", line.is_command ? "pre" : "div", html_text(line.text));
       boxes.push_back({"danger", blocked.code, std::move(text)});
     }
     out_ += "<h2 id=\"blocked\">Why the plan is blocked</h2>\n" + html_boxes(boxes);

@@ -219,7 +219,7 @@ void describe(Archive& a, Field<Archive, plan::Weakest> weakest) {
   a.optional("required", weakest.required);
 }
 
-/// All of the document but kind, format, version, seal and checks.
+/// All of the document but kind, format, version, seal, verdict, assessment and checks.
 template <class Archive>
 void describe(Archive& a, Field<Archive, plan::Plan> plan) {
   a.required("system", plan.system);

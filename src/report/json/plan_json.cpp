@@ -7,6 +7,7 @@
 #include "parse.hpp"
 #include "plan_value.hpp"
 #include "text.hpp"
+#include "upgrade.hpp"
 
 namespace ballast::report {
 namespace {
@@ -26,7 +27,7 @@ Result<ReadPlan> plan_from_json(std::string_view text, const std::string& file) 
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
     return fail("the file is empty: expected a plan in JSON", {file, 1, 1});
   }
-  auto document = parse_json(text, file);
+  auto document = parse_plan_json(text, file);
   if (!document) return fail(document.error());
   // A tool such as jq may have respelled the numbers, which is not an edit.
   const auto is_sealed = [](const Value& value) {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "../review.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
@@ -242,6 +243,20 @@ bool is_from_later_release(const Value& document) {
   return text != nullptr && release_numbers(*text) > release_numbers(kVersion);
 }
 
+/// The rules of another release may judge the same plan differently, which the reader must learn.
+void note_other_verdict(const std::string& stored, plan::Plan& plan) {
+  if (stored.empty() || plan.tool_version == kVersion) return;
+  const std::string_view own = verdict_word(review_of(plan).level);
+  if (stored == own) return;
+  plan.warnings.push_back(
+      {"OTHER_VERDICT",
+       plan::Severity::Warning,
+       fmt::format("Ballast {} stored the verdict {}, but release {} finds {}.",
+                   visible(plan.tool_version), quoted(stored), kVersion, quoted(own)),
+       {},
+       {}});
+}
+
 }  // namespace
 
 tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
@@ -262,6 +277,10 @@ tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
     Value checks;
     reader.optional("checks", checks);
     if (checks.is_null()) upgrade(plan);
+    std::string verdict;
+    reader.optional("verdict", verdict);
+    reader.optional("assessment", text);
+    if (verdict.empty()) upgrade_compared_parts(plan);
     reader.expect_no_other_keys();
     if (!unknown_keys.empty()) {
       plan.warnings.push_back(
@@ -272,6 +291,7 @@ tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
            {},
            {}});
     }
+    if (!error) note_other_verdict(verdict, plan);
   }
   if (error) return tl::unexpected<FieldError>(std::move(*error));
   return plan;

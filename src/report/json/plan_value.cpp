@@ -2,8 +2,8 @@
 #include "plan_value.hpp"
 
 #include "ballast/core/sha256.hpp"
-#include "ballast/report/checks.hpp"
 
+#include "../review.hpp"
 #include "plan_fields.hpp"
 #include "text.hpp"
 
@@ -78,19 +78,6 @@ class Writer {
   LazyList steps_;
 };
 
-Value checks_value(const plan::Plan& plan) {
-  Value list = Value::list();
-  for (const Check& check : checks_of(plan)) {
-    Value item = Value::map();
-    item.set("code", check.code).set("result", to_string(check.result)).set("text", check.text);
-    if (!check.needs.empty()) item.set("needs", check.needs);
-    if (check.is_danger) item.set("danger", true);
-    if (check.is_preexisting) item.set("preexisting", true);
-    list.push(std::move(item));
-  }
-  return list;
-}
-
 }  // namespace
 
 std::string seal_of(const Value& document) {
@@ -104,7 +91,10 @@ std::string sealed_json(const plan::Plan& plan) {
   writer.required("format", std::string(kPlanFormat));
   writer.required("version", kPlanVersion);
   describe(writer, plan);
-  writer.required("checks", checks_value(plan));
+  const Review review = review_of(plan);
+  writer.required("verdict", std::string(verdict_word(review.level)));
+  writer.optional("assessment", assessment_text(verdict_from(plan, review)));
+  writer.required("checks", checks_value(review.checks));
   ValueMap map = writer.take();
   std::string seal = sha256_hex(json_canonical(map, "seal", writer.steps()));
   const auto fingerprint = std::ranges::find(map, "fingerprint", &ValueMap::value_type::first);

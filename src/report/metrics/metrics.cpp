@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/metrics.hpp"
 
+#include "../review.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/report/verdict.hpp"
 
@@ -102,7 +103,10 @@ void add_totals(const plan::Plan& plan, Metrics& metrics) {
     metrics.add("plan_warnings", "Warnings of the plan by code",
                 {{"code", key.first}, {"severity", key.second}}, count);
   }
-  for (const Check& check : checks_of(plan)) {
+  const Review review = review_of(plan);
+  metrics.add("plan_verdict", "1 for the verdict of the plan",
+              {{"verdict", std::string(verdict_word(review.level))}}, 1);
+  for (const Check& check : review.checks) {
     metrics.add(
         "plan_check", "1 for each result of a check",
         {{"check", std::string(check.code)}, {"result", std::string(to_string(check.result))}}, 1);

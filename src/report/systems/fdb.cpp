@@ -24,20 +24,26 @@ const plan::Weakest* lowest_margin(const plan::Plan& plan, std::string_view what
   return least;
 }
 
+/// A database without redundancy is down while one of its pods is, but its volumes keep the data.
+bool is_redundant(const plan::Plan& plan) {
+  return !contains(plan.warnings, "single-replica", &plan::Warning::code);
+}
+
 void check_fault_tolerance(Findings& found) {
   const plan::Weakest* pause = find_by(found.plan.weakest, "availability", &plan::Weakest::what);
   if (pause != nullptr && pause->step) {
     found.side_effects.push_back(
-        fmt::format("The database is briefly unavailable {}.", found.at(*pause->step)));
+        fmt::format("The database is briefly unavailable {}.", Findings::at(*pause->step)));
   }
   const plan::Weakest* least = lowest_margin(found.plan, "redundancy");
   if (least == nullptr) {
     found.pass("the database keeps its fault tolerance");
   } else if (const std::int64_t zones = number_in(least->left); zones < 0) {
-    found.fail_at(*least, "more zones are down than the database tolerates").is_danger = true;
+    found.fail_at(*least, "more zones are down than the database tolerates").is_danger =
+        is_redundant(found.plan);
   } else if (zones == 0) {
     found.pass(fmt::format("the database stays within its fault tolerance (no margin {})",
-                           least->step ? found.at(*least->step) : "now"));
+                           least->step ? Findings::at(*least->step) : "now"));
   } else {
     found.pass(fmt::format("the database can lose {} at every step", counted(zones, "more zone")));
   }
@@ -47,7 +53,7 @@ void check_coordinators(Findings& found) {
   const plan::Weakest* least = lowest_margin(found.plan, "quorum");
   if (least == nullptr) return;
   if (number_in(least->left) < number_in(least->required)) {
-    found.fail_at(*least, "the coordinators have no quorum").is_danger = true;
+    found.fail_at(*least, "the coordinators have no quorum").is_danger = is_redundant(found.plan);
   } else {
     found
         .pass(fmt::format("at least {} coordinators stay reachable, and a quorum needs {}",

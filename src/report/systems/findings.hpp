@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -15,13 +14,24 @@
 
 namespace ballast::report {
 
-/// The number under which a summary shows each step. Empty if the steps keep their own numbers.
-using StepNumbers = std::span<const int>;
+/// How a finding relates to the change.
+enum class Origin : std::uint8_t { Introduced, Worsened, Inherited, Cured };
 
-inline int shown_number(StepNumbers numbers, int step) {
-  return step < 1 || step > std::ssize(numbers) ? step
-                                                : numbers[static_cast<std::size_t>(step) - 1];
-}
+/// A result of a check with the facts that the released struct has no place for.
+struct Judged : Check {
+  bool is_worsened = false;  ///< the cluster already has the problem, and the change adds to it
+  std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
+
+  /// Empty if the result is not a finding: the check was not made, or there never was a problem.
+  [[nodiscard]] std::optional<Origin> origin() const {
+    if (result == CheckResult::Failed) {
+      if (is_preexisting) return Origin::Inherited;
+      return is_worsened ? Origin::Worsened : Origin::Introduced;
+    }
+    const bool is_cured = result == CheckResult::Passed && is_preexisting;
+    return is_cured ? std::optional(Origin::Cured) : std::nullopt;
+  }
+};
 
 inline std::int64_t number_in(const Value& value) {
   const auto* number = value.get<std::int64_t>();
@@ -30,14 +40,15 @@ inline std::int64_t number_in(const Value& value) {
 
 class Findings {
  public:
-  Findings(const plan::Plan& of, const CheckRow& row, StepNumbers numbers)
-      : plan(of), row_(row), numbers_(numbers) {}
+  Findings(const plan::Plan& of, const CheckRow& row) : plan(of), row_(row) {}
 
-  Check& add(CheckResult result, std::string text) {
-    return results.emplace_back(Check{row_.code, result, std::move(text)});
+  Judged& add(CheckResult result, std::string text) {
+    return results.emplace_back(Judged{{row_.code, result, std::move(text)}});
   }
-  Check& pass(std::string text) { return add(CheckResult::Passed, std::move(text)); }
-  Check& fail(std::string text) { return add(CheckResult::Failed, std::move(text)); }
+  Judged& pass(std::string text) { return add(CheckResult::Passed, std::move(text)); }
+  Judged& fail(std::string text) { return add(CheckResult::Failed, std::move(text)); }
+  /// The cluster fails the check now, and passes it after the plan.
+  void cure(std::string text) { pass(std::move(text)).is_preexisting = true; }
 
   /// A margin without a step is that of the cluster as it is.
   Check& fail_at(const plan::Weakest& margin, const std::string& text) {
@@ -51,17 +62,14 @@ class Findings {
     add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what)).needs = needs;
   }
 
-  [[nodiscard]] std::string at(int step) const {
-    return fmt::format("at step {}", shown_number(numbers_, step));
-  }
+  static std::string at(int step) { return fmt::format("at step {}", step); }
 
   const plan::Plan& plan;
-  std::vector<Check> results;
+  std::vector<Judged> results;
   std::vector<std::string> side_effects;  ///< full sentences about effects that are not failures
 
  private:
   const CheckRow& row_;
-  StepNumbers numbers_;
 };
 
 // The checks that several systems share.

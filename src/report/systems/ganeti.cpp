@@ -130,7 +130,8 @@ void check_n_plus_one(Findings& found) {
     found.fail(nodes_fail(known, "") + " N+1, and the plan does not fix that").is_preexisting =
         true;
   if (!plan.after.is_map()) return;
-  found.pass(before.empty() ? "all nodes keep passing N+1" : "all nodes pass N+1 afterwards");
+  if (!before.empty()) return found.cure("all nodes pass N+1 afterwards");
+  found.pass("all nodes keep passing N+1");
 }
 
 void check_soft_limits(Findings& found) {
@@ -180,12 +181,14 @@ void check_headroom(Findings& found) {
   constexpr int kNearlyFull = 95;
   for (const Fullest& one : fullest_nodes(found.plan)) {
     if (one.after.percent < kNearlyFull) {
-      found.pass(fmt::format("no node is {} % full afterwards", kNearlyFull)).is_implied = true;
+      Judged& passed = found.pass(fmt::format("no node is {} % full afterwards", kNearlyFull));
+      passed.is_implied = true;
+      passed.is_preexisting = one.before.percent >= kNearlyFull;
     } else {
-      found
-          .fail(fmt::format("{} is {} % full on {} afterwards", one.resource, one.after.percent,
-                            one.after.node))
-          .is_preexisting = one.before.percent >= one.after.percent;
+      Judged& failed = found.fail(fmt::format("{} is {} % full on {} afterwards", one.resource,
+                                              one.after.percent, one.after.node));
+      failed.is_preexisting = one.before.percent >= one.after.percent;
+      failed.is_worsened = one.before.percent >= kNearlyFull;
     }
   }
 }

@@ -18,8 +18,9 @@ constexpr std::string_view kCodeRows =
     ;
 
 /// In the order of Effect.
-constexpr auto kEffectWords = std::to_array<std::string_view>(
-    {"", "routine", "fails", "existing", "unchecked", "assumes", "denied", "confirms"});
+constexpr auto kEffectWords =
+    std::to_array<std::string_view>({"", "routine", "fails", "existing", "unchecked", "assumes",
+                                     "denied", "confirms", "worsens", "cures"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 4>& system_tables() {
@@ -66,7 +67,8 @@ const CodeRow* code_row(std::string_view code) {
 
 bool is_routine(std::string_view code) {
   const CodeRow* row = code_row(code);
-  return row != nullptr && (row->effect == Effect::Routine || row->effect == Effect::Confirms);
+  return row != nullptr && (row->effect == Effect::Routine || row->effect == Effect::Confirms ||
+                            row->effect == Effect::Cures);
 }
 
 }  // namespace ballast::report

@@ -63,7 +63,9 @@ enum class Effect : std::uint8_t {
   Unchecked,
   Assumes,
   Denied,
-  Confirms
+  Confirms,
+  Worsens,
+  Cures
 };
 
 struct CodeRow {

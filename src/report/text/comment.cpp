@@ -65,10 +65,12 @@ std::string plan_to_comment(const plan::Plan& plan) {
     *part = clipped(*part);
   for (std::string& detail : verdict.details) detail = clipped(detail);
   std::string text = verdict_markdown(verdict, "###");
-  add_list(text, verdict.safety < Safety::Unsafe ? "Warnings and risks" : "Dangers and warnings",
-           remark_items(summary.alerts));
-  add_list(text, "Commands", remark_items(summary.start));
   const auto item = [](const std::string& line) { return "- " + escaped(clipped(line)) + "\n"; };
+  std::vector<std::string> alerts = remark_items(summary.alerts);
+  if (!summary.omitted.empty()) alerts.push_back(item(summary.omitted));
+  add_list(text, verdict.safety < Safety::Unsafe ? "Warnings and risks" : "Dangers and warnings",
+           alerts);
+  add_list(text, "Commands", remark_items(summary.start));
   add_list(text, "Changes", mapped(summary.changes, item));
   add_list(text, "Fullest nodes, before and after", mapped(summary.fullest, item));
   std::vector<std::string> items;

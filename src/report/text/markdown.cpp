@@ -7,6 +7,7 @@
 #include "ballast/report/outline.hpp"
 #include "ballast/report/words.hpp"
 
+#include "../sentences.hpp"
 #include "markdown_text.hpp"
 
 #include <fmt/format.h>
@@ -70,8 +71,8 @@ class MarkdownPrinter {
     heading("Blocked");
     for (const plan::Blocked& blocked : plan_.blocked) {
       item(blocked_text(blocked));
-      for (const std::string& text : blocked_lines(blocked))
-        item(text.substr(text.find_first_not_of(' ')), text.starts_with(' ') ? 4 : 2);
+      if (!blocked.cycle.empty()) item(deadlock_text(blocked), 2);
+      for (const RemarkLine& one : remedy_lines(blocked)) item(one.text, one.is_command ? 4 : 2);
     }
   }
 

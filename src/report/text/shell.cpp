@@ -8,6 +8,7 @@
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/facts.hpp"
 #include "ballast/report/outline.hpp"
+#include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "shell_head.hpp"
 
@@ -85,7 +86,10 @@ class ScriptPrinter {
 
   void print_head() {
     line("#!/bin/sh");
-    comment(headline_text(plan_));
+    const Verdict verdict = verdict_of(plan_);
+    comment(verdict.goal);
+    comment(verdict.assessment);
+    for (const std::string& detail : verdict.details) comment(detail);
     comment(origin_text(plan_));
     for (const plan::Warning& warning : dangers_of(plan_))
       comment(warning_line(plan_.system, warning));

@@ -12,6 +12,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "ink.hpp"
+#include "plan_text.hpp"
 
 namespace ballast::report {
 namespace {
@@ -21,23 +22,32 @@ constexpr std::ptrdiff_t kAnyLines = std::numeric_limits<std::ptrdiff_t>::max();
 
 std::ptrdiff_t lines_in(std::string_view text) { return std::ranges::count(text, '\n'); }
 
+std::string_view verbose_hint(const plan::Plan& plan, const Summary& summary) {
+  if (summary.outline.bookkeeping + summary.outline.waits > 0)
+    return "Missing step numbers are waits and bookkeeping. Use -v to see everything.";
+  if (!summary.omitted.empty()) return "Use -v to see everything.";
+  return plan.steps.empty() ? "" : "Use -v for every step and command.";
+}
+
 class SummaryPrinter {
  public:
   explicit SummaryPrinter(bool colour) : colour_(colour) {}
 
-  std::string run(const plan::Plan& plan) {
+  std::string run(const plan::Plan& plan, std::string_view own_lines) {
     const Summary summary = summary_of(plan);
     paragraph("", summary.verdict.goal, 2, Ink::Strong);
     paragraph("", summary.verdict.assessment, 2, ink_of(summary.verdict.safety));
     for (const std::string& detail : summary.verdict.details) paragraph("", detail, 2);
     paragraph("", summary.verdict.effort, 2);
+    out_ += own_lines;
     print_remarks(summary.alerts);
     print_remarks(summary.start);
     print_list("Changes:", summary.changes);
     print_list("Fullest nodes, before and after:", summary.fullest);
     const std::string head = std::exchange(out_, "");
     print_remarks(summary.remarks);
-    if (!plan.steps.empty()) paragraph("", "Use -v for every step and command.", 2, Ink::Faint);
+    paragraph("", summary.omitted, 2);
+    paragraph("", verbose_hint(plan, summary), 2, Ink::Faint);
     const std::string foot = std::exchange(out_, head);
     // The moves of a safe Ganeti plan need no review one by one, so it is cut to one screen.
     const bool may_cut = !has_operator(plan.system) && summary.verdict.safety == Safety::Safe;
@@ -121,8 +131,12 @@ class SummaryPrinter {
 
 }  // namespace
 
+std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines) {
+  return SummaryPrinter(colour).run(plan, lines);
+}
+
 std::string plan_to_summary(const plan::Plan& plan, bool colour) {
-  return SummaryPrinter(colour).run(plan);
+  return summary_with(plan, colour, "");
 }
 
 }  // namespace ballast::report

@@ -9,6 +9,7 @@
 #include "ballast/report/words.hpp"
 #include "fold.hpp"
 #include "ink.hpp"
+#include "plan_text.hpp"
 
 #include <fmt/format.h>
 
@@ -22,13 +23,14 @@ class TextPrinter {
   TextPrinter(const plan::Plan& plan, const TextOptions& options)
       : plan_(plan), options_(options) {}
 
-  std::string run() {
+  std::string run(std::string_view own_lines) {
     const Verdict verdict = verdict_of(plan_);
     line(0, verdict.goal, Ink::Strong);
     if (!verdict.assessment.empty()) line(0, verdict.assessment, ink_of(verdict.safety));
     for (const std::string& detail : verdict.details) line(0, detail);
     if (!verdict.effort.empty()) line(0, verdict.effort);
     line(0, origin_text(plan_), Ink::Faint);
+    out_ += own_lines;
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
     print_blocked();
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
@@ -208,8 +210,13 @@ class TextPrinter {
 
 }  // namespace
 
+std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
+                           std::string_view lines) {
+  return TextPrinter(plan, options).run(lines);
+}
+
 std::string plan_to_text(const plan::Plan& plan, const TextOptions& options) {
-  return TextPrinter(plan, options).run();
+  return full_text_with(plan, options, "");
 }
 
 }  // namespace ballast::report

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -217,6 +218,22 @@ std::vector<std::string> never_reached(const Outcome& outcome) {
 
 namespace {
 
+/// The pods that are not Ready, or whose member or store has failed.
+std::set<std::string> failed_pods(const Input& input) {
+  const std::vector<std::string> members = sick_members(input);
+  std::set<std::string> pods(members.begin(), members.end());
+  for (const Store& store : input.live.stores) {
+    if (store.state == StoreState::Down || store.state == StoreState::Disconnected)
+      pods.insert(store.pod);
+  }
+  for (const LiveSet& set : all_sets(input.live)) {
+    for (const LivePod& pod : set.pods) {
+      if (!pod.ready || !pod.healthy) pods.insert(pod.name);
+    }
+  }
+  return pods;
+}
+
 /// Removals whose data find no room: their wait may have no end.
 std::string without_end(const Outcome& outcome) {
   std::vector<std::string> pods;
@@ -238,6 +255,41 @@ bool is_settled(const Input& input, const Outcome& outcome) {
 std::string unhealthy_text(const Input& input, const Outcome& outcome) {
   const std::string ill = join(Ailments(input, outcome).find(), "; ");
   return ill.empty() ? "" : fmt::format(" Unhealthy now: {}.", ill);
+}
+
+void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan& plan) {
+  const std::vector<std::string> ailments = Ailments(input, outcome).find();
+  if (ailments.empty()) return;
+  add_plan_warning(plan, {"W-UNHEALTHY", "", join(ailments, "; ")});
+  std::set<std::string> failed = failed_pods(input);
+  const auto failed_at_start = std::ssize(failed);
+  std::int64_t replaced = 0;
+  std::vector<int> early_restarts;
+  for (const plan::Step& step : plan.steps) {
+    // After a restart or a wait, the operator continues only if the pod is healthy.
+    const bool replaces = step.action == "scale-in" || step.action == "failover-replace";
+    const bool restarts = step.action == "restart-pod";
+    if ((replaces || restarts || step.action == "wait") && failed.erase(step.subject.name) > 0) {
+      replaced += replaces ? 1 : 0;
+    } else if (restarts && !failed.empty()) {
+      early_restarts.push_back(step.n);
+    }
+  }
+  const auto has = [&](const char* code) {
+    return contains(plan.warnings, code, &plan::Warning::code);
+  };
+  if (!early_restarts.empty() && !has("W-RESTART-WITH-DOWN")) {
+    plan.warnings.push_back({"W-RESTART-WHILE-UNHEALTHY",
+                             plan::Severity::Warning,
+                             "pods restart before the cluster has recovered. Repair it first",
+                             std::move(early_restarts),
+                             {}});
+  }
+  // With more failures than the replicas tolerate, new pods do not bring the Regions back.
+  if (plan.blocked.empty() && replaced > 0 && replaced == failed_at_start &&
+      replaced <= (input.max_replicas - 1) / 2)
+    plan.notes.push_back(
+        {"N-FAILED-PODS-REMOVED", "the plan removes or replaces every failed pod"});
 }
 
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan) {

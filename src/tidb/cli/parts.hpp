@@ -48,6 +48,9 @@ bool is_settled(const Input& input, const Outcome& outcome);
 /// " Unhealthy now: ...", or nothing.
 std::string unhealthy_text(const Input& input, const Outcome& outcome);
 
+/// Adds what is unhealthy now as a finding, and says whether the steps worsen or cure it.
+void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan& plan);
+
 /// The first sentence of a plan that has steps or is blocked: what changes from what to what.
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan);
 

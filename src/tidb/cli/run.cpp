@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/run.hpp"
 
+#include "../../operators/cli/health_report.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/operators/cli/embedding.hpp"
 #include "ballast/operators/cli/system.hpp"
-#include "ballast/plan/unplanned.hpp"
 #include "ballast/tidb.hpp"
 #include "ballast/tidb/cli/plan_source.hpp"
 #include "ballast/tidb/cli/settings.hpp"
@@ -122,9 +122,6 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
                                    "evict-leader schedulers")
                              : plan_drain(input_of(*loaded, settings), settings);
     if (!drain) return tl::unexpected(std::vector{drain.error().message});
-    // A blocked drain has no steps, which hplan would take for a finished one.
-    if (!drain->blocked.empty())
-      return tl::unexpected(std::vector{"the drain is blocked: " + drain->blocked.front().text});
     return std::move(*drain);
   }
   auto planned = checked_plan(settings, *loaded, Value::map());
@@ -138,10 +135,6 @@ Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams&
   const auto& [input, outcome, plan] = *planned;
   if (auto written = write_folders(settings, loaded, input, outcome, streams); !written)
     return tl::unexpected(written.error());
-  // The brief format lists only steps, and an empty list would read as "no changes".
-  if (const std::string notice = plan::incomplete_notice(plan);
-      !notice.empty() && settings.format == cli::PlanFormat::Brief)
-    streams.err(fmt::format("htidb: {}\n", visible(notice)));
   return operators::present(kProgram, settings, plan,
                             own_forms(input, outcome, plan, settings.verbosity > 0), streams);
 }
@@ -152,6 +145,17 @@ Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams
   operators::OwnForms own;
   own.needs_attention = contains(plan->assumptions, "A-OTHER-NODES", &plan::CodedText::code);
   return operators::present(kProgram, settings, *plan, own, streams);
+}
+
+Answer answer_show(const Settings& settings, const Loaded& loaded, std::string remarks,
+                   cli::Streams& streams) {
+  const Input input = input_of(loaded, settings);
+  operators::HealthReport health{input.desired.ns.empty() ? input.live.ns : input.desired.ns,
+                                 input.desired.name, show(input), show_text(input),
+                                 std::move(remarks)};
+  for (const plan::CodedText& assumption : settings.assumptions)
+    health.document.findings.push_back({ballast::Severity::Note, assumption.code, assumption.text});
+  return operators::present_health(kProgram, settings, std::move(health), streams);
 }
 
 Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
@@ -174,15 +178,12 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (!loaded) return tl::unexpected(loaded.error());
   if (command == "plan") return answer_plan(settings, *loaded, streams);
   if (command == "drain") return answer_drain(settings, *loaded, streams);
+  std::string remarks;
   for (const plan::CodedText& assumption : settings.assumptions)
-    streams.err(fmt::format("htidb: assumed: {}\n", visible(assumption.text)));
-  if (command == "convert") return convert(settings, *loaded, streams);
-  const Input input = input_of(*loaded, settings);
-  report::Document document = show(input);
-  for (const plan::CodedText& assumption : settings.assumptions)
-    document.findings.push_back({ballast::Severity::Note, assumption.code, assumption.text});
-  streams.out(render_answer(settings, document, show_text(input)));
-  return cli::kDone;
+    remarks += fmt::format("htidb: assumed: {}\n", visible(assumption.text));
+  if (command == "show") return answer_show(settings, *loaded, std::move(remarks), streams);
+  streams.err(remarks);
+  return convert(settings, *loaded, streams);
 }
 
 constexpr operators::System<Settings> kSystem{kProgram, usage, option_table, answer_to,

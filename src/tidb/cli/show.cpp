@@ -3,6 +3,7 @@
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/visible.hpp"
@@ -74,6 +75,17 @@ std::string namespace_of_cluster(const Input& input) {
   return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
 }
 
+/// The parts of the cluster whose health no input shows, each with the code that plans use.
+std::vector<std::pair<std::string, std::string>> unknown_parts(const Live& live) {
+  std::vector<std::pair<std::string, std::string>> parts;
+  if (!live.pods_known) parts.emplace_back("A-PODS", "the pods");
+  if (!live.members_known && !live.of(Component::Pd).empty())
+    parts.emplace_back("A-MEMBERS", "the PD members");
+  if (!live.stores_known && !live.of(Component::Tikv).empty())
+    parts.emplace_back("A-STORES", "the stores");
+  return parts;
+}
+
 }  // namespace
 
 report::Document show(const Input& input) {
@@ -88,6 +100,9 @@ report::Document show(const Input& input) {
           {remark.code.starts_with("A-") ? ballast::Severity::Note : ballast::Severity::Warning,
            remark.code, remark.text});
   }
+  for (const auto& [code, what] : unknown_parts(input.live))
+    document.findings.push_back(
+        {ballast::Severity::Note, code, "no input has the state of " + what});
   document.tables = show_tables(input);
   document.summary.set("cluster", input.desired.name);
   if (const std::string ns = namespace_of_cluster(input); !ns.empty())
@@ -111,7 +126,11 @@ std::string show_text(const Input& input) {
     if (finding.severity != ballast::Severity::Note)
       problems += "  " + visible(finding.text) + "\n";
   }
-  return text + (problems.empty() ? "\nNo problems were found.\n" : "\nProblems:\n" + problems);
+  text += problems.empty() ? "\nNo problems were found.\n" : "\nProblems:\n" + problems;
+  const auto unknown = unknown_parts(input.live);
+  if (unknown.empty()) return text;
+  return text + fmt::format("Not checked: {}.\n",
+                            joined(unknown, ", ", [](const auto& part) { return part.second; }));
 }
 
 }  // namespace ballast::tidb

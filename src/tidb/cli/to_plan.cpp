@@ -111,6 +111,8 @@ Value objects_value(const Live& live) {
   ValueMap pods;
   for (const LiveSet& set : all_sets(live)) {
     for (const LivePod& pod : set.pods) {
+      // The assumed pods of an operator v2 group share one placeholder instead of a name.
+      if (pod.name.ends_with('?')) continue;
       Value figures =
           Value::map().set("set", fmt::format("{}/{}", name_of(set.component), set.name));
       if (!pod.node.empty()) figures.set("node", pod.node);
@@ -173,6 +175,11 @@ bool is_in_progress(const Live& live) {
     return set.rolling() || set.replicas != set.spec.replicas + std::ssize(set.failures) ||
            phase == "Scale" || phase == "Upgrade";
   });
+}
+
+/// A rollout stops pods too, but it keeps no store Down.
+bool has_down_store(const Live& live) {
+  return contains(live.stores, StoreState::Down, &Store::state);
 }
 
 /// A plan without steps must not say "No changes" if the desired state differs.
@@ -247,6 +254,8 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
     for (const std::string& text : symptoms(input))
       add_plan_warning(plan, {"W-NOT-SETTLED", "", text});
   }
+  if (outcome.steps.empty() || !is_in_progress(input.live) || has_down_store(input.live))
+    add_health_findings(input, outcome, plan);
   const Counts counts = count(outcome);
   plan.headline = headline(input, outcome, plan);
   flag_edits(input, outcome, plan);

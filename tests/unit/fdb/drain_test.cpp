@@ -51,17 +51,14 @@ TEST_CASE(
   CHECK(drain.weak_moments[1].groups == std::vector<std::string>{"storage-1"});
   CHECK(drain.weak_moments[2].zones == 2);
   CHECK(drain.weak_moments[2].more_may_fail == -1);
-  CHECK(
-      drain_to_text(drain) ==
-      "  group     class   zone   data excluded removed\n"
-      "  storage-1 storage zone-1    ? never    step 3\n"
-      "Note: after step 1: storage-3 down while still holding data (1 zone); further zones that "
-      "may "
-      "fail: 0\n"
-      "Note: after step 3: storage-1 down while still holding data (1 zone); further zones that "
-      "may "
-      "fail: 0\n"
-      "Note: after step 4: storage-1, storage-3 down while still holding data (2 zones); the fault "
-      "tolerance is "
-      "exceeded\n");
+  CHECK(drain_to_text(drain) ==
+        "  group     class   zone   data excluded removed\n"
+        "  storage-1 storage zone-1    ? never    step 3\n");
+  CHECK(joined(drain_notes(drain), "\n", &ballast::plan::CodedText::text) ==
+        "after step 1: storage-3 down while still holding data (1 zone); further zones that may "
+        "fail: 0\n"
+        "after step 3: storage-1 down while still holding data (1 zone); further zones that may "
+        "fail: 0\n"
+        "after step 4: storage-1, storage-3 down while still holding data (2 zones); the fault "
+        "tolerance is exceeded");
 }

@@ -88,6 +88,7 @@ TEST_CASE("dangers, blocks and unplanned changes are never called safe") {
   CHECK(verdict_of(test::blocked_plan()).safety == Safety::Blocked);
   plan::Plan plan = tikv_restart(2, 3);
   plan.warnings.push_back(plan::unplanned_change("X", "spec.pump", "it is not modelled"));
+  plan::flag_unplanned_changes(plan);
   CHECK(verdict_of(plan).safety == Safety::Caution);
   CHECK(plan_to_summary(plan).starts_with(
       "Incomplete plan: cannot predict the steps for the change to spec.pump"));
@@ -129,8 +130,8 @@ TEST_CASE("the outline folds similar steps, counts bookkeeping and keeps unknown
   CHECK(outline.items[1].text == "Run defragment on process group log-1.");
   CHECK(outline.bookkeeping == 1);
   CHECK(outline.waits == 2);
-  CHECK(outline.label(1) == "2");
-  CHECK(outline.shown_numbers == std::vector{1, 1, 1, 1, 1, 1, 1, 2});
+  CHECK(outline.label(1) == "8");
+  CHECK(outline.shown_numbers.empty());
 }
 
 TEST_CASE("repeated warnings are counted, and lines are wrapped at 100 columns") {

@@ -68,7 +68,7 @@ struct OwnForms {
   std::string below_headline;               ///< likewise, but only with -v
   std::string ending;                       ///< behind the text form
   std::function<std::string()> brief = {};  ///< in place of the common brief form
-  bool tells_dangers = false;    ///< brief has no room for blocks and warnings: to standard error
+  bool tells_dangers = false;    ///< print the verdict to standard error even without `brief`
   bool is_blocked = false;       ///< even if the plan's result does not say so
   bool needs_attention = false;  ///< --quiet-if-nothing prints the plan even if it has no steps
 };

@@ -65,8 +65,8 @@ Pod pod_for(World& world, const Member& group) {
 /// How the operator would pick the numbers of the new groups.
 std::string draw_text(ProcessClass c, std::int64_t count, const std::set<int>& taken) {
   return fmt::format(
-      "{}: the operator draws {} from 1 to {} at random, other than those of groups "
-      "that are there or leaving ({}); the lowest free ones stand for them here",
+      "{}: the operator picks {} from 1 to {} at random, except those in use ({}); this plan shows "
+      "the lowest free ones instead",
       name(c), counted(count, "number"), kMostNumber, taken.empty() ? "none" : joined(taken, ", "));
 }
 

@@ -129,7 +129,8 @@ void set_coordinators(World& world, Reconciler reconciler, const CoordinatorChoi
   step.commands = {command};
   step.needs_lock = world.spec.uses_locks;
   if (!choice.foreign.empty())
-    step.listing.push_back(fmt::format("and of other objects {}", fmt::join(choice.foreign, ", ")));
+    step.listing.push_back(
+        fmt::format("from other FoundationDBClusters: {}", fmt::join(choice.foreign, ", ")));
   for (Member& group : world.groups) {
     if (group.is_coordinator()) world.pass.former_coordinators.insert(group.id);
     for (Process& process : group.processes) process.is_coordinator = false;

@@ -43,8 +43,8 @@ std::string layout_text(const GroupLayout& layout) {
   for (const ServerLayout& server : layout.servers) {
     servers.push_back(fmt::format("{} on {}", server.process_id, fmt::join(server.ports, " and ")));
   }
-  std::string text =
-      fmt::format("{}: {}, from {}", layout.group, fmt::join(servers, ", "), layout.config_map_key);
+  std::string text = fmt::format("{}: {}, configured by {}", layout.group, fmt::join(servers, ", "),
+                                 layout.config_map_key);
   if (!layout.environment.empty()) text += ", with " + joined(layout.environment, ", ", assignment);
   if (!layout.labels.empty()) text += ", label " + joined(layout.labels, ", ", assignment);
   return layout.affinity.empty() ? text : text + ", " + layout.affinity;

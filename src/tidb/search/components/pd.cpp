@@ -320,7 +320,7 @@ void PdRules::replace_member(LiveSet& live, LivePod& pod, Failure& failure) {
   step.substeps = {fmt::format("delete member {}", failure.id),
                    fmt::format("delete pod {}", pod.name)};
   for (const std::string& claim_template : live.spec.claim_templates)
-    step.substeps.push_back(fmt::format("delete claim {}", claim_name(claim_template, pod.name)));
+    step.substeps.push_back(fmt::format("delete PVC {}", claim_name(claim_template, pod.name)));
   step.substeps.emplace_back("set memberDeleted: true");
   step.waits = {wait_for(fmt::format("pod {} is recreated and its member has joined", pod.name))};
   step.commands = {pdctl(CommandUse::Watch, "member"),
@@ -388,7 +388,8 @@ bool PdRules::may_remove_instance(const InstanceRef& instance) {
 }
 
 void PdRules::remove_instance(const InstanceRef& instance, Line& step) {
-  step.substeps = {"if it is leader: transfer to the peer healthy longest", "delete the member"};
+  step.substeps = {"if it is leader: transfer to the peer that has been healthy longest",
+                   "delete the member"};
   const Member* member = member_of(instance.group, instance.pod);
   if (member == nullptr) return;
   if (live_.leader == member->name) live_.leader.clear();
@@ -404,7 +405,7 @@ bool PdRules::restart_instance(const InstanceRef& instance, Line& step) {
                        down > 1 ? ": another PD group restarts an instance at the same time" : ""))
       return false;
   }
-  step.substeps.emplace_back("if it is leader: transfer to the peer healthy longest");
+  step.substeps.emplace_back("if it is leader: transfer to the peer that has been healthy longest");
   if (member != nullptr) member->healthy = true;
   if (live_.leader == instance.pod) live_.leader.clear();
   return true;

@@ -146,7 +146,7 @@ std::vector<Failure> StoreRules::remaining_failures(const SetSpec& spec,
 void StoreRules::remove_instance(const InstanceRef& instance, Line& step) {
   const Store* known = live_.store_of(component_, instance.pod);
   if (known != nullptr && known->state == StoreState::Tombstone) {
-    step.substeps.emplace_back("delete the instance and its claims, for its store is gone");
+    step.substeps.emplace_back("delete the instance and its PVCs, because its store is gone");
     return;
   }
   Store* store = instance_store(instance.group, instance.pod);
@@ -154,7 +154,7 @@ void StoreRules::remove_instance(const InstanceRef& instance, Line& step) {
     step.substeps.emplace_back("set spec.offline: true on the instance");
   step.substeps.emplace_back(
       "wait until its store is Removed (reversible until then by raising replicas)");
-  step.substeps.emplace_back("delete the instance and its claims");
+  step.substeps.emplace_back("delete the instance and its PVCs");
   step.bytes = store != nullptr && store->pod == instance.pod ? store->used_bytes : std::nullopt;
   if (store != nullptr) store->state = StoreState::Tombstone;
 }

@@ -109,9 +109,9 @@ LivePod* TikvRules::next_to_evict(LiveSet& live, std::int64_t below,
 void TikvRules::evict_early(LivePod* next, const LivePod& pod, Line& step) const {
   if (next == nullptr || next->evict_begin) return;
   const std::uint64_t id = active_store(next->name)->id;
-  step.substeps.push_back(fmt::format(
-      "evict leaders of {}{} already: the operator passes over {}, which has no store yet",
-      id == 0 ? "" : fmt::format("store {} of ", id), next->name, pod.name));
+  step.substeps.push_back(
+      fmt::format("evict leaders of {}{} already: the operator skips {}, which has no store yet",
+                  id == 0 ? "" : fmt::format("store {} of ", id), next->name, pod.name));
   next->evict_begin = input_.options.now;
 }
 

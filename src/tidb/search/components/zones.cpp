@@ -113,6 +113,11 @@ void warn_emptied_zone(const Input& input, const ZoneFinder& zones, Journal& jou
                   emptied_at, emptied, input.max_replicas, counted(left, "zone"),
                   most_per_zone(input.max_replicas, left), input.max_replicas, zones_text(counts),
                   join(history, ", "), slots_advice(input, zone_of, initial, default_removals)));
+  // With a zone for each replica, a Region tolerates the same failures as before.
+  for (plan::Warning& warning : journal.warnings) {
+    if (warning.code == "W-ZONE-EMPTIED" && left >= input.max_replicas)
+      warning.severity = Severity::Warning;
+  }
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ bool PvcManager::delete_leftovers(const SetSpec& spec, Line& step) {
     if (claim == live_.claims.end()) continue;
     if (claim->deferred) {
       step.substeps.push_back(fmt::format(
-          "delete claim {}, marked when its pod was scaled in; wait until it is gone", name));
+          "delete PVC {}, marked when its pod was scaled in; wait until it is gone", name));
       step.commands.push_back(kubectl(CommandUse::Watch, "get pvc {}", name));
       live_.claims.erase(claim);
     } else if (is_v16() && row_.pvcs == PvcPolicy::BlockOnLeftover) {
@@ -51,7 +51,7 @@ void PvcManager::mark_for_deletion(const LiveSet& live, Line& step) {
   if (row_.pvcs == PvcPolicy::Ignore) return;
   for (const std::string& claim_template : live.spec.claim_templates) {
     const std::string name = claim_name(claim_template, step.object);
-    step.substeps.push_back(fmt::format("mark claim {} for later deletion", name));
+    step.substeps.push_back(fmt::format("mark PVC {} for later deletion", name));
     step.commands.push_back(kubectl(
         CommandUse::Hand,
         "annotate pvc {} tidb.pingcap.com/pvc-defer-deleting=\"$(date -u +%Y-%m-%dT%H:%M:%SZ)\"",
@@ -152,7 +152,7 @@ void PvcManager::expand_claim(const LiveSet& live, const LivePod& pod, const Res
   step.substeps = {fmt::format("set the request of {} to {}", name, size)};
   if (is_last)
     step.substeps.push_back(fmt::format(
-        "delete StatefulSet {} with its pods kept, create it again with the new claim template",
+        "delete StatefulSet {} but keep its pods, then recreate it with the new PVC template",
         live.statefulset));
   step.commands = {kubectl(CommandUse::Watch, "get pvc {}", name)};
 }

@@ -169,7 +169,8 @@ bool Upgrader::update_template(const SetSpec& spec, LiveSet& live) {
            fmt::format("partition {} fields {}", partition, join(fields, ",")));
   step.partition = partition;
   if (contains(fields, "config") && spec.manages_config)
-    step.substeps.push_back(fmt::format("write ConfigMap {} (+digest)", spec.config_map));
+    step.substeps.push_back(
+        fmt::format("write ConfigMap {}, with a hash of its content in the name", spec.config_map));
   step.substeps.push_back(
       fmt::format("change {} in the template of {}", join(fields, ", "), live.statefulset));
   step.commands = {watch_set(live.statefulset)};

@@ -200,7 +200,8 @@ bool GroupUpdater::add() {
   step.replicas_after = count + 1;
   if (instance.topology) {
     const std::vector<Topology>& spread = group_.spec().spread;
-    step.substeps = {fmt::format("comes to {}, then: {}", name_of(spread[*instance.topology]),
+    step.substeps = {fmt::format("it is placed in {}; instances afterwards: {}",
+                                 name_of(spread[*instance.topology]),
                                  counts_text(spread, placer().spread_of()))};
   }
   step.waits = {ready_wait("the new instance is Ready")};
