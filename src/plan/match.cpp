@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/match.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "equivalence.hpp"
 
 #include <fmt/format.h>
@@ -157,6 +158,12 @@ std::string list_text(const std::vector<int>& steps) {
                      steps.size() - kMost);
 }
 
+bool has_new_block(const Plan& planned, const Plan& today) {
+  return std::ranges::any_of(today.blocked, [&](const Blocked& blocked) {
+    return !contains(planned.blocked, blocked.code, &Blocked::code);
+  });
+}
+
 /// Steps of a plan that nothing was matched with yet.
 class OpenSteps {
  public:
@@ -221,9 +228,11 @@ Match match_plans(const Plan& planned, const Plan& today) {
   std::ranges::sort(match.added);
   std::ranges::sort(match.left);
   std::ranges::sort(match.pairs, {}, &Match::Pair::planned);
+  // A new block also keeps steps out of today's plan, so their absence does not show progress.
+  const bool is_cut_short = has_new_block(planned, today);
   for (const Step& step : planned.steps) {
     if (is_wait(step) || std::ranges::binary_search(match.left, step.n)) continue;
-    const bool is_before = match.left.empty() || step.n < match.left.front();
+    const bool is_before = match.left.empty() ? !is_cut_short : step.n < match.left.front();
     (is_before ? match.made : match.dropped).push_back(step.n);
   }
   return match;
@@ -233,7 +242,10 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
   std::vector<StepProblem> problems;
   for (const int step : match.dropped) {
     problems.push_back(other_state(
-        step, "is not among the remaining steps: it ran out of order, or is no longer needed"));
+        step,
+        has_new_block(planned, today)
+            ? "is not among the remaining steps, which now end at a block"
+            : "is not among the remaining steps: it ran out of order, or is no longer needed"));
   }
   if (is_of_one_snapshot(planned, today)) {
     for (const int step : match.made)

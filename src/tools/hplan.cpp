@@ -16,6 +16,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/report/summary.hpp"
+#include "report/check/recheck.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 
@@ -107,6 +108,24 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
   return options;
 }
 
+bool shares_a_node(const plan::Plan& plan, const ganeti::Cluster& cluster) {
+  const auto* nodes = plan.before.get<ValueMap>();
+  return nodes == nullptr || nodes->empty() ||
+         std::ranges::any_of(cluster.nodes, [&](const ganeti::Node& node) {
+           return plan.before.find(node.name) != nullptr;
+         });
+}
+
+/// What is left of a Ganeti plan that cannot be continued.
+plan::Plan dead_end() {
+  plan::Plan rest;
+  rest.result = plan::Outcome::Blocked;
+  plan::Blocked& blocked = rest.blocked.emplace_back();
+  blocked.code = "LEFT_OUT";
+  blocked.text = "the remaining steps cannot run";
+  return rest;
+}
+
 /// One run: the wishes, the plan file, and where to print.
 class Run {
  public:
@@ -161,7 +180,14 @@ class Run {
         command == "undo" ? ganeti::cli::load_scene : ganeti::cli::load_recorded_scene;
     const auto scene = load(plan, wishes_.settings, output_);
     if (!scene) return scene.error();
-    if (command == "check") return print_check(plan, ganeti::cli::check_plan(plan, *scene));
+    if (!shares_a_node(plan, scene->snapshot.cluster)) {
+      return failure(
+          {"the plan is for another cluster: the snapshot has none of its nodes", {file_}});
+    }
+    if (command == "check") {
+      const auto rest = ganeti::cli::remaining_plan(plan, *scene, wishes_.made, false);
+      return print_check(plan, ganeti::cli::check_plan(plan, *scene), rest ? *rest : dead_end());
+    }
     if (command == "after") return print_after(plan, *scene);
     auto derived = command == "resume"
                        ? ganeti::cli::remaining_plan(plan, *scene, wishes_.made, wishes_.is_strict)
@@ -204,7 +230,7 @@ class Run {
     if (wishes_.output.is_json()) {
       report::PlanCheck found = ganeti::cli::check_plan(plan, scene);
       found.problems = std::move(problems);
-      return print_check(plan, std::move(found));
+      return print_check(plan, std::move(found), dead_end());
     }
     streams_.err("hplan: cannot continue, because these steps are not valid:\n" +
                  report::problems_to_text(plan, problems));
@@ -238,6 +264,8 @@ class Run {
     const bool is_way_back = command == "undo";
     auto today = plan_today(plan, wishes_.operator_words, is_way_back);
     if (!today) return failure(today.error());
+    if (const Status same = check_same_cluster(plan, *today); !same)
+      return failure({same.error().message, {file_}});
     if (today->result == plan::Outcome::NoChange &&
         may_lack_desired(plan, wishes_.operator_words)) {
       if (is_way_back) {
@@ -251,7 +279,8 @@ class Run {
           "state.\nIf the change has not been applied yet, give the plan's --desired file "
           "again.\n");
     }
-    if (command == "check") return print_check(plan, report::check_against(plan, *today));
+    if (command == "check")
+      return print_check(plan, report::check_against(plan, *today), plan::rest_of(plan, *today));
     plan::Plan printed = is_way_back ? std::move(*today) : plan::rest_of(plan, std::move(*today));
     const bool is_blocked = printed.result == plan::Outcome::Blocked;
     const int status = cli::print_plan(std::move(printed), wishes_.output, "hplan", streams_);
@@ -264,22 +293,25 @@ class Run {
            !source.rapi_address.empty();
   }
 
-  int print_check(const plan::Plan& plan, report::PlanCheck found) {
+  int print_check(const plan::Plan& plan, report::PlanCheck found, const plan::Plan& rest) {
     found.seal_holds = seal_holds_;
-    const int status = cli::write_output(text_of(plan, found), wishes_.output, "hplan", streams_);
-    return status == cli::kDone && !found.holds() ? cli::kBlocked : status;
+    const report::Recheck recheck(plan, found, rest);
+    const int status = cli::write_output(text_of(plan, recheck), wishes_.output, "hplan", streams_);
+    const bool fails =
+        !found.holds() || recheck.has_new_danger() || cli::fails(rest, wishes_.output.fail_on);
+    return status == cli::kDone && fails ? cli::kBlocked : status;
   }
 
-  [[nodiscard]] std::string text_of(const plan::Plan& plan, const report::PlanCheck& found) const {
-    if (wishes_.output.is_json()) return report::check_to_json(plan, found);
+  [[nodiscard]] std::string text_of(const plan::Plan& plan, const report::Recheck& recheck) const {
+    if (wishes_.output.is_json()) return recheck.json();
     if (wishes_.output.format == cli::PlanFormat::Text ||
         wishes_.output.format == cli::PlanFormat::Brief)
-      return report::check_to_text(plan, found);
-    report::DocumentPage page{report::check_summary(plan, found), "Every step is valid.", {}};
+      return recheck.text();
+    report::DocumentPage page{recheck.headline(), "Every step is valid.", {}};
     page.nodes.before = plan.before;
     page.nodes.after = plan.after;
     page.nodes.objects = plan.objects;
-    const report::Document document = report::check_document(plan, found);
+    const report::Document document = recheck.document();
     std::string text = cli::render_document(document, page, wishes_.output.format);
     if (!wishes_.output.summary || wishes_.output.format != cli::PlanFormat::Markdown) return text;
     return report::fit_to_comment(std::move(text));

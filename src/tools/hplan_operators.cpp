@@ -4,8 +4,11 @@
 #include "ballast/cli/planner_words.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
+#include "ballast/core/visible.hpp"
 #include "ballast/fdb/cli/plan_source.hpp"
 #include "ballast/fdb/cli/settings.hpp"
+#include "ballast/plan/changed_fields.hpp"
+#include "ballast/report/words.hpp"
 #include "ballast/tidb/cli/plan_source.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 
@@ -107,6 +110,24 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
     std::ranges::move(lost, std::back_inserter(made->notes));
   }
   return std::move(*made);
+}
+
+Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today) {
+  for (const char* key : {"name", "namespace", "uid", "cluster_id"}) {
+    const Value* planned = saved.cluster.find(key);
+    const Value* found = today.cluster.find(key);
+    if (planned == nullptr || found == nullptr || *planned == *found) continue;
+    const std::string label = plan::cluster_label(saved);
+    if (label != plan::cluster_label(today)) {
+      return fail(fmt::format("the plan is for {}, but the input describes {}", visible(label),
+                              visible(plan::cluster_label(today))));
+    }
+    return fail(
+        fmt::format("the plan is for another cluster named {}: its {} is {}, but the input has {}",
+                    visible(label), key, quoted(report::value_text(*planned)),
+                    quoted(report::value_text(*found))));
+  }
+  return {};
 }
 
 bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& words) {

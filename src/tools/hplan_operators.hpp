@@ -23,4 +23,7 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
 /// if the change was never applied.
 bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& words);
 
+/// Fails if a name or an ID that both plans state differs.
+Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today);
+
 }  // namespace ballast::tools

@@ -122,8 +122,8 @@ class Drain(PluginTest):
         self.pd["health"][2]["health"] = False
         self.drain("--node", "n0")
         done = self.run_tool("hplan", "check", self.saved, *self.inputs)
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("the drain is blocked", done.stderr)
+        self.assertEqual(done.returncode, 3)
+        self.assertIn("The verdict is now blocked", done.stdout)
 
 
 if __name__ == "__main__":

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/check.hpp"
 
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/match.hpp"
 #include "ballast/report/plan_json.hpp"
+#include "recheck.hpp"
 
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/drift_words.hpp"
@@ -118,16 +121,21 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
   check.problems = plan::mismatches(planned, today, match);
   // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
   if (!plan::is_of_one_snapshot(planned, today)) check.made = std::move(match.made);
+  // A step that the plan lacks is reported at a step of the plan, which must not count twice.
+  std::erase_if(check.made,
+                [&](int step) { return contains(check.problems, step, &plan::StepProblem::step); });
   check.weakest = plan::weakest_moments(planned, {});
   return check;
 }
 
 std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
-  std::string text = check_summary(plan, check) + "\n";
+  return check_summary(plan, check) + "\n" + check_details(plan, check);
+}
+
+std::string check_details(const plan::Plan& plan, const PlanCheck& check) {
+  std::string text;
   if (!check.sync_unknown.empty())
     text += fmt::format("Warning: {}.\n", sync_unknown_text(check.sync_unknown));
-  if (plan.options.find("ignore-storage") != nullptr)
-    text += "Not checked: free space per storage unit, because the plan has --ignore-storage.\n";
   if (!plan.blocked.empty())
     text +=
         "The plan was blocked when it was made, so its steps do not reach its goal. See hplan "
@@ -181,6 +189,10 @@ Document check_document(const plan::Plan& plan, const PlanCheck& check) {
 }
 
 std::string check_to_json(const plan::Plan& plan, const PlanCheck& check) {
+  return value_to_json(check_value(plan, check));
+}
+
+Value check_value(const plan::Plan& plan, const PlanCheck& check) {
   Value document = Value::map();
   document.set("kind", "report").set("format", "ballast-check").set("version", 1);
   document.set("planned_on", plan.fingerprint).set("checked_on", check.fingerprint);
@@ -198,7 +210,7 @@ std::string check_to_json(const plan::Plan& plan, const PlanCheck& check) {
     document.set("drift_at_end", list_of(check.end_drifts, drift_value));
   document.set("problems", list_of(check.problems, problem_value));
   document.set("weakest", list_of(check.weakest, weakest_value));
-  return value_to_json(document);
+  return document;
 }
 
 }  // namespace ballast::report
