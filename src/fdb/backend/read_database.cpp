@@ -163,6 +163,7 @@ void read_processes_of(const MapReader& section, Cluster& cluster, Time now) {
 
 void read_client(const MapReader& client, Database& db) {
   db.is_available = client.child("database_status").flag("available", true);
+  db.reports_healthy = client.child("database_status").flag("healthy", false);
   for (const MapReader& message : client.children("messages")) {
     if (db.client_message.empty()) db.client_message = message.string("name");
   }
@@ -208,6 +209,7 @@ void read_data(const MapReader& data, Database& db) {
   db.total_kv_bytes = whole(data, "total_kv_size_bytes");
   db.total_disk_used_bytes = whole(data, "total_disk_used_bytes");
   db.data_is_healthy = data.child("state").flag("healthy", true);
+  db.is_healing = data.child("state").string("name") == "healing";
   if (data.find("team_trackers") != nullptr) db.replicas_remaining.emplace();
   for (const MapReader& tracker : data.children("team_trackers")) {
     if (const auto least = whole(tracker.child("state"), "min_replicas_remaining"))

@@ -89,6 +89,8 @@ struct Database {
   std::optional<int> zone_failures{};
   int degraded_processes{};         ///< marked as degraded, or with error messages
   double datacenter_lag_seconds{};  ///< of the remote region
+  bool is_healing{};                ///< the data distributor is restoring missing replicas
+  bool reports_healthy{};           ///< client.database_status.healthy
 };
 
 }  // namespace ballast::fdb

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "../world/healing.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/world/world.hpp"
@@ -71,7 +72,7 @@ class Lack {
     settle();
   }
   void apply(const TraceStep& step) {
-    if (step.action == Action::ConfigureDatabase) text_.reset();
+    if (step.action == Action::ConfigureDatabase || is_healing_wait(step)) text_.reset();
     const bool brings_back = step.action == Action::CreatePod || excludes_servers(step) ||
                              step.action == Action::DropProcessGroup ||
                              (step.action == Action::Wait && step.gate == "exclusion-complete");

@@ -37,6 +37,7 @@ class CopyFollower {
 
   void apply(const TraceStep& step, int number) {
     if (excludes_servers(step)) excluded_.insert(step.targets.begin(), step.targets.end());
+    if (step.action == Action::Wait) end_wait(step);
     if (step.action == Action::CreatePod) {
       for (const std::string& id : step.targets) made_again(id, number);
     }
@@ -58,6 +59,15 @@ class CopyFollower {
   CopiesDown take() { return std::move(found_); }
 
  private:
+  /// After these waits, the data of a group that is down has all its replicas on other servers.
+  void end_wait(const TraceStep& step) {
+    std::erase_if(down_, [&](const auto& entry) {
+      const bool is_emptied = step.gate == "exclusion-complete" &&
+                              std::ranges::binary_search(step.targets, entry.first);
+      return !open_.contains(entry.first) && (is_emptied || step.gate == "healing");
+    });
+  }
+
   void made_again(const std::string& id, int number) {
     down_.erase(id);
     if (const auto open = open_.find(id); open != open_.end()) {

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "../world/healing.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/region_stages.hpp"
 #include "ballast/fdb/model/release.hpp"
@@ -21,7 +22,6 @@ namespace {
 bool has_lag(World& world) {
   const Database& db = world.db;
   std::string problem;
-  if (!db.data_is_healthy) problem = "data distribution is not healthy";
   if (db.messages.contains("unreadable_configuration"))
     problem = "the configuration cannot be read";
   if (db.data_lag_seconds.value_or(0) > 60)
@@ -38,8 +38,11 @@ bool has_lag(World& world) {
     problem = fmt::format("the storage queue has {} bytes, but the limit is {} bytes",
                           *db.storage_queue_bytes, kQueue);
   }
-  if (problem.empty() || world.options.assume_healthy) return false;
-  world.block(Reconciler::UpdateDatabaseConfiguration, "lag", {}, problem);
+  if ((problem.empty() && db.data_is_healthy) || world.options.assume_healthy) return false;
+  constexpr Reconciler kConfigurer = Reconciler::UpdateDatabaseConfiguration;
+  if (problem.empty() && wait_for_healing(world, kConfigurer, {})) return true;
+  world.block(kConfigurer, "lag", {},
+              problem.empty() ? "data distribution is not healthy" : problem);
   return true;
 }
 

@@ -46,6 +46,19 @@ class WaitNames {
   std::map<std::pair<Reconciler, std::string>, Named> named_;
 };
 
+/// Whether the steps end the only lack of fault tolerance that the plan warns of. A database that
+/// heals while its failed pods stay down is not cured by the plan.
+bool restores_tolerance(const Cluster& snapshot, const ClusterSpec& desired,
+                        const PlanOptions& options, const Simulation& simulation,
+                        const plan::Plan& plan) {
+  if (std::ranges::count(plan.warnings, "degraded", &plan::Warning::code) != 1 ||
+      simulation.ending == Ending::Blocked)
+    return false;
+  const World start = make_world(snapshot, desired, options);
+  return lacks_fault_tolerance(start) && lacks_data(start) &&
+         !lacks_fault_tolerance(simulation.world) && !lacks_data(simulation.world);
+}
+
 }  // namespace
 
 Planned make_plan(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
@@ -97,6 +110,11 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
     if (note.code != "not-in-crd") plan.notes.push_back({note.code, note.text});
   }
   plan.warnings = find_warnings(snapshot, desired, options, simulation);
+  if (restores_tolerance(snapshot, desired, options, simulation, plan)) {
+    plan.notes.push_back({"tolerance-restored",
+                          "the failed process groups are repaired or replaced, which restores the "
+                          "fault tolerance"});
+  }
   plan.totals = totals_of(snapshot, desired, simulation);
   if (options.rate_mib)
     plan::estimate_time(plan, {options.rate_mib, std::max(1, options.parallel)});

@@ -66,6 +66,7 @@ std::string wait_reason(const TraceStep& step) {
       {"exclude-budget", "enough other processes must be running before these are excluded"},
       {"exclusion-complete", "their data and roles must move to other processes"},
       {"fault-tolerance", "the database must regain its full fault tolerance"},
+      {"healing", "the database must restore the missing replicas on its other storage servers"},
       {"terminating", "their pods and PVCs must finish terminating"},
       {"maintenance", "the maintenance of another zone must end"},
       {"lock", "another operator must release the lock"},

@@ -121,8 +121,11 @@ void shrink_silent(WarningList& list) {
   for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::MarkForRemoval || step.reason != "shrink") continue;
     for (const std::string& id : step.targets) {
+      // A new group holds no data, so its removal only wastes work.
+      const auto severity =
+          list.snapshot.find(id) == nullptr ? plan::Severity::Warning : plan::Severity::Danger;
       if (const std::string text = shrink_danger(list, id); !text.empty())
-        list.add("shrink-marks-silent", plan::Severity::Danger, text, {list.number_of(step)}, id);
+        list.add("shrink-marks-silent", severity, text, {list.number_of(step)}, id);
     }
   }
 }

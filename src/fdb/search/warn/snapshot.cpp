@@ -4,7 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <cstdlib>
+#include <set>
 
+#include "../world/healing.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 #include "ballast/kube/object.hpp"
 
@@ -60,22 +62,51 @@ void warn_of_age(WarningList& list) {
   }
 }
 
+/// The steps of one kind that run before the database has its replicas again.
+std::vector<int> steps_before_recovery(const WarningList& list, Action action) {
+  std::set<std::string> down;
+  for (const ProcessGroup& group : list.snapshot.groups) {
+    if (is_stateful(group.process_class) && group.processes.empty() && !group.is_excluded())
+      down.insert(group.id);
+  }
+  std::vector<int> numbers;
+  for (const TraceStep& step : list.simulation.steps) {
+    const auto is_running = [&](const std::string& id) { return !down.contains(id); };
+    if (step.action == action && std::ranges::any_of(step.targets, is_running))
+      numbers.push_back(list.number_of(step));
+    if (is_healing_wait(step)) break;
+    if (down.empty() || (step.action != Action::CreatePod && step.gate != "exclusion-complete"))
+      continue;
+    for (const std::string& id : step.targets) down.erase(id);
+    if (down.empty()) break;
+  }
+  return numbers;
+}
+
+void warn_of_early_restarts(WarningList& list, Action action, plan::Severity severity) {
+  list.add_for(steps_before_recovery(list, action), "restart-while-degraded", severity,
+               "Processes restart before the database has regained its fault tolerance. Wait until "
+               "it has, and make the change then.");
+}
+
 /// The operator restarts processes and changes the configuration without checking the replicas.
 void warn_of_degradation(WarningList& list) {
   const Database& db = list.snapshot.database;
   const auto& steps = list.simulation.steps;
+  if (!db.is_available || list.options.assume_healthy || steps.empty()) return;
+  const auto lack = db.is_given ? lacks_fault_tolerance(list.start()) : std::nullopt;
+  if (lack || (!db.is_given && db.full_replication == false))
+    warn_of_early_restarts(list, Action::KillProcesses, plan::Severity::Danger);
   const auto reports_it = [](const TraceStep& step) { return is_block(step, "fault-tolerance"); };
-  if (!db.is_given || !db.is_available || list.options.assume_healthy || steps.empty() ||
-      std::ranges::any_of(steps, reports_it))
-    return;
-  const auto lack = lacks_fault_tolerance(list.start());
+  if (!db.is_given || std::ranges::any_of(steps, reports_it)) return;
   if (!lack) {
     const std::string low = low_zone_tolerance(list.snapshot);
     if (low.empty()) return;
+    list.add("degraded", plan::Severity::Warning, fmt::format("Before the plan starts, {}.", low));
     // Without any margin, the restart of one zone can stop the database.
-    return list.add("degraded", plan::Severity::Warning,
-                    fmt::format("Before the plan starts, {}.", low),
-                    db.zone_failures <= 0 ? list.steps_of(Action::DeletePod) : std::vector<int>());
+    if (db.zone_failures <= 0)
+      warn_of_early_restarts(list, Action::DeletePod, plan::Severity::Warning);
+    return;
   }
   const bool has_lost_data = db.replicas_remaining && contains(*db.replicas_remaining, 0);
   list.add("degraded", has_lost_data ? plan::Severity::Danger : plan::Severity::Warning,
@@ -111,8 +142,12 @@ void warn_of_unchecked(WarningList& list) {
   if (!db.is_given) {
     unchecked.emplace_back("the health of the database (no database status was given)");
   } else {
-    if (!db.replicas_remaining) unchecked.emplace_back("the replication of the data");
-    if (!db.logs) unchecked.emplace_back("the replication of the logs");
+    // The client calls the database healthy only if all storage teams are complete, and a recovery
+    // ends only when all logs are recruited. That is enough if the status lacks the details.
+    const bool is_whole = db.reports_healthy && db.recovery_state == "fully_recovered" &&
+                          db.lists_processes && !lacks_data(list.start());
+    if (!db.replicas_remaining && !is_whole) unchecked.emplace_back("the replication of the data");
+    if (!db.logs && !is_whole) unchecked.emplace_back("the replication of the logs");
     const Version& running = list.snapshot.status.running_version;
     if (!db.recovered_at && (!running.is_known() || reports_recovery_age(running)))
       unchecked.emplace_back("the time since the last recovery");

@@ -7,6 +7,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/world/world.hpp"
+#include "healing.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -154,7 +155,7 @@ bool is_tolerant(World& world, const DatabaseGate& gate) {
     world.wait(gate.reconciler, "fault-tolerance", 1, gate.targets, std::nullopt, *lack);
   } else if (world.ignores_health()) {
     return true;
-  } else {
+  } else if (!wait_for_healing(world, gate.reconciler, gate.targets)) {
     world.block(gate.reconciler, "fault-tolerance", gate.targets, *lack);
   }
   return false;

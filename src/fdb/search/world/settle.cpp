@@ -8,6 +8,7 @@
 #include "ballast/fdb/search/world/exclusions.hpp"
 #include "ballast/fdb/search/world/space.hpp"
 #include "ballast/fdb/search/world/world.hpp"
+#include "healing.hpp"
 #include "starting.hpp"
 
 namespace ballast::fdb {
@@ -207,6 +208,11 @@ bool settle(World& world) {
   if (world.recovery_pending) world.recovered();
   replicate(world);
   heal(world);
+  // Healing takes long, so it ends only when the operator has nothing else to do.
+  if (!world.pass.made_progress && std::ranges::any_of(world.pass.waits, is_healing_wait)) {
+    heal_data(world);
+    events.happened = true;
+  }
   const bool happened =
       events.happened || events.drained || events.killed || world.recovery_pending;
   world.recovery_pending = false;
