@@ -88,7 +88,8 @@ class Checks:
         self.expect(len(text.splitlines()) <= 40, "the upgrade is longer than 40 lines", text)
         self.expect_narrow("the upgrade", text)
         numbers = [int(number) for number in re.findall(r"^ +(\d+)\. ", text, re.MULTILINE)]
-        self.expect(numbers and numbers == list(range(1, len(numbers) + 1)), "the step numbers have gaps", text)
+        self.expect(numbers and numbers == sorted(set(numbers)), "the steps are out of order", text)
+        self.expect("Missing step numbers are waits and bookkeeping" in text, "the gaps in the step numbers are not explained", text)
 
     def verdicts(self):
         for command, goal, assessment in PLANS:

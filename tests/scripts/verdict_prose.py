@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import golden
 
 PLANNERS = ("hbal", "hroller", "hsqueeze", "hfdb", "htidb")
-PROSE_KEYS = {"text", "headline", "cause", "condition", "substeps", "cycle", "required", "observed"}
+PROSE_KEYS = {"text", "headline", "assessment", "cause", "condition", "substeps", "cycle", "required", "observed"}
 VERDICTS = ("Safe", "No danger found", "Caution", "Not safe", "Blocked", "Also,", "Existing problem", "Not checked", "Passed")
 LABELS = ("Danger", "Warning", "Risk", "Cause", "Downtime", "Assumed", "Note", "Later", "To start", "Fix", "Not enough by itself", "Deadlock")
 LABEL = re.compile(rf"^(?:({'|'.join(VERDICTS)})(?=[:,. ])|\s*- (?:\*\*)?({'|'.join(LABELS)}):|- \*\*([\d,-]+)\.)", re.MULTILINE)
