@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The text of --help.
+// The texts of --help and -h.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -52,6 +52,11 @@ std::string option_entry(const Option& option, std::string_view command) {
   return help_entry(spelling_of(option), help);
 }
 
+bool is_listed(const Option& option, std::string_view command) {
+  return belongs_to(option, command) &&
+         (command.empty() || !option.listed_for || contains(*option.listed_for, command));
+}
+
 std::string option_sections(const std::vector<Option>& table, std::string_view command) {
   std::vector<std::string_view> headings(kHeadingOrder.begin(), kHeadingOrder.end());
   for (const Option& option : table) {
@@ -63,7 +68,7 @@ std::string option_sections(const std::vector<Option>& table, std::string_view c
   for (const std::string_view heading : headings) {
     std::string entries;
     for (const Option& option : table) {
-      if (option.group == heading && belongs_to(option, command))
+      if (option.group == heading && is_listed(option, command))
         entries += option_entry(option, command);
     }
     if (entries.empty()) continue;
@@ -88,6 +93,24 @@ std::string description_lines(const Usage& usage, std::string_view command) {
   return text;
 }
 
+/// The whole help, with `option_lines` between its head and its footer.
+std::string help_around(const std::string& option_lines, const Usage& usage,
+                        std::string_view command) {
+  const std::string version = version_text(usage.tool);
+  std::string text = version.substr(0, version.find('\n') + 1);
+  const std::string synopsis = !command.empty()
+                                   ? fmt::format("{} {} [OPTION...]", usage.tool, command)
+                               : usage.synopsis.empty() ? usage.tool + " [OPTION...]"
+                                                        : usage.synopsis;
+  text += wrapped_lines("Usage: ", synopsis, 9) + description_lines(usage, command);
+  text += option_lines;
+  if (!usage.footer.empty()) text += '\n';
+  // Indented lines are examples, which must stay on one line to be pasted.
+  for (const std::string& line : usage.footer)
+    text += line.starts_with(' ') ? line + "\n" : wrapped_lines("", line, 0);
+  return text;
+}
+
 }  // namespace
 
 std::string help_entry(std::string_view name, std::string_view help) {
@@ -99,19 +122,23 @@ std::string help_entry(std::string_view name, std::string_view help) {
 
 std::string help_text(const Usage& usage, const std::vector<Option>& options,
                       std::string_view command) {
-  const std::string version = version_text(usage.tool);
-  std::string text = version.substr(0, version.find('\n') + 1);
-  const std::string synopsis = !command.empty()
-                                   ? fmt::format("{} {} [OPTION...]", usage.tool, command)
-                               : usage.synopsis.empty() ? usage.tool + " [OPTION...]"
-                                                        : usage.synopsis;
-  text += wrapped_lines("Usage: ", synopsis, 9) + description_lines(usage, command);
-  text += option_sections(complete_table(options), command);
-  if (!usage.footer.empty()) text += '\n';
-  // Indented lines are examples, which must stay on one line to be pasted.
-  for (const std::string& line : usage.footer)
-    text += line.starts_with(' ') ? line + "\n" : wrapped_lines("", line, 0);
-  return text;
+  return help_around(option_sections(complete_table(options), command), usage, command);
+}
+
+std::string requested_help(const Usage& usage, const std::vector<Option>& options,
+                           std::string_view command, const std::vector<std::string>& words) {
+  std::vector<Option> table = options;
+  std::erase_if(table,
+                [&](const Option& one) { return !one.is_common || !is_listed(one, command); });
+  if (table.empty() || contains(words, "--help")) return help_text(usage, options, command);
+  // Headings would take a third of the lines, so only their order remains.
+  std::ranges::stable_sort(table, {}, [](const Option& option) {
+    return std::ranges::find(kHeadingOrder, option.group) - kHeadingOrder.begin();
+  });
+  std::string lines = "\nCommon options:\n";
+  for (const Option& option : table) lines += option_entry(option, command);
+  lines += help_entry("    --help", "print all options");
+  return help_around(lines, usage, command);
 }
 
 }  // namespace ballast::cli

@@ -67,8 +67,10 @@ Option optional_text_option(std::string name, std::string value_name, std::strin
 Option list_option(std::string name, std::string value_name, std::string completion,
                    std::string help, std::vector<std::string>& into) {
   auto set = unless_empty(value_name, [&into](std::string_view text) { into.emplace_back(text); });
-  return value_option(std::move(name), std::move(value_name), std::move(completion),
-                      std::move(help), std::move(set));
+  Option option = value_option(std::move(name), std::move(value_name), std::move(completion),
+                               std::move(help), std::move(set));
+  option.list = ListKind::Repeated;
+  return option;
 }
 
 Option choice_option(std::string name, std::vector<std::string> words, std::string help,

@@ -8,7 +8,6 @@
 
 #include "command_line.hpp"
 #include "config_file.hpp"
-#include "list_options.hpp"
 #include "option_set.hpp"
 #include "scan.hpp"
 #include "site.hpp"
@@ -87,8 +86,7 @@ Status apply_value(const Usage& usage, const Found& found) {
 }
 
 /// The value of each use of the option, as on a command line.
-std::vector<std::string> uses_of(const Setting& setting) {
-  const ListKind kind = list_kind(setting.name);
+std::vector<std::string> uses_of(const Setting& setting, ListKind kind) {
   if (kind == ListKind::Joined) return {join(setting.values, ",")};
   if (kind != ListKind::Names) return setting.values;
   std::vector<std::string> names;
@@ -109,7 +107,7 @@ Status apply_text(const Option& option, const std::string& value) {
 
 /// A value that a site gives; a flag is either set or as if it were not there.
 Status apply_setting(const Usage& usage, const Option& option, const Setting& setting) {
-  for (const std::string& value : uses_of(setting)) {
+  for (const std::string& value : uses_of(setting, option.list)) {
     const bool is_plain =
         option.takes == Takes::Nothing || (option.takes == Takes::OptionalValue && value == "true");
     if (option.takes == Takes::Nothing && value != "true" && value != "false") {
@@ -161,7 +159,7 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
     if (setting.origin.empty()) continue;
     if (Status applied = apply_setting(usage, *option_of(setting), setting); !applied)
       return applied;
-    if (setting.values.size() > 1 && list_kind(setting.name) == ListKind::None) {
+    if (setting.values.size() > 1 && option_of(setting)->list == ListKind::None) {
       notes.push_back(fmt::format(
           "{}: {} takes one value, so only {} is used; quote text that has spaces or commas",
           setting.origin, setting.name, quoted(setting.values.back())));

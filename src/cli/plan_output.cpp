@@ -3,13 +3,13 @@
 
 #include "../report/review.hpp"
 #include "ballast/cli/option_makers.hpp"
-#include "ballast/cli/values.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/render.hpp"
 #include "ballast/report/summary.hpp"
+#include "option_table.hpp"
 
 #include <fmt/format.h>
 
@@ -111,38 +111,37 @@ std::string render_document(const report::Document& document, const report::Docu
 }
 
 std::vector<Option> plan_output_options(PlanOutput& output) {
-  std::vector<Option> options = format_options(output.format);
-  for (const std::string_view word : {"text", "shell", "markdown", "html"}) {
-    options.push_back(flag_option(std::string(word), fmt::format("the same as --format {}", word),
-                                  [&output, format = format_of(word)] { output.format = format; }));
-  }
-  options.push_back(summary_option(output.summary));
-  options.push_back(flag_option("verbose", "print every step with its reason and commands",
-                                [&output] { output.verbose = true; }));
-  options.back().letter = 'v';
-  options.push_back(value_option("output", "FILE", "file",
-                                 "write to FILE instead of standard output",
-                                 [&output](std::string_view file) -> Status {
-                                   output.file = std::string(file);
-                                   return {};
-                                 }));
-  options.push_back(value_option("rate", "MIB", "float",
-                                 "estimate times, assuming MIB MiB/s for each transfer",
-                                 [&output](std::string_view text) -> Status {
-                                   const auto rate = parse_positive(text);
-                                   if (!rate) return fail(rate.error());
-                                   output.rate_mib = *rate;
-                                   return {};
-                                 }));
-  options.push_back(integer_option(
-      "parallel", "N", "with --rate: N transfers run at a time (default: as planned, or 1)", 1,
-      std::numeric_limits<int>::max(), [&output](std::int64_t count) { output.parallel = count; }));
-  options.push_back(flag_option(
-      "detailed-exit-code",
-      "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error",
-      [&output] { output.detailed_exit_code = true; }));
-  options.push_back(only_for({"show", "check", "resume", "undo"}, fail_on_option(output.fail_on)));
-  return options;
+  const auto format_row = [&](const std::string& word, const char* commands) {
+    return TableRow(word, commands, kPlanOutputHeading, InPlan::No,
+                    field::action([&output, format = format_of(word)] { output.format = format; }),
+                    "the same as --format " + word);
+  };
+  const std::vector<Option> formats = format_options(output.format);
+  Binding rate = field::positive(output.rate_mib, "MIB");
+  rate.option.completion = "float";
+  // clang-format off
+  return subcommand_options({
+      {formats.front(), "all", common(kPlanOutputHeading), InPlan::No},
+      {formats.back(), "all", kPlanOutputHeading, InPlan::No},
+      format_row("text", "show check resume undo diff (all)"),
+      format_row("shell", "show resume undo (all)"),
+      format_row("markdown", "show check resume undo diff (all)"),
+      format_row("html", "show check resume undo diff (all)"),
+      {summary_option(output.summary), "show check resume undo (all)", kPlanOutputHeading, InPlan::No},
+      {"v,verbose", "show resume undo (all)", common(kPlanOutputHeading), InPlan::No, field::flag(output.verbose).as_list(ListKind::Repeated),
+       "print every step with its reason and commands"},
+      {"output", "all", common(kPlanOutputHeading), InPlan::No,
+       field::custom("FILE", "file", [&output](OptionValue file) { output.file = file.value_or(""); return Status(); }),
+       "write to FILE instead of standard output"},
+      {"rate", "show resume undo (all)", kPlanOutputHeading, InPlan::No, rate,
+       "estimate times, assuming MIB MiB/s for each transfer"},
+      {"parallel", "show resume undo (all)", kPlanOutputHeading, InPlan::No, field::integer(output.parallel, "N", {1, std::numeric_limits<int>::max()}),
+       "with --rate: N transfers run at a time (default: as planned, or 1)"},
+      {"detailed-exit-code", "all", kPlanOutputHeading, InPlan::No, field::flag(output.detailed_exit_code),
+       "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error"},
+      {fail_on_option(output.fail_on), "show check resume undo", kPlanOutputHeading, InPlan::No},
+  });
+  // clang-format on
 }
 
 int write_output(std::string_view text, const PlanOutput& output, std::string_view tool,

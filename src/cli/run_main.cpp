@@ -159,7 +159,7 @@ Opening open_command_line(const Usage& usage, const std::vector<Option>& options
   }
   switch (parsed->wish) {
     case ParsedLine::Wish::Help:
-      streams.out(help_text(usage, options, parsed->command));
+      streams.out(requested_help(usage, options, parsed->command, words));
       return {kDone, {}};
     case ParsedLine::Wish::Version:
       streams.out(version_text(usage.tool));

@@ -6,7 +6,6 @@
 
 #include "ballast/core/contains.hpp"
 #include "config_file.hpp"
-#include "list_options.hpp"
 #include "scan.hpp"
 
 #include <fmt/format.h>
@@ -97,7 +96,7 @@ Result<std::vector<Setting>> site_settings(std::string_view tool, const std::vec
     const std::string variable = variable_of(option.name);
     const char* value = option.name.empty() ? nullptr : std::getenv(variable.c_str());
     if (value == nullptr) continue;
-    const auto items = list_kind(option.name) == ListKind::None ? std::nullopt : toml_list(value);
+    const auto items = option.list == ListKind::None ? std::nullopt : toml_list(value);
     settings.push_back({option.name, items.value_or(std::vector<std::string>{value}), variable});
   }
   const auto file = site_file(config_file);

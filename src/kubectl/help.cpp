@@ -23,7 +23,7 @@ std::string option_entry(const CLI::Option& option) {
 
 }  // namespace
 
-std::string help_text(const CLI::App& app) {
+std::string help_text(const CLI::App& app, bool lists_all) {
   const auto commands = app.get_subcommands([](const CLI::App*) { return true; });
   std::string text = fmt::format("Usage: kubectl ballast {} [NAME] [OPTION...]\n{}\n",
                                  commands.empty() ? app.get_name() : "SUBCOMMAND",
@@ -36,6 +36,7 @@ std::string help_text(const CLI::App& app) {
       text += "\nArgument:\n" + cli::help_entry(option->get_name(), option->get_description());
   }
   for (const std::string& group : app.get_groups()) {
+    if (!lists_all && commands.empty() && group != kCommonGroup) continue;
     text += fmt::format("\n{}:\n", group);
     for (const CLI::Option* option : app.get_options()) {
       if (option->nonpositional() && option->get_group() == group) text += option_entry(*option);

@@ -6,8 +6,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 
+#include "../fdb/cli/option_rows.hpp"
+#include "../tidb/cli/option_rows.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/report/plan_json.hpp"
@@ -49,10 +52,57 @@ CLI::Option* pass_on(CLI::App& app, const std::string& name, const std::string& 
       ->trigger_on_parse();
 }
 
+/// The option tables of hfdb and htidb. The plugin only reads their rows, and never applies one.
+struct PlannerTables {
+  fdb::Settings of_fdb;
+  tidb::Settings of_tidb;
+  cli::OptionTable fdb_rows = fdb::option_rows(of_fdb);
+  cli::OptionTable tidb_rows = tidb::option_rows(of_tidb);
+  /// An option of both planners appears twice.
+  cli::OptionTable both = cli::joined_tables({fdb_rows, tidb_rows});
+};
+
+bool has_row(const cli::OptionTable& table, const std::string& id) {
+  return std::ranges::find(table, id, &cli::TableRow::id) != table.end();
+}
+
+void pass_on_row(CLI::App& command, const cli::TableRow& row, const PlannerTables& tables,
+                 std::vector<std::string>& words) {
+  const cli::Option& option = row.option;
+  std::string help = option.help;
+  if (!has_row(tables.tidb_rows, row.id)) help.insert(0, "FoundationDB: ");
+  if (!has_row(tables.fdb_rows, row.id)) help.insert(0, "TiDB: ");
+  help.front() = static_cast<char>(std::toupper(help.front()));
+  const std::string letter = option.letter == 0 ? "" : fmt::format("-{},", option.letter);
+  CLI::Option* passed =
+      pass_on(command, letter + "--" + option.name,
+              option.completion == "file" ? "FILE" : option.value_name, help, words);
+  passed->group(option.is_common                          ? kCommonGroup
+                : option.group == cli::kPlanOutputHeading ? "Output"
+                                                          : "Planning");
+  if (constexpr std::string_view kChoices = "choices="; option.completion.starts_with(kChoices)) {
+    const auto choices = split(std::string_view(option.completion).substr(kChoices.size()), ',');
+    passed->check(CLI::IsMember(std::vector<std::string>(choices.begin(), choices.end())));
+  }
+}
+
+/// Declares the options whose rows name the plugin and this subcommand.
+void add_planner_options(CLI::App& command, const PlannerTables& tables, Options& options) {
+  const std::string& name = command.get_name();
+  for (const cli::TableRow& row : tables.both) {
+    const bool is_listed =
+        row.is_for("all") || row.is_for(name) || (name == "analyze" && row.is_for("show"));
+    if (row.is_for("kubectl") && is_listed &&
+        command.get_option_no_throw("--" + row.option.name) == nullptr)
+      pass_on_row(command, row, tables, options.planner_flags);
+  }
+}
+
 void add_cluster_options(CLI::App& app, Options& options) {
   app.add_option("NAME", options.cluster,
                  "The cluster, as NAME or KIND/NAME (default: all clusters)")
       ->type_name("");
+  app.option_defaults()->group("Options");
   app.add_option("--save", options.save, "Keep what was read, for hfdb or htidb --current DIR")
       ->type_name("DIR");
   app.add_flag("--no-exec", options.no_exec, "Do not run fdbcli or pd-ctl in a pod");
@@ -60,11 +110,13 @@ void add_cluster_options(CLI::App& app, Options& options) {
                "Do not check that pods fit, for example because an autoscaler adds nodes");
   app.option_defaults()->group("Connection");
   app.add_option("-n,--namespace", options.name_space, "The namespace of the cluster")
+      ->group(kCommonGroup)
       ->type_name("NAME");
   app.add_flag("-A,--all-namespaces", options.all_namespaces,
-               "Cover the clusters of all namespaces");
+               "Cover the clusters of all namespaces")
+      ->group(kCommonGroup);
   std::vector<std::string>& flags = options.connection_flags;
-  pass_on(app, "--context", "NAME", "The kubeconfig context to use", flags);
+  pass_on(app, "--context", "NAME", "The kubeconfig context to use", flags)->group(kCommonGroup);
   pass_on(app, "--kubeconfig", "FILE", "The kubeconfig file to use", flags);
   pass_on(app, "--cluster", "NAME", "The kubeconfig cluster to use", flags);
   pass_on(app, "--user", "NAME", "The kubeconfig user to use", flags);
@@ -75,24 +127,17 @@ void add_cluster_options(CLI::App& app, Options& options) {
 }
 
 void add_output_options(CLI::App& app, Options& options, bool makes_plan) {
-  std::vector<std::string>& flags = options.planner_flags;
   app.option_defaults()->group("Output");
   app.add_option_function<std::string>(
          "-o,--output,--format",
          [&options](const std::string& word) { options.format = cli::format_of(word); },
          "The output format: text (default), brief, json, shell, markdown or html")
       ->type_name("FORMAT")
+      ->group(kCommonGroup)
       ->trigger_on_parse()
       ->check(CLI::IsMember({"text", "brief", "json", "shell", "markdown", "html"}));
   app.add_flag_callback(
       "--json", [&options] { options.format = cli::PlanFormat::Json; }, "The same as -o json");
-  pass_on(app, "--color", "WHEN", "When to color the output: auto (default), always or never",
-          flags)
-      ->check(CLI::IsMember({"auto", "always", "never"}));
-  pass_on(app, "-v,--verbose", "", "Print every operator action", flags);
-  pass_on(app, "--detailed-exit-code", "", "Exit with 2 if there are steps", flags);
-  pass_on(app, "--metrics", "FILE", "Also write Prometheus metrics", flags);
-  pass_on(app, "--quiet-if-nothing", "", "Print nothing if there is nothing to do", flags);
   app.add_option_function<std::string>(
          "--fail-on",
          [&options](const std::string& word) {
@@ -104,30 +149,25 @@ void add_output_options(CLI::App& app, Options& options, bool makes_plan) {
              : "Exit with 3 if a cluster is unhealthy (danger), or has any problem or was "
                "not fully read (unchecked)")
       ->type_name("LEVEL")
+      ->group(kCommonGroup)
       ->trigger_on_parse()
       ->check(CLI::IsMember({"danger", "unchecked"}));
-  if (!makes_plan) return;
-  pass_on(app, "--summary", "", "With -o markdown, print a short pull request comment", flags);
-  pass_on(app, "--save-plan", "FILE", "Also write the plan as JSON", flags);
-  pass_on(app, "--report", "FILE", "Also write an HTML report", flags);
-  app.option_defaults()->group("Planning");
-  pass_on(app, "--assume-healthy", "", "Treat blocks that may clear by themselves as waits", flags);
-  pass_on(app, "--allow-unsafe", "", "Turn the planner's own safety checks into warnings", flags);
-  pass_on(app, "--rate", "MIB", "MiB/s of one transfer, for time estimates", flags);
-  pass_on(app, "--parallel", "N", "The number of transfers that run at once", flags);
 }
 
 void add_plan_options(CLI::App& app, Options& options) {
   CLI::Option* files = app.add_option("-f,--filename", options.files,
                                       "A manifest, a directory of manifests, or -; repeatable")
                            ->type_name("FILE")
+                           ->group(kCommonGroup)
                            ->allow_extra_args(false);
   app.add_flag("-R,--recursive", options.is_recursive, "Read the directories of -f recursively");
   app.add_option("-k,--kustomize", options.kustomization, "A kustomization directory")
       ->type_name("DIR")
+      ->group(kCommonGroup)
       ->excludes(files);
   app.add_option("--set", options.sets, "Change a field below spec; repeatable")
       ->type_name("PATH=VALUE")
+      ->group(kCommonGroup)
       ->allow_extra_args(false);
   app.add_option("--applied-by", options.applied_by,
                  "The tool that applies the manifest: kubectl, server-side, helm, flux or argocd "
@@ -146,35 +186,26 @@ void add_plan_options(CLI::App& app, Options& options) {
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
 }
 
-void add_drain_options(CLI::App& app, Options& options) {
-  std::vector<std::string>& flags = options.planner_flags;
-  app.add_option("--node", options.nodes, "A node to drain; repeatable")
-      ->type_name("NAME")
-      ->allow_extra_args(false);
-  pass_on(app, "--node-label", "KEY=VALUE",
-          "FoundationDB: drain all nodes with this label; repeatable", flags);
-  pass_on(app, "--zone", "NAME", "FoundationDB: a fault domain to drain; repeatable", flags);
-  pass_on(app, "--class", "CLASS", "Replace all process groups of a class; repeatable", flags);
-  pass_on(app, "--condition", "NAME", "Replace all process groups with a condition; repeatable",
-          flags);
-}
-
-void declare_commands(CLI::App& app, Options& options) {
+void declare_commands(CLI::App& app, const PlannerTables& tables, Options& options) {
   app.footer(kExamples);
   app.option_defaults()->group("Options");
-  app.set_help_flag("-h,--help", "Print this help");
+  app.set_help_flag("-h,--help", "Print the common options (-h) or all options (--help)");
   app.set_version_flag("-V,--version", cli::version_text(kTool), "Print the version");
   app.require_subcommand(0, 1);
   CLI::App* plan = app.add_subcommand("plan", "Show what the operator will do for a change");
   CLI::App* analyze = app.add_subcommand("analyze", "Show the health of a cluster");
   CLI::App* drain = app.add_subcommand("drain", "Plan the drain of nodes");
   add_plan_options(*plan, options);
-  add_drain_options(*drain, options);
+  drain->add_option("--node", options.nodes, "A node to drain; repeatable")
+      ->type_name("NAME")
+      ->group(kCommonGroup)
+      ->allow_extra_args(false);
   for (CLI::App* command : {plan, analyze, drain}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
-    command->get_help_ptr()->group("Options");
+    command->get_help_ptr()->group(kCommonGroup);
     add_cluster_options(*command, options);
     add_output_options(*command, options, command != analyze);
+    add_planner_options(*command, tables, options);
   }
 }
 
@@ -215,18 +246,22 @@ bool asks_for_json(const std::vector<std::string>& words) {
 }
 
 /// The summary of several clusters is printed here, so it needs the planners' output options too.
-void read_shared_flags(Options& options) {
+void read_shared_flags(const PlannerTables& tables, Options& options) {
   const auto has = [&](const std::string& flag) { return contains(options.planner_flags, flag); };
   options.style = {has("--color=always") || (!has("--color=never") && cli::is_colour_wanted()),
                    has("--verbose"), has("--summary")};
   options.detailed_exit_code = has("--detailed-exit-code");
   options.quiet_if_nothing = has("--quiet-if-nothing");
   for (const std::string& flag : options.planner_flags) {
-    constexpr auto kForOneCluster = std::to_array<std::string_view>(
-        {"--save-plan", "--report", "--metrics", "--output", "--format", "--json", "--node-label",
-         "--zone", "--class", "--condition", "--node"});
     const std::string name = flag.substr(0, flag.find('='));
-    if (contains(kForOneCluster, name)) options.one_cluster_option = name;
+    if (flag.starts_with("--metrics=")) {
+      options.metrics = flag.substr(name.size() + 1);
+      if (options.command == "analyze") continue;
+    }
+    const auto needs_one = [&](const cli::TableRow& row) {
+      return row.needs_one_cluster && "--" + row.option.name == name;
+    };
+    if (std::ranges::any_of(tables.both, needs_one)) options.one_cluster_option = name;
   }
   if (!options.sets.empty()) options.one_cluster_option = "--set";
   if (!options.save.empty()) options.one_cluster_option = "--save";
@@ -256,7 +291,8 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   CLI::App app(
       "Predicts what the FoundationDB operator or TiDB Operator will do to a live cluster.",
       "kubectl ballast");
-  declare_commands(app, options);
+  PlannerTables tables;
+  declare_commands(app, tables, options);
   if (contains(words, "--help-completion")) {
     streams.out(completion_list(app, words));
     return cli::kDone;
@@ -272,7 +308,8 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   try {
     app.parse(reversed);
   } catch (const CLI::CallForHelp&) {
-    streams.out(help_text(app.get_subcommands().empty() ? app : *app.get_subcommands().front()));
+    streams.out(help_text(app.get_subcommands().empty() ? app : *app.get_subcommands().front(),
+                          contains(words, "--help")));
     return cli::kDone;
   } catch (const CLI::CallForVersion&) {
     streams.out(cli::version_text(kTool));
@@ -285,7 +322,7 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
     options.command = app.get_subcommands().front()->get_name();
     if (separator != words.end())
       options.planner_flags.insert(options.planner_flags.end(), separator + 1, words.end());
-    read_shared_flags(options);
+    read_shared_flags(tables, options);
     problem = usage_problem(options);
   }
   if (problem.empty()) return std::nullopt;

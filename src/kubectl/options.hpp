@@ -38,7 +38,7 @@ struct Options {
   cli::FailOn fail_on = cli::FailOn::Nothing;
   bool detailed_exit_code = false;
   bool quiet_if_nothing = false;
-  std::string metrics;  ///< the file for the metrics of `analyze`
+  std::string metrics;  ///< the file of --metrics, which is also among planner_flags
 
   [[nodiscard]] bool wants_one_cluster() const {
     return (!cluster.empty() && !all_namespaces) || !one_cluster_option.empty();

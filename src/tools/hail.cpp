@@ -16,7 +16,6 @@
 #include "ballast/ganeti/cli/allocate/request_names.hpp"
 #include "ballast/ganeti/cli/allocate/settings.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/allocator_answer.hpp"
 #include "ballast/ganeti/cli/sources/allocator_source.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
@@ -28,6 +27,7 @@
 #include "ballast/ganeti/report/explain/evacuation_plan.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/shown/shown.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hail {
@@ -41,14 +41,7 @@ const Frame& frame() {
        "",
        "Responds to one Ganeti allocator request, read from FILE or standard input (-).",
        {}},
-      {"print-nodes", "save", "text-data", "simulate", "verbose", "ignore-dynu",
-       "ignore-soft-errors", "no-capacity-checks", "restrict-allocation-to", "mond", "mond-xen",
-       "static-kvm-node-memory",
-       // ours
-       "storage-from", "ignore-storage", "corrected-n1", "default-storage", "reserve", "rules",
-       "pin", "apart", "together", "exclude-nodes", "forbid-unit", "explain", "always-answer",
-       "evacuate-in-place", "timeout", "answer-limit", "format@answer", "output", "report", "rate",
-       "parallel", "detailed-exit-code"},
+      {},
       "file 1 1"};
   return kFrame;
 }
@@ -134,7 +127,7 @@ OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& re
     output.note(request_explanation(snapshot.cluster, all, settings.tool.explain));
   if (wish.explanation_file) {
     report::Document document = request_document(snapshot, all);
-    document.options = shaping_options(settings);
+    document.options = with_recorded(shaping_options(settings), hail_table, settings);
     document.options.set("request", std::string(request_name(request)));
     const auto written = write_file_raw(*wish.explanation_file, report::document_to_json(document));
     if (!written)
@@ -204,7 +197,7 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
   PlanWish wish;
-  auto started = start<HailSettings>(frame(), invocation, streams, plan_options(wish));
+  auto started = start_tool(frame(), hail_table, invocation, streams, hail_file_table(wish));
   if (!started) return started.error();
   const HailSettings& settings = started->settings;
   Output output(streams, "hail", invocation.program, cli::PlanFormat::Text);

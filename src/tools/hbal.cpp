@@ -9,12 +9,12 @@
 #include "ballast/ganeti/cli/balance/report.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/execute/execute.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 
 #include "ballast/ganeti/cli/balance/settings.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 #include <fmt/format.h>
@@ -32,20 +32,7 @@ const Frame& frame() {
        "",
        "Plans the moves that balance a Ganeti cluster, and executes them with -L -X.",
        {}},
-      {"print-nodes", "print-instances", "print-commands", "text-data", "evac-mode",
-       "restricted-migration", "master", "luxi", "ialloc-src", "exec", "first-job-group", "reason",
-       "group", "max-length", "verbose", "quiet", "offline", "static-kvm-node-memory", "min-score",
-       "max-cpu", "min-disk", "min-gain", "min-gain-limit", "no-disk-moves", "select-instances",
-       "no-instance-moves", "ignore-soft-errors", "dynu-file", "ignore-dynu", "mond", "mond-data",
-       "exit-on-missing-mond-data", "mond-xen", "exclusion-tags", "exclude-instances", "save",
-       "priority",
-       // ours
-       "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "storage-from",
-       "ignore-storage", "state-of-record", "corrected-n1", "default-storage", "reserve",
-       "worst-load", "add-node", "rules", "pin", "apart", "together", "exclude-nodes",
-       "forbid-unit", "json", "format", "summary", "output", "save-plan", "metrics",
-       "quiet-if-nothing", "report", "rate", "parallel", "explain", "detailed-exit-code", "fail-on",
-       "threads"},
+      {},
       ""};
   return kFrame;
 }
@@ -217,7 +204,7 @@ std::string too_many_aims(const HbalSettings& settings, const SearchWish& wish) 
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
   SearchWish wish;
-  auto started = start<HbalSettings>(frame(), invocation, streams, search_options(wish));
+  auto started = start_tool(frame(), hbal_table, invocation, streams, hbal_search_table(wish));
   if (!started) return started.error();
   if (wish.is_wanted || wish.has_other_aim()) started->settings.load.counts_once = true;
   if (wish.minimized && !std::exchange(started->settings.tool.by_dependencies, true))

@@ -17,9 +17,9 @@
 #include "ballast/ganeti/cli/health/settings.hpp"
 #include "ballast/ganeti/cli/health/what_if_report.hpp"
 #include "ballast/ganeti/cli/health/what_if_tier.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/report/doctor/doctor.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hcheck {
@@ -39,17 +39,7 @@ const Frame& frame() {
        "hcheck -t FILE [OPTION...]",
        "Checks the health of a cluster and whether rebalancing would fix it. Nothing is executed.",
        {}},
-      {"text-data", "no-disk-moves", "dynu-file", "ignore-dynu", "evac-mode", "exclude-instances",
-       "exclusion-tags", "ialloc-src", "no-instance-moves", "luxi", "machine-readable", "max-cpu",
-       "max-length", "min-disk", "min-gain", "min-gain-limit", "min-score", "ignore-soft-errors",
-       "no-simulation", "offline", "quiet", "master", "select-instances", "no-capacity-checks",
-       "verbose",
-       // ours
-       "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "doctor", "what-if",
-       "storage-from", "ignore-storage", "state-of-record", "corrected-n1", "default-storage",
-       "reserve", "add-node", "rules", "pin", "apart", "together", "exclude-nodes", "forbid-unit",
-       "threads", "json", "format@health", "summary", "output", "save-plan", "metrics",
-       "report@document", "rate", "parallel", "detailed-exit-code", "quiet-if-nothing"},
+      {},
       ""};
   return kFrame;
 }
@@ -216,7 +206,7 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto started = ganeti::cli::start<HcheckSettings>(frame(), invocation, streams);
+  auto started = ganeti::cli::start_tool(frame(), ganeti::cli::hcheck_table, invocation, streams);
   if (!started) return started.error();
   const HcheckSettings& settings = started->settings;
   Output& output = started->output;

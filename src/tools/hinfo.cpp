@@ -12,12 +12,11 @@
 #include "ballast/ganeti/cli/health/cluster_documents.hpp"
 #include "ballast/ganeti/cli/health/health.hpp"
 #include "ballast/ganeti/cli/health/page.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/sources/opening.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 #include "ballast/ganeti/cli/tables/unit_table.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hinfo {
@@ -34,33 +33,7 @@ const Frame& frame() {
        "hinfo -t FILE [OPTION...]",
        "Shows the nodes and instances of a cluster, and how well it is balanced.",
        {}},
-      {"print-nodes",
-       "print-instances",
-       "text-data",
-       "master",
-       "luxi",
-       "ialloc-src",
-       "verbose",
-       "quiet",
-       "offline",
-       "ignore-dynu",
-       "mond",
-       "mond-data",
-       "static-kvm-node-memory",
-       "timeout",
-       "answer-limit",
-       "rapi-ca",
-       "rapi-any-name",
-       "rapi-user-file",
-       "default-storage",
-       "storage-from",
-       "ignore-storage",
-       "state-of-record",
-       "corrected-n1",
-       "json",
-       "format@document",
-       "output",
-       "metrics"},
+      {},
       ""};
   return kFrame;
 }
@@ -121,11 +94,13 @@ void say_lists(const Snapshot& snapshot, const Part& whole, const Settings& sett
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto run = ganeti::cli::open_run<Settings>(frame(), invocation, streams);
+  auto run = ganeti::cli::start_tool<Settings>(frame(), nullptr, invocation, streams);
   if (!run) return run.error();
   const Settings& settings = run->settings;
   Output& output = run->output;
-  Snapshot& snapshot = run->snapshot;
+  auto read = ganeti::cli::load_snapshot(settings, output);
+  if (!read) return read.error();
+  Snapshot& snapshot = *read;
   const int verbosity = settings.output.verbosity;
   const Cluster& cluster = snapshot.cluster;
   output.say(ganeti::cli::cluster_tags_line(cluster));

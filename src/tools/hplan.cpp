@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // hplan: shows, checks, resumes and takes back plans.
-#include "ballast/cli/option_makers.hpp"
 #include "ballast/cli/plan_output.hpp"
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/find.hpp"
@@ -9,13 +8,13 @@
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/delivery/plan_check.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/options/options.hpp"
 #include "ballast/plan/match.hpp"
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/plan_json.hpp"
 
 #include "ballast/core/contains.hpp"
 #include "ballast/report/summary.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "report/check/recheck.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
@@ -58,52 +57,20 @@ const cli::Usage& usage() {
 }
 
 std::vector<cli::Option> options_of(Wishes& wishes) {
-  static constexpr auto kSnapshot = std::to_array<std::string_view>({"text-data",
-                                                                     "master",
-                                                                     "luxi",
-                                                                     "ialloc-src",
-                                                                     "static-kvm-node-memory",
-                                                                     "dynu-file",
-                                                                     "ignore-dynu",
-                                                                     "mond",
-                                                                     "mond-data",
-                                                                     "exclusion-tags",
-                                                                     "group",
-                                                                     "offline",
-                                                                     "max-cpu",
-                                                                     "min-disk",
-                                                                     "storage-from",
-                                                                     "ignore-storage",
-                                                                     "state-of-record",
-                                                                     "corrected-n1",
-                                                                     "default-storage",
-                                                                     "rules",
-                                                                     "pin",
-                                                                     "apart",
-                                                                     "together",
-                                                                     "exclude-nodes",
-                                                                     "forbid-unit",
-                                                                     "reserve",
-                                                                     "ignore-soft-errors"});
-  std::vector<cli::Option> snapshot = ganeti::cli::options_of(kSnapshot, wishes.settings);
-  for (cli::Option& option : snapshot) option.is_reference = false;
-  snapshot.push_back(cli::value_option("snapshot", "FILE", "file", "the same as --text-data",
-                                       [&wishes](std::string_view file) -> Status {
-                                         wishes.settings.source.text_file = std::string(file);
-                                         return {};
-                                       }));
-  std::vector<cli::Option> plan{
-      cli::only_for(
-          {"check", "resume", "undo", "after"},
-          cli::integer_option("made", "N", "steps 1 to N have already run", 0, kMostSteps,
-                              [&wishes](std::int64_t n) { wishes.made = static_cast<int>(n); })),
-      cli::only_for(
-          {"resume"},
-          cli::flag_option("strict", "fail instead of skipping steps that are no longer valid",
-                           [&wishes] { wishes.is_strict = true; }))};
-  auto options = cli::option_groups({{"Read a Ganeti cluster", std::move(snapshot)},
-                                     {"Select the steps", std::move(plan)},
-                                     {"Output", cli::plan_output_options(wishes.output)}});
+  using cli::InPlan;
+  constexpr std::string_view kSteps = "Select the steps";
+  std::vector<cli::Option> options = ganeti::cli::hplan_options(wishes.settings);
+  // clang-format off
+  cli::append(options, cli::subcommand_options({
+      {"snapshot", "check resume undo after (all)", ganeti::cli::kHplanHeading, InPlan::No, ganeti::cli::any_text(wishes.settings.source.text_file, "FILE", "file"),
+       "the same as --text-data"},
+      {"made", "check resume undo after", cli::common(kSteps), InPlan::No, cli::field::integer(wishes.made, "N", {0, kMostSteps}),
+       "steps 1 to N have already run"},
+      {"strict", "resume", kSteps, InPlan::No, cli::field::flag(wishes.is_strict),
+       "fail instead of skipping steps that are no longer valid"},
+  }));
+  // clang-format on
+  cli::append(options, cli::plan_output_options(wishes.output));
   add_operator_options(options, wishes.operator_words);
   return options;
 }

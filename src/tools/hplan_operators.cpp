@@ -2,21 +2,19 @@
 #include "tools/hplan_operators.hpp"
 
 #include "ballast/cli/planner_words.hpp"
-#include "ballast/core/contains.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/fdb/cli/plan_source.hpp"
-#include "ballast/fdb/cli/settings.hpp"
 #include "ballast/plan/changed_fields.hpp"
 #include "ballast/report/words.hpp"
 #include "ballast/tidb/cli/plan_source.hpp"
-#include "ballast/tidb/cli/settings.hpp"
+#include "fdb/cli/option_rows.hpp"
+#include "tidb/cli/option_rows.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -24,29 +22,13 @@
 namespace ballast::tools {
 namespace {
 
-/// What hplan takes for a plan of an operator are the options of its planner, but for those of
-/// output and of its other questions. They are handed on as they are given.
-bool is_of_operators(const cli::Option& option) {
-  constexpr auto kOthers = std::to_array<std::string_view>({"rate",       "parallel",
-                                                            "format",     "json",
-                                                            "report",     "color",
-                                                            "verbose",    "domains",
-                                                            "stages",     "write-status",
-                                                            "to",         "detailed-exit-code",
-                                                            "fail-on",    "distribution-scope",
-                                                            "node",       "zone",
-                                                            "class",      "condition",
-                                                            "node-label", "save-plan",
-                                                            "metrics",    "quiet-if-nothing",
-                                                            "ids"});
-  return !contains(kOthers, option.name);
-}
-
-void add_collecting(std::vector<cli::Option>& options, cli::Option option, std::string_view tool,
-                    std::vector<std::string>& words) {
+void add_collecting(std::vector<cli::Option>& options, const cli::TableRow& row,
+                    std::string_view tool, std::vector<std::string>& words) {
+  cli::Option option = row.option;
   option.help = fmt::format("{}: {}", tool, option.help);
   option.group = "Read an operator's cluster, for plans of hfdb and htidb";
-  option.commands.clear();
+  option.listed_for.emplace();
+  if (row.is_for("hplan")) option.listed_for = {"check", "resume", "undo"};
   option.needs.clear();
   option.excludes.clear();
   option.apply = [&words, name = option.name](std::optional<std::string_view> value) -> Status {
@@ -56,21 +38,29 @@ void add_collecting(std::vector<cli::Option>& options, cli::Option option, std::
   options.push_back(std::move(option));
 }
 
+Status check_recorded_options(const plan::Plan& plan) {
+  fdb::Settings of_fdb;
+  tidb::Settings of_tidb;
+  return cli::check_reapplied(plan.options, plan.system == plan::System::Fdb
+                                                ? fdb::option_rows(of_fdb)
+                                                : tidb::option_rows(of_tidb));
+}
+
 }  // namespace
 
 void add_operator_options(std::vector<cli::Option>& options, std::vector<std::string>& words) {
   fdb::Settings of_fdb;
   tidb::Settings of_tidb;
-  const auto own_count = static_cast<std::ptrdiff_t>(options.size());
   std::map<std::string, std::string> first_help;
-  for (auto [tool, table] : {std::pair{"hfdb", fdb::option_table(of_fdb)},
-                             std::pair{"htidb", tidb::option_table(of_tidb)}}) {
-    for (cli::Option& option : table) {
+  for (const auto& [tool, table] : {std::pair{"hfdb", fdb::option_rows(of_fdb)},
+                                    std::pair{"htidb", tidb::option_rows(of_tidb)}}) {
+    for (const cli::TableRow& row : table) {
+      if (!row.is_for("hplan") && !row.is_for("(hplan)")) continue;
+      const cli::Option& option = row.option;
       const auto known = std::ranges::find(options, option.name, &cli::Option::name);
-      if (!is_of_operators(option) || known - options.begin() < own_count) continue;
       if (known == options.end()) {
         first_help[option.name] = option.help;
-        add_collecting(options, std::move(option), tool, words);
+        add_collecting(options, row, tool, words);
       } else {
         known->help = first_help[option.name] == option.help
                           ? option.help
@@ -94,6 +84,7 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
         "cluster, delete its custom resource; pvReclaimPolicy decides whether its volumes are "
         "kept");
   }
+  if (const Status allowed = check_recorded_options(plan); !allowed) return fail(allowed.error());
   const auto all = cli::planner_words(plan, words);
   auto made =
       is_fdb ? fdb::plan_from_words(all, is_way_back) : tidb::plan_from_words(all, is_way_back);

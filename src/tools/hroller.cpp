@@ -13,14 +13,13 @@
 #include "ballast/ganeti/cli/maintenance/reboot_report.hpp"
 #include "ballast/ganeti/cli/maintenance/settings.hpp"
 #include "ballast/ganeti/cli/maintenance/stuck_text.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/sources/opening.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/search/reboot/reboot.hpp"
 #include "ballast/ganeti/search/reboot/steps.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hroller {
@@ -38,53 +37,7 @@ const Frame& frame() {
                              "Splits the nodes into groups that can be rebooted at the same time, "
                              "with the moves that evacuate them first.",
                              {}},
-                            {"luxi",
-                             "master",
-                             "text-data",
-                             "ialloc-src",
-                             "offline",
-                             "offline-maintenance",
-                             "verbose",
-                             "quiet",
-                             "no-headers",
-                             "node-tags",
-                             "save",
-                             "group",
-                             "print-moves",
-                             "full-evacuation",
-                             "skip-non-redundant",
-                             "ignore-non-redundant",
-                             "force",
-                             "one-step-only",
-                             "static-kvm-node-memory",
-                             "default-storage",
-                             "reserve",
-                             "rules",
-                             "pin",
-                             "apart",
-                             "together",
-                             "exclude-nodes",
-                             "forbid-unit",
-                             "timeout",
-                             "answer-limit",
-                             "rapi-ca",
-                             "rapi-any-name",
-                             "rapi-user-file",
-                             "storage-from",
-                             "ignore-storage",
-                             "state-of-record",
-                             "corrected-n1",
-                             "shared-movable",
-                             "json",
-                             "format",
-                             "summary",
-                             "output",
-                             "save-plan",
-                             "report",
-                             "rate",
-                             "parallel",
-                             "detailed-exit-code",
-                             "fail-on"},
+                            {},
                             ""};
   return kFrame;
 }
@@ -188,11 +141,13 @@ std::string hint_of(RebootFailure failure, const std::string& stuck) {
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto run = ganeti::cli::open_run<HrollerSettings>(frame(), invocation, streams);
+  auto run = ganeti::cli::start_tool(frame(), ganeti::cli::hroller_table, invocation, streams);
   if (!run) return run.error();
   const HrollerSettings& settings = run->settings;
   Output& output = run->output;
-  Snapshot& snapshot = run->snapshot;
+  auto read = ganeti::cli::load_snapshot(settings, output);
+  if (!read) return read.error();
+  Snapshot& snapshot = *read;
   const auto master = find_master(snapshot.cluster, settings.tool.force, output);
   if (!master) return master.error();
   const Snapshot loaded = snapshot;

@@ -12,10 +12,10 @@
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/cli/health/scan_report.hpp"
 #include "ballast/ganeti/cli/health/settings.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/live_source.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hscan {
@@ -34,10 +34,7 @@ const Frame& frame() {
        "Reads clusters through their remote API, or the local one through its query socket, and "
        "writes each as a text snapshot.",
        {}},
-      {"print-nodes", "output-dir", "luxi", "verbose", "no-headers", "static-kvm-node-memory",
-       // ours
-       "storage", "ignore-storage", "state-of-record", "timeout", "answer-limit", "rapi-ca",
-       "rapi-any-name", "rapi-user-file", "json", "format@document", "output"},
+      {},
       "host 0 none"};
   return kFrame;
 }
@@ -162,7 +159,7 @@ class Scanner {
 }  // namespace
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  auto started = start<HscanSettings>(frame(), invocation, streams);
+  auto started = start_tool(frame(), hscan_table, invocation, streams);
   if (!started) return started.error();
   const HscanSettings& settings = started->settings;
   Output& output = started->output;

@@ -13,6 +13,7 @@
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hspace {
@@ -27,16 +28,7 @@ const Frame& frame() {
        "Counts how many more instances fit on a cluster, with decreasing sizes and with a fixed "
        "size.",
        {}},
-      {"print-nodes", "text-data", "disk-template", "spindle-use", "simulate", "master", "luxi",
-       "ialloc-src", "verbose", "quiet", "independent-groups", "accept-existing-errors", "offline",
-       "no-capacity-checks", "machine-readable", "max-cpu", "max-length", "min-disk",
-       "standard-alloc", "tiered-alloc", "save", "static-kvm-node-memory",
-       // ours
-       "timeout", "answer-limit", "rapi-ca", "rapi-any-name", "rapi-user-file", "storage-from",
-       "ignore-storage", "state-of-record", "corrected-n1", "default-storage", "reserve",
-       "add-node", "rules", "pin", "apart", "together", "exclude-nodes", "forbid-unit", "thorough",
-       "no-worse", "explain", "forecast", "dates", "json", "format@document", "output", "metrics",
-       "report@document"},
+      {},
       "",
       true};
   return kFrame;
@@ -76,7 +68,7 @@ std::string_view hint_at_argument(const std::vector<std::string>& words,
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto started = start<HspaceSettings>(frame(), invocation, streams);
+  auto started = start_tool(frame(), hspace_table, invocation, streams);
   if (!started) return started.error();
   const HspaceSettings& settings = started->settings;
   Output& output = started->output;

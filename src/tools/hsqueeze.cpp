@@ -10,13 +10,12 @@
 #include "ballast/ganeti/cli/execute/execute.hpp"
 #include "ballast/ganeti/cli/maintenance/settings.hpp"
 #include "ballast/ganeti/cli/maintenance/squeeze_report.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/sources/opening.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
 #include "ballast/ganeti/search/planning/balance_replay.hpp"
 #include "ballast/ganeti/search/squeeze/squeeze.hpp"
 #include "ballast/ganeti/search/squeeze/steps.hpp"
+#include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hsqueeze {
@@ -34,41 +33,7 @@ const Frame& frame() {
                              "Finds the nodes that can be powered off while enough capacity stays "
                              "free, or those that must be powered on.",
                              {}},
-                            {"luxi",
-                             "text-data",
-                             "exec",
-                             "minimal-resources",
-                             "target-resources",
-                             "save",
-                             "print-commands",
-                             "verbose",
-                             "no-headers",
-                             "static-kvm-node-memory",
-                             "default-storage",
-                             "reserve",
-                             "rules",
-                             "pin",
-                             "apart",
-                             "together",
-                             "exclude-nodes",
-                             "forbid-unit",
-                             "timeout",
-                             "answer-limit",
-                             "storage-from",
-                             "ignore-storage",
-                             "state-of-record",
-                             "corrected-n1",
-                             "json",
-                             "format",
-                             "summary",
-                             "output",
-                             "save-plan",
-                             "quiet-if-nothing",
-                             "report",
-                             "rate",
-                             "parallel",
-                             "detailed-exit-code",
-                             "fail-on"},
+                            {},
                             ""};
   return kFrame;
 }
@@ -132,11 +97,13 @@ std::string_view saved_when(SqueezeAction action) {
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
-  auto run = ganeti::cli::open_run<HsqueezeSettings>(frame(), invocation, streams);
+  auto run = ganeti::cli::start_tool(frame(), ganeti::cli::hsqueeze_table, invocation, streams);
   if (!run) return run.error();
   const HsqueezeSettings& settings = run->settings;
   Output& output = run->output;
-  Snapshot& snapshot = run->snapshot;
+  auto read = ganeti::cli::load_snapshot(settings, output);
+  if (!read) return read.error();
+  Snapshot& snapshot = *read;
   if (const auto limited = ganeti::cli::apply_limits(snapshot, settings.limits, output); !limited)
     return limited.error();
   if (settings.output.save_file) {

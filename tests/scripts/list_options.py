@@ -151,7 +151,7 @@ def main():
             for name, is_joined in options.items():
                 items = ITEMS.get(f"{tool} {name}", ITEMS.get(name))
                 if items is None:
-                    problems.append(f"{tool} --{name}: add two items to ITEMS, and the option to src/cli/list_options.cpp")
+                    problems.append(f"{tool} --{name}: add two items to ITEMS, and as_list() to its row")
                     continue
                 base = COMMANDS.get(f"{tool} {name}", COMMANDS[tool]).split()
                 expected = run(tool, base + arguments(name, items, is_joined))

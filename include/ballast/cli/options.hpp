@@ -26,6 +26,14 @@ struct Range {
   std::int64_t most = 0;
 };
 
+/// How a list in the configuration file or the environment becomes values of an option.
+enum class ListKind {
+  None,      ///< The option takes one value.
+  Joined,    ///< One use of the option takes all items, separated by commas.
+  Repeated,  ///< Each item is one use of the option.
+  Names,     ///< Like Repeated. No item can contain a comma, so commas also separate items.
+};
+
 struct Option {
   char letter = 0;   ///< 0: no short form
   std::string name;  ///< long form without dashes
@@ -44,6 +52,10 @@ struct Option {
   std::vector<std::string> needs = {};     ///< long names of options that must be given with it
   std::vector<std::string> excludes = {};  ///< and of those that must not
   std::optional<Range> range = {};         ///< of its value; told in --help
+  ListKind list = ListKind::None;
+  bool is_common = false;  ///< -h lists it
+  /// The subcommands whose help lists it, if they are fewer than those that accept it.
+  std::optional<std::vector<std::string>> listed_for = {};
 };
 
 struct Subcommand {
@@ -97,6 +109,10 @@ std::string help_entry(std::string_view name, std::string_view help);
 /// table, the generic ones, ours by groups; the footer. With a subcommand: only what it takes.
 std::string help_text(const Usage& usage, const std::vector<Option>& options,
                       std::string_view command = "");
+/// The help that `words` ask for: help_text() for --help, and only the common options for -h. If
+/// no option is marked as common, both are the same.
+std::string requested_help(const Usage& usage, const std::vector<Option>& options,
+                           std::string_view command, const std::vector<std::string>& words);
 /// "-p,--print-nodes none": one line per option in the order of help_text. `arguments` is the last
 /// line for plain arguments ("file 1 1"); empty: none, or the subcommands.
 std::string completion_text(const Usage& usage, const std::vector<Option>& options,

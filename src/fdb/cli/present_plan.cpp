@@ -11,42 +11,11 @@
 #include "ballast/fdb/search/plan/planner.hpp"
 #include "ballast/fdb/search/plan/together.hpp"
 #include "ballast/fdb/search/simulate/together.hpp"
+#include "option_rows.hpp"
 #include "present.hpp"
 
 namespace ballast::fdb {
 namespace {
-
-/// With these, the planner is asked again later: all that shapes a plan, but for files and time.
-Value shaping_options(const Settings& settings) {
-  using operators::record;
-  using operators::record_selection;
-  Value options = Value::map();
-  record_selection(options, settings);
-  record(options, "set", settings.sets);
-  record(options, "peer_set", settings.peer_sets);
-  record(options, "operator_flag", settings.operator_flags);
-  if (const LoadRequest& load = settings.load; load.operator_version.is_known()) {
-    const std::string running =
-        load.running_operator.is_known() ? to_string(load.running_operator) + ":" : "";
-    options.set("operator_version", running + to_string(load.operator_version));
-  }
-  if (settings.by_class) options.set("distribution_scope", "class");
-  if (settings.plan.max_passes) options.set("max_passes", *settings.plan.max_passes);
-  if (settings.plan.ids == NewIds::RandomNote) options.set("ids", "random-note");
-  if (settings.plan.rate_mib) options.set("rate", *settings.plan.rate_mib);
-  options.set("parallel", settings.plan.parallel);
-  options.set("new_pod_zones", settings.plan.existing_zones ? "existing" : "own");
-  if (settings.plan.assume_healthy) options.set("assume_healthy", true);
-  if (settings.plan.allow_unsafe) options.set("allow_unsafe", true);
-  record(options, "node", settings.drain.nodes, true);
-  record(options, "zone", settings.drain.zones, true);
-  const auto name_of = [](auto value) { return std::string(name(value)); };
-  const auto assignment = [](const auto& label) { return label.first + "=" + label.second; };
-  record(options, "class", mapped(settings.drain.classes, name_of), true);
-  record(options, "condition", mapped(settings.drain.conditions, name_of), true);
-  record(options, "node_label", mapped(settings.drain.node_labels, assignment), true);
-  return options;
-}
 
 /// Writes the three files of the state after the wished step.
 tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,

@@ -5,37 +5,23 @@
 
 #include <array>
 
-#include "ballast/cli/option_makers.hpp"
+#include "../../operators/cli/common_rows.hpp"
 #include "ballast/cli/values.hpp"
+#include "ballast/core/collect.hpp"
+#include "option_rows.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-using cli::Option;
+using cli::InPlan;
+using cli::OptionValue;
+using cli::TableRow;
+using operators::kRulesHeading;
+using operators::kStateHeading;
 
 constexpr std::int64_t kMany = 1'000'000;
 
-std::vector<Option> input_table(Settings& s) {
-  std::vector<Option> table;
-  cli::append(table,
-              operators::input_options(
-                  s, {"the current FoundationDBCluster, with its status",
-                      "the desired FoundationDBCluster, its spec, or a patch", "pods,pvc,svc"}));
-  table.push_back(cli::optional_text_option("status", "FILE", "file",
-                                            "output of status json in fdbcli", s.load.status));
-  table.push_back(cli::only_for(
-      {"plan"},
-      cli::list_option(
-          "peer", "FILE", "file",
-          "another FoundationDBCluster of the same database, planned together; repeatable",
-          s.peers)));
-  table.push_back(cli::only_for(
-      {"plan"},
-      cli::list_option("peer-set", "PATH=VALUE", "none",
-                       "change the desired spec of every peer; repeatable", s.peer_sets)));
-  cli::append(table, operators::selection_options(s));
-  return table;
-}
+constexpr std::string_view kSubcommandHeading = "Options of single subcommands";
 
 /// A flag of the operator's own process.
 Status set_operator_flag(OperatorFlags& flags, std::string_view assignment) {
@@ -97,100 +83,118 @@ Status set_operator_version(LoadRequest& load, std::string_view given) {
   return fail(quoted(given) + ": expected a release such as 1.55, or two such as 1.55:2.33");
 }
 
-std::vector<Option> rule_table(Settings& s) {
-  std::vector<Option> table;
-  table.push_back(cli::choice_option(
-      "profile", {"today", "original-design", "seed"},
-      "operator rules: release 2.33 (default) or its original design; seed is an alias",
-      [&s](std::size_t i) {
-        s.plan.profile = i == 0 ? Profile::Today : Profile::Seed;
-        s.load.is_seed = i != 0;
-      }));
-  cli::append(table, operators::rule_options(s));
-  cli::append(table, operators::time_options(s));
-  table.push_back(cli::choice_option(
-      "ids", {"lowest", "random-note"},
-      "show the lowest free IDs, or also the range that the operator picks from (default lowest)",
-      [&s](std::size_t i) { s.plan.ids = i == 1 ? NewIds::RandomNote : NewIds::Lowest; }));
-  table.push_back(cli::value_option(
-      "operator-version", "[RUNNING:]RELEASE", "none",
-      "the operator's release; one that is newer than the running one plans its upgrade",
-      [&s](std::string_view given) { return set_operator_version(s.load, given); }));
-  table.push_back(cli::value_option("operator-flag", "NAME=VALUE", "none",
-                                    "a command-line flag of the operator; repeatable",
-                                    [&s](std::string_view given) {
-                                      s.operator_flags.emplace_back(given);
-                                      return set_operator_flag(s.plan.flags, given);
-                                    }));
-  table.push_back(cli::choice_option(
-      "new-pod-zones", {"own", "existing"},
-      "assume that each new pod gets its own zone, or the emptiest one (default own)",
-      [&s](std::size_t i) { s.plan.existing_zones = i == 1; }));
-  table.push_back(cli::choice_option(
-      "distribution-scope", {"cluster", "class"},
-      "which pods the anti-affinity between fault domains applies to (default cluster)",
-      [&s](std::size_t i) { s.by_class = i == 1; }));
-  table.push_back(
-      cli::integer_option("max-passes", "N", "stop planning after this many reconciles", 1, kMany,
-                          [&s](std::int64_t n) { s.plan.max_passes = static_cast<int>(n); }));
-  return table;
+Value operator_version_of(const LoadRequest& load) {
+  if (!load.operator_version.is_known()) return {};
+  const bool has_both = load.running_operator.is_known();
+  return (has_both ? to_string(load.running_operator) + ":" : "") +
+         to_string(load.operator_version);
 }
 
-std::vector<Option> subcommand_table(Settings& s) {
-  std::vector<Option> table;
-  table.push_back(cli::only_for(
-      {"spread"}, cli::integer_option("domains", "N", "the number of fault domains", 0, kMany,
-                                      [&s](std::int64_t n) { s.domains = n; })));
-  table.push_back(cli::only_for(
-      {"groups"}, cli::text_option(
-                      "write-status", "FILE", "file",
-                      "write the FoundationDBCluster with a status that lists these process groups",
-                      s.write_status)));
-  table.push_back(cli::only_for(
-      {"plan"},
-      cli::text_option("write-state", "DIR", "file",
-                       "write cluster.yaml, kube.json and status.json as they are after the plan",
-                       s.write_state)));
-  table.push_back(cli::only_for(
-      {"plan"},
-      cli::needing("write-state",
-                   cli::integer_option(
-                       "stop-after", "N", "with --write-state: write the state after step N", 1,
-                       kMany, [&s](std::int64_t n) { s.stop_after = static_cast<int>(n); }))));
-  const auto add_class = [&s](std::string_view given) -> Status {
-    const auto c = parse_process_class(given);
-    if (!c) return fail(quoted(given) + ": expected a process class");
-    s.drain.classes.push_back(*c);
+/// A list of enumerators, which `parse` finds by their names.
+template <class T, class Parse>
+cli::Binding named_values(std::vector<T>& into, const char* expected, const char* value_name,
+                          Parse parse) {
+  const auto add = [&into, expected, parse](OptionValue given) -> Status {
+    const auto found = parse(*given);
+    if (!found) return fail(fmt::format("{}: expected {}", quoted(*given), expected));
+    into.push_back(*found);
     return {};
   };
-  const auto add_condition = [&s](std::string_view given) -> Status {
-    const auto condition = parse_condition(given);
-    if (!condition) return fail(quoted(given) + ": expected a condition of a process group");
-    s.drain.conditions.push_back(*condition);
-    return {};
-  };
-  const auto add_label = [&s](std::string_view given) -> Status {
-    const auto equals = given.find('=');
-    if (equals == 0 || equals == std::string_view::npos)
-      return fail(quoted(given) + ": expected KEY=VALUE");
-    s.drain.node_labels.emplace_back(given.substr(0, equals), given.substr(equals + 1));
-    return {};
-  };
-  const auto for_drain = [&](Option option) {
-    table.push_back(cli::only_for({"drain"}, std::move(option)));
-  };
-  for_drain(cli::list_option("node", "NAME", "none", "drain this node; repeatable", s.drain.nodes));
-  for_drain(cli::list_option("zone", "NAME", "none", "drain this fault domain; repeatable",
-                             s.drain.zones));
-  for_drain(cli::value_option("class", "CLASS", "none",
-                              "replace all process groups of this class; repeatable", add_class));
-  for_drain(cli::value_option("condition", "NAME", "none",
-                              "replace all process groups with this condition; repeatable",
-                              add_condition));
-  for_drain(cli::value_option("node-label", "KEY=VALUE", "none",
-                              "drain all nodes with this label; repeatable", add_label));
-  return table;
+  return cli::field::custom(value_name, "none", add)
+      .as_list(cli::ListKind::Names)
+      .recorded_as([&into] {
+        return text_list(mapped(into, [](T value) { return std::string(name(value)); }));
+      });
 }
+
+cli::Binding label_selectors(DrainSelection& drain) {
+  const auto add = [&drain](OptionValue given) -> Status {
+    const auto equals = given->find('=');
+    if (equals == 0 || equals == std::string_view::npos)
+      return fail(quoted(*given) + ": expected KEY=VALUE");
+    drain.node_labels.emplace_back(given->substr(0, equals), given->substr(equals + 1));
+    return {};
+  };
+  return cli::field::custom("KEY=VALUE", "none", add)
+      .as_list(cli::ListKind::Repeated)
+      .recorded_as([&drain] {
+        return text_list(mapped(drain.node_labels,
+                                [](const auto& one) { return one.first + "=" + one.second; }));
+      });
+}
+
+// clang-format off
+cli::OptionTable database_rows(Settings& s) {
+  return {
+      {"status", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::text(s.load.status, "FILE", "file"),
+       "output of status json in fdbcli"},
+      {"peer", "plan hplan", kStateHeading, InPlan::No, cli::field::texts(s.peers, "FILE", "file"),
+       "another FoundationDBCluster of the same database, planned together; repeatable"},
+      {"peer-set", "plan hplan", kStateHeading, InPlan::Reapplied, cli::field::texts(s.peer_sets, "PATH=VALUE", "none"),
+       "change the desired spec of every peer; repeatable"},
+  };
+}
+
+cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
+  return {
+      // A plan records the profile in a key of its own.
+      {"profile", "all hplan", kRulesHeading, InPlan::No,
+       cli::field::choice(s.plan.profile, {{"today", Profile::Today}, {"original-design", Profile::Seed}, {"seed", Profile::Seed}})
+           .then([&s] { s.load.is_seed = s.plan.profile == Profile::Seed; }),
+       "operator rules: release 2.33 (default) or its original design; seed is an alias"},
+      {"operator-flag", "all hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::parsed(s.operator_flags, "NAME=VALUE", "none", [&s](auto& all, OptionValue v) { return set_operator_flag(s.plan.flags, all.emplace_back(*v)); })
+           .as_list(cli::ListKind::Repeated),
+       "a command-line flag of the operator; repeatable"},
+      {"operator-version", "all hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::custom("[RUNNING:]RELEASE", "none", [&s](OptionValue v) { return set_operator_version(s.load, *v); })
+           .recorded_as([&s] { return operator_version_of(s.load); }),
+       "the operator's release; one that is newer than the running one plans its upgrade"},
+      {"distribution-scope", planning + " (all)", kRulesHeading, InPlan::Reapplied, cli::field::choice(s.by_class, {{"cluster", false}, {"class", true}}),
+       "which pods the anti-affinity between fault domains applies to (default cluster)"},
+      {"max-passes", planning + " (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.plan.max_passes, "N", {1, kMany}),
+       "stop planning after this many reconciles"},
+      {"ids", planning + " (all)", kRulesHeading, InPlan::Reapplied,
+       cli::field::choice(s.plan.ids, {{"lowest", NewIds::Lowest}, {"random-note", NewIds::RandomNote}}),
+       "show the lowest free IDs, or also the range that the operator picks from (default lowest)"},
+  };
+}
+
+cli::OptionTable placement_rows(Settings& s, const std::string& planning) {
+  return {
+      TableRow{"new-pod-zones", planning + " (all) hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::choice(s.plan.existing_zones, {{"own", false}, {"existing", true}}),
+       "assume that each new pod gets its own zone, or the emptiest one (default own)"}.always_recorded(),
+  };
+}
+
+cli::OptionTable subcommand_rows(Settings& s) {
+  const auto selector = [](const char* name, const char* tools, cli::HelpSection section, const cli::Binding& binding, const char* help) {
+    return TableRow{name, tools, section, InPlan::Reapplied, binding.unwrapped_if_single(), help}.for_one_cluster();
+  };
+  return {
+      {"domains", "spread", cli::common(kSubcommandHeading), InPlan::No, cli::field::integer(s.domains, "N", {0, kMany}),
+       "the number of fault domains"},
+      {"write-status", "groups", kSubcommandHeading, InPlan::No, cli::field::text(s.write_status, "FILE", "file"),
+       "write the FoundationDBCluster with a status that lists these process groups"},
+      {"write-state", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "file"),
+       "write cluster.yaml, kube.json and status.json as they are after the plan"},
+      TableRow{"stop-after", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {1, kMany}),
+       "with --write-state: write the state after step N"}.needing("write-state"),
+      selector("node", "drain", cli::common(kSubcommandHeading), cli::field::texts(s.drain.nodes, "NAME", "none").as_list(cli::ListKind::Names),
+               "drain this node; repeatable"),
+      selector("zone", "drain kubectl", kSubcommandHeading, cli::field::texts(s.drain.zones, "NAME", "none").as_list(cli::ListKind::Names),
+               "drain this fault domain; repeatable"),
+      selector("class", "drain kubectl", kSubcommandHeading, named_values(s.drain.classes, "a process class", "CLASS", parse_process_class),
+               "replace all process groups of this class; repeatable"),
+      selector("condition", "drain kubectl", kSubcommandHeading,
+               named_values(s.drain.conditions, "a condition of a process group", "NAME", parse_condition),
+               "replace all process groups with this condition; repeatable"),
+      selector("node-label", "drain kubectl", kSubcommandHeading, label_selectors(s.drain),
+               "drain all nodes with this label; repeatable"),
+  };
+}
+// clang-format on
 
 }  // namespace
 
@@ -236,12 +240,23 @@ cli::Usage usage() {
         "changed"}}};
 }
 
-std::vector<Option> option_table(Settings& settings) {
-  return cli::option_groups(
-      {{"Current and desired state", input_table(settings)},
-       {"Rules", rule_table(settings)},
-       {"Options of single subcommands", subcommand_table(settings)},
-       {"Output", operators::output_options(settings, {"plan", "spread", "drain"})}});
+cli::OptionTable option_rows(Settings& s) {
+  const operators::SubcommandRoles roles{"plan spread drain analyze", "plan spread drain",
+                                         "analyze"};
+  const operators::InputHelp help{"the current FoundationDBCluster, with its status",
+                                  "the desired FoundationDBCluster, its spec, or a patch",
+                                  "pods,pvc,svc"};
+  cli::OptionTable times = operators::time_rows(s, roles);
+  // Every released plan of hfdb has the key "parallel".
+  times.back().is_always_recorded = true;
+  return cli::joined_tables({operators::input_rows(s, help, roles), database_rows(s),
+                             operators::selection_rows(s), operator_rows(s, roles.planning), times,
+                             placement_rows(s, roles.planning), operators::rule_rows(s, roles),
+                             subcommand_rows(s), operators::output_rows(s, roles)});
+}
+
+std::vector<cli::Option> option_table(Settings& settings) {
+  return cli::subcommand_options(option_rows(settings));
 }
 
 }  // namespace ballast::fdb

@@ -6,99 +6,136 @@
 #include <chrono>
 #include <utility>
 
-#include "ballast/cli/option_makers.hpp"
 #include "ballast/cli/values.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
+#include "common_rows.hpp"
 
 namespace ballast::operators {
 namespace {
 
+using cli::InPlan;
 using cli::Option;
+using cli::TableRow;
 
 constexpr std::int64_t kLatestTime = 253402300799;  // the last second with a year of four digits
 constexpr std::int64_t kMost = 1'000'000;
 
-Option files_option(std::string name, std::string help, std::vector<std::string>& into) {
-  return cli::list_option(std::move(name), "FILE", "file", std::move(help), into);
-}
-
-Status read_time(std::string_view given, std::optional<std::int64_t>& into) {
+Status read_time(std::optional<std::int64_t>& into, cli::OptionValue value) {
+  const std::string_view given = value.value_or("");
   const auto seconds = cli::parse_integer(given, 0, kLatestTime);
   into = seconds ? std::optional(*seconds) : kube::parse_time(given);
   if (into) return {};
   return fail(fmt::format("{}: expected RFC 3339 or Unix seconds", quoted(given)));
 }
 
+/// The command line may repeat it, but a variable or a key of the configuration file is one name.
+cli::Binding input_files(std::vector<std::string>& into) {
+  return cli::field::texts(into, "FILE", "file").as_list(cli::ListKind::None);
+}
+
+cli::OptionTable recorded_rows(CommonSettings& s) {
+  return cli::joined_tables({selection_rows(s), input_rows(s, {}, {}), rule_rows(s, {})});
+}
+
 }  // namespace
 
-std::vector<Option> input_options(CommonSettings& s, const InputHelp& help) {
+// clang-format off
+cli::OptionTable input_rows(CommonSettings& s, const InputHelp& help, const SubcommandRoles& roles) {
   return {
-      files_option("current", help.current, s.current),
-      files_option("desired", help.desired, s.desired),
-      cli::list_option("set", "PATH=VALUE", "none",
-                       "change a field of the desired spec; repeatable", s.sets),
-      files_option("kube", fmt::format("output of kubectl get {} -o json; repeatable", help.kube),
-                   s.kube),
-      files_option("nodes", "output of kubectl get nodes -o json" + help.nodes, s.nodes),
-      files_option("pvs", "output of kubectl get pv -o json", s.volumes)};
+      {"current", "all hplan", cli::common(kStateHeading), InPlan::No, input_files(s.current), help.current},
+      {"desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, input_files(s.desired), help.desired},
+      {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, cli::field::texts(s.sets, "PATH=VALUE", "none"),
+       "change a field of the desired spec; repeatable"},
+      {"kube", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.kube, "FILE", "file"),
+       fmt::format("output of kubectl get {} -o json; repeatable", help.kube)},
+      {"nodes", "all hplan", kStateHeading, InPlan::No, input_files(s.nodes), "output of kubectl get nodes -o json" + help.nodes},
+      {"pvs", "all hplan", kStateHeading, InPlan::No, input_files(s.volumes), "output of kubectl get pv -o json"},
+  };
+}
+
+cli::OptionTable selection_rows(CommonSettings& s) {
+  return {
+      {"name", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.name, "NAME", "none"),
+       "the cluster, if the files have several"},
+      {"n,namespace", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.name_space, "NS", "none"),
+       "the namespace, if the files have several or none"},
+      {"now", "all hplan", kStateHeading, InPlan::No, cli::field::parsed(s.now, "TIME", "none", read_time),
+       "the current time, as RFC 3339 or Unix seconds"},
+  };
+}
+
+cli::OptionTable rule_rows(CommonSettings& s, const SubcommandRoles& roles) {
+  return {
+      {"assume-healthy", roles.planning + " (all) hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::flag(s.assume_healthy),
+       "treat blocks that may clear by themselves as waits"},
+      {"allow-unsafe", roles.planning + " (all) hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::flag(s.allow_unsafe),
+       "turn the planner's own safety checks into warnings"},
+  };
+}
+
+cli::OptionTable time_rows(CommonSettings& s, const SubcommandRoles& roles) {
+  return {
+      {"rate", roles.planning + " (all) kubectl", kRulesHeading, InPlan::Reapplied, cli::field::positive(s.rate_mib, "MIB"),
+       "estimate times, assuming MIB MiB/s for each transfer"},
+      {"parallel", roles.planning + " (all) kubectl", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.parallel, "N", {1, kMost}),
+       "with --rate: N transfers run at a time (default 1)"},
+  };
+}
+
+cli::OptionTable output_rows(CommonSettings& s, const SubcommandRoles& roles, std::string verbose_help) {
+  using cli::kPlanOutputHeading;
+  const std::string gated = roles.planning + " " + roles.health;
+  const std::vector<Option> formats = cli::format_options(s.format);
+  return cli::joined_tables({{
+      TableRow{formats.front(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
+      TableRow{formats.back(), "all", kPlanOutputHeading, InPlan::No}.for_one_cluster(),
+      {cli::summary_option(s.summary), roles.planning + " kubectl", kPlanOutputHeading, InPlan::No},
+      TableRow{"output", "all", kPlanOutputHeading, InPlan::No, cli::field::text(s.output, "FILE", "file"),
+       "write to FILE instead of standard output"}.for_one_cluster(),
+      TableRow{"report", roles.planning + " kubectl", kPlanOutputHeading, InPlan::No, cli::field::text(s.report, "FILE.html", "file"),
+       "also write an HTML report"}.for_one_cluster(),
+  }, cli::plan_file_rows(s.files, roles.planning, gated), {
+      {"color", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No,
+       cli::field::choice(s.colour, {{"auto", std::nullopt}, {"always", true}, {"never", false}}),
+       "when to colour the text output (default auto)"},
+      {"v,verbose", gated + " (all) kubectl", cli::common(kPlanOutputHeading), InPlan::No,
+       cli::field::action([&s] { ++s.verbosity; }).as_list(cli::ListKind::Repeated), std::move(verbose_help)},
+      {"detailed-exit-code", "all kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(s.detailed_exit_code),
+       "exit with 2 if there are steps and the plan is not blocked"},
+      {cli::fail_on_option(s.fail_on), gated, kPlanOutputHeading, InPlan::No},
+  }});
+}
+// clang-format on
+
+std::vector<Option> input_options(CommonSettings& s, const InputHelp& help) {
+  return cli::subcommand_options(input_rows(s, help, {}));
 }
 
 std::vector<Option> selection_options(CommonSettings& s) {
-  Option name_space = cli::text_option(
-      "namespace", "NS", "none", "the namespace, if the files have several or none", s.name_space);
-  name_space.letter = 'n';
-  return {
-      cli::text_option("name", "NAME", "none", "the cluster, if the files have several", s.name),
-      std::move(name_space),
-      cli::value_option("now", "TIME", "none", "the current time, as RFC 3339 or Unix seconds",
-                        [&s](std::string_view given) { return read_time(given, s.now); })};
+  return cli::subcommand_options(selection_rows(s));
 }
 
 std::vector<Option> rule_options(CommonSettings& s) {
-  return {cli::flag_option("assume-healthy", "treat blocks that may clear by themselves as waits",
-                           [&s] { s.assume_healthy = true; }),
-          cli::flag_option("allow-unsafe", "turn the planner's own safety checks into warnings",
-                           [&s] { s.allow_unsafe = true; })};
+  return cli::subcommand_options(rule_rows(s, {}));
 }
 
 std::vector<Option> time_options(CommonSettings& s) {
-  return {cli::positive_option("rate", "MIB",
-                               "estimate times, assuming MIB MiB/s for each transfer", s.rate_mib),
-          cli::integer_option("parallel", "N", "with --rate: N transfers run at a time (default 1)",
-                              1, kMost, [&s](std::int64_t n) { s.parallel = n; })};
+  return cli::subcommand_options(time_rows(s, {}));
 }
 
 std::vector<Option> output_options(CommonSettings& s, const std::vector<std::string>& planning,
                                    std::string verbose_help) {
-  std::vector<Option> options = cli::format_options(s.format);
-  options.push_back(cli::only_for(planning, cli::summary_option(s.summary)));
-  options.push_back(cli::text_option("output", "FILE", "file",
-                                     "write to FILE instead of standard output", s.output));
-  options.push_back(cli::only_for(
-      planning,
-      cli::text_option("report", "FILE.html", "file", "also write an HTML report", s.report)));
-  cli::append(options, cli::plan_file_options(s.files));
-  options.push_back(cli::choice_option(
-      "color", {"auto", "always", "never"}, "when to colour the text output (default auto)",
-      [&s](std::size_t i) { s.colour = i == 0 ? std::nullopt : std::optional(i == 1); }));
-  options.push_back(cli::flag_option("verbose", std::move(verbose_help), [&s] { ++s.verbosity; }));
-  options.back().letter = 'v';
-  options.push_back(cli::flag_option("detailed-exit-code",
-                                     "exit with 2 if there are steps and the plan is not blocked",
-                                     [&s] { s.detailed_exit_code = true; }));
-  options.push_back(cli::only_for(planning, cli::fail_on_option(s.fail_on)));
-  return options;
+  return cli::subcommand_options(
+      output_rows(s, {.planning = join(planning, " ")}, std::move(verbose_help)));
 }
 
 std::vector<Option> common_options(CommonSettings& s, const InputHelp& help,
                                    const std::vector<std::string>& planning) {
-  std::vector<Option> inputs = input_options(s, help);
-  cli::append(inputs, selection_options(s));
-  std::vector<Option> rules = rule_options(s);
-  cli::append(rules, time_options(s));
-  return cli::option_groups({{"Current and desired state", std::move(inputs)},
-                             {"Rules", std::move(rules)},
-                             {"Output", output_options(s, planning)}});
+  const SubcommandRoles roles{.planning = join(planning, " ")};
+  return cli::subcommand_options(
+      cli::joined_tables({input_rows(s, help, roles), selection_rows(s), rule_rows(s, roles),
+                          time_rows(s, roles), output_rows(s, roles)}));
 }
 
 std::int64_t system_clock() {
@@ -117,12 +154,7 @@ void record(Value& options, std::string_view key, const std::vector<std::string>
 }
 
 Value recorded(const CommonSettings& settings) {
-  Value options = Value::map();
-  record_selection(options, settings);
-  record(options, "set", settings.sets);
-  if (settings.assume_healthy) options.set("assume_healthy", true);
-  if (settings.allow_unsafe) options.set("allow_unsafe", true);
-  return options;
+  return cli::with_recorded(Value::map(), recorded_rows, settings, cli::KeyStyle::Underscores);
 }
 
 void record_selection(Value& options, const CommonSettings& settings) {

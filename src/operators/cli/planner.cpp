@@ -31,7 +31,7 @@ class Run {
       return refuse(usage_problem(cli::complaint_of(parsed.error().message, planner_.program.tool)),
                     is_syntax ? usage_status() : cli::kFailed);
     }
-    if (parsed->wish != Wish::Run) return tell_of_itself(*parsed);
+    if (parsed->wish != Wish::Run) return tell_of_itself(*parsed, words);
     for (const std::string& note : parsed->notes)
       streams_.err(fmt::format("{}: {}\n", planner_.program.tool, note));
     if (!settings_.output.empty()) {
@@ -42,9 +42,9 @@ class Run {
   }
 
  private:
-  int tell_of_itself(const cli::ParsedLine& parsed) {
+  int tell_of_itself(const cli::ParsedLine& parsed, const std::vector<std::string>& words) {
     if (parsed.wish == Wish::Help)
-      streams_.out(cli::help_text(planner_.usage, planner_.options, parsed.command));
+      streams_.out(cli::requested_help(planner_.usage, planner_.options, parsed.command, words));
     if (parsed.wish == Wish::Version) streams_.out(cli::version_text(planner_.program.tool));
     if (parsed.wish == Wish::Completion)
       streams_.out(cli::completion_text(planner_.usage, planner_.options, "", parsed.command));

@@ -13,6 +13,7 @@
 #include "ballast/plan/changed_fields.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/search/placement/capacity.hpp"
+#include "option_rows.hpp"
 #include "parts.hpp"
 
 namespace ballast::tidb {

@@ -86,11 +86,6 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_files(Settings& settings, boo
 /// What is planned on. Without --now: the newest time that the input tells, else the clock.
 Input input_of(const Loaded& loaded, const Settings& settings);
 
-/// With these the planner is asked again later (hplan): every option that shapes a plan and has not
-/// its default, but for files, time and profile. Keys are long names with "_", values those of the
-/// command line.
-Value shaping_options(const Settings& settings);
-
 /// Writes DIR/01-COMPONENT-SET.yaml and so on: one file per set that changes, in plan order, each
 /// with the changes of all sets so far. The last one means the same as the desired file.
 tl::expected<void, std::vector<Diagnostic>> write_stages(const std::string& directory,

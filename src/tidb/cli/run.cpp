@@ -15,6 +15,7 @@
 #include "ballast/tidb/search/replay/after_steps.hpp"
 #include "ballast/tidb/search/replay/replay.hpp"
 #include "drain.hpp"
+#include "option_rows.hpp"
 #include "parts.hpp"
 
 #include <fmt/format.h>

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/settings.hpp"
 
+#include "../../operators/cli/common_rows.hpp"
 #include "../model/release.hpp"
-#include "ballast/cli/option_makers.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
+#include "option_rows.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,24 +18,31 @@ namespace ballast::tidb {
 
 namespace {
 
-using cli::Option;
+using cli::InPlan;
+using cli::OptionValue;
+using cli::TableRow;
+using operators::kRulesHeading;
+using operators::kStateHeading;
 
 constexpr std::int64_t kMany = 1000000000;
 
-Option duration(std::string name, std::string help, std::int64_t& into) {
-  return cli::value_option(
-      std::move(name), "DUR", "none", std::move(help), [&into](std::string_view given) -> Status {
-        const auto seconds = duration_seconds(given);
-        if (!seconds)
-          return fail(fmt::format("{} is not a duration such as 90s or 1h30m", quoted(given)));
-        into = *seconds;
-        return {};
-      });
+cli::Binding duration(std::int64_t& into) {
+  const auto read = [&into](OptionValue given) -> Status {
+    const auto seconds = duration_seconds(*given);
+    if (!seconds)
+      return fail(fmt::format("{} is not a duration such as 90s or 1h30m", quoted(*given)));
+    into = *seconds;
+    return {};
+  };
+  return cli::field::custom("DUR", "none", read).recorded_as([&into] {
+    return fmt::format("{}s", into);
+  });
 }
 
 /// The gates of the operator that a plan depends on, as its own flag lists them: NAME, NAME=true or
 /// NAME=false.
-Status add_features(std::string_view list, std::set<std::string>& features) {
+Status add_features(std::set<std::string>& features, OptionValue given) {
+  const std::string_view list = *given;
   static constexpr std::array<std::string_view, 3> kKnown{"AdvancedStatefulSet", "MultiPDGroup",
                                                           "VolumeModifying"};
   if (list.empty()) return fail(fmt::format("{}: expected LIST", quoted(list)));
@@ -58,130 +66,94 @@ Status add_features(std::string_view list, std::set<std::string>& features) {
   return {};
 }
 
-std::vector<Option> input_table(Settings& s) {
-  std::vector<Option> table;
-  cli::append(table,
-              operators::input_options(
-                  s, {"the live objects, a values file, or a directory saved by kubectl ballast",
-                      "the new manifests, or a patch (default: the same as --current)",
-                      "statefulsets,pods,pvc", ", or the short form"}));
-  table.push_back(cli::list_option(
-      "pd", "FILE", "file",
-      "output of pd-ctl store, member, health, config show or placement-rules; repeatable", s.pd));
-  table.push_back(cli::text_option("cluster", "NAME", "none",
-                                   "cluster name for values files without clusterName",
-                                   s.load.cluster));
-  cli::append(table, operators::selection_options(s));
-  table.push_back(cli::only_for(
-      {"drain"},
-      cli::list_option("node", "NAME", "none", "drain this node; repeatable", s.drained_nodes)));
-  return table;
+Status set_operator_release(std::string& into, OptionValue given) {
+  if (!parse_release(given->substr(0, given->find('-'))))
+    return fail(fmt::format("{}: expected a version such as v1.5.4", quoted(*given)));
+  into = *given;
+  return {};
 }
 
-std::vector<Option> rule_table(Settings& s) {
-  std::vector<Option> table;
-  table.push_back(cli::choice_option(
-      "profile", {"v1.6", "v1.0", "v2"}, "the operator's rules (default: v1.6, or v2 for groups)",
-      [&s](std::size_t i) {
-        static constexpr std::array kProfiles{Profile::V16, Profile::V10, Profile::V2};
-        s.load.profile = kProfiles[i];
-        s.load.profile_given = true;
-      }));
-  table.push_back(cli::value_option(
-      "operator-version", "VERSION", "none",
-      "the operator's release, such as v1.5.4 (default: from the pods of --kube)",
-      [&s](std::string_view given) -> Status {
-        if (!parse_release(given.substr(0, given.find('-'))))
-          return fail(fmt::format("{}: expected a version such as v1.5.4", quoted(given)));
-        s.load.operator_version = given;
-        return {};
-      }));
-  cli::append(table, operators::rule_options(s));
-  table.push_back(cli::list_option("order", "COMPONENT=A,B", "none",
-                                   "the order in which the sets of a component change; repeatable",
-                                   s.load.orders));
-  table.push_back(
-      cli::choice_option("scale-order", {"out-first", "set-order"},
-                         "scale all sets out before any scales in, or finish one set at a time",
-                         [&s](std::size_t i) { s.plan.set_order = i == 1; }));
-  table.push_back(
-      cli::choice_option("create-mode", {"full", "ramp"},
-                         "create a new set with all its pods, or add them one at a time",
-                         [&s](std::size_t i) { s.plan.ramp = i == 1; }));
-  table.push_back(cli::choice_option("auto-failover", {"true", "false"},
-                                     "whether the operator replaces failed members",
-                                     [&s](std::size_t i) { s.plan.auto_failover = i == 0; }));
-  table.push_back(duration("pd-failover-period",
-                           "how long a PD member must be unhealthy (default 5m)",
-                           s.plan.failover_period_s[0]));
-  table.push_back(duration("tikv-failover-period", "how long a store must be Down (default 5m)",
-                           s.plan.failover_period_s[1]));
-  table.push_back(duration("tidb-failover-period",
-                           "how long a TiDB member must be unhealthy (default 5m)",
-                           s.plan.failover_period_s[2]));
-  table.push_back(duration("stuck-after", "when a restarted pod counts as stuck (default 10m)",
-                           s.plan.stuck_after_s));
-  table.push_back(cli::integer_option("max-replicas", "N",
-                                      "replicas of each Region (default: from PD's configuration)",
-                                      1, kMany, [&s](std::int64_t n) { s.load.max_replicas = n; }));
-  table.push_back(cli::value_option(
-      "features", "LIST", "none", "the operator's feature gates, such as AdvancedStatefulSet",
-      [&s](std::string_view given) -> Status {
-        if (Status added = add_features(given, s.plan.features); !added) return added;
-        s.load.advanced_statefulset = s.plan.advanced_statefulset();
-        return {};
-      }));
-  table.push_back(cli::choice_option("default-name-style", {"plain", "suffixed"},
-                                     "how the default StatefulSet is named", [&s](std::size_t i) {
-                                       s.load.default_name =
-                                           i == 0 ? DefaultName::Plain : DefaultName::Suffixed;
-                                     }));
-  table.push_back(cli::choice_option(
-      "configmap-style", {"statefulset", "short"}, "how ConfigMaps are named", [&s](std::size_t i) {
-        s.load.config_map = i == 0 ? ConfigMapName::StatefulSet : ConfigMapName::Short;
-      }));
-  table.push_back(cli::value_option(
-      "pd-url", "URL", "none", "address of PD in the printed commands (default: its Service)",
-      [&s](std::string_view given) -> Status {
-        if (!given.starts_with("http://") && !given.starts_with("https://"))
-          return fail(fmt::format("{}: expected an http:// or https:// URL", quoted(given)));
-        s.plan.pd_url = given;
-        return {};
-      }));
-  cli::append(table, operators::time_options(s));
-  return table;
+Status set_pd_url(std::string& into, OptionValue given) {
+  if (!given->starts_with("http://") && !given->starts_with("https://"))
+    return fail(fmt::format("{}: expected an http:// or https:// URL", quoted(*given)));
+  into = *given;
+  return {};
 }
 
-std::vector<Option> output_table(Settings& s) {
-  std::vector<Option> table = operators::output_options(
-      s, {"plan", "drain"}, "print every step in detail, and the free capacity of the nodes");
-  table.push_back(cli::only_for(
-      {"plan"}, cli::needing("current",
-                             cli::text_option(
-                                 "stages", "DIR", "dir",
-                                 "also write one file per set that changes, to be applied in order",
-                                 s.stages))));
-  table.push_back(cli::only_for(
-      {"plan"}, cli::text_option("write-state", "DIR", "dir",
-                                 "also write the state after the plan, as input files for htidb",
-                                 s.write_state)));
-  table.push_back(cli::only_for(
-      {"plan"},
-      cli::needing(
-          "write-state",
-          cli::integer_option("stop-after", "N", "for --write-state: after N steps instead of all",
-                              0, kMany, [&s](std::int64_t n) { s.stop_after = n; }))));
-  table.push_back(cli::only_for(
-      {"convert"},
-      cli::choice_option("to", {"clusters", "groups", "list"},
-                         "TidbClusters for operator v1, groups for v2, or the proposed list",
-                         [&s](std::size_t i) {
-                           constexpr std::array kFormats{"clusters", "groups", "list"};
-                           s.convert_to = kFormats[i];
-                           s.convert_to_list = s.convert_to == "list";
-                         })));
-  return table;
+// clang-format off
+cli::OptionTable database_rows(Settings& s) {
+  return {
+      {"pd", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.pd, "FILE", "file"),
+       "output of pd-ctl store, member, health, config show or placement-rules; repeatable"},
+      {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.load.cluster, "NAME", "none"),
+       "cluster name for values files without clusterName"},
+      TableRow{"node", "drain", cli::common(kStateHeading), InPlan::Reapplied,
+       cli::field::texts(s.drained_nodes, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
+       "drain this node; repeatable"}.for_one_cluster(),
+  };
 }
+
+cli::OptionTable operator_rows(Settings& s) {
+  PlanOptions& plan = s.plan;
+  return {
+      // A plan records the profile in a key of its own.
+      {"profile", "all hplan", kRulesHeading, InPlan::No,
+       cli::field::choice(s.load.profile, {{"v1.6", Profile::V16}, {"v1.0", Profile::V10}, {"v2", Profile::V2}})
+           .then([&s] { s.load.profile_given = true; }),
+       "the operator's rules (default: v1.6, or v2 for groups)"},
+      {"operator-version", "all hplan", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.load.operator_version, "VERSION", "none", set_operator_release),
+       "the operator's release, such as v1.5.4 (default: from the pods of --kube)"},
+      {"order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::texts(s.load.orders, "COMPONENT=A,B", "none"),
+       "the order in which the sets of a component change; repeatable"},
+      {"scale-order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(plan.set_order, {{"out-first", false}, {"set-order", true}}),
+       "scale all sets out before any scales in, or finish one set at a time"},
+      {"create-mode", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(plan.ramp, {{"full", false}, {"ramp", true}}),
+       "create a new set with all its pods, or add them one at a time"},
+      {"auto-failover", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::choice(plan.auto_failover, {{"true", true}, {"false", false}}).recorded_as([&plan] { return plan.auto_failover; }),
+       "whether the operator replaces failed members"},
+      {"pd-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.failover_period_s[0]),
+       "how long a PD member must be unhealthy (default 5m)"},
+      {"tikv-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.failover_period_s[1]),
+       "how long a store must be Down (default 5m)"},
+      {"tidb-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.failover_period_s[2]),
+       "how long a TiDB member must be unhealthy (default 5m)"},
+      {"stuck-after", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.stuck_after_s),
+       "when a restarted pod counts as stuck (default 10m)"},
+      {"max-replicas", "all hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.load.max_replicas, "N", {1, kMany}),
+       "replicas of each Region (default: from PD's configuration)"},
+      {"features", "all hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::parsed(plan.features, "LIST", "none", add_features).as_list(cli::ListKind::Joined)
+           .then([&s] { s.load.advanced_statefulset = s.plan.advanced_statefulset(); }),
+       "the operator's feature gates, such as AdvancedStatefulSet"},
+      {"default-name-style", "all hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::choice(s.load.default_name, {{"plain", DefaultName::Plain}, {"suffixed", DefaultName::Suffixed}}),
+       "how the default StatefulSet is named"},
+      {"configmap-style", "all hplan", kRulesHeading, InPlan::Reapplied,
+       cli::field::choice(s.load.config_map, {{"statefulset", ConfigMapName::StatefulSet}, {"short", ConfigMapName::Short}}),
+       "how ConfigMaps are named"},
+      // The address is only printed, so a plan may set it.
+      {"pd-url", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::parsed(plan.pd_url, "URL", "none", set_pd_url),
+       "address of PD in the printed commands (default: its Service)"},
+  };
+}
+
+cli::OptionTable file_rows(Settings& s) {
+  using cli::kPlanOutputHeading;
+  return {
+      TableRow{"stages", "plan", kPlanOutputHeading, InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+       "also write one file per set that changes, to be applied in order"}.needing("current"),
+      {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "dir"),
+       "also write the state after the plan, as input files for htidb"},
+      TableRow{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {0, kMany}),
+       "for --write-state: after N steps instead of all"}.needing("write-state"),
+      {"to", "convert", cli::common(kPlanOutputHeading), InPlan::No,
+       cli::field::choice(s.convert_to, {{"clusters", "clusters"}, {"groups", "groups"}, {"list", "list"}})
+           .then([&s] { s.convert_to_list = s.convert_to == "list"; }),
+       "TidbClusters for operator v1, groups for v2, or the proposed list"},
+  };
+}
+// clang-format on
 
 }  // namespace
 
@@ -203,10 +175,22 @@ cli::Usage usage() {
        {"convert", "print the desired state in another format"}}};
 }
 
-std::vector<Option> option_table(Settings& settings) {
-  return cli::option_groups({{"Current and desired state", input_table(settings)},
-                             {"Rules", rule_table(settings)},
-                             {"Output", output_table(settings)}});
+cli::OptionTable option_rows(Settings& s) {
+  const operators::SubcommandRoles roles{"plan show convert", "plan drain", "show"};
+  const operators::InputHelp help{
+      "the live objects, a values file, or a directory saved by kubectl ballast",
+      "the new manifests, or a patch (default: the same as --current)", "statefulsets,pods,pvc",
+      ", or the short form"};
+  return cli::joined_tables(
+      {operators::input_rows(s, help, roles), database_rows(s), operators::selection_rows(s),
+       operator_rows(s), operators::rule_rows(s, roles), operators::time_rows(s, roles),
+       operators::output_rows(s, roles,
+                              "print every step in detail, and the free capacity of the nodes"),
+       file_rows(s)});
+}
+
+std::vector<cli::Option> option_table(Settings& settings) {
+  return cli::subcommand_options(option_rows(settings));
 }
 
 }  // namespace ballast::tidb

@@ -32,6 +32,7 @@ struct Site {
                excluding("json", value_option("format", "WORD", "none", "f", logged("format"))),
                only_for({"drain"}, value_option("node", "NAME", "none", "node", logged("node"))),
                needing("rate", value_option("parallel", "N", "integer", "n", logged("parallel")))};
+    options[1].list = ListKind::Repeated;
     ::setenv("BALLAST_CONFIG", file.c_str(), 1);
     write("");
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/allocate/allocator_plan.hpp"
 
+#include "../options/rows.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/report/explain/evacuation_plan.hpp"
@@ -38,31 +39,6 @@ OrExit<void> write_files(const plan::Plan& plan, const PlanWish& wish, const Hai
 
 }  // namespace
 
-namespace {
-
-ballast::cli::Option file_option(std::string name, std::string help,
-                                 std::optional<std::string>& target) {
-  ballast::cli::Option option;
-  option.name = std::move(name);
-  option.takes = ballast::cli::Takes::Value;
-  option.value_name = "FILE";
-  option.completion = "file";
-  option.help = std::move(help);
-  option.apply = [&target](std::optional<std::string_view> value) -> Status {
-    target = std::string(value.value_or(""));
-    return {};
-  };
-  return option;
-}
-
-}  // namespace
-
-std::vector<ballast::cli::Option> plan_options(PlanWish& wish) {
-  return {file_option("plan", "save the moves of the response as a JSON plan in FILE", wish.file),
-          file_option("save-explanation", "save the result of --explain as JSON in FILE",
-                      wish.explanation_file)};
-}
-
 AllocatorOptions allocator_options(const HailSettings& settings) {
   AllocatorOptions options;
   options.ignore_soft_errors = settings.balance.ignore_soft_errors;
@@ -94,7 +70,7 @@ OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& setting
   plan::Plan described = evacuation_plan(snapshot.cluster, snapshot.state, request, answer, how);
   described.options = shaping_options(settings);
   described.options.set("request", std::string(request_name(request)));
-  if (settings.tool.evacuate_in_place) described.options.set("evacuate-in-place", true);
+  described.options = with_recorded(std::move(described.options), hail_table, settings);
   const auto plan = finish_plan(std::move(described), snapshot, whole_part(snapshot.cluster),
                                 settings, force, output);
   if (!plan) return tl::unexpected(plan.error());

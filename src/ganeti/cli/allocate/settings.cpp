@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/allocate/settings.hpp"
 
-#include <array>
-
-#include "ballast/ganeti/cli/options/values.hpp"
+#include "../options/rows.hpp"
+#include "ballast/ganeti/cli/allocate/allocator_plan.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -16,25 +15,41 @@ Status set_soft_errors(HailSettings& settings, MaybeText value) {
   return {};
 }
 
-// clang-format off
-const auto kHailRows = std::to_array<OptionRow<HailSettings>>({
-    {0, "ignore-soft-errors", Takes::OptionalValue, "all", "none",
-     "ignore soft limits: policy ratios, N+1, low disk, tags; =all also ignores them on the secondary nodes of new instances", kReference,
-     set_soft_errors},
-    {0, "restrict-allocation-to", Takes::Value, "NODE,...", "manynodes", "place new instances on these nodes only", kReference,
-     [](HailSettings& s, MaybeText v) -> Status { s.tool.allocation_nodes = comma_list(v); return {}; }},
-    {0, "always-answer", Takes::Nothing, "", "none", "respond with \"success\": false if the request is JSON but cannot be used", kOurs,
-     [](HailSettings& s, MaybeText) -> Status { s.tool.always_answer = true; return {}; }},
-    {0, "evacuate-in-place", Takes::Nothing, "", "none",
-     "in evacuation mode \"all\": keep the primary or secondary that is already on another node", kOurs,
-     [](HailSettings& s, MaybeText) -> Status { s.tool.evacuate_in_place = true; return {}; }},
-    {0, "explain", Takes::Nothing, "", "none", "explain on standard error why the instance fits or does not fit", kOurs,
-     [](HailSettings& s, MaybeText) -> Status { s.tool.explain = true; s.load.speaks_by_name = true; return {}; }},
-});
-// clang-format on
-
 }  // namespace
 
-std::span<const OptionRow<HailSettings>> HailSettings::own_rows() { return kHailRows; }
+// clang-format off
+OptionTable hail_table(HailSettings& s) {
+  return {
+      {"ignore-soft-errors", "hail:7", kRuleHeading, InPlan::Recorded,
+       field::custom("all", "none", std::bind_front(set_soft_errors, std::ref(s))).with_optional_value().recorded_as([&s] { return s.balance.ignore_soft_errors; }),
+       "ignore soft limits: policy ratios, N+1, low disk, tags; =all also ignores them on the secondary nodes of new instances"},
+      {"restrict-allocation-to", "hail:9", common(kRuleHeading), InPlan::No,
+       comma_separated(s.tool.allocation_nodes, "NODE,...", "manynodes"), "place new instances on these nodes only"},
+      {"explain", "hail", common(kTaskHeading), InPlan::No,
+       field::flag(s.tool.explain).then([&s] { s.load.speaks_by_name = true; }), "explain on standard error why the instance fits or does not fit"},
+      {"always-answer", "hail", kAutomationHeading, InPlan::No,
+       field::flag(s.tool.always_answer), "respond with \"success\": false if the request is JSON but cannot be used"},
+      {"evacuate-in-place", "hail", kTaskHeading, InPlan::Recorded,
+       field::flag(s.tool.evacuate_in_place), "in evacuation mode \"all\": keep the primary or secondary that is already on another node"},
+  };
+}
+
+OptionTable hail_file_table(PlanWish& wish) {
+  return {
+      {"plan", "hail", common(kOutputHeading), InPlan::No,
+       any_text(wish.file, "FILE", "file"), "save the moves of the response as a JSON plan in FILE"},
+      {"save-explanation", "hail", kOutputHeading, InPlan::No,
+       any_text(wish.explanation_file, "FILE", "file"), "save the result of --explain as JSON in FILE"},
+  };
+}
+// clang-format on
+
+std::vector<ballast::cli::Option> plan_options(PlanWish& wish) {
+  return tool_options("hail", hail_file_table(wish));
+}
+
+std::span<const OptionRow<HailSettings>> HailSettings::own_rows() {
+  return released_rows<HailSettings, hail_table>();
+}
 
 }  // namespace ballast::ganeti::cli

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/balance/report.hpp"
 
+#include "../options/rows.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
@@ -138,8 +139,7 @@ plan::Plan BalanceReport::plan() const {
     plan.headline = fmt::format("{} {} cannot be fixed.", plan.headline,
                                 ballast::counted(blocked_.size(), "problem"));
   }
-  plan.options = shaping_options(settings_);
-  if (settings_.tool.by_dependencies) plan.options.set("parallel", settings_.output.parallel);
+  plan.options = with_recorded(shaping_options(settings_), hbal_table, settings_);
   if (const auto* more = more_options_.get<ValueMap>()) {
     for (const auto& [name, value] : *more) plan.options.set(name, value);
   }

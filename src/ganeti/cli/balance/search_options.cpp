@@ -1,56 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The options of hbal that shape what the plan is searched for.
-#include "ballast/cli/option_makers.hpp"
+#include "../options/rows.hpp"
 #include "ballast/ganeti/backend/simulate/size.hpp"
 #include "ballast/ganeti/cli/balance/better_plan.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
 
-#include "ballast/ganeti/cli/options/values.hpp"
-
 #include <fmt/format.h>
 
 #include <array>
-#include <functional>
 #include <utility>
 
 namespace ballast::ganeti::cli {
 namespace {
-
-using Effect = std::function<Status(SearchWish&, MaybeText)>;
-
-ballast::cli::Option plain_option(SearchWish& wish, std::string name, Takes takes,
-                                  std::string value_name, std::string completion, std::string help,
-                                  Effect effect) {
-  ballast::cli::Option made;
-  made.name = std::move(name);
-  made.takes = takes;
-  made.value_name = std::move(value_name);
-  made.completion = std::move(completion);
-  made.help = std::move(help);
-  made.apply = [&wish, effect = std::move(effect)](MaybeText value) { return effect(wish, value); };
-  return made;
-}
-
-/// One that asks for the search.
-ballast::cli::Option option(SearchWish& wish, std::string name, Takes takes, std::string value_name,
-                            std::string completion, std::string help, const Effect& effect) {
-  return plain_option(wish, std::move(name), takes, std::move(value_name), std::move(completion),
-                      std::move(help), [effect](SearchWish& w, MaybeText value) {
-                        w.is_wanted = w.is_more_than_limits = true;
-                        return effect(w, value);
-                      });
-}
-
-/// One that asks for the search, unless something is to be mended.
-ballast::cli::Option limit_option(SearchWish& wish, std::string name, std::string value_name,
-                                  std::string completion, std::string help, const Effect& effect) {
-  return plain_option(wish, std::move(name), Takes::Value, std::move(value_name),
-                      std::move(completion), std::move(help),
-                      [effect](SearchWish& w, MaybeText value) {
-                        w.is_wanted = true;
-                        return effect(w, value);
-                      });
-}
 
 /// A number that is at least 0.
 Status set_amount(double& target, MaybeText value) {
@@ -69,16 +30,17 @@ Status set_price(std::optional<double>& target, MaybeText value) {
   return {};
 }
 
-Status set_count(std::int64_t& target, MaybeText value) {
+template <class T>
+Status set_count(T& target, MaybeText value) {
   std::int64_t number = 0;
   if (Status read = set_int(number, "number", value); !read) return read;
   if (number < 0)
     return fail(fmt::format("{}: expected a number of at least 0", quoted(value.value_or(""))));
-  target = number;
+  target = static_cast<T>(number);
   return {};
 }
 
-Status set_size(std::int64_t& target_mib, MaybeText value) {
+Status set_size(std::optional<std::int64_t>& target_mib, MaybeText value) {
   const auto size = parse_size(value.value_or(""));
   if (!size) return fail(size.error());
   if (*size < 0)
@@ -142,156 +104,82 @@ Status set_room(std::optional<RoomSpec>& room, MaybeText value) {
   return {};
 }
 
-ballast::cli::Option minimize_option(SearchWish& wish) {
-  ballast::cli::Option made = ballast::cli::choice_option(
-      "minimize", {"time", "data"},
-      "balance as well as the greedy plan, in the least time or with the least data",
-      [&wish](std::size_t index) {
-        wish.is_wanted = wish.is_more_than_limits = true;
-        wish.minimized = index == 0 ? Minimized::Time : Minimized::Data;
-      });
-  // Each of these would trade the score for something else, or make the plan depend on the clock.
-  made.excludes = {"search",   "explain-bound", "move-price",   "data-price",  "max-steps",
-                   "max-data", "max-time",      "max-per-node", "never-worse", "stop-at"};
-  return made;
-}
-
-std::vector<ballast::cli::Option> options_of_the_search(SearchWish& wish) {
-  const auto seconds = [](SearchWish& w, MaybeText v) {
-    return v ? set_amount(w.improve.seconds, v) : Status();
-  };
+// clang-format off
+OptionTable aim_table(SearchWish& w) {
+  // A limit asks for the search, unless something is to be repaired.
+  const auto limit = [&w] { w.is_wanted = true; };
   return {
-      minimize_option(wish),
-      option(wish, "search", Takes::OptionalValue, "SECONDS", "float",
-             "search for a better plan than the greedy one, for at most SECONDS (default 10)",
-             seconds),
-      option(wish, "search-steps", Takes::Value, "N", "integer",
-             "limit the search to N iterations, which gives the same plan on every machine",
-             [](SearchWish& w, MaybeText v) { return set_count(w.improve.trials, v); }),
-      option(wish, "seed", Takes::Value, "N", "integer", "random seed of the search (default 1)",
-             [](SearchWish& w, MaybeText v) {
-               std::int64_t seed = 0;
-               Status read = set_count(seed, v);
-               w.improve.seed = static_cast<std::uint64_t>(seed);
-               return read;
-             }),
-      option(wish, "explain-bound", Takes::Nothing, "", "none",
-             "explain why no plan can reach a lower score",
-             [](SearchWish& w, MaybeText) -> Status { return w.explains_bound = true, Status(); }),
-      option(wish, "move-price", Takes::Value, "SCORE", "float", "minimum score gain for each step",
-             [](SearchWish& w, MaybeText v) { return set_price(w.improve.move_price, v); }),
-      option(wish, "data-price", Takes::Value, "SCORE", "float",
-             "minimum score gain for each GiB copied",
-             [](SearchWish& w, MaybeText v) { return set_price(w.improve.data_price, v); }),
-      limit_option(wish, "max-steps", "N", "integer",
-                   "allow at most N steps, even if the greedy plan has fewer",
-                   [](SearchWish& w, MaybeText v) {
-                     std::int64_t steps = 0;
-                     Status read = set_count(steps, v);
-                     w.improve.max_steps = steps;
-                     return read;
-                   }),
-      limit_option(wish, "max-data", "SIZE", "string", "copy at most SIZE in total",
-                   [](SearchWish& w, MaybeText v) {
-                     std::int64_t mib = 0;
-                     Status read = set_size(mib, v);
-                     w.improve.max_data_mib = mib;
-                     return read;
-                   }),
-      option(wish, "never-worse", Takes::Nothing, "", "none",
-             "require the score to fall at every step",
-             [](SearchWish& w, MaybeText) {
-               w.improve.never_worse = true;
-               return Status();
-             }),
+      {"stop-at", "hbal", kLimitHeading, InPlan::Recorded,
+       field::parsed(w.stop_at_percent, "PERCENT", "float", set_share), "stop at this percentage of the full gain (default 100)"},
+      {"only-storage", "hbal", kTaskHeading, InPlan::Recorded,
+       field::parsed(w.only_storage, "TYPE/KEY", "string", set_unit), "balance only this storage unit, regardless of the score"},
+      TableRow{"max-time", "hbal", kLimitHeading, InPlan::Recorded,
+       field::parsed(w.max_seconds, "TIME", "string", set_time).then(limit), "limit the copying time (2h, 90m or seconds); needs --rate"}.needing("rate"),
+      {"max-per-node", "hbal", kLimitHeading, InPlan::Recorded,
+       field::parsed(w.max_per_node_mib, "SIZE", "string", set_size).then(limit), "limit the data that each node sends, and that it receives"},
+      {"since", "hbal", kLimitHeading, InPlan::Recorded,
+       any_texts(w.earlier_plans, "PLAN", "file"), "do not move the instances that this earlier JSON plan moves; repeatable"},
+      {"keep", "hbal", kLimitHeading, InPlan::Recorded,
+       field::parsed(w.keep_seconds, "TIME", "string", set_time), "with --since: ignore plan files older than TIME (7d, 12h or seconds)"},
+      {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
+       field::flag(w.repair), "make only the fewest moves that fix all broken rules"},
+      {"only-above", "hbal", kTaskHeading, InPlan::Recorded,
+       field::custom("RESOURCE=SHARE%,...", "string", std::bind_front(set_thresholds, std::ref(w.only_above)))
+           .as_list(ListKind::Joined).recorded_as([&w] { return to_string(w.only_above); }),
+       "make only the moves that bring nodes below these levels of memory, disk or cpu"},
+      {"make-room", "hbal", kTaskHeading, InPlan::Recorded,
+       field::parsed(w.room, "SPEC", "string", set_room).as_list(ListKind::Joined),
+       "find the fewest moves after which a new instance fits: memory=SIZE[,disk=SIZE][,vcpus=N][,template=NAME]"},
   };
 }
 
-std::vector<ballast::cli::Option> options_of_aims(SearchWish& wish) {
+OptionTable improvement_table(SearchWish& w) {
+  ImproveOptions& improve = w.improve;
+  const auto limit = [&w] { w.is_wanted = true; };
+  const auto search = [&w] { w.is_wanted = w.is_more_than_limits = true; };
+  const auto seconds = [&w] { return w.asks_for_search() && !w.minimized ? Value(w.improve.seconds) : Value(); };
   return {
-      plain_option(wish, "stop-at", Takes::Value, "PERCENT", "float",
-                   "stop at this percentage of the full gain (default 100)",
-                   [](SearchWish& w, MaybeText v) { return set_share(w.stop_at_percent, v); }),
-      plain_option(wish, "make-room", Takes::Value, "SPEC", "string",
-                   "find the fewest moves after which a new instance fits: "
-                   "memory=SIZE[,disk=SIZE][,vcpus=N][,template=NAME]",
-                   [](SearchWish& w, MaybeText v) { return set_room(w.room, v); }),
-      ballast::cli::needing(
-          "rate",
-          limit_option(wish, "max-time", "TIME", "string",
-                       "limit the copying time (2h, 90m or seconds); needs --rate",
-                       [](SearchWish& w, MaybeText v) { return set_time(w.max_seconds, v); })),
-      limit_option(wish, "max-per-node", "SIZE", "string",
-                   "limit the data that each node sends, and that it receives",
-                   [](SearchWish& w, MaybeText v) {
-                     std::int64_t mib = 0;
-                     Status read = set_size(mib, v);
-                     w.max_per_node_mib = mib;
-                     return read;
-                   }),
-      plain_option(wish, "since", Takes::Value, "PLAN", "file",
-                   "do not move the instances that this earlier JSON plan moves; repeatable",
-                   [](SearchWish& w, MaybeText v) {
-                     w.earlier_plans.push_back(text_of_value(v));
-                     return Status();
-                   }),
-      plain_option(wish, "keep", Takes::Value, "TIME", "string",
-                   "with --since: ignore plan files older than TIME (7d, 12h or seconds)",
-                   [](SearchWish& w, MaybeText v) { return set_time(w.keep_seconds, v); }),
-      plain_option(wish, "repair", Takes::Nothing, "", "none",
-                   "make only the fewest moves that fix all broken rules",
-                   [](SearchWish& w, MaybeText) {
-                     w.repair = true;
-                     return Status();
-                   }),
-      plain_option(wish, "only-above", Takes::Value, "RESOURCE=SHARE%,...", "string",
-                   "make only the moves that bring nodes below these levels of memory, disk or cpu",
-                   [](SearchWish& w, MaybeText v) { return set_thresholds(w.only_above, v); }),
-      plain_option(wish, "only-storage", Takes::Value, "TYPE/KEY", "string",
-                   "balance only this storage unit, regardless of the score",
-                   [](SearchWish& w, MaybeText v) { return set_unit(w.only_storage, v); }),
+      TableRow{"minimize", "hbal", common(kTaskHeading), InPlan::Recorded,
+       field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}}).then(search),
+       "balance as well as the greedy plan, in the least time or with the least data"}
+          // Each of these would trade the score for something else, or make the plan depend on the clock.
+          .excluding({"search", "explain-bound", "move-price", "data-price", "max-steps", "max-data", "max-time", "max-per-node", "never-worse", "stop-at"}),
+      {"search", "hbal", common(kTaskHeading), InPlan::Recorded,
+       field::custom("SECONDS", "float", [&improve](MaybeText v) { return v ? set_amount(improve.seconds, v) : Status(); })
+           .with_optional_value().then(search).recorded_as(seconds),
+       "search for a better plan than the greedy one, for at most SECONDS (default 10)"},
+      {"search-steps", "hbal", kTuneHeading, InPlan::Recorded,
+       field::parsed(improve.trials, "N", "integer", set_count<std::int64_t>).then(search), "limit the search to N iterations, which gives the same plan on every machine"},
+      {"seed", "hbal", kTuneHeading, InPlan::Recorded,
+       field::parsed(improve.seed, "N", "integer", set_count<std::uint64_t>).then(search), "random seed of the search (default 1)"},
+      {"explain-bound", "hbal", kTaskHeading, InPlan::No,
+       field::flag(w.explains_bound).then(search), "explain why no plan can reach a lower score"},
+      {"move-price", "hbal", kTuneHeading, InPlan::Recorded,
+       field::parsed(improve.move_price, "SCORE", "float", set_price).then(search), "minimum score gain for each step"},
+      {"data-price", "hbal", kTuneHeading, InPlan::Recorded,
+       field::parsed(improve.data_price, "SCORE", "float", set_price).then(search), "minimum score gain for each GiB copied"},
+      {"max-steps", "hbal", kLimitHeading, InPlan::Recorded,
+       field::parsed(improve.max_steps, "N", "integer", set_count<std::optional<std::int64_t>>).then(limit), "allow at most N steps, even if the greedy plan has fewer"},
+      {"max-data", "hbal", common(kLimitHeading), InPlan::Recorded,
+       field::parsed(improve.max_data_mib, "SIZE", "string", set_size).then(limit), "copy at most SIZE in total"},
+      {"never-worse", "hbal", kLimitHeading, InPlan::Recorded,
+       field::flag(improve.never_worse).then(search), "require the score to fall at every step"},
   };
 }
+// clang-format on
 
 }  // namespace
 
+OptionTable hbal_search_table(SearchWish& wish) {
+  return ballast::cli::joined_tables({aim_table(wish), improvement_table(wish)});
+}
+
 std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
-  auto options = options_of_the_search(wish);
-  ballast::cli::append(options, options_of_aims(wish));
-  return options;
+  return tool_options("hbal", hbal_search_table(wish));
 }
 
 Value shaping_options(const SearchWish& wish) {
-  const ImproveOptions usual;
-  const ImproveOptions& now = wish.improve;
-  Value options = Value::map();
-  if (wish.stop_at_percent < 100) options.set("stop-at", wish.stop_at_percent);
-  if (wish.only_storage) options.set("only-storage", to_string(*wish.only_storage));
-  if (wish.max_seconds) options.set("max-time", *wish.max_seconds);
-  if (wish.max_per_node_mib) options.set("max-per-node", *wish.max_per_node_mib);
-  if (!wish.earlier_plans.empty()) {
-    Value plans = Value::list();
-    for (const std::string& path : wish.earlier_plans) plans.push(path);
-    options.set("since", std::move(plans));
-  }
-  if (wish.keep_seconds) options.set("keep", *wish.keep_seconds);
-  if (wish.repair) options.set("repair", true);
-  if (!wish.only_above.empty()) options.set("only-above", to_string(wish.only_above));
-  if (wish.room) options.set("make-room", to_string(*wish.room));
-  if (!wish.is_wanted) return options;
-  if (wish.minimized) {
-    options.set("minimize", wish.minimized == Minimized::Time ? "time" : "data");
-  } else if (wish.asks_for_search()) {
-    options.set("search", now.seconds);
-  }
-  if (now.trials != usual.trials) options.set("search-steps", now.trials);
-  if (now.seed != usual.seed) options.set("seed", static_cast<std::int64_t>(now.seed));
-  if (now.move_price) options.set("move-price", *now.move_price);
-  if (now.data_price) options.set("data-price", *now.data_price);
-  if (now.max_steps) options.set("max-steps", *now.max_steps);
-  if (now.max_data_mib) options.set("max-data", *now.max_data_mib);
-  if (now.never_worse) options.set("never-worse", true);
-  return options;
+  return with_recorded(Value::map(), hbal_search_table, wish);
 }
 
 }  // namespace ballast::ganeti::cli

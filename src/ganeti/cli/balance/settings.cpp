@@ -1,27 +1,28 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/balance/settings.hpp"
 
-#include <array>
-
-#include "ballast/ganeti/cli/options/values.hpp"
+#include "../options/rows.hpp"
 
 namespace ballast::ganeti::cli {
-namespace {
 
 // clang-format off
-const auto kHbalRows = std::to_array<OptionRow<HbalSettings>>({
-    {0, "first-job-group", Takes::Nothing, "", "none", "print or execute only the first job set", kReference,
-     [](HbalSettings& s, MaybeText) -> Status { s.tool.first_job_group = true; return {}; }},
-    {0, "explain", Takes::Value, "NAME", "oneinstance", "explain whether an instance can move, whether a node (or node=NAME) can be drained, or what prevents a better balance (group)", kOurs,
-     [](HbalSettings& s, MaybeText v) -> Status { s.tool.explained_instance = text_of_value(v); s.load.speaks_by_name = true; return {}; }},
-    {0, "parallel", Takes::Value, "N", "integer", "run steps by dependencies, not job sets, with N copies at a time (with --minimize: 4)", kOurs,
-     [](HbalSettings& s, MaybeText v) { s.tool.by_dependencies = true; return find_row("parallel")->effect(s, v); },
-     ballast::cli::Range{1, 1'000'000}},
-});
+OptionTable hbal_table(HbalSettings& s) {
+  return {
+      {"first-job-group", "hbal:11", kOutputHeading, InPlan::No,
+       field::flag(s.tool.first_job_group), "print or execute only the first job set"},
+      {"explain", "hbal", common(kTaskHeading), InPlan::No,
+       any_text(s.tool.explained_instance, "NAME", "oneinstance").then([&s] { s.load.speaks_by_name = true; }),
+       "explain whether an instance can move, whether a node (or node=NAME) can be drained, or what prevents a better balance (group)"},
+      {"parallel", "hbal", kOutputHeading, InPlan::Recorded,
+       field::integer(s.output.parallel, "N", {1, 1'000'000}).then([&s] { s.tool.by_dependencies = true; })
+           .recorded_as([&s] { return s.tool.by_dependencies ? Value(s.output.parallel) : Value(); }),
+       "run steps by dependencies, not job sets, with N copies at a time (with --minimize: 4)"},
+  };
+}
 // clang-format on
 
-}  // namespace
-
-std::span<const OptionRow<HbalSettings>> HbalSettings::own_rows() { return kHbalRows; }
+std::span<const OptionRow<HbalSettings>> HbalSettings::own_rows() {
+  return released_rows<HbalSettings, hbal_table>();
+}
 
 }  // namespace ballast::ganeti::cli

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <map>
 
+#include "../options/rows.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/table.hpp"
@@ -278,8 +279,7 @@ std::string Forecast::text() const {
 report::Document Forecast::document(std::size_t snapshots) const {
   report::Document document;
   document.tool = "hspace";
-  document.options = shaping_options(settings_);
-  document.options.set("forecast", true);
+  document.options = with_recorded(shaping_options(settings_), hspace_table, settings_);
   document.summary.set("snapshots", snapshots)
       .set("first_date", date_text(static_cast<std::int64_t>(std::floor(first_day_))))
       .set("last_date", date_text(static_cast<std::int64_t>(std::floor(day_))))

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "../options/rows.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/delivery/document_delivery.hpp"
@@ -76,12 +77,7 @@ Value capacity_shaping(const HspaceSettings& settings, const CapacityOptions& op
   Value shaping = shaping_options(settings);
   shaping.set("disk-template", text_of(options.disk_template));
   shaping.set("spindle-use", options.spindle_use);
-  if (!options.capacity_checks) shaping.set("no-capacity-checks", true);
-  if (options.independent_groups) shaping.set("independent-groups", true);
-  if (options.accept_existing_errors) shaping.set("accept-existing-errors", true);
-  if (options.no_worse) shaping.set("no-worse", true);
-  if (settings.tool.thorough) shaping.set("thorough", true);
-  return shaping;
+  return with_recorded(std::move(shaping), hspace_table, settings);
 }
 
 }  // namespace

@@ -4,27 +4,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
+#include "../options/rows.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/delivery/plan_check.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/options/options.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
-
-/// The recorded options that change the snapshot and can be applied before it is read.
-constexpr auto kReapplied = std::to_array<std::string_view>(
-    {"max-cpu", "min-disk", "exclusion-tags", "dynu-file", "dynu-file-more", "worst-load",
-     "ignore-dynu", "state-of-record", "corrected-n1", "ignore-storage", "default-storage",
-     "storage-from", "reserve", "rules", "own-rules"});
-
-/// The options that "own-rules" may name. A plan file must not be able to set any other.
-constexpr auto kRuleOptions = std::to_array<std::string_view>(
-    {"pin", "apart", "together", "exclude-nodes", "forbid-unit", "reserve"});
 
 /// A recorded value as the words that were typed. A flag is one empty word.
 std::vector<std::string> typed_words(const Value* value) {
@@ -46,25 +36,35 @@ void warn_of_skipped(std::string_view option, std::string_view word, std::string
                           option, quoted(word), why));
 }
 
-void reapply(std::string_view name, const std::string& word, Settings& settings, Output& output) {
+void reapply(const ballast::cli::Option& option, const std::string& word, Output& output) {
   // A recorded pipe or terminal would block, or yield other data than the planner read.
   std::error_code ignored;
-  if ((name == "dynu-file" || name == "rules" || name == "storage-from") &&
-      (word == "-" || word.starts_with("/dev/") ||
-       !std::filesystem::is_regular_file(word, ignored)))
-    return warn_of_skipped(name, word, "there is no such file; give the option again", output);
-  const ballast::cli::Option option = options_of(std::array{name}, settings).front();
-  const Status applied = option.takes == ballast::cli::Takes::Nothing ? option.apply(std::nullopt)
-                                                                      : option.apply(word);
-  if (!applied) warn_of_skipped(name, word, applied.error().message, output);
+  if (option.completion == "file" && (word == "-" || word.starts_with("/dev/") ||
+                                      !std::filesystem::is_regular_file(word, ignored)))
+    return warn_of_skipped(option.name, word, "there is no such file; give the option again",
+                           output);
+  const bool is_bare =
+      option.takes == Takes::Nothing || (option.takes != Takes::Value && word.empty());
+  const Status applied = is_bare ? option.apply(std::nullopt) : option.apply(word);
+  if (!applied) warn_of_skipped(option.name, word, applied.error().message, output);
 }
 
-/// `rule` is like "--pin lic".
-void reapply_rule(std::string_view rule, Settings& settings, Output& output) {
-  for (const std::string_view name : kRuleOptions) {
-    const std::string prefix = fmt::format("--{} ", name);
-    if (rule.starts_with(prefix))
-      reapply(name, std::string(rule.substr(prefix.size())), settings, output);
+void reapply_row(const plan::Plan& plan, const TableRow& row, Output& output) {
+  std::vector<std::string> words = typed_words(plan.options.find(row.option.name));
+  if (!row.second_key.empty() && row.second_key != kOwnRulesKey)
+    append_all(words, typed_words(plan.options.find(row.second_key)));
+  if (row.option.list == ListKind::Joined && !words.empty()) words = {join(words, ",")};
+  for (const std::string& word : words) reapply(row.option, word, output);
+}
+
+void reapply_rules(const plan::Plan& plan, const OptionTable& table, Output& output) {
+  for (const std::string& rule : typed_words(plan.options.find(kOwnRulesKey))) {
+    for (const TableRow& row : table) {
+      const std::string prefix = fmt::format("--{} ", row.option.name);
+      if (row.in_plan == InPlan::Reapplied && row.second_key == kOwnRulesKey &&
+          rule.starts_with(prefix))
+        reapply(row.option, rule.substr(prefix.size()), output);
+    }
   }
 }
 
@@ -85,27 +85,40 @@ std::vector<std::size_t> still_there(const plan::Plan& plan, std::string_view op
 
 }  // namespace
 
+Value shaping_options(const Settings& settings) {
+  return with_recorded(Value::map(), shared_table, settings);
+}
+
 bool is_reapplied_option(std::string_view key) {
-  return contains(kReapplied, key) || key == "offline" || key == "select-instances" ||
-         key == "exclude-instances";
+  Settings unused;
+  return std::ranges::any_of(shared_table(unused), [&](const TableRow& row) {
+    return (row.in_plan == InPlan::Reapplied || row.in_plan == InPlan::ReappliedByName) &&
+           ((row.value && row.option.name == key) || (row.second_value && row.second_key == key));
+  });
 }
 
 Settings with_recorded_options(const plan::Plan& plan, Settings settings, Output& output) {
   const Value given = shaping_options(settings);
-  for (const std::string_view key : kReapplied) {
-    const std::string_view name = key == "dynu-file-more" ? "dynu-file" : key;
-    if (given.find(name) != nullptr) continue;
+  const bool wants_daemons = settings.load.monitoring;
+  const OptionTable table = shared_table(settings);
+  for (const TableRow& row : table) {
+    const std::string& name = row.option.name;
+    if (row.in_plan != InPlan::Reapplied || !row.value || given.find(name) != nullptr) continue;
+    // An option may be given with its default value. A repeated one cannot, and --reserve
+    // memory=SIZE must not replace the recorded reserves of storage units.
+    if (row.option.list != ListKind::Repeated && contains(settings.given_options, name)) continue;
     // A text snapshot has its own storage units.
-    if (key == "storage-from" && settings.source.text_file) continue;
-    std::vector<std::string> words = typed_words(plan.options.find(key));
-    if (key == "exclusion-tags" && !words.empty()) words = {join(words, ",")};
-    for (const std::string& word : words) {
-      if (key == "own-rules") {
-        reapply_rule(word, settings, output);
-      } else {
-        reapply(name, word, settings, output);
-      }
-    }
+    if (name == "storage-from" && settings.source.text_file) continue;
+    reapply_row(plan, row, output);
+  }
+  if (given.find(kOwnRulesKey) == nullptr) reapply_rules(plan, table, output);
+  // The host names come from the snapshot, but only the user may decide to contact them.
+  LoadSettings& load = settings.load;
+  if (load.monitoring && !wants_daemons && !load.monitoring_file) {
+    load.monitoring = false;
+    output.note(
+        "Warning: the plan was made with --mond, which is not applied: a plan file cannot make "
+        "hplan contact the monitoring daemons; give the option again\n");
   }
   return settings;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/health/cluster_documents.hpp"
 
+#include "../options/rows.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/cli/health/health.hpp"
 #include "ballast/ganeti/cli/tables/cluster_tables.hpp"
@@ -80,15 +81,6 @@ report::Document document_of(std::string tool, const Snapshot& snapshot, const S
   return document;
 }
 
-void set_check_options(const HcheckSettings& settings, Value& options) {
-  if (settings.tool.no_simulation) options.set("no-simulation", true);
-  if (!settings.capacity_checks) options.set("no-capacity-checks", true);
-  if (settings.tool.doctor) options.set("doctor", true);
-  Value losses = Value::list();
-  for (const std::string& loss : settings.tool.what_if) losses.push(loss);
-  if (!settings.tool.what_if.empty()) options.set("what-if", std::move(losses));
-}
-
 }  // namespace
 
 report::Document info_document(const Snapshot& snapshot, const std::vector<Part>& parts,
@@ -117,7 +109,7 @@ report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
                                  const HcheckSettings& settings) {
   const Cluster& cluster = snapshot.cluster;
   report::Document document = document_of("hcheck", snapshot, settings);
-  set_check_options(settings, document.options);
+  document.options = with_recorded(std::move(document.options), hcheck_table, settings);
   document.summary.set("is_healthy", !run.needs_rebalancing())
       .set("is_simulated", run.rebalancing().has_value())
       .set("initial", count_map(total_counts(run.initial())));
@@ -137,7 +129,7 @@ report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
 
 report::Document what_if_document(const Snapshot& snapshot, const HcheckSettings& settings) {
   report::Document document = document_of("hcheck", snapshot, settings);
-  set_check_options(settings, document.options);
+  document.options = with_recorded(std::move(document.options), hcheck_table, settings);
   return document;
 }
 

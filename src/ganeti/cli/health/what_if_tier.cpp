@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "../options/rows.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 #include "ballast/ganeti/moves/tier_route.hpp"
@@ -61,8 +62,7 @@ std::string tier_text(const Cluster& cluster, const TierWish& wish,
 plan::Plan described(const Snapshot& snapshot, const HcheckSettings& settings, const TierWish& wish,
                      const std::vector<TierMove>& moves) {
   plan::Plan plan = tier_plan(snapshot.cluster, snapshot.state, wish, moves);
-  plan.options = shaping_options(settings);
-  plan.options.set("what-if", text_list(settings.tool.what_if));
+  plan.options = with_recorded(shaping_options(settings), hcheck_table, settings);
   return plan;
 }
 

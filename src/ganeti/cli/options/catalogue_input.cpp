@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/cli/values.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/backend/rules/file.hpp"
 #include "ballast/ganeti/backend/simulate/size.hpp"
-#include "ballast/ganeti/cli/options/catalogue.hpp"
-
-#include "ballast/ganeti/cli/options/values.hpp"
-
-#include <array>
+#include "rows.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -135,16 +131,6 @@ Status set_max_cpu_option(Settings& settings, MaybeText value) {
   return {};
 }
 
-constexpr ballast::cli::Range kSeconds{1, 86'400};
-
-Status set_timeout(Settings& settings, MaybeText value) {
-  const auto seconds =
-      ballast::cli::parse_integer(value.value_or(""), kSeconds.least, kSeconds.most);
-  if (!seconds) return fail(seconds.error());
-  settings.source.timeout_seconds = *seconds;
-  return {};
-}
-
 Status set_answer_limit(Settings& settings, MaybeText value) {
   const auto mib = parse_size(value.value_or(""));
   constexpr std::int64_t kMostMib = std::int64_t{1} << 40;
@@ -155,94 +141,162 @@ Status set_answer_limit(Settings& settings, MaybeText value) {
   return {};
 }
 
-const auto kInput = std::to_array<CatalogueRow>({
-    {'t', "text-data", Takes::Value, "FILE", "file", "read the snapshot from the text file FILE", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.source.text_file = text_of_value(v); return {}; }},
-    {'m', "master", Takes::Value, "ADDRESS", "host", "read the cluster through its remote API at ADDRESS", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.source.rapi_address = text_of_value(v); return {}; }},
-    {'L', "luxi", Takes::OptionalValue, "SOCKET", "file", "read the cluster through its local query socket", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.source.luxi_socket = text_of_value(v); return {}; }},
-    {'I', "ialloc-src", Takes::Value, "FILE", "file", "read the snapshot from an allocator request in FILE", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.source.allocator_file = text_of_value(v); return {}; }},
-    {0, "simulate", Takes::Value, "SPEC", "string",
-     "simulate an empty group: policy,nodes,disk,memory,cpus,spindles[;SIZE,TYPE,KEY]...; repeatable", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.source.simulated.push_back(text_of_value(v)); return {}; }},
-    {0, "static-kvm-node-memory", Takes::Value, "N", "integer",
-     "assume that a KVM node itself uses N MiB of memory; 0 uses the reported value", kReference,
-     [](Settings& s, MaybeText v) { return set_int(s.load.static_kvm_memory, "static node memory", v); }},
-    {'U', "dynu-file", Takes::Value, "FILE", "file", "read instance utilisation from FILE; if repeated, use the mean", kReference,
-     add_utilisation_file},
-    {0, "worst-load", Takes::Nothing, "", "none", "with several -U files: use the maximum instead of the mean", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.load.worst_utilisation = true; return {}; }},
-    {0, "ignore-dynu", Takes::Nothing, "", "none", "treat all utilisation as zero", kReference,
-     [](Settings& s, MaybeText) -> Status { s.load.ignore_dynamic = true; return {}; }},
-    {0, "mond", Takes::OptionalValue, "CHOICE", "choices=yes,no", "ask the monitoring daemons for utilisation (yes or no)",
-     kReference, [](Settings& s, MaybeText v) { return set_choice(s.load.monitoring, v); }},
-    {0, "mond-data", Takes::Value, "FILE", "file", "read the monitoring daemons' responses from FILE", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.load.monitoring_file = text_of_value(v); return {}; }},
-    {0, "exit-on-missing-mond-data", Takes::Nothing, "", "none", "fail if a monitoring daemon does not respond",
-     kReference, [](Settings& s, MaybeText) -> Status { s.load.monitoring_must_be_complete = true; return {}; }},
-    {0, "mond-xen", Takes::Nothing, "", "none", "use the Xen metrics of the monitoring daemons", kReference,
-     [](Settings& s, MaybeText) -> Status { s.load.monitoring_xen = true; return {}; }},
-    {0, "exclusion-tags", Takes::Value, "TAG,...", "string", "keep instances apart if they share a tag with one of these prefixes",
-     kReference, [](Settings& s, MaybeText v) -> Status { s.load.exclusion_prefixes = comma_list(v); return {}; }},
-    {0, "select-instances", Takes::Value, "INSTS", "manyinstances", "move only these instances", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.load.selected_instances = comma_list(v); return {}; }},
-    {0, "exclude-instances", Takes::Value, "INSTS", "manyinstances", "do not move these instances", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.load.excluded_instances = comma_list(v); return {}; }},
-    {'O', "offline", Takes::Value, "NODE", "onenode", "treat this node as offline; repeatable", kReference,
-     [](Settings& s, MaybeText v) -> Status { s.limits.offline_nodes.push_back(text_of_value(v)); return {}; }},
-    {0, "max-cpu", Takes::Value, "RATIO", "float", "maximum vCPUs per physical CPU; overrides the instance policy",
-     kReference, set_max_cpu_option},
-    {0, "min-disk", Takes::Value, "RATIO", "float", "fraction of each node's disk that must stay free (0 to 1)", kReference,
-     [](Settings& s, MaybeText v) { return set_double(s.limits.min_disk, "min free disk space", v); }},
-    {0, "timeout", Takes::Value, "SECONDS", "integer", "timeout for each response of RAPI, LUXI or a daemon (default 60)", kOurs,
-     set_timeout, kSeconds},
-    {0, "answer-limit", Takes::Value, "SIZE", "string", "maximum size of a response, in MiB or with a unit such as g (default 1 GB)", kOurs,
-     set_answer_limit},
-    {0, "rapi-ca", Takes::Value, "FILE", "file", "verify the RAPI certificate against the PEM file FILE", kOurs,
-     [](Settings& s, MaybeText v) -> Status { s.source.rapi_ca_file = text_of_value(v); return {}; }},
-    {0, "rapi-user-file", Takes::Value, "FILE", "file", "read the RAPI user and password, separated by a space, from FILE", kOurs,
-     [](Settings& s, MaybeText v) -> Status { s.source.rapi_user_file = text_of_value(v); return {}; }},
-    {0, "rapi-any-name", Takes::Nothing, "", "none", "with --rapi-ca: accept any host name in the certificate", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.source.rapi_any_host_name = true; return {}; }},
-    {0, "storage", Takes::Nothing, "", "none", "also read storage units; this submits query jobs to the master", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.source.query_storage = true; return {}; }},
-    {0, "storage-from", Takes::Value, "FILE", "file", "take storage units from FILE, a snapshot written by hscan --storage", kOurs,
-     [](Settings& s, MaybeText v) -> Status { s.source.storage_file = text_of_value(v); return {}; }},
-    {0, "ignore-storage", Takes::Nothing, "", "none", "ignore storage units and use only each node's total disk space", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.load.ignore_storage = true; return {}; }},
-    {0, "state-of-record", Takes::Nothing, "", "none",
-     "with -m: use the configured memory of running instances, as -L and -I always do", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.load.state_of_record = true; return {}; }},
-    {0, "corrected-n1", Takes::Nothing, "", "none",
-     "base the initial N+1 check on unallocated memory, not on reported free memory", kOurs,
-     [](Settings& s, MaybeText) -> Status { s.load.corrected_n1 = true; return {}; }},
-    {0, "default-storage", Takes::Value, "TYPE=KEY", "string",
-     "assume this storage unit for disks of TYPE whose unit is unknown; repeatable", kOurs, add_default_storage},
-    {0, "reserve", Takes::Value, "[TYPE/KEY=]SIZE", "string",
-     "keep SIZE free on every storage unit or on the named one. SIZE is in MiB, has a unit such as g, or is \"largest\" for the largest disk. memory[@NODE]=SIZE or PERCENT% reserves memory; repeatable", kOurs, add_reserve},
-    {0, "add-node", Takes::Value, "GROUP,N,DISK,MEMORY,CPUS", "string",
-     "simulate N more empty nodes; ,SPINDLES and ;SIZE,TYPE,KEY may follow; repeatable", kOurs,
-     [](Settings& s, MaybeText v) -> Status { s.limits.added_nodes.push_back(text_of_value(v)); return {}; }},
-    {0, "rules", Takes::Value, "FILE", "file", "apply the placement rules in FILE, see ballast-rules(5); repeatable", kOurs,
-     [](Settings& s, MaybeText v) -> Status { s.limits.rule_files.push_back(text_of_value(v)); return {}; }},
-    {0, "pin", Takes::Value, "TAG", "string",
-     "instances with a tag TAG:... run only on nodes with the same tag; repeatable", kOurs,
-     [](Settings& s, MaybeText v) { return add_tag_rule(s, RuleKind::Pin, "pin", v); }},
-    {0, "apart", Takes::Value, "TAG", "string",
-     "instances with the same tag TAG:... run on different nodes; repeatable", kOurs,
-     [](Settings& s, MaybeText v) { return add_tag_rule(s, RuleKind::Apart, "apart", v); }},
-    {0, "together", Takes::Value, "TAG", "string",
-     "instances with the same tag TAG:... run on one node; repeatable", kOurs,
-     [](Settings& s, MaybeText v) { return add_tag_rule(s, RuleKind::Together, "together", v); }},
-    {0, "exclude-nodes", Takes::Value, "NODE,...", "manynodes", "do not move instances to these nodes", kOurs, add_excluded_nodes},
-    {0, "forbid-unit", Takes::Value, "TYPE/KEY[@NODE]", "string",
-     "do not place disks on this storage unit; repeatable", kOurs, add_forbidden_unit},
-});
+std::string reserve_option_text(const Reserve& reserve) {
+  const std::string size = reserve.size_mib ? std::to_string(*reserve.size_mib) : "largest";
+  return reserve.unit ? to_string(*reserve.unit) + "=" + size : size;
+}
+
+/// "--pin lic", "--exclude-nodes n1,n2", "--reserve memory@n1=4096", ...
+std::string rule_option_text(const RuleSpec& rule) {
+  std::string text = rule.name;
+  if (rule.kind == RuleKind::ReserveMemory) {
+    text += " memory";
+    if (!rule.nodes.empty()) text += "@" + join(rule.nodes, ",");
+    return text + (rule.memory_mib ? fmt::format("={}", *rule.memory_mib)
+                                   : fmt::format("={}%", rule.memory_share.value_or(0) * 100));
+  }
+  if (rule.kind == RuleKind::ExcludeNodes) return text + " " + join(rule.nodes, ",");
+  if (rule.kind == RuleKind::ForbidUnits) {
+    for (const StorageKey& unit : rule.units) text += " " + to_string(unit);
+    return rule.nodes.empty() ? text : text + "@" + join(rule.nodes, ",");
+  }
+  return text;
+}
+
+/// For the readers above, which fill more than one field.
+Binding read_by(Status (*read)(Settings&, MaybeText), Settings& settings, std::string value_name,
+                std::string completion) {
+  return field::custom(std::move(value_name), std::move(completion),
+                       std::bind_front(read, std::ref(settings)));
+}
+
+// clang-format off
+OptionTable source_table(Settings& s) {
+  SourceSettings& source = s.source;
+  return {
+      {"t,text-data", "hail:3 hbal:4 hcheck:1 hinfo:3 hroller:3 hspace:2 hsqueeze:2 hplan", common(kReadHeading), InPlan::No,
+       any_text(source.text_file, "FILE", "file"), "read the snapshot from the text file FILE"},
+      {"m,master", "hbal:7 hcheck:22 hinfo:4 hroller:2 hspace:6 hplan", common(kReadHeading), InPlan::No,
+       any_text(source.rapi_address, "ADDRESS", "host"), "read the cluster through its remote API at ADDRESS"},
+      {"L,luxi", "hbal:8 hcheck:10 hinfo:5 hroller:1 hscan:3 hspace:7 hsqueeze:1 hplan", common(kReadHeading), InPlan::No,
+       any_text(source.luxi_socket, "SOCKET", "file").with_optional_value(), "read the cluster through its local query socket"},
+      {"I,ialloc-src", "hbal:9 hcheck:8 hinfo:6 hroller:4 hspace:8 hplan", kReadHeading, InPlan::No,
+       any_text(source.allocator_file, "FILE", "file"), "read the snapshot from an allocator request in FILE"},
+      {"simulate", "hail:4 hspace:5", common(kReadHeading), InPlan::No,
+       any_texts(source.simulated, "SPEC", "string"), "simulate an empty group: policy,nodes,disk,memory,cpus,spindles[;SIZE,TYPE,KEY]...; repeatable"},
+      // hplan takes the group from Plan::cluster.
+      {"G,group", "hbal:13 hroller:12 hplan", common(kReadHeading), InPlan::Recorded,
+       any_text(s.group, "ID", "onegroup"), "work on this node group (name or UUID)"},
+      {"storage", "hscan", common(kReadHeading), InPlan::No,
+       field::flag(source.query_storage), "also read storage units; this submits query jobs to the master"},
+      {"timeout", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", kReadHeading, InPlan::No,
+       field::integer(source.timeout_seconds, "SECONDS", {1, 86'400}), "timeout for each response of RAPI, LUXI or a daemon (default 60)"},
+      {"answer-limit", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", kReadHeading, InPlan::No,
+       read_by(set_answer_limit, s, "SIZE", "string"), "maximum size of a response, in MiB or with a unit such as g (default 1 GB)"},
+      {"rapi-ca", "hbal hcheck hinfo hroller hscan hspace", kReadHeading, InPlan::No,
+       any_text(source.rapi_ca_file, "FILE", "file"), "verify the RAPI certificate against the PEM file FILE"},
+      {"rapi-any-name", "hbal hcheck hinfo hroller hscan hspace", kReadHeading, InPlan::No,
+       field::flag(source.rapi_any_host_name), "with --rapi-ca: accept any host name in the certificate"},
+      {"rapi-user-file", "hbal hcheck hinfo hroller hscan hspace", kReadHeading, InPlan::No,
+       any_text(source.rapi_user_file, "FILE", "file"), "read the RAPI user and password, separated by a space, from FILE"},
+  };
+}
+
+OptionTable limit_table(Settings& s) {
+  return {
+      {"O,offline", "hbal:17 hcheck:20 hinfo:9 hroller:5 hspace:13 hplan", common(kTaskHeading), InPlan::ReappliedByName,
+       any_texts(s.limits.offline_nodes, "NODE", "onenode").as_list(ListKind::Names), "treat this node as offline; repeatable"},
+      {"max-cpu", "hbal:20 hcheck:12 hspace:16 hplan", kRuleHeading, InPlan::Reapplied,
+       read_by(set_max_cpu_option, s, "RATIO", "float").recorded_as([&s] { return field::to_value(s.limits.max_cpu); }),
+       "maximum vCPUs per physical CPU; overrides the instance policy"},
+      {"min-disk", "hbal:21 hcheck:14 hspace:18 hplan", kRuleHeading, InPlan::Reapplied,
+       real_number(s.limits.min_disk, "min free disk space", "RATIO"), "fraction of each node's disk that must stay free (0 to 1)"},
+      {"exclusion-tags", "hbal:34 hcheck:7 hplan", kRuleHeading, InPlan::Reapplied,
+       comma_separated(s.load.exclusion_prefixes, "TAG,...", "string"), "keep instances apart if they share a tag with one of these prefixes"},
+      {"select-instances", "hbal:25 hcheck:23", kLimitHeading, InPlan::ReappliedByName,
+       comma_separated(s.load.selected_instances, "INSTS", "manyinstances"), "move only these instances"},
+      {"exclude-instances", "hbal:35 hcheck:6", common(kLimitHeading), InPlan::ReappliedByName,
+       comma_separated(s.load.excluded_instances, "INSTS", "manyinstances"), "do not move these instances"},
+  };
+}
+
+OptionTable utilisation_table(Settings& s) {
+  LoadSettings& load = s.load;
+  return {
+      TableRow{"U,dynu-file", "hbal:28 hcheck:3 hplan", kLoadHeading, InPlan::Reapplied,
+       read_by(add_utilisation_file, s, "FILE", "file").as_list(ListKind::Repeated).recorded_as([&load] { return field::to_value(load.utilisation_file); }),
+       "read instance utilisation from FILE; if repeated, use the mean"}.also_under("dynu-file-more", [&load] { return text_list(load.more_utilisation_files); }),
+      {"worst-load", "hbal", kLoadHeading, InPlan::Reapplied,
+       field::flag(load.worst_utilisation), "with several -U files: use the maximum instead of the mean"},
+      {"ignore-dynu", "hail:6 hbal:29 hcheck:4 hinfo:10 hplan", kLoadHeading, InPlan::Reapplied,
+       field::flag(load.ignore_dynamic), "treat all utilisation as zero"},
+      // with_recorded_options() applies it only together with --mond-data, which contacts no host.
+      {"mond", "hail:10 hbal:30 hinfo:11 hplan", kLoadHeading, InPlan::Reapplied,
+       yes_or_no(load.monitoring), "ask the monitoring daemons for utilisation (yes or no)"},
+      {"mond-data", "hbal:31 hinfo:12 hplan", kLoadHeading, InPlan::Reapplied,
+       any_text(load.monitoring_file, "FILE", "file"), "read the monitoring daemons' responses from FILE"},
+      {"exit-on-missing-mond-data", "hbal:32", kLoadHeading, InPlan::No,
+       field::flag(load.monitoring_must_be_complete), "fail if a monitoring daemon does not respond"},
+      {"mond-xen", "hail:11 hbal:33", kLoadHeading, InPlan::Reapplied,
+       field::flag(load.monitoring_xen), "use the Xen metrics of the monitoring daemons"},
+  };
+}
+
+OptionTable model_table(Settings& s) {
+  LoadSettings& load = s.load;
+  const auto default_units = [&load] { return text_list(mapped(load.default_storage, [](const StorageKey& unit) { return unit.type + "=" + unit.key; })); };
+  return {
+      {"static-kvm-node-memory", "hail:12 hbal:18 hinfo:13 hroller:19 hscan:6 hspace:22 hsqueeze:10 hplan diff", kModelHeading, InPlan::Reapplied,
+       whole_number(load.static_kvm_memory, "static node memory"), "assume that a KVM node itself uses N MiB of memory; 0 uses the reported value"},
+      {"state-of-record", "hbal hcheck hinfo hroller hscan hspace hsqueeze hplan", kModelHeading, InPlan::Reapplied,
+       field::flag(load.state_of_record), "with -m: use the configured memory of running instances, as -L and -I always do"},
+      {"corrected-n1", "hail hbal hcheck hinfo hroller hspace hsqueeze hplan diff", kModelHeading, InPlan::Reapplied,
+       field::flag(load.corrected_n1), "base the initial N+1 check on unallocated memory, not on reported free memory"},
+      {"ignore-storage", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze hplan diff", kModelHeading, InPlan::Reapplied,
+       field::flag(load.ignore_storage), "ignore storage units and use only each node's total disk space"},
+      {"storage-from", "hail hbal hcheck hinfo hroller hspace hsqueeze hplan", kReadHeading, InPlan::Reapplied,
+       any_text(s.source.storage_file, "FILE", "file"), "take storage units from FILE, a snapshot written by hscan --storage"},
+      {"default-storage", "hail hbal hcheck hinfo hroller hspace hsqueeze hplan diff", kModelHeading, InPlan::Reapplied,
+       read_by(add_default_storage, s, "TYPE=KEY", "string").as_list(ListKind::Repeated).recorded_as(default_units),
+       "assume this storage unit for disks of TYPE whose unit is unknown; repeatable"},
+      // A plan that needs simulated nodes is valid only once the real ones exist.
+      {"add-node", "hbal hcheck hspace", kModelHeading, InPlan::Recorded,
+       any_texts(s.limits.added_nodes, "GROUP,N,DISK,MEMORY,CPUS", "string"), "simulate N more empty nodes; ,SPINDLES and ;SIZE,TYPE,KEY may follow; repeatable"},
+  };
+}
+
+OptionTable placement_table(Settings& s) {
+  const auto rules = [&s] { return text_list(mapped(s.limits.rules, rule_option_text)); };
+  const auto tag_rule = [&s](RuleKind kind, const char* name) {
+    return field::custom("TAG", "string", std::bind_front(add_tag_rule, std::ref(s), kind, name)).as_list(ListKind::Names);
+  };
+  return {
+      {"rules", "hail hbal hcheck hroller hspace hsqueeze hplan", common(kRuleHeading), InPlan::Reapplied,
+       any_texts(s.limits.rule_files, "FILE", "file"), "apply the placement rules in FILE, see ballast-rules(5); repeatable"},
+      TableRow{"reserve", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+       read_by(add_reserve, s, "[TYPE/KEY=]SIZE", "string").as_list(ListKind::Repeated).recorded_as([&s] { return text_list(mapped(s.limits.reserves, reserve_option_text)); }),
+       "keep SIZE free on every storage unit or on the named one. SIZE is in MiB, has a unit such as g, or is \"largest\" for the largest disk. "
+       "memory[@NODE]=SIZE or PERCENT% reserves memory; repeatable"}.also_under(kOwnRulesKey, rules),
+      TableRow{"pin", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+       tag_rule(RuleKind::Pin, "pin"), "instances with a tag TAG:... run only on nodes with the same tag; repeatable"}.also_under(kOwnRulesKey, rules),
+      TableRow{"apart", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+       tag_rule(RuleKind::Apart, "apart"), "instances with the same tag TAG:... run on different nodes; repeatable"}.also_under(kOwnRulesKey, rules),
+      TableRow{"together", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+       tag_rule(RuleKind::Together, "together"), "instances with the same tag TAG:... run on one node; repeatable"}.also_under(kOwnRulesKey, rules),
+      TableRow{"exclude-nodes", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+       read_by(add_excluded_nodes, s, "NODE,...", "manynodes").as_list(ListKind::Joined), "do not move instances to these nodes"}.also_under(kOwnRulesKey, rules),
+      TableRow{"forbid-unit", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+       read_by(add_forbidden_unit, s, "TYPE/KEY[@NODE]", "string").as_list(ListKind::Repeated),
+       "do not place disks on this storage unit; repeatable"}.also_under(kOwnRulesKey, rules),
+  };
+}
+// clang-format on
 
 }  // namespace
 
-std::span<const CatalogueRow> input_rows() { return kInput; }
+OptionTable input_table(Settings& s) {
+  return ballast::cli::joined_tables(
+      {source_table(s), limit_table(s), utilisation_table(s), model_table(s), placement_table(s)});
+}
 
 }  // namespace ballast::ganeti::cli

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/cli/options/catalogue.hpp"
-
-#include "ballast/ganeti/cli/options/values.hpp"
-
-#include <array>
+#include "rows.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
 
-Status set_threads(Settings& settings, MaybeText value) {
+Status set_threads(int& into, MaybeText value) {
   constexpr std::int64_t kMost = 256;
   std::int64_t threads = 0;
   Status read = set_int(threads, "number", value);
@@ -17,39 +13,41 @@ Status set_threads(Settings& settings, MaybeText value) {
     return fail(
         fmt::format("{}: expected a number from 1 to {}", quoted(value.value_or("")), kMost));
   }
-  settings.balance.threads = static_cast<int>(threads);
+  into = static_cast<int>(threads);
   return {};
 }
 
-// clang-format off
-const auto kSearch = std::to_array<CatalogueRow>({
-    {'E', "evac-mode", Takes::Nothing, "", "none", "drain: move only the instances on offline nodes (see -O)", kReference,
-     [](Settings& s, MaybeText) -> Status { s.balance.evacuation = true; return {}; }},
-    {0, "restricted-migration", Takes::Nothing, "", "none",
-     "do not replace primaries, and migrate instances only away from offline nodes", kReference,
-     [](Settings& s, MaybeText) -> Status { s.balance.restricted_migration = true; return {}; }},
-    {'l', "max-length", Takes::Value, "N", "integer", "stop after N steps; negative: no limit", kReference,
-     [](Settings& s, MaybeText v) { return set_int(s.balance.max_length, "max solution length", v); }},
-    {'e', "min-score", Takes::Value, "EPSILON", "float", "stop when the score is this close to its lower bound", kReference,
-     [](Settings& s, MaybeText v) { return set_double(s.balance.min_score, "min score", v); }},
-    {'g', "min-gain", Takes::Value, "DELTA", "float", "minimum score gain of a step once the score is below --min-gain-limit", kReference,
-     [](Settings& s, MaybeText v) { return set_double(s.balance.min_gain, "min gain", v); }},
-    {0, "min-gain-limit", Takes::Value, "SCORE", "float", "score below which --min-gain applies", kReference,
-     [](Settings& s, MaybeText v) { return set_double(s.balance.min_gain_limit, "min gain limit", v); }},
-    {0, "no-disk-moves", Takes::Nothing, "", "none", "do not make moves that copy disks", kReference,
-     [](Settings& s, MaybeText) -> Status { s.balance.disk_moves = false; return {}; }},
-    {0, "no-instance-moves", Takes::Nothing, "", "none", "do not change the primary node of any instance", kReference,
-     [](Settings& s, MaybeText) -> Status { s.balance.instance_moves = false; return {}; }},
-    {0, "ignore-soft-errors", Takes::Nothing, "", "none", "ignore soft limits: policy ratios, N+1, low disk, tags", kReference,
-     [](Settings& s, MaybeText) -> Status { s.balance.ignore_soft_errors = true; return {}; }},
-    {0, "threads", Takes::Value, "N", "integer", "search with N threads; the plan does not depend on it", kOurs, set_threads},
-    {0, "no-capacity-checks", Takes::Nothing, "", "none", "do not check that every node can be evacuated", kReference,
-     [](Settings& s, MaybeText) -> Status { s.capacity_checks = false; return {}; }},
-});
-// clang-format on
-
 }  // namespace
 
-std::span<const CatalogueRow> search_rows() { return kSearch; }
+// clang-format off
+OptionTable search_table(Settings& s) {
+  BalanceOptions& balance = s.balance;
+  return {
+      {"E,evac-mode", "hbal:5 hcheck:5", common(kTaskHeading), InPlan::Recorded,
+       field::flag(balance.evacuation), "drain: move only the instances on offline nodes (see -O)"},
+      {"restricted-migration", "hbal:6", kLimitHeading, InPlan::Recorded,
+       field::flag(balance.restricted_migration), "do not replace primaries, and migrate instances only away from offline nodes"},
+      {"no-disk-moves", "hbal:24 hcheck:2", common(kLimitHeading), InPlan::Recorded,
+       field::flag(balance.disk_moves, false), "do not make moves that copy disks"},
+      {"no-instance-moves", "hbal:26 hcheck:9", kLimitHeading, InPlan::Recorded,
+       field::flag(balance.instance_moves, false), "do not change the primary node of any instance"},
+      // Every replay reads this key itself, even that of hplan undo.
+      {"ignore-soft-errors", "hbal:27 hcheck:18 hplan", kRuleHeading, InPlan::Recorded,
+       field::flag(balance.ignore_soft_errors), "ignore soft limits: policy ratios, N+1, low disk, tags"},
+      {"l,max-length", "hbal:14 hcheck:13 hspace:17", common(kLimitHeading), InPlan::Recorded,
+       whole_number(balance.max_length, "max solution length"), "stop after N steps; negative: no limit"},
+      {"e,min-score", "hbal:19 hcheck:17", kLimitHeading, InPlan::Recorded,
+       real_number(balance.min_score, "min score", "EPSILON"), "stop when the score is this close to its lower bound"},
+      {"g,min-gain", "hbal:22 hcheck:15", kLimitHeading, InPlan::Recorded,
+       real_number(balance.min_gain, "min gain", "DELTA"), "minimum score gain of a step once the score is below --min-gain-limit"},
+      {"min-gain-limit", "hbal:23 hcheck:16", kLimitHeading, InPlan::Recorded,
+       real_number(balance.min_gain_limit, "min gain limit", "SCORE"), "score below which --min-gain applies"},
+      {"no-capacity-checks", "hail:8 hcheck:24 hspace:14", kRuleHeading, InPlan::Recorded,
+       field::flag(s.capacity_checks, false), "do not check that every node can be evacuated"},
+      {"threads", "hbal hcheck", kTuneHeading, InPlan::No,
+       field::parsed(balance.threads, "N", "integer", set_threads), "search with N threads; the plan does not depend on it"},
+  };
+}
+// clang-format on
 
 }  // namespace ballast::ganeti::cli

@@ -5,15 +5,57 @@
 #include "ballast/core/wrap_width.hpp"
 #include "ballast/ganeti/cli/options/options.hpp"
 #include "ballast/ganeti/cli/options/values.hpp"
-#include "help_tables.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 
 namespace ballast::ganeti::cli {
 namespace {
+
+struct HelpExample {
+  std::string_view purpose;
+  std::string_view command;
+};
+
+constexpr auto kHelpExamples = std::to_array<HelpExample>({
+    {"Show the moves that would balance the local cluster, with their commands", "hbal -L -C"},
+    {"Drain a node, and show a summary of the plan", "hbal -L -O node3 -E --format brief"},
+    {"Find out why an instance cannot move", "hbal -L --explain web1"},
+    {"Write a script that waits for each step", "hbal -L --format shell --output rebalance.sh"},
+    {"Respond to a request, and explain the choice on standard error",
+     "hail --explain request.json"},
+    {"Use a saved snapshot instead of the cluster in the request",
+     "hail -t cluster.data request.json"},
+    {"Count how many more instances fit, and show what limits them", "hspace -L --explain"},
+    {"Size a new cluster of four nodes",
+     "hspace --simulate=p,4,100g,16g,8 --disk-template=drbd --standard-alloc=10g,1g,1"},
+    {"Estimate when the cluster will be full",
+     "hspace --forecast cluster-2026-10-01.data cluster-2026-11-01.data"},
+    {"List the problems of the local cluster, with advice", "hcheck -L -q --doctor"},
+    {"Show what happens if a node fails", "hcheck -L --what-if node=node3"},
+    {"Show the nodes and the score of a saved snapshot", "hinfo -t cluster.data -p"},
+    {"Write metrics for Prometheus", "hinfo -L --metrics hinfo.prom"},
+    {"List the nodes that can reboot together, and the moves for each group",
+     "hroller -L --print-moves"},
+    {"Write the rolling reboot as an HTML report", "hroller -L --report reboot.html"},
+    {"Show the nodes that can be powered off, with the commands", "hsqueeze -L -C"},
+    {"Show a summary of the plan for a saved snapshot", "hsqueeze -t cluster.data --format brief"},
+    {"Save the local cluster as /tmp/LOCAL.data", "hscan -L -d /tmp"},
+    {"Save a remote cluster through its remote API", "hscan -d /tmp cluster1.example.com"},
+});
+
+std::vector<std::string> help_examples(std::string_view tool) {
+  std::vector<std::string> lines = {"Examples:"};
+  for (const HelpExample& example : kHelpExamples) {
+    if (example.command.substr(0, example.command.find(' ')) != tool) continue;
+    lines.push_back(fmt::format("  # {}.", example.purpose));
+    lines.push_back(fmt::format("  {}", example.command));
+  }
+  return lines;
+}
 
 /// What a user may have meant by an argument, in a tool that takes none.
 std::string argument_hint(const std::vector<ballast::cli::Option>& options,

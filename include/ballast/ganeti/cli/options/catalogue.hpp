@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The options that several tools share, in three tables: input, output, search.
+// The released view of the option tables. The rows themselves are declared as
+// src/ganeti/cli/options/rows.hpp describes.
 #pragma once
 
 #include "ballast/cli/options.hpp"

@@ -104,6 +104,8 @@ struct Settings {
   bool capacity_checks = true;
   std::optional<std::string> job_reason{};  ///< --reason
   int job_priority = 0;                     ///< --priority as Ganeti counts it: lower runs first
+  /// hplan: the long names of the given options. Even a default value replaces a recorded one.
+  std::vector<std::string> given_options{};
 };
 
 }  // namespace ballast::ganeti::cli

@@ -20,8 +20,8 @@ using Exit = int;
 template <class T>
 using OrExit = tl::expected<T, Exit>;
 
-/// A tool's command line: the texts of --help (`usage.tool` is the role) and names of
-/// options in the order of the usage text.
+/// A tool's command line: the texts of --help (`usage.tool` is the role) and names of options in
+/// the order of the usage text. The suite's own tools name none, because the rows name the tools.
 struct Frame {
   ballast::cli::Usage usage;
   std::vector<std::string_view> options;
