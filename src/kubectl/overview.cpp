@@ -264,7 +264,7 @@ int present_overview(const Options& options, std::vector<Row> rows, cli::Streams
   };
   if (!options.quiet_if_nothing || std::ranges::any_of(rows, is_news))
     streams.out(overview_text(options, rows));
-  if (!options.metrics.empty()) {
+  if (options.command == "analyze" && !options.metrics.empty()) {
     if (const Status written = write_metrics(options.metrics, rows); !written)
       return cli::report_failure(streams, kTool, written.error(), false);
   }

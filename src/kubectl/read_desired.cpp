@@ -78,6 +78,8 @@ class DesiredReader {
     const doc::Tree* target = set_target();
     doc::Tree edited = target == nullptr ? doc::Tree::map() : *target;
     const auto assign = [&](const std::string& assignment) {
+      // Only the planner can add a set.
+      if (assignment.starts_with('+')) return false;
       const operators::Schema& schema = operators::schema_named(text_at(edited, {"kind"}));
       return doc::set_path_below(edited, {"spec"}, typed_assignment(schema, assignment))
           .has_value();
@@ -89,6 +91,7 @@ class DesiredReader {
     }
     if (Status checked = check_spec(edited); !checked)
       return fail("--set: " + checked.error().message);
+    capture_.index.applied_sets = options_.sets;
     set_desired(std::move(edited), true);
     return {};
   }

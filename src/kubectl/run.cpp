@@ -89,6 +89,7 @@ class PluginRun {
  public:
   PluginRun(const Options& options, const std::string& temporary, cli::Streams& streams)
       : options_(options),
+        planner_flags_(options.planner_flags),
         temporary_(temporary),
         scratch_file_(temporary + "/" + TemporaryDirectory::kScratchFile),
         client_(options.connection_flags, streams),
@@ -100,6 +101,10 @@ class PluginRun {
         options_.command == "analyze" && options_.fail_on != cli::FailOn::Nothing;
     if (captures_.size() == 1 && !options_.all_namespaces && !is_gated_analysis)
       return present_one(captures_.front());
+    // The table writes the metrics of all clusters to one file.
+    if (options_.command == "analyze")
+      std::erase_if(planner_flags_,
+                    [](const auto& flag) { return flag.starts_with("--metrics="); });
     if (captures_.empty() && options_.wants_one_cluster())
       return fail("no TiDB or FoundationDB pod runs on " + join(options_.nodes, ", "));
     return present_overview(options_, mapped(captures_, [&](Capture& one) { return row_of(one); }),
@@ -171,7 +176,7 @@ class PluginRun {
       words.emplace_back(options_.fail_on == cli::FailOn::Danger ? "--fail-on=danger"
                                                                  : "--fail-on=unchecked");
     append_all(words, extra);
-    append_all(words, options_.planner_flags);
+    append_all(words, planner_flags_);
     return is_fdb ? fdb::run({kTool, words}, streams) : tidb::run({kTool, words}, streams);
   }
 
@@ -191,7 +196,8 @@ class PluginRun {
     cli::Streams held;
     held.hold();
     if (options_.command == "analyze") {
-      run_planner(capture, {"--json"}, held);
+      // With --output, the planner prints a report even if it is told to be quiet.
+      run_planner(capture, {"--json", "--output=" + scratch_file_}, held);
       return analysis_row(options_, capture, held.take());
     }
     // Only the planner knows whether a plan without steps needs attention. If not, it is quiet.
@@ -204,6 +210,7 @@ class PluginRun {
   }
 
   const Options& options_;
+  Words planner_flags_;
   const std::string& temporary_;
   std::string scratch_file_;
   Client client_;

@@ -4,6 +4,7 @@
 import collections
 import copy
 import json
+import re
 
 from recorded import PluginTest, example, main, pod, tidb_labels
 from server import actions, as_list, assumptions, resource
@@ -179,6 +180,35 @@ class Clusters(PluginTest):
             done = self.plugin("plan", "-n", "db", *option)
             self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn("name one of tc/cart, tc/shop", done.stderr)
+
+    def test_health_from_cron(self):
+        def report(*words):
+            done = self.plugin("analyze", "-A", "--quiet-if-nothing", "--metrics", metrics, *words)
+            return done.returncode, bool(done.stdout + done.stderr), re.findall(r'cluster="(\w+)",kind="tc",verdict="(\w+)"', metrics.read_text())
+
+        metrics = self.directory / "health.prom"
+        clusters = [tidb("cart"), tidb("shop")]
+        for cluster in clusters:
+            name = cluster["metadata"]["name"]
+            members = {f"{name}-pd-{i}": {"name": f"{name}-pd-{i}", "id": str(i + 1), "health": True} for i in range(3)}
+            stores = {str(i + 1): {"id": str(i + 1), "podName": f"{name}-tikv-{i}", "state": "Up"} for i in range(3)}
+            cluster["status"] = {"pd": {"synced": True, "members": members}, "tikv": {"synced": True, "stores": stores}}
+        self.serve(tidbclusters=clusters)
+        self.assertEqual(report(), (0, False, [("cart", "unchecked"), ("shop", "unchecked")]))
+        self.assertEqual(report("--fail-on=unchecked")[:2], (3, True))
+        clusters[1]["status"]["tikv"]["stores"]["2"]["state"] = "Down"
+        self.serve(tidbclusters=clusters)
+        self.assertEqual(report("--fail-on=danger"), (3, True, [("shop", "unhealthy"), ("cart", "unchecked")]))
+
+    def test_saved_plan_keeps_its_assignments(self):
+        plan, unedited = self.directory / "plan.json", self.directory / "unedited"
+        self.plugin("plan", "tc/shop", "-n", "db", "--save", unedited)
+        for assignment in ("tikv.replicas=4", "+big.tikv.replicas=1"):
+            self.plugin("plan", "tc/shop", "-n", "db", "--set", assignment, "--save", self.saved, "--save-plan", plan)
+            self.assertEqual(json.loads(plan.read_text())["options"]["set"], [assignment])
+            for directory in (unedited, self.saved):
+                done = self.run_tool("hplan", "check", "--json", "--current", directory, plan)
+                self.assertEqual((done.returncode, done.stderr, "made" in json.loads(done.stdout)), (0, "", False), done.stdout)
 
     def test_drain(self):
         self.serve(tidbclusters=[tidb("cart"), tidb("shop"), tidb("shop", "qa")], nodes=[*NODES, resource("Node", "idle")],

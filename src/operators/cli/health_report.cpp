@@ -37,7 +37,8 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
     }
   }
   const bool fails = health_fails(verdict, settings.fail_on);
-  if (!settings.files.quiet_if_nothing || fails ||
+  // A file sends no mail, and would otherwise keep the report of an earlier run.
+  if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||
       std::ranges::any_of(document.findings, report::needs_attention)) {
     streams.out(render_answer(settings, document, std::move(health.text)));
     streams.err(health.remarks);

@@ -3,9 +3,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "ballast/core/collect.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/core/wrap_width.hpp"
+#include "ballast/operators/input/saved_input.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "plugin_errors.hpp"
 
@@ -13,6 +17,20 @@ namespace ballast::operators {
 namespace {
 
 using Wish = cli::ParsedLine::Wish;
+
+/// A plan of a saved directory repeats its assignments when it is checked, but they must apply
+/// once.
+void separate_saved_sets(CommonSettings& settings) {
+  if (settings.current.size() != 1 || !settings.desired.empty() ||
+      !is_saved_input(settings.current.front()))
+    return;
+  const auto saved = read_saved_input(settings.current.front());
+  if (!saved) return;  // The planner reports the error when it loads the directory.
+  settings.saved_sets = saved->applied_sets;
+  append_all(settings.saved_sets, saved->sets);
+  const auto [own, rest] = std::ranges::mismatch(settings.sets, settings.saved_sets);
+  if (rest == settings.saved_sets.end()) settings.sets.erase(settings.sets.begin(), own);
+}
 
 class Run {
  public:
@@ -38,6 +56,7 @@ class Run {
       streams_.write_to(settings_.output);
       set_wrap_width(-1);
     }
+    separate_saved_sets(settings_);
     return command(parsed->arguments);
   }
 
@@ -121,7 +140,10 @@ int run(const Planner& planner, const cli::Invocation& invocation, cli::Streams&
 tl::expected<void, std::vector<std::string>> read_words(const Planner& planner,
                                                         const std::vector<std::string>& words) {
   const auto parsed = cli::parse_command_line(planner.usage, planner.options, words);
-  if (parsed) return {};
+  if (parsed) {
+    separate_saved_sets(*planner.settings);
+    return {};
+  }
   const std::string tool(planner.program.tool);
   return tl::unexpected(
       std::vector<std::string>{tool + ": " + cli::complaint_of(parsed.error().message, tool)});

@@ -44,9 +44,12 @@ Status read_index_lists(const doc::Tree& index, const std::filesystem::path& dir
       (input.*member).push_back((directory / name.text()).string());
     }
   }
-  const auto sets = index_list(index.find("set"), "set");
-  if (!sets) return fail(sets.error());
-  for (const doc::Tree& assignment : *sets) input.sets.push_back(assignment.text());
+  for (const auto& [key, into] :
+       {std::pair{"set", &input.sets}, {"applied_set", &input.applied_sets}}) {
+    const auto sets = index_list(index.find(key), key);
+    if (!sets) return fail(sets.error());
+    for (const doc::Tree& assignment : *sets) into->push_back(assignment.text());
+  }
   const auto assumptions = index_list(index.find("assumptions"), "assumptions");
   if (!assumptions) return fail(assumptions.error());
   for (const doc::Tree& one : *assumptions)
@@ -102,6 +105,8 @@ std::string saved_index(const SavedInput& input) {
   }
   index.set("files", std::move(files));
   index.set("set", doc::to_list(input.sets, kube::text));
+  if (!input.applied_sets.empty())
+    index.set("applied_set", doc::to_list(input.applied_sets, kube::text));
   index.set(
       "assumptions", doc::to_list(input.assumptions, [](const Remark& one) {
         return doc::Tree::map({{"code", kube::text(one.code)}, {"text", kube::text(one.text)}});

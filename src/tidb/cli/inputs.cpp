@@ -47,7 +47,7 @@ std::optional<Error> read_files(Settings& settings) {
   const std::vector<std::string> own_sets = settings.sets;
   if (auto error = expand_saved_input(settings)) return error;
   LoadRequest& load = settings.load;
-  // A plan records only the user's assignments, because the directory supplies its own again.
+  // The directory's own assignments are recorded from CommonSettings::saved_sets.
   load.sets = std::exchange(settings.sets, own_sets);
   load.object_name = settings.name;
   load.ns = settings.name_space;

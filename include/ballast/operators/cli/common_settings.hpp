@@ -37,6 +37,9 @@ struct CommonSettings {
   bool summary = false;    ///< Markdown: short enough for a pull-request comment
   bool is_plugin = false;  ///< the kubectl plugin wrote the files, so its user cannot give others
   cli::FailOn fail_on = cli::FailOn::Nothing;
+  /// The --set assignments with which the directory in `current` was saved. It supplies them
+  /// itself, but a plan must record them, because it outlives the directory.
+  std::vector<std::string> saved_sets{};
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };

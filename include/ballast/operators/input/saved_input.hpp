@@ -32,6 +32,7 @@ struct SavedInput {
   std::vector<std::string> pd;
   /// What could not be read, and what the plan assumes instead.
   std::vector<Remark> assumptions;
+  std::vector<std::string> applied_sets{};  ///< --set assignments that `desired` already has
 };
 
 /// Whether `path` is a directory, and so must be read with read_saved_input.
