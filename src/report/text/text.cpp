@@ -34,6 +34,7 @@ class TextPrinter {
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
     print_blocked();
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
+    print_lines("To start, run these commands", plan_.start_commands);
     print_steps();
     print_lines("Before and after", change_lines(plan_));
     for (const Section& section : sections_of(plan_)) print_lines(section.title, section.lines);

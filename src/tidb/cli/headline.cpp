@@ -259,9 +259,10 @@ std::string unhealthy_text(const Input& input, const Outcome& outcome) {
 
 void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   const std::vector<std::string> ailments = Ailments(input, outcome).find();
-  if (ailments.empty()) return;
-  add_plan_warning(plan, {"W-UNHEALTHY", "", join(ailments, "; ")});
   std::set<std::string> failed = failed_pods(input);
+  // The steps clear leftovers such as failover records.
+  if (ailments.empty() || (failed.empty() && !plan.steps.empty())) return;
+  add_plan_warning(plan, {"W-UNHEALTHY", "", join(ailments, "; ")});
   const auto failed_at_start = std::ssize(failed);
   std::int64_t replaced = 0;
   std::vector<int> early_restarts;
