@@ -10,6 +10,7 @@
 #include "ballast/core/input.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/object.hpp"
+#include "responses.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -41,6 +42,20 @@ Status check_object_names(const Tree& document) {
   return {};
 }
 
+/// A saved response often includes what its program wrote to standard error.
+Result<std::vector<Tree>> parse_response(std::string_view text, const std::string& file,
+                                         std::vector<Remark>* repeats) {
+  const auto trimmed = without_notices(text, false);
+  if (trimmed) text = *trimmed;
+  if (const auto error = failed_query(text, file, false)) return fail(*error);
+  auto documents = doc::parse_manifests(text, file, repeats);
+  if (documents) return documents;
+  // kubectl prints the objects that it may read, and then an error about the others.
+  if (const auto error = failed_query(text, file, true)) return fail(*error);
+  const auto rest = without_notices(text, true);
+  return rest ? doc::parse_manifests(*rest, file, repeats) : documents;
+}
+
 }  // namespace
 
 Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file) {
@@ -49,7 +64,7 @@ Result<std::vector<Tree>> parse_documents(std::string_view text, const std::stri
 
 Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file,
                                           std::vector<Remark>* repeats) {
-  auto documents = doc::parse_manifests(text, file, repeats);
+  auto documents = parse_response(text, file, repeats);
   if (!documents) return documents;
   for (const Tree& document : *documents) {
     if (Status status = check_object_names(document); !status) return fail(status.error());

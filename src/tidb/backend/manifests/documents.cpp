@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/documents.hpp"
 
+#include "../../../kube/responses.hpp"
 #include "../field_reader.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/merge.hpp"
@@ -48,8 +49,10 @@ std::optional<std::vector<Tree>> parse_text(const SourceText& source, std::strin
                                             std::vector<ballast::Remark>* repeats) {
   auto documents = kube::parse_documents(source.text, source.file, repeats);
   if (!documents) {
-    errors.add("E015", "-", "file cannot be parsed: " + documents.error().message,
-               documents.error().place);
+    const Error& error = documents.error();
+    errors.add("E015", "-",
+               (error.code == kube::kFailedQuery ? "" : "file cannot be parsed: ") + error.message,
+               error.place);
     return std::nullopt;
   }
   if (documents->empty()) {

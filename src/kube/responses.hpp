@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What kubectl, pd-ctl and fdbcli print besides a response, and instead of one.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ballast/core/error.hpp"
+
+namespace ballast::kube {
+
+/// The Error::code of a file that holds an error message instead of a response.
+inline constexpr std::string_view kFailedQuery = "failed-query";
+
+/// `text` with its notices replaced by empty lines, which keeps the line numbers. None if it has no
+/// notice. With `is_anywhere`, notices also count between and after the responses.
+std::optional<std::string> without_notices(std::string_view text, bool is_anywhere);
+
+/// The error for a saved error message. Without `is_anywhere`, the text must start with it.
+std::optional<Error> failed_query(std::string_view text, const std::string& file, bool is_anywhere);
+
+}  // namespace ballast::kube
