@@ -13,6 +13,7 @@ SECTIONS = {"GANETI": "ganeti", "HPLAN": "hplan", "KUBERNETES": "kubernetes", "F
 EFFECTS = {
     "": "", "routine": "", "confirms": "Passes the check", "fails": "Fails the check", "existing": "An existing problem for the check",
     "worsens": "Worsens an existing problem for the check", "cures": "The plan cures", "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
+    "lacks": "Not checked:", "doubts": "No check that needs evidence is made, nor",
 }
 MARKUP = re.compile(r"(`[^`]+`|\b[a-z][\w-]*\([1578]\))([.,;:)]*) *")
 
@@ -28,10 +29,20 @@ def macro(match: re.Match[str]) -> str:
     return "\n" + " ".join([call, *punctuation]) + "\n"
 
 
-def entry(row: dict[str, str]) -> str:
+def checks_of(row: dict[str, str], table: str) -> list[str]:
+    """A code about missing evidence affects the checks that need it. The codes of the table "kubernetes" occur in every system."""
+    names = row["checks"].split()
+    if row["effect"] not in ("assumes", "denied", "lacks"):
+        return names
+    checks = [one["check"] for one in rows_of("evidence") if table in (one["system"], "kubernetes") and set(names) & set(one["evidence"].split())]
+    assert checks, f"no check needs the evidence of {row['code']}"
+    return list(dict.fromkeys(checks))
+
+
+def entry(row: dict[str, str], table: str) -> str:
     text = row["meaning"]
     if lead := EFFECTS[row["effect"]]:
-        text += f" {lead} {', '.join(f'`{check}`' for check in row['checks'].split())}."
+        text += f" {lead} {', '.join(f'`{check}`' for check in checks_of(row, table))}."
     text = MARKUP.sub(macro, re.sub(r"(?<=\.) (?=[A-Z`])", "\n", text.replace(" // ", "\n.Pp\n")))
     return "".join(line.strip() + "\n" for line in [f".It Li {row['code']}", *text.splitlines()] if line.strip())
 
@@ -40,7 +51,7 @@ def generated(page: str) -> str:
     for section, table in SECTIONS.items():
         start = page.index("\n", page.index("\n.Bl ", page.index(f"\n.Sh {section}\n")) + 1) + 1
         rows = sorted(rows_of(table), key=lambda row: row["code"].lower())
-        page = page[:start] + "".join(map(entry, rows)) + page[page.index("\n.El\n", start) + 1:]
+        page = page[:start] + "".join(entry(row, table) for row in rows) + page[page.index("\n.El\n", start) + 1:]
     return page
 
 

@@ -10,6 +10,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/report/words.hpp"
 #include "review.hpp"
 #include "sentences.hpp"
 
@@ -81,7 +82,8 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
   }
   // A check is confirmed before it is doubted, and the cause of a missing input comes last.
   std::ranges::stable_sort(mentions, {}, [](const Mention& one) {
-    return std::pair(one.row.effect != Effect::Confirms, one.row.effect == Effect::Denied);
+    return std::pair(one.row.effect != Effect::Confirms,
+                     one.row.effect == Effect::Denied || one.row.effect == Effect::Lacks);
   });
   return mentions;
 }
@@ -121,12 +123,21 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
   const CodeRow& row = mention.row;
   if (is_failure(row.effect)) return add_failure(mention, found);
   if (row.effect == Effect::Unchecked) return found.unknown(row.needs, row.clause);
+  if (row.effect == Effect::Doubts && contains(split(row.checks, ' '), found.code()))
+    return found.unknown(row.needs, row.clause);
   // The other effects concern only checks that the steps make relevant.
   if (found.results.empty()) return;
-  if (row.effect == Effect::Assumes) {
+  if (row.effect == Effect::Doubts) return found.unknown(row.needs);
+  const auto asks = [](const Check& check) { return !check.needs.empty(); };
+  if (row.effect == Effect::Lacks) {
+    std::erase_if(found.results, [&](const Check& check) {
+      return asks(check) && row.needs.ends_with(check.needs);
+    });
+  } else if (row.effect != Effect::Assumes) {
+    std::erase_if(found.results, asks);
+  } else if (!row.needs.empty() || std::ranges::any_of(found.results, asks)) {
+    // If the verdict asks for no input, only the assumption says what the given input lacks.
     review.reported.insert(mention.code);
-  } else {
-    std::erase_if(found.results, [](const Check& check) { return !check.needs.empty(); });
   }
   if (row.effect != Effect::Confirms) return found.unknown(row.needs, row.clause);
   if (!contains(found.results, CheckResult::Passed, &Check::result))
@@ -167,9 +178,17 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
   }
 }
 
-}  // namespace
+/// Any input that another check lacks could show a reason for which the operator never finishes.
+void doubt_completion(std::vector<Judged>& checks) {
+  Check* completion = find_by(checks, kCompletion, &Check::code);
+  const Check* open = find_where(checks, [](const Check& check) { return !check.needs.empty(); });
+  if (completion == nullptr || completion->result != CheckResult::Passed || open == nullptr) return;
+  *completion = {kCompletion, CheckResult::NotChecked, "whether the operator finishes",
+                 open->needs};
+  completion->is_implied = true;
+}
 
-Review review_of(const plan::Plan& plan) {
+Review reviewed(const plan::Plan& plan, bool counts_cures) {
   Review review;
   const std::vector<Mention> mentions = mentions_in(plan);
   for (const auto rows :
@@ -182,15 +201,28 @@ Review review_of(const plan::Plan& plan) {
         return plan.steps.empty() && check.result == CheckResult::Passed;
       });
       for (const Mention& mention : mentions) {
-        if (contains(split(mention.row.checks, ' '), row.code))
-          apply_mention(mention, found, review);
+        if (affects(mention.row, plan.system, row.code)) apply_mention(mention, found, review);
       }
-      apply_cures(found);
+      if (counts_cures) apply_cures(found);
       settle(std::move(found.results), review.checks);
       append_all(review.side_effects, found.side_effects);
     }
   }
+  if (has_operator(plan.system)) doubt_completion(review.checks);
   review.level = level_from(plan, review.checks);
+  return review;
+}
+
+}  // namespace
+
+Review review_of(const plan::Plan& plan) {
+  Review review = reviewed(plan, true);
+  // A problem is cured only if the operator is known to finish.
+  const auto is_cured = [](const Judged& check) { return check.origin() == Origin::Cured; };
+  const Check* completion = find_by(review.checks, kCompletion, &Check::code);
+  if (completion != nullptr && completion->result == CheckResult::NotChecked &&
+      std::ranges::any_of(review.checks, is_cured))
+    return reviewed(plan, false);
   return review;
 }
 

@@ -5,7 +5,6 @@
 #include <array>
 
 #include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
 #include "systems/table.hpp"
 
 namespace ballast::report {
@@ -25,12 +24,13 @@ Health health_of(const Finding& finding) {
   constexpr auto kHealthChecks = std::to_array<std::string_view>(
       {"fault-tolerance", "quorum", "replicas", "service", "input"});
   const CodeRow* row = code_row(finding.code);
-  const bool is_open = row != nullptr &&
-                       (row->effect == Effect::Unchecked || row->effect == Effect::Assumes ||
-                        row->effect == Effect::Denied) &&
-                       std::ranges::any_of(split(row->checks, ' '), [&](std::string_view check) {
-                         return contains(kHealthChecks, check);
-                       });
+  const bool is_open =
+      row != nullptr &&
+      (row->effect == Effect::Unchecked || row->effect == Effect::Assumes ||
+       row->effect == Effect::Denied || row->effect == Effect::Lacks) &&
+      std::ranges::any_of(kHealthChecks, [&](std::string_view check) {
+        return affects(*row, plan::System::Fdb, check) || affects(*row, plan::System::Tidb, check);
+      });
   return is_open ? Health::Unchecked : Health::Healthy;
 }
 

@@ -332,7 +332,13 @@ std::string headline_text(const plan::Plan& plan) {
 std::string origin_text(const plan::Plan& plan) {
   std::string text = plan.tool;
   if (!plan.tool_version.empty()) text += " " + plan.tool_version;
-  if (!plan.cluster.is_null()) append_part(text, value_text(plan.cluster));
+  if (const auto* cluster = plan.cluster.get<ValueMap>()) {
+    // The IDs are there for hplan, and tell a reader nothing.
+    const auto is_shown = [](const auto& one) {
+      return one.first != "uid" && one.first != "cluster_id";
+    };
+    append_part(text, value_text(Value(filtered(*cluster, is_shown))));
+  }
   // The default profile of hfdb would read like a date.
   if (!plan.profile.empty() && plan.profile != "today")
     append_part(text, "--profile " + plan.profile);

@@ -9,4 +9,6 @@ CORRECTED = {
        for release in ("5d5f29b4", "81da0b17")},
     "*-5d5f29b4: hscan file://saved-answers *: lost: output of *":
         "On KVM, hscan wrote a node memory that counted the guests twice.",
+    "*-99d9cd7a: htidb plan * --json: lost: code .checks[[]].result = passed":
+        "That release passed the completion check without the inputs that can show a block.",
 }

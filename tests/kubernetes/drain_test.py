@@ -70,7 +70,7 @@ class Drain(PluginTest):
 
     def test_missing_input_is_not_safe(self):
         for option, checks in (("pvs", {"scheduling"}), ("nodes", {"scheduling"}), ("pd", {"quorum", "replicas"})):
-            self.assertEqual(self.results(self.drain("--node", "n0", without=[option])), dict.fromkeys(checks, "not_checked"))
+            self.assertEqual(self.results(self.drain("--node", "n0", without=[option])), dict.fromkeys({"completion", *checks}, "not_checked"))
         self.assertIn("--kube", self.drain("--node", "n0", without=["kube"])["message"])
         self.assertIn('no node "n9"', self.drain("--node", "n9")["message"])
         self.assertEqual(self.drain("--node", "n3")["result"], "no_change")

@@ -8,6 +8,7 @@ spec, and what release 2.33 of the operator (1.55 in 15*.json) then did: for eac
 says what is compared and what cannot be; fdb_known.py lists the differences that are meant, each with its reason."""
 import argparse
 import collections
+import datetime
 import json
 import pathlib
 import subprocess
@@ -23,6 +24,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 def plan_of(binary, scenario):
     """The plan that hfdb prints for the scenario, or its refusal as text."""
+    # The recordings omit the timestamp, by which a real status shows that it is newer than the operator's conditions.
+    now = datetime.datetime.fromisoformat(scenario["now"].replace("Z", "+00:00"))
+    scenario["status"]["client"].setdefault("timestamp", int(now.timestamp()))
     with tempfile.TemporaryDirectory() as folder:
         files = {}
         for name in ("cluster", "kube", "status", "desired"):

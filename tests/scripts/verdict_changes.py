@@ -86,7 +86,13 @@ class FoundationDB(Case):
         self.fail_storage("storage-5")
         _, origins, statuses = self.plan(NO_REPLACEMENT, "processCounts.storage=7")
         self.assertEqual((origins, statuses[0]), ({("fault-tolerance", "inherited")}, 0))
-        _, origins, statuses = self.plan("processGroupsToRemove=[storage-5]")
+        # Without the nodes, the replacement may never start.
+        self.assertEqual(self.plan("processGroupsToRemove=[storage-5]")[1], {("fault-tolerance", "inherited")})
+        nodes = [{"kind": "Node", "metadata": {"name": f"node-{i}"}, "status": {"allocatable": {"cpu": "64", "memory": "256Gi"}}} for i in range(20)]
+        standard = {"kind": "StorageClass", "provisioner": "csi.example.com", "volumeBindingMode": "WaitForFirstConsumer",
+                    "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
+        _, origins, statuses = self.judge("hfdb", "plan", *self.inputs(), "--nodes", self.write("nodes.json", {"items": [*nodes, standard]}),
+                                          "--set=processGroupsToRemove=[storage-5]")
         self.assertEqual((origins, statuses[0]), ({("fault-tolerance", "cured")}, 0))
         self.assertEqual(self.plan(KNOB), ("unsafe", {("fault-tolerance", "inherited"), ("fault-tolerance", "worsened")}, [3, 3]))
 
@@ -177,7 +183,13 @@ class TiDB(Case):
         self.fail_store(4)
         self.assertEqual(self.plan(), ("existing-problem", {("service", "inherited")}, [0, 0]))
         self.assertEqual(self.plan("tidb.replicas=1"), ("existing-problem", {("service", "inherited")}, [0, 0]))
-        self.assertIn(("service", "cured"), self.plan("tikv.replicas=4")[1])
+        # Without PD's stores and configuration, the removal may never finish.
+        self.assertIn(("service", "inherited"), self.plan("tikv.replicas=4")[1])
+        stores = [{"store": {"id": int(one["id"]), "address": one["podName"] + ":20160", "state_name": one["state"]},
+                   "status": {"capacity": "100GiB", "available": "90GiB", "used_size": "10GiB"}} for one in self.cluster["status"]["tikv"]["stores"].values()]
+        pd = ["--pd", self.write("stores.json", {"stores": stores}),
+              "--pd", self.write("config.json", {"replication": {"max-replicas": 3, "enable-placement-rules": "false"}})]
+        self.assertIn(("service", "cured"), self.judge("htidb", "plan", *self.inputs(), *pd, "--set=tikv.replicas=4")[1])
         self.assertEqual(self.plan("tidb.requests.cpu=2"), ("caution", {("service", "inherited"), ("service", "worsened")}, [0, 3]))
         self.fail_store(0)
         verdict, origins, statuses = self.plan("version=v8.5.2")

@@ -88,7 +88,11 @@ def main():
     with tempfile.TemporaryDirectory() as scratch:
         nodes = pathlib.Path(scratch) / "nodes.json"
         nodes.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": [node(number) for number in range(1, 21)]}))
-        fdb = {"status": (["--status", DENSITY / "status.json"], []), "pods": (["--kube", DENSITY / "pods.json"], []), "nodes": (["--nodes", nodes], [])}
+        classes = pathlib.Path(scratch) / "classes.json"
+        classes.write_text(json.dumps({"kind": "StorageClass", "provisioner": "csi.example.com", "volumeBindingMode": "WaitForFirstConsumer",
+                                       "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}))
+        fdb = {"status": (["--status", DENSITY / "status.json"], []), "pods": (["--kube", DENSITY / "pods.json"], []),
+               "nodes": (["--nodes", nodes, "--pvs", classes], [])}
         for edit in FDB_EDITS:
             trial.subsets(["hfdb", "plan", "--current", DENSITY / "cluster.yaml", "--set", edit], fdb)
         for edit in TIDB_EDITS:

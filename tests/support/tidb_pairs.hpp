@@ -98,13 +98,15 @@ inline std::vector<SourceText> pd_of(Random& random,
                                      const std::array<std::vector<std::string>, 2>& pods) {
   std::vector<std::string> stores;
   std::vector<std::string> health;
-  int id = 0;
+  // The IDs are those of the status, which numbers the members first.
+  std::size_t id = pods[0].size();
   for (const std::string& pod : pods[1]) {
     const char* state = random.chance(85) ? "Up" : random.chance(50) ? "Down" : "Offline";
     stores.push_back(fmt::format(
         R"({{"store":{{"id":{},"address":"{}.x:20160","state_name":"{}"}},"status":{{"leader_count":{}}}}})",
         ++id, pod, state, random.between(0, 900)));
   }
+  id = 0;
   for (const std::string& pod : pods[0]) {
     health.push_back(
         fmt::format(R"({{"name":"{}","member_id":{},"health":{}}})", pod, ++id, random.chance(90)));

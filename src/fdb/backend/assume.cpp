@@ -166,17 +166,35 @@ void note_counts(Cluster& cluster) {
   }
 }
 
+/// A failure that a second input confirms is a problem of the cluster, not of the inputs.
 void note_disagreements(Cluster& cluster) {
-  for (const ProcessGroup& group : cluster.groups) {
+  for (ProcessGroup& group : cluster.groups) {
     if (group.is_leaving()) continue;
-    if (cluster.given.pods && !group.pod) disagree(cluster, group.id + " has no pod");
-    if (cluster.given.volumes && is_stateful(group.process_class) && !group.volume)
+    const bool is_silent = knows_processes(cluster) && group.processes.empty();
+    const bool is_pod_down = !group.pod || group.pod->phase != Phase::Running ||
+                             !group.pod->is_ready || group.pod->terminating_since;
+    const auto has = [&](Condition c) { return group.conditions.has(c); };
+    if (cluster.given.pods && !group.pod && !has(Condition::MissingPod) && !is_silent) {
+      disagree(cluster, group.id + " has no pod");
+      // The plan follows the worse input, and no process runs without its pod.
+      group.processes.clear();
+    }
+    if (cluster.given.volumes && is_stateful(group.process_class) && !group.volume &&
+        !has(Condition::MissingPvc))
       disagree(cluster, group.id + " has no PVC");
-    if (knows_processes(cluster) && group.processes.empty())
+    if (is_silent && !is_pod_down && !has(Condition::MissingProcesses) &&
+        !has(Condition::PodFailing))
       disagree(cluster, group.id + " does not report to the database");
   }
   for (const CoordinatorState& coordinator : cluster.database.coordinators) {
-    if (!is_known(cluster, coordinator.address) && !cluster.groups.empty() &&
+    const auto has_failed_there = [&](const ProcessGroup& group) {
+      const std::string& host = coordinator.address.host;
+      return group.processes.empty() &&
+             (contains(group.addresses, host) ||
+              host.starts_with(pod_name(cluster.name, group.process_class, group.number) + "."));
+    };
+    if (coordinator.is_reachable && !is_known(cluster, coordinator.address) &&
+        std::ranges::none_of(cluster.groups, has_failed_there) && !cluster.groups.empty() &&
         cluster.database.lists_processes)
       disagree(cluster, "coordinator " + to_string(coordinator.address) +
                             " is not a process of the database");

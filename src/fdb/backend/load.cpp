@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "../../operators/input/object_evidence.hpp"
 #include "../model/operator_release.hpp"
 #include "assume_running.hpp"
 #include "ballast/core/contains.hpp"
@@ -28,6 +29,7 @@
 #include "ballast/operators/input/stored_values.hpp"
 #include "crd.hpp"
 #include "operator_version.hpp"
+#include "reconcile.hpp"
 #include "spec_parts.hpp"
 
 namespace ballast::fdb {
@@ -74,8 +76,13 @@ std::string keys_of_path(std::string_view path) {
 class Loader {
  public:
   /// `was_looked_up` says that the request comes from kubectl-ballast, which asked the API server.
-  explicit Loader(const LoadRequest& request, bool was_looked_up = false)
-      : request_(request), was_looked_up_(was_looked_up), stored_(request.current) {
+  /// `is_one_capture` says that the user has added no input to those of the plugin.
+  explicit Loader(const LoadRequest& request, bool was_looked_up = false,
+                  bool is_one_capture = false)
+      : request_(request),
+        was_looked_up_(was_looked_up),
+        stored_(request.current),
+        evidence_("status-disagrees", is_one_capture) {
     context_ = {&errors_, &result_.snapshot.notes, nullptr, kReadCodes};
   }
 
@@ -97,14 +104,17 @@ class Loader {
     }
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     Cluster& cluster = result_.snapshot;
-    cluster.now = request_.now.value_or(status ? database_time(*status).value_or(request_.clock)
-                                               : request_.clock);
+    objects = operators::newest_copies(std::move(objects), evidence_);
+    const InputDocuments inputs{*object, objects, status ? &*status : nullptr};
+    cluster.now = current_time(inputs);
     read_snapshot(*object, objects);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     // The plugin lists the objects of other clusters on purpose, even if this one has none.
     read_objects(objects, cluster, context_,
                  request_.has_peers || (was_looked_up_ && !cluster.groups.empty()));
     if (status) read_database(*status, cluster, request_.now, context_);
+    identify_database(cluster, inputs, evidence_);
+    evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     read_desired(*object);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
@@ -112,7 +122,9 @@ class Loader {
     settle_missing_pods(expects_pods);
     settle_missing_status(*object);
     settle_configured();
-    if (!status) use_reported_health(*object);
+    reconcile_inputs(cluster, inputs, evidence_);
+    append_all(cluster.disagreements, evidence_.doubts());
+    append_all(cluster.assumptions, evidence_.assumptions());
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
@@ -125,6 +137,16 @@ class Loader {
   }
 
  private:
+  /// The database's clock gives the time, unless another input shows that its status is outdated.
+  Time current_time(const InputDocuments& inputs) {
+    const auto taken = inputs.status == nullptr ? std::nullopt : database_time(*inputs.status);
+    if (taken) evidence_.taken_at(*taken, inputs.status->place(), 0);
+    operators::relate_objects(
+        {{&inputs.resource, 1}, inputs.objects, inputs.objects, inputs.objects}, evidence_);
+    const auto newest = evidence_.find_outdated();
+    return request_.now.value_or(taken ? newest.value_or(*taken) : request_.clock);
+  }
+
   std::vector<Tree> kube_objects(std::vector<Tree> documents) {
     std::vector<Tree> objects = kube::flatten_lists(std::move(documents));
     for (const Tree& object : objects) {
@@ -386,22 +408,9 @@ class Loader {
           {"no-pods-listed",
            "The pod list is empty. The plan assumes that every process group has a healthy pod."});
     }
-  }
-
-  /// Without a database status, the health that the operator last saw is the best evidence. The
-  /// operator omits the values that are false.
-  void use_reported_health(const Tree& object) {
-    Cluster& cluster = result_.snapshot;
-    const Tree* health = object.at({"status", "health"});
-    if (!or_null(health).is_map() || !cluster.status.is_configured) return;
-    const bool is_available = is_true(health->find("available"));
-    const bool is_replicated = is_true(health->find("fullReplication"));
-    if (is_available && is_replicated) return;
-    cluster.database.is_available = is_available;
-    cluster.database.full_replication = is_replicated;
-    cluster.disagreements.push_back(
-        {"reported-unhealthy", fmt::format("the operator last reported that the database is {}",
-                                           is_available ? "not fully replicated" : "unavailable")});
+    if (!given.pods && !was_looked_up_)
+      cluster.assumptions.push_back(
+          {"A-PODS-NOT-LISTED", "the pods are Ready (--kube lists none)"});
   }
 
   void settle_configured() {
@@ -655,6 +664,7 @@ class Loader {
   const LoadRequest& request_;
   bool was_looked_up_;
   operators::StoredValues stored_;
+  operators::InputEvidence evidence_;
   Diagnostics errors_;
   ReadContext context_;
   Loaded result_;
@@ -681,7 +691,7 @@ tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
          Place{request.current, 0, 0}}});
   }
   const LoadRequest expanded = with_saved_input(request, *saved);
-  auto loaded = Loader(expanded, true).run();
+  auto loaded = Loader(expanded, true, request.kube.empty() && !request.status).run();
   if (loaded) append_all(loaded->snapshot.assumptions, saved->assumptions);
   return loaded;
 }

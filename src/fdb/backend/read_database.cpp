@@ -325,13 +325,6 @@ void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Ti
   read_client(client, db);
   read_cluster_section(section, db, at);
   read_live_configuration(section.child("configuration"), cluster);
-  const auto own = parse_connection_string(cluster.status.connection_string);
-  const auto theirs = parse_connection_string(db.connection_string);
-  if (own && theirs && own->name != theirs->name) {
-    return section.complain("F016", document, "connection_string",
-                            fmt::format("this is the status of {}: expected that of {}",
-                                        quoted(theirs->name), quoted(own->name)));
-  }
   read_processes_of(section, cluster, at);
   mark_coordinators(cluster);
 }

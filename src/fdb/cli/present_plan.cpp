@@ -47,8 +47,9 @@ tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
 }
 
 /// With one of these, "nothing to do" rests on doubtful input, so cron must still send a mail.
-constexpr auto kInputWarnings = std::to_array<std::string_view>(
-    {"stale-snapshot", "status-disagrees", "no-pods-listed", "reported-unhealthy", "not-in-crd"});
+constexpr auto kInputWarnings =
+    std::to_array<std::string_view>({"stale-snapshot", "status-disagrees", "W-INPUT-OUTDATED",
+                                     "no-pods-listed", "reported-unhealthy", "not-in-crd"});
 
 Answer present(plan::Plan& plan, const std::vector<TraceStep>& trace, const std::string& opening,
                const Settings& settings, cli::Streams& streams) {

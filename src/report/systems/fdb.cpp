@@ -70,7 +70,7 @@ void check_storage_space(Findings& found) {
   if (const plan::Weakest* least = lowest_margin(found.plan, "free space")) {
     found.pass(fmt::format("at least {} of disk stays free", size_text(number_in(least->left))));
   } else if (std::ranges::any_of(found.plan.steps, moves_storage)) {
-    found.unknown("--status");
+    found.unknown("");
   }
 }
 

@@ -62,6 +62,8 @@ class Findings {
     add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what)).needs = needs;
   }
 
+  [[nodiscard]] std::string_view code() const { return row_.code; }
+
   static std::string at(int step) { return fmt::format("at step {}", step); }
 
   const plan::Plan& plan;

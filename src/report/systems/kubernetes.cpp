@@ -102,7 +102,14 @@ void check_scheduling(Findings& found) {
   constexpr auto kStarts = std::to_array<std::string_view>(
       {"create-pod", "restart-pod", "scale-out", "start-pods", "failover-replace", "move-pod"});
   const auto starts_pods = [&](const plan::Step& step) { return contains(kStarts, step.action); };
-  // The scheduling model confirms this check with a code of its own.
+  // The scheduling model confirms this check with a code of its own, or fails it.
+  const auto fails_it = [&](const auto& one) {
+    const CodeRow* row = code_row(one.code);
+    return row != nullptr && row->effect == Effect::Fails && row->checks == found.code();
+  };
+  if (std::ranges::any_of(found.plan.blocked, fails_it) ||
+      std::ranges::any_of(found.plan.assumptions, fails_it))
+    return;
   if (std::ranges::any_of(found.plan.steps, starts_pods) || found.plan.totals.added.value_or(0) > 0)
     found.unknown("--nodes");
 }

@@ -6,6 +6,7 @@
 #include <cassert>
 #include <map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 
@@ -17,10 +18,14 @@ constexpr std::string_view kCodeRows =
 #include "codes.inc"
     ;
 
+constexpr std::string_view kEvidenceRows =
+#include "evidence.inc"
+    ;
+
 /// In the order of Effect.
 constexpr auto kEffectWords =
     std::to_array<std::string_view>({"", "routine", "fails", "existing", "unchecked", "assumes",
-                                     "denied", "confirms", "worsens", "cures"});
+                                     "denied", "confirms", "worsens", "cures", "doubts", "lacks"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 4>& system_tables() {
@@ -39,6 +44,20 @@ std::map<std::string_view, CodeRow> read_code_rows() {
                          cells.at(4)};
   }
   return rows;
+}
+
+std::span<const std::string_view> evidence_for(plan::System system, std::string_view check) {
+  static const auto table = [] {
+    std::map<std::pair<std::string_view, std::string_view>, std::vector<std::string_view>> rows;
+    for (const std::string_view line : split(kEvidenceRows, '\n')) {
+      if (line.empty()) continue;
+      const auto cells = split(line, '\t');
+      rows[{cells.at(0), cells.at(1)}] = split(cells.at(2), ' ');
+    }
+    return rows;
+  }();
+  const auto found = table.find({to_string(system), check});
+  return found == table.end() ? std::span<const std::string_view>() : found->second;
 }
 
 }  // namespace
@@ -63,6 +82,14 @@ const CodeRow* code_row(std::string_view code) {
   static const std::map<std::string_view, CodeRow> rows = read_code_rows();
   const auto found = rows.find(code);
   return found == rows.end() ? nullptr : &found->second;
+}
+
+bool affects(const CodeRow& row, plan::System system, std::string_view check) {
+  const auto names = split(row.checks, ' ');
+  const auto evidence = evidence_for(system, check);
+  if (row.effect == Effect::Assumes || row.effect == Effect::Denied || row.effect == Effect::Lacks)
+    return std::ranges::find_first_of(names, evidence) != names.end();
+  return contains(names, check) || (row.effect == Effect::Doubts && !evidence.empty());
 }
 
 bool is_routine(std::string_view code) {

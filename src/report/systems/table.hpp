@@ -65,18 +65,22 @@ enum class Effect : std::uint8_t {
   Denied,
   Confirms,
   Worsens,
-  Cures
+  Cures,
+  Doubts,
+  Lacks
 };
 
 struct CodeRow {
   Effect effect = Effect::None;
-  std::string_view checks;  ///< separated by spaces
+  std::string_view checks;  ///< separated by spaces; for Assumes, Denied and Lacks, evidence
   std::string_view clause;
   std::string_view needs;
 };
 
 /// Null for a code that no table has.
 const CodeRow* code_row(std::string_view code);
+/// Whether the code names the check, or evidence that the check needs.
+bool affects(const CodeRow& row, plan::System system, std::string_view check);
 /// Whether a summary leaves this code out.
 bool is_routine(std::string_view code);
 

@@ -26,23 +26,26 @@ namespace {
 class Loader {
  public:
   Loader(const LoadRequest& request, bool is_way_back)
-      : request_(request), is_way_back_(is_way_back) {}
+      : request_(request),
+        is_way_back_(is_way_back),
+        evidence_("W-INPUTS-DISAGREE", request.is_one_capture) {}
 
   tl::expected<Loaded, std::vector<Diagnostic>> load() {
     rank();
     specifications();
     sources_.status = read_status(result_.current_documents, sources_.base, errors_);
-    sources_.pd = read_pd(request_.pd, errors_);
+    sources_.pd = read_pd_output(request_.pd, evidence_, errors_);
     for (const std::string& text : request_.orders) add_order(text);
     if (is_way_back_) turn_round();
-    read_infra(request_, sources_.base, errors_);
+    sources_.infra = read_infra(request_, sources_.base, evidence_, errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
 
     if (result_.current) relate_sides(*result_.current, result_.desired);
     sources_.current = result_.current ? &*result_.current : nullptr;
     sources_.desired = &result_.desired;
     sources_.profile = result_.profile;
-    result_.live = build_live(sources_);
+    reconcile();
+    if (!errors_.empty()) return tl::unexpected(errors_.told());
     result_.live.operator_version = operator_version_;
     if (result_.current) find_edits();
     if (result_.profile == Profile::V16) validate();
@@ -52,6 +55,31 @@ class Loader {
 
  private:
   using Check = std::function<void(const Documents&, Diagnostics&)>;
+
+  void reconcile() {
+    const Documents& current = result_.current_documents;
+    identify_inputs(sources_, current, evidence_);
+    const ClusterSpec& spec = result_.desired;
+    evidence_.reject_foreign(spec.ns.empty() ? spec.name : spec.ns + "/" + spec.name, "E014",
+                             errors_);
+    const auto now = evidence_.find_outdated();
+    Live& live = result_.live = build_live(sources_, evidence_);
+    live.newest = std::max(live.newest, now.value_or(0));
+    live.replication_known = live.max_replicas || request_.max_replicas;
+    for (const ballast::Remark& one : evidence_.doubts())
+      live.doubts.push_back({one.code, "", one.text});
+    for (const ballast::Remark& one : evidence_.assumptions())
+      live.assumptions.push_back({one.code, "", one.text});
+    for (const doc::Tree& object : current.objects) {
+      if (object_name_of(object) != spec.name || kind_of_object(object).ends_with("Group"))
+        continue;
+      live.uid = text_at(object, {"metadata", "uid"});
+      live.cluster_id = cluster_id_of(object);
+    }
+    for (const PdResponse& response : sources_.pd.responses) {
+      if (live.cluster_id.empty()) live.cluster_id = response.cluster_id;
+    }
+  }
 
   /// A violation that the current spec has too is not caused by the edit, so it is no block.
   void validate() {
@@ -89,7 +117,8 @@ class Loader {
     Documents desired = read_desired_documents(request_.desired, errors_);
     select_cluster(current, desired, request_.object_name, request_.ns);
     const bool readable = errors_.empty();
-    sources_.kube = read_kube(request_.kube, errors_);
+    sources_.kube = read_kube(request_.kube, evidence_, errors_);
+    sources_.has_kube_files = !request_.kube.empty();
     if (!readable) return;
     if (current.patch) {
       errors_.add("E015", "-", "--current needs an object or a values file, not a patch",
@@ -413,6 +442,7 @@ class Loader {
 
   const LoadRequest& request_;
   bool is_way_back_;
+  operators::InputEvidence evidence_;
   Diagnostics errors_;
   Loaded result_;
   LiveSources sources_;

@@ -20,6 +20,9 @@ class Finder {
   }
 
   std::vector<report::Finding> find() {
+    for (const Remark& doubt : input_.live.doubts) say(doubt.code.c_str(), "{}", doubt.text);
+    for (const Remark& one : input_.live.assumptions)
+      findings_.push_back({report::Severity::Note, one.code, one.text});
     for (const Component c : kAllComponents) sets(c);
     for (const std::string& pod : input_.live.pods_without_set)
       say("pod-without-set", "pod {} belongs to no set", pod);
@@ -130,5 +133,11 @@ class Finder {
 }  // namespace
 
 std::vector<report::Finding> disagreements(const Input& input) { return Finder(input).find(); }
+
+void add_input_remarks(const Live& live, plan::Plan& plan) {
+  for (const Remark& doubt : live.doubts)
+    plan.warnings.push_back({doubt.code, plan::Severity::Warning, doubt.text, {}, {}});
+  for (const Remark& one : live.assumptions) plan.assumptions.push_back({one.code, one.text});
+}
 
 }  // namespace ballast::tidb

@@ -252,7 +252,7 @@ class DrainPlanner {
       }
     }
     for (const ballast::Remark& one : capacity.assumptions()) assume(one.code, one.text);
-    if (moves_volume && (!live_.volumes_known || !live_.nodes_known ||
+    if (moves_volume && (!live_.volumes_known ||
                          contains(plan_.assumptions, "A-VOLUME-AFFINITY", &plan::CodedText::code)))
       assume("A-NOT-LOCAL", "the volumes of the evicted pods can be mounted on other nodes");
   }
@@ -305,6 +305,7 @@ Result<plan::Plan> plan_drain(const Input& input, const Settings& settings) {
   if (Status known = check_drained_nodes(input.live, settings); !known) return fail(known.error());
   plan::Plan plan = plan_head(input, shaping_options(settings));
   plan.assumptions = settings.assumptions;
+  add_input_remarks(input.live, plan);
   DrainPlanner(input, settings.drained_nodes, plan).run();
   return plan;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "../search/basis/checks.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/words.hpp"
@@ -160,6 +161,8 @@ class DrainMargins {
     add_margin("replicas", Component::Tikv, std::ssize(up), input_.max_replicas);
     assume_elsewhere(Component::Tikv, up);
     if (!live_.stores_known) plan_.assumptions.push_back({"A-STORES", "all stores are Up"});
+    if (live_.stores_known && !live_.replication_known)
+      plan_.assumptions.push_back(assumed_replication(input_));
     const std::int64_t lost = std::min(replicas, most_replicas_on(down, all, replicas));
     if (lost == 0 || lost * 2 < replicas) return;
     block("U-REGION-MAJORITY",

@@ -265,6 +265,7 @@ void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan&
   add_plan_warning(plan, {"W-UNHEALTHY", "", join(ailments, "; ")});
   const auto failed_at_start = std::ssize(failed);
   std::int64_t replaced = 0;
+  std::int64_t replaced_stores = 0;
   std::vector<int> early_restarts;
   for (const plan::Step& step : plan.steps) {
     // After a restart or a wait, the operator continues only if the pod is healthy.
@@ -272,6 +273,7 @@ void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan&
     const bool restarts = step.action == "restart-pod";
     if ((replaces || restarts || step.action == "wait") && failed.erase(step.subject.name) > 0) {
       replaced += replaces ? 1 : 0;
+      replaced_stores += replaces && step.subject.group.starts_with("tikv/") ? 1 : 0;
     } else if (restarts && !failed.empty()) {
       early_restarts.push_back(step.n);
     }
@@ -288,7 +290,7 @@ void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan&
   }
   // With more failures than the replicas tolerate, new pods do not bring the Regions back.
   if (plan.blocked.empty() && replaced > 0 && replaced == failed_at_start &&
-      replaced <= (input.max_replicas - 1) / 2)
+      replaced_stores <= (input.max_replicas - 1) / 2)
     plan.notes.push_back(
         {"N-FAILED-PODS-REMOVED", "the plan removes or replaces every failed pod"});
 }

@@ -24,6 +24,7 @@ std::optional<Error> expand_saved_input(Settings& settings) {
                  {settings.current.front(), 0, 0}};
   }
   settings.current = saved->current;
+  settings.load.is_one_capture = true;
   if (settings.desired.empty()) {
     settings.desired = saved->desired;
     settings.sets.insert(settings.sets.begin(), saved->sets.begin(), saved->sets.end());
@@ -32,7 +33,11 @@ std::optional<Error> expand_saved_input(Settings& settings) {
                            {&settings.pd, &saved->pd},
                            {&settings.nodes, &saved->nodes},
                            {&settings.volumes, &saved->volumes}}) {
-    if (own->empty()) *own = *from;
+    if (own->empty()) {
+      *own = *from;
+    } else {
+      settings.load.is_one_capture = false;
+    }
   }
   if (settings.name.empty()) settings.name = saved->name;
   if (settings.name_space.empty()) settings.name_space = saved->name_space;

@@ -113,6 +113,8 @@ std::vector<report::DataTable> show_tables(const Input& input);
 /// stores or members without a pod, pods without a store, left-over claims, a status older than the
 /// objects.
 std::vector<report::Finding> disagreements(const Input& input);
+/// Adds what the comparison of the inputs found to the warnings and assumptions of a plan.
+void add_input_remarks(const Live& live, plan::Plan& plan);
 
 /// Why pods and stores of the running cluster do not recover by themselves. Each subject is a pod.
 std::vector<Remark> stuck_causes(const Input& input);

@@ -50,8 +50,9 @@ std::size_t line_of_step(const Outcome& outcome, std::optional<std::int64_t> sto
 }
 
 /// With one of these, "nothing to do" rests on doubtful input, so cron must still send a mail.
-constexpr auto kInputWarnings = std::to_array<std::string_view>(
-    {"W-FIELD-IGNORED", "W-NO-DEFAULT", "W-STATUS-IGNORED", "W-UNKNOWN-KEY"});
+constexpr auto kInputWarnings =
+    std::to_array<std::string_view>({"W-FIELD-IGNORED", "W-INPUT-OUTDATED", "W-INPUTS-DISAGREE",
+                                     "W-NO-DEFAULT", "W-STATUS-IGNORED", "W-UNKNOWN-KEY"});
 
 operators::OwnForms own_forms(const Input& input, const Outcome& outcome, const plan::Plan& plan,
                               bool is_verbose) {

@@ -198,7 +198,6 @@ void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan
     for (const LiveSet& live : all_sets(input.live))
       check_unplaced_set(input, outcome, live, at_start, plan);
   }
-  const bool knows_volumes = input.live.nodes_known && input.live.volumes_known;
   for (const Line& step : outcome.steps) {
     if (!step.component) continue;
     const SetSpec* spec = input.desired.find(*step.component, step.set);
@@ -208,7 +207,7 @@ void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan
     check_values(step, plan);
     if (spec != nullptr) check_limits(*spec, input.live.find(*step.component, step.set), plan);
     // A local or zonal volume cannot follow its pod to the nodes that new rules select.
-    if (!knows_volumes && !row_of(*step.component).data_volume.empty() &&
+    if (!input.live.volumes_known && !row_of(*step.component).data_volume.empty() &&
         std::ranges::any_of(step.changes, changes_placement)) {
       append_once(plan.assumptions,
                   {"A-REPINNED",

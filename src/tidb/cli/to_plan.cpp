@@ -227,6 +227,8 @@ plan::Plan plan_head(const Input& input, Value options) {
   plan.cluster.set("name", input.desired.name);
   const std::string& ns = input.desired.ns.empty() ? input.live.ns : input.desired.ns;
   if (!ns.empty()) plan.cluster.set("namespace", ns);
+  if (!input.live.uid.empty()) plan.cluster.set("uid", input.live.uid);
+  if (!input.live.cluster_id.empty()) plan.cluster.set("cluster_id", input.live.cluster_id);
   plan.profile = name_of(input.options.profile);
   plan.now = kube::format_time(input.options.now);
   plan.fingerprint = fingerprint(input);
@@ -241,6 +243,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.notes = outcome.notes;
   plan.later = outcome.later;
   add_events(input, outcome, plan);
+  add_input_remarks(input.live, plan);
   check_template_edits(input, outcome, plan);
   check_setting_rules(input, plan);
   for (const Remark& cause : stuck_causes(input)) {

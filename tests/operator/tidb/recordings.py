@@ -49,6 +49,10 @@ def plan_of(program, record):
     words = [program, "plan", "--profile", record.get("profile", "v1.6"), "--now", record["now"], "--allow-unsafe", "--stuck-after", "30s",
              "--json", *record["options"]]
     inputs = [(name, name, record[name]) for name in ("current", "desired", "kube")]
+    # The recordings omit the heartbeats, by which the real pd-ctl shows that its list is newer than the status.
+    for one in record.get("pd", {}).get("store", {}).get("stores", []):
+        if one["store"]["state_name"] == "Up":
+            one["status"].setdefault("last_heartbeat_ts", record["now"])
     inputs += [("pd", name, value) for name, value in record.get("pd", {}).items()]
     with tempfile.TemporaryDirectory() as directory:
         for option, name, value in inputs:

@@ -37,6 +37,7 @@ struct LoadRequest {
   bool profile_given = false;
   std::optional<std::int64_t> max_replicas;
   std::string operator_version{};  ///< empty: as the pods show it
+  bool is_one_capture = false;     ///< the kubectl plugin read all inputs in one run
 };
 
 /// The options of `request` that select the cluster.

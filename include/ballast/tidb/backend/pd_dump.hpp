@@ -34,7 +34,7 @@ struct PdData {
 
 /// Each text is told apart by its content: `store`, `member`, `health`, `config show`,
 /// `config placement-rules show`. Anything
-/// else is E015, and so are two texts of one sort that differ about one id. A member without a name
+/// else is E015, and so are two texts that contradict each other. A member without a name
 /// (one that was added and has not started) is left out with a remark.
 PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors);
 

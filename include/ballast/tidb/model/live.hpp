@@ -240,6 +240,12 @@ struct Live {
   std::vector<std::string> fixed_size_classes{};
   /// What the objects report as unfinished or wrong, in addition to the health of pods and stores.
   std::vector<std::string> symptoms{};
+  std::string uid{};                  // of the main custom resource; empty: not known
+  std::string cluster_id{};           // PD's; empty: not known
+  bool replication_known = false;     // PD's configuration or --max-replicas was given
+  bool placement_rules_off = false;   // the output of pd-ctl says so
+  std::vector<Remark> doubts{};       // warnings about inputs that are outdated or disagree
+  std::vector<Remark> assumptions{};  // about what the given inputs lack
 
   const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }

@@ -93,6 +93,9 @@ std::vector<Remark> problems_of(const Cluster& cluster) {
          fmt::format("processes that are degraded or report errors: {}", db.degraded_processes)});
   if (contains(cluster.disagreements, "no-pods-listed", &Remark::code))
     found.push_back({"no-pods-listed", "the given Kubernetes objects include no pods"});
+  for (const Remark& doubt : cluster.disagreements) {
+    if (doubt.code == "W-INPUT-OUTDATED") found.push_back(doubt);
+  }
   if (std::string low = low_zone_tolerance(cluster); !low.empty())
     found.push_back({"degraded", std::move(low)});
   if (db.is_locked) found.push_back({"locked", "the database is locked"});

@@ -46,6 +46,10 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
   if (adds) {
     for (const Remark& one : scheduling.assumptions(simulation.world))
       list.push_back({one.code, one.text});
+    const auto& objects = snapshot.scheduling;
+    if (objects != nullptr && objects->volumes.empty() && objects->classes.empty() &&
+        !contains(list, "A-SCHEDULING", &plan::CodedText::code))
+      list.push_back({"A-VOLUMES", "every new PVC gets a volume (no volume list was given)"});
   }
   if (adds && !options.existing_zones && !scheduling.decides_zones())
     list.push_back({"new-zones", "each new pod is scheduled in its own zone"});

@@ -77,6 +77,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   plan.cluster = Value::map();
   plan.cluster.set("name", snapshot.name);
   plan.cluster.set("namespace", snapshot.name_space);
+  if (!snapshot.uid.empty()) plan.cluster.set("uid", snapshot.uid);
   plan.cluster.set("generation", desired_generation);
   plan.profile = options.profile == Profile::Seed ? "seed" : "today";
   plan.now = kube::format_time(snapshot.now);

@@ -163,10 +163,28 @@ void warn_of_unchecked(WarningList& list) {
     return step.action == Action::Exclude && step.moves_data && step.checks.empty() &&
            !step.moves.empty();
   });
-  if (!blind.empty()) unchecked.emplace_back("free space");
+  const auto is_silent_storage = [&](const std::string& id) {
+    const ProcessGroup* group = list.snapshot.find(id);
+    return group != nullptr && group->process_class == ProcessClass::Storage &&
+           group->processes.empty();
+  };
+  const auto unseen = list.steps_with([&](const TraceStep& step) {
+    return step.action == Action::Exclude && std::ranges::any_of(step.targets, is_silent_storage);
+  });
+  if (db.is_given && (!blind.empty() || !unseen.empty())) {
+    list.add("space-unchecked", plan::Severity::Warning,
+             "Whether the excluded data fits was not checked: the status does not have the sizes "
+             "of all storage processes.");
+  } else if (!blind.empty()) {
+    unchecked.emplace_back("free space");
+  }
   if (unchecked.empty()) return;
   list.add("not-checked", plan::Severity::Warning,
            fmt::format("Not checked: {}.", fmt::join(unchecked, ", ")));
+  if (db.is_given) {
+    list.add("status-incomplete", plan::Severity::Note,
+             fmt::format("The status does not show {}.", fmt::join(unchecked, ", ")));
+  }
 }
 
 }  // namespace

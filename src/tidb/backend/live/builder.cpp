@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "builder.hpp"
 
+#include "../fields/fields.hpp"
 #include "../manifests/manifests.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 
 #include "ballast/core/find.hpp"
+#include "ballast/core/listed.hpp"
 
 #include <fmt/format.h>
 
@@ -16,12 +18,10 @@ namespace ballast::tidb {
 
 namespace {
 
-constexpr std::int64_t kMaxStoreDown = 30L * 60;  // PD's own default, in seconds
-
 class Builder {
  public:
-  explicit Builder(const LiveSources& sources)
-      : from_(sources), cluster_(sources.desired->name), live_(sources.base) {}
+  Builder(const LiveSources& sources, operators::InputEvidence& evidence)
+      : from_(sources), evidence_(evidence), cluster_(sources.desired->name), live_(sources.base) {}
 
   Live build() {
     live_.exists = from_.current != nullptr;
@@ -31,7 +31,6 @@ class Builder {
     auto scheduling = std::make_shared<kube::SchedulingState>(*live_.scheduling);
     scheduling->append(from_.kube.scheduling);
     live_.scheduling = std::move(scheduling);
-    live_.pods_known = !from_.kube.pods.empty();
     replication();
     if (live_.exists) {
       for (const Component c : kAllComponents) sets(c);
@@ -44,6 +43,7 @@ class Builder {
           replace_status(row);
       }
       for (const SetSpec& spec : from_.current->of(Component::Tidb)) compare_service(spec);
+      note_unlisted_pods();
     }
     claims();
     pods_elsewhere();
@@ -90,6 +90,13 @@ class Builder {
     }
   }
 
+  void note_unlisted_pods() {
+    if (unlisted_.empty() || !from_.has_kube_files || evidence_.are_simultaneous()) return;
+    live_.assumptions.push_back(
+        {"A-PODS-NOT-LISTED", "",
+         fmt::format("the pods of {} are Ready (--kube lists none of them)", listed(unlisted_))});
+  }
+
   bool has_pd_members() const { return from_.pd.has_members || from_.pd.has_health; }
 
   /// The output of pd-ctl replaces the status, which may be stale, unless the operator has never
@@ -130,6 +137,7 @@ class Builder {
     live_.max_replicas = from_.pd.max_replicas;
     live_.placement_rules = from_.pd.placement_rules;
     live_.placement_rules_enabled = from_.pd.placement_rules_enabled;
+    live_.placement_rules_off = from_.pd.are_rules_off && !from_.pd.placement_rules_enabled;
     live_.store_labels_known = from_.pd.has_stores;
     live_.location_labels = from_.pd.location_labels;
     live_.isolation = from_.pd.isolation;
@@ -196,12 +204,28 @@ class Builder {
       return split && split->first == spec.statefulset;
     });
     std::ranges::sort(set.failures, {}, [](const Failure& f) { return std::pair(f.id, f.pod); });
-    if (kube != nullptr) {
+    std::vector<Remark> unused;
+    const SetStatus* own =
+        status_of(status(c), from_.current->of(c), set, kube == nullptr ? live_.remarks : unused);
+    const std::int64_t specified = set.spec.replicas + set.failover_pods(from_.profile);
+    const bool is_outdated =
+        kube != nullptr && own != nullptr &&
+        is_superseded(*kube, *own, own->replicas == specified && !may_hold_edits_back(), evidence_);
+    if (kube != nullptr && !is_outdated) {
       from_kube(set, *kube);
     } else {
-      from_status(c, set);
+      set.replicas = specified;
+      if (own != nullptr) from_status(*own, set);
+      if (set.replicas < specified && has_last_pod(set, specified)) set.replicas = specified;
     }
-    pods(c, set);
+    // If the only pod of a component is gone, a complete list has none of it.
+    const SetStatus* progress = kube == nullptr ? own : &kube->status;
+    const bool is_empty =
+        !from_.kube.pods.empty() && progress != nullptr && progress->replicas == 0;
+    const bool has_pods = pods(c, set, is_outdated, is_empty);
+    live_.pods_known = live_.pods_known || has_pods;
+    if (!has_pods && set.replicas > 0) append_once(unlisted_, std::string(name_of(c)));
+    if (has_pods && own != nullptr && !is_outdated) compare_pods(set, *own, from_, evidence_);
   }
 
   const ComponentStatus& status(Component c) const { return from_.status.components[index_of(c)]; }
@@ -253,35 +277,48 @@ class Builder {
     }
   }
 
-  void from_status(Component c, LiveSet& set) {
-    const SetStatus* own = status_of(status(c), from_.current->of(c), set, live_.remarks);
-    set.replicas = set.spec.replicas + set.failover_pods(from_.profile);
-    if (own == nullptr) return;
-    if (own->replicas >= 0 && own->replicas <= kMostReplicas) set.replicas = *own->replicas;
-    copy_progress(*own, set);
+  static void from_status(const SetStatus& own, LiveSet& set) {
+    if (own.replicas >= 0 && own.replicas <= kMostReplicas) set.replicas = *own.replicas;
+    copy_progress(own, set);
   }
 
-  void pods(Component c, LiveSet& set) {
+  /// A StatefulSet's status counts only the pods that exist, so a lower number need not mean that
+  /// the set is smaller. The store or member of its last pod shows that.
+  bool has_last_pod(const LiveSet& set, std::int64_t replicas) const {
+    const std::string pod = pod_name(set.statefulset, ordinals(replicas, set.spec.slots).back());
+    const Store* store = from_.base.store_of(set.component, pod);
+    return (store != nullptr && store->state != StoreState::Tombstone) ||
+           from_.base.member_of(pod) != nullptr ||
+           contains(from_.status.tidb_members, pod, &TidbMember::name);
+  }
+
+  /// Returns whether --kube lists the pods of the component. `is_outdated` says that the list is
+  /// older than the set, so that it shows neither all of its pods nor their revisions.
+  bool pods(Component c, LiveSet& set, bool is_outdated, bool is_empty) {
     if (from_.desired->form == Form::Groups) {
       set.pods = group_instances(from_, set);
       set.replicas = static_cast<std::int64_t>(set.pods.size());
-      return;
+      return is_empty || lists_instances(from_, c);
     }
-    const bool complete = std::ranges::any_of(
-        from_.kube.pods, [&](const KubePod& pod) { return here(pod.ns) && belongs(c, pod); });
+    const bool complete = is_empty || std::ranges::any_of(from_.kube.pods, [&](const KubePod& pod) {
+                            return here(pod.ns) && belongs(c, pod);
+                          });
     for (const std::int64_t ordinal : ordinals(set.replicas, set.spec.slots)) {
       LivePod pod;
-      if (const KubePod* kube = kube_pod(set.statefulset, ordinal)) {
-        pod = observed_pod(*kube, set, *from_.desired);
+      const KubePod* kube = kube_pod(set.statefulset, ordinal);
+      if (kube != nullptr) {
+        pod = is_outdated ? kube->pod : observed_pod(*kube, set, *from_.desired);
       } else {
         pod.name = pod_name(set.statefulset, ordinal);
-        pod.ready = !complete;
-        pod.ready_known = complete;
-        pod.updated = is_assumed_updated(set, std::ssize(set.pods));
+        pod.ready_known = complete && !is_outdated;
+        pod.ready = !pod.ready_known;
       }
+      if (kube == nullptr || is_outdated)
+        pod.updated = is_assumed_updated(set, std::ssize(set.pods));
       pod.ordinal = ordinal;
       set.pods.push_back(std::move(pod));
     }
+    return complete;
   }
 
   bool belongs(Component c, const KubePod& pod) const {
@@ -307,8 +344,7 @@ class Builder {
   void stores() {
     if (from_.pd.has_stores) {
       live_.stores_known = true;
-      live_.stores = from_.pd.stores;
-      for (Store& store : live_.stores) fill_from_status(store);
+      live_.stores = reconciled_stores(from_, evidence_);
       return;
     }
     for (const ComponentRow& row : kComponentTable) {
@@ -320,32 +356,15 @@ class Builder {
     }
   }
 
-  /// PD calls a store Down some time after its last heartbeat; the status tells when it did.
-  void fill_from_status(Store& store) const {
-    const Store* known = find_by(from_.base.stores, store.id, &Store::id);
-    const bool dated = known != nullptr && known->since;
-    if (store.state == StoreState::Down && store.since && !dated)
-      *store.since += from_.pd.max_store_down_s.value_or(kMaxStoreDown);
-    if (known == nullptr) return;
-    store.in_status = true;
-    if (known->since && (!store.tiflash || store.state == StoreState::Down))
-      store.since = known->since;
-    store.leaders_before = known->leaders_before;
-    store.peer = known->peer;
-  }
-
   void members() {
     if (!from_.pd.leader.empty()) live_.leader = from_.pd.leader;
     if (has_pd_members()) {
       live_.members_known = true;
-      live_.members = from_.pd.members;
-      for (Member& member : live_.members) {
-        const Member* known = from_.base.member_of(member.name);
-        if (known == nullptr) continue;
-        member.peer = known->peer;
-        if (!from_.pd.has_health || known->healthy == member.healthy) member.since = known->since;
-        if (!from_.pd.has_health) member.healthy = known->healthy;
-      }
+      live_.members = reconciled_members(from_, evidence_);
+      if (!from_.pd.has_health && !from_.base.members_known)
+        live_.assumptions.push_back(
+            {"A-MEMBER-HEALTH", "",
+             "all PD members are healthy (pd-ctl member does not show their health)"});
     }
     if (live_.members_known) return;
     for (const LivePod& pod : all_pods(live_, Component::Pd))
@@ -414,15 +433,19 @@ class Builder {
   }
 
   const LiveSources& from_;
+  operators::InputEvidence& evidence_;
   std::string cluster_;
   Live live_;
   std::vector<doc::Tree> config_maps_;  ///< of the cluster's namespace
   std::map<std::string, const KubePod*> pod_index_;
+  std::vector<std::string> unlisted_;  ///< the components of which --kube lists no pod
 };
 
 }  // namespace
 
-Live build_live(const LiveSources& sources) { return Builder(sources).build(); }
+Live build_live(const LiveSources& sources, operators::InputEvidence& evidence) {
+  return Builder(sources, evidence).build();
+}
 
 DefaultName running_style(const KubeData& kube, const std::string& cluster) {
   const auto runs = [&](DefaultName style) {

@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/backend/pd_dump.hpp"
 #include "ballast/tidb/model/live.hpp"
 #include "ballast/tidb/model/names.hpp"
 #include "ballast/tidb/model/spec.hpp"
 #include "kube_dump.hpp"
+#include "pd_output.hpp"
 #include "status_reader.hpp"
 
 namespace ballast::tidb {
@@ -20,13 +20,34 @@ struct LiveSources {
   Live base;  // what the status and the lists of nodes and volumes say, without any sets
   StatusData status;
   KubeData kube;
-  PdData pd;
+  PdOutput pd;
+  InfraObjects infra;
+  bool has_kube_files = false;
   Profile profile = Profile::V16;
 };
 
-/// kubectl wins over status, status over the current specification; pd-ctl wins over status for
-/// stores and members. What nothing tells is assumed to be well, and each assumption is a remark.
-Live build_live(const LiveSources& sources);
+/// If the status disagrees with kubectl or pd-ctl, `evidence` chooses. What no input shows is
+/// assumed to be healthy, and each assumption is recorded.
+Live build_live(const LiveSources& sources, operators::InputEvidence& evidence);
+
+/// Reports the identities and times of all inputs.
+void identify_inputs(const LiveSources& from, const Documents& current,
+                     operators::InputEvidence& evidence);
+
+/// PD's cluster ID in the status of a custom resource; empty if it has none.
+std::string cluster_id_of(const doc::Tree& object);
+
+/// The stores or members of pd-ctl, which must list them, completed and corrected by the status.
+std::vector<Store> reconciled_stores(const LiveSources& from, operators::InputEvidence& evidence);
+std::vector<Member> reconciled_members(const LiveSources& from, operators::InputEvidence& evidence);
+
+/// Whether the plan should follow the status instead of the listed StatefulSet.
+bool is_superseded(const KubeStatefulSet& kube, const SetStatus& status, bool status_matches_spec,
+                   operators::InputEvidence& evidence);
+
+/// Reports it if the status knows of a failure or a pod that the listed pods of `set` do not show.
+void compare_pods(const LiveSet& set, const SetStatus& status, const LiveSources& from,
+                  operators::InputEvidence& evidence);
 
 /// The default set's name style that the running StatefulSets show; plain where they show none.
 DefaultName running_style(const KubeData& kube, const std::string& cluster);
@@ -35,6 +56,9 @@ DefaultName running_style(const KubeData& kube, const std::string& cluster);
 /// win; else the names come from PD, where it knows exactly that many; else each is called
 /// "GROUP-COMPONENT-??????". Sorted by name; `ordinal` is the index.
 std::vector<LivePod> group_instances(const LiveSources& sources, const LiveSet& group);
+
+/// kubectl shows all pods of a component of operator v2 if it shows one.
+bool lists_instances(const LiveSources& sources, Component c);
 
 /// Whether a pod is an instance of the group: its name, a hyphen and six letters or digits.
 bool is_instance_of(std::string_view group, std::string_view pod);

@@ -35,15 +35,6 @@ std::vector<LivePod> shown_by_kubectl(const LiveSources& sources, const LiveSet&
   return pods;
 }
 
-/// kubectl shows all pods of a component where it shows one.
-bool is_shown(const LiveSources& sources, Component c) {
-  return std::ranges::any_of(sources.current->of(c), [&](const SetSpec& group) {
-    return std::ranges::any_of(sources.kube.pods, [&](const KubePod& kube) {
-      return here(sources, kube.ns) && is_instance_of(group.statefulset, kube.pod.name);
-    });
-  });
-}
-
 std::vector<std::string> known_by_pd(const LiveSources& sources, const LiveSet& group) {
   std::vector<std::string> names;
   const auto add = [&](const std::string& pod) {
@@ -63,6 +54,14 @@ std::vector<std::string> known_by_pd(const LiveSources& sources, const LiveSet& 
 
 }  // namespace
 
+bool lists_instances(const LiveSources& sources, Component c) {
+  return std::ranges::any_of(sources.current->of(c), [&](const SetSpec& group) {
+    return std::ranges::any_of(sources.kube.pods, [&](const KubePod& kube) {
+      return here(sources, kube.ns) && is_instance_of(group.statefulset, kube.pod.name);
+    });
+  });
+}
+
 bool is_instance_of(std::string_view group, std::string_view pod) {
   if (pod.size() != group.size() + 1 + kSuffix || !pod.starts_with(group)) return false;
   pod.remove_prefix(group.size());
@@ -72,7 +71,7 @@ bool is_instance_of(std::string_view group, std::string_view pod) {
 
 std::vector<LivePod> group_instances(const LiveSources& sources, const LiveSet& group) {
   std::vector<LivePod> pods = shown_by_kubectl(sources, group);
-  if (!is_shown(sources, group.component)) {
+  if (!lists_instances(sources, group.component)) {
     const std::vector<std::string> names = known_by_pd(sources, group);
     for (std::int64_t i = 0; i < group.replicas; ++i) {
       LivePod& pod = pods.emplace_back();

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "../../../operators/input/object_evidence.hpp"
 #include "../field_reader.hpp"
 #include "../manifests/manifests.hpp"
 #include "ballast/core/contains.hpp"
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <iterator>
 
 namespace ballast::tidb {
 
@@ -87,10 +89,21 @@ void add_short_node(const Tree& item, Live& live, Diagnostics& errors) {
   }
 }
 
-void add_live_nodes(const SourceText& source, Live& live, Diagnostics& errors) {
+std::vector<Tree> distinct_objects(const std::vector<SourceText>& sources,
+                                   const std::string& expected, operators::InputEvidence& evidence,
+                                   Diagnostics& errors) {
+  std::vector<Tree> all;
+  for (const SourceText& source : sources)
+    std::ranges::move(parse_objects(source, expected, errors), std::back_inserter(all));
+  return operators::newest_copies(std::move(all), evidence);
+}
+
+std::vector<Tree> add_live_nodes(const std::vector<SourceText>& sources, Live& live,
+                                 operators::InputEvidence& evidence, Diagnostics& errors) {
   const std::string expected =
       "expected nodes (the output of kubectl get nodes, or the short form)";
-  for (const Tree& document : parse_objects(source, expected, errors)) {
+  std::vector<Tree> documents = distinct_objects(sources, expected, evidence, errors);
+  for (const Tree& document : documents) {
     live.nodes_known = true;
     if (const Tree& list = value_at(document, {"nodes"}); list.is_list()) {
       known_keys(document, "-", {"nodes"}, errors);
@@ -101,9 +114,10 @@ void add_live_nodes(const SourceText& source, Live& live, Diagnostics& errors) {
       FieldReader(&document, "", errors)
           .missing("E015", {"nodes"}, "unknown content", ": " + expected);
     } else {
-      reject_document(document, source.file, "unknown content: " + expected, errors);
+      reject_document(document, sources.front().file, "unknown content: " + expected, errors);
     }
   }
+  return documents;
 }
 
 /// The node that a local volume is pinned to by its required node affinity.
@@ -132,28 +146,32 @@ Volume read_volume(const Tree& object, Diagnostics& errors) {
 
 }  // namespace
 
-void read_infra(const LoadRequest& request, Live& live, Diagnostics& errors) {
-  for (const SourceText& source : request.nodes) add_live_nodes(source, live, errors);
+InfraObjects read_infra(const LoadRequest& request, Live& live, operators::InputEvidence& evidence,
+                        Diagnostics& errors) {
+  InfraObjects objects;
+  objects.nodes = add_live_nodes(request.nodes, live, evidence, errors);
   for (Machine& node : live.nodes) node.labels.try_emplace("kubernetes.io/hostname", node.name);
   std::ranges::stable_sort(live.nodes, {}, &Machine::name);
   const std::string expected = "expected PersistentVolumes";
   auto scheduling = std::make_shared<kube::SchedulingState>();
-  for (const SourceText& source : request.volumes) {
-    for (const Tree& object : parse_objects(source, expected, errors)) {
-      scheduling->add(object);
-      if (kind_of_object(object) == "PersistentVolume") {
-        live.volumes.push_back(read_volume(object, errors));
-      } else if (kind_of_object(object) != "StorageClass") {
-        reject_document(object, source.file, "unknown content: " + expected, errors);
-      } else if (!is_true(object.find("allowVolumeExpansion"))) {
-        live.fixed_size_classes.push_back(object_name_of(object));
-        if (scheduling->classes.back().is_default) live.fixed_size_classes.emplace_back();
-      }
+  objects.volumes = distinct_objects(request.volumes, expected, evidence, errors);
+  for (const Tree& object : objects.volumes) {
+    scheduling->add(object);
+    if (kind_of_object(object) == "PersistentVolume") {
+      live.volumes.push_back(read_volume(object, errors));
+    } else if (kind_of_object(object) != "StorageClass") {
+      reject_document(object, request.volumes.front().file, "unknown content: " + expected, errors);
+    } else if (!is_true(object.find("allowVolumeExpansion"))) {
+      live.fixed_size_classes.push_back(object_name_of(object));
+      if (scheduling->classes.back().is_default) live.fixed_size_classes.emplace_back();
     }
+  }
+  if (!request.volumes.empty()) {
     live.volumes_known = true;
     std::ranges::stable_sort(live.volumes, {}, &Volume::name);
   }
   live.scheduling = std::move(scheduling);
+  return objects;
 }
 
 }  // namespace ballast::tidb

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "kube_dump.hpp"
 
+#include "../../../operators/input/object_evidence.hpp"
 #include "../fields/fields.hpp"
 #include "../manifests/manifests.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 
 #include <algorithm>
-#include <array>
-#include <set>
+#include <iterator>
 
 namespace ballast::tidb {
 
@@ -46,6 +46,9 @@ KubeStatefulSet read_stateful_set(const Tree& object, Diagnostics& errors) {
     set.applied_template = value_at(specs->front(), {"template"});
   set.claims = spec.value("volumeClaimTemplates");
   set.status = read_set_status({object.find("status"), "", ignored});
+  set.status.place = object.place();
+  set.status.image =
+      text_at(or_null(item_named(set.pod_spec.find("containers"), set.component)), {"image"});
   return set;
 }
 
@@ -115,7 +118,8 @@ KubePod read_kube_pod(const Tree& object, Time& newest, Diagnostics& errors) {
           .component = either("app.kubernetes.io/component", "pingcap.com/component"),
           .instance = either("app.kubernetes.io/instance", "pingcap.com/cluster"),
           .phase = read.phase,
-          .spec = value_at(object, {"spec"})};
+          .spec = value_at(object, {"spec"}),
+          .file = object.place().file};
 }
 
 Claim read_kube_claim(const Tree& object, Diagnostics& errors) {
@@ -160,22 +164,19 @@ void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
 
 }  // namespace
 
-KubeData read_kube(const std::vector<SourceText>& sources, Diagnostics& errors) {
+KubeData read_kube(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+                   Diagnostics& errors) {
   const std::string expected = "expected StatefulSets, Pods or PersistentVolumeClaims";
-  KubeData data;
-  std::set<std::array<std::string, 3>> seen;
+  std::vector<Tree> all;
   for (const SourceText& source : sources) {
-    const std::vector<Tree> objects = parse_objects(source, expected, errors);
-    for (const Tree& object : objects) {
-      // Exports often overlap, such as those of one namespace and of all. The first copy counts.
-      const std::string name = object_name_of(object);
-      if (name.empty() ||
-          seen.insert({kind_of_object(object), namespace_of_object(object), name}).second)
-        add_kube_object(object, data, errors);
-    }
+    std::vector<Tree> objects = parse_objects(source, expected, errors);
     if (!objects.empty() && std::ranges::all_of(objects, &std::string::empty, kind_of_object))
       reject_document(objects.front(), source.file, "unknown content: " + expected, errors);
+    std::ranges::move(objects, std::back_inserter(all));
   }
+  KubeData data;
+  data.objects = operators::newest_copies(std::move(all), evidence);
+  for (const Tree& object : data.objects) add_kube_object(object, data, errors);
   return data;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "../../../operators/input/evidence.hpp"
 #include "ballast/tidb/backend/load.hpp"
 #include "status_reader.hpp"
 
@@ -37,6 +38,7 @@ struct KubePod {
   std::string instance;
   std::string phase;
   doc::Tree spec;  // of the pod
+  std::string file;
 };
 
 struct KubeClaim {
@@ -56,12 +58,19 @@ struct KubeData {
   kube::SchedulingState scheduling;
   std::vector<doc::Tree> config_maps{};
   std::vector<doc::Tree> services{};
+  std::vector<doc::Tree> objects{};  ///< of all kinds
 };
-KubeData read_kube(const std::vector<SourceText>& sources, Diagnostics& errors);
+KubeData read_kube(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+                   Diagnostics& errors);
+
+struct InfraObjects {
+  std::vector<doc::Tree> nodes, volumes;
+};
 
 /// --nodes: `kubectl get nodes` or the short form; its local volumes become volumes. Errors: E009,
 /// E015.
 /// --pvs: `kubectl get pv`. Both are written to `live`.
-void read_infra(const LoadRequest& request, Live& live, Diagnostics& errors);
+InfraObjects read_infra(const LoadRequest& request, Live& live, operators::InputEvidence& evidence,
+                        Diagnostics& errors);
 
 }  // namespace ballast::tidb

@@ -5,11 +5,13 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
+#include "pd_output.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 namespace ballast::tidb {
 
@@ -17,11 +19,28 @@ namespace {
 
 using doc::Tree;
 
-/// `tiup ctl` announces the component before its output. The line is emptied, which keeps the line
-/// numbers of messages right.
-SourceText without_banner(SourceText source) {
-  if (source.text.starts_with("Starting component")) source.text.erase(0, source.text.find('\n'));
-  return source;
+using operators::Statement;
+
+/// An absent store is worse than one that is being removed, and better than one that has failed.
+constexpr int kAbsentStoreHarm = 2;
+
+std::string host_of_member(const Tree& item) {
+  const Tree* urls = item.find("peer_urls");
+  if (items_of(urls).empty()) urls = item.find("client_urls");
+  if (items_of(urls).empty()) return "";
+  std::string host = items_of(urls).front().text();
+  host.erase(0, host.find("://") == std::string::npos ? 0 : host.find("://") + 3);
+  return host.substr(0, host.find_first_of(":/"));
+}
+
+/// PD calls a store Disconnected 20 s after its last heartbeat, so an Up store dates the list.
+std::optional<Time> time_of_list(const Tree& stores) {
+  std::optional<Time> newest;
+  for (const Tree& item : stores.items()) {
+    if (text_at(item, {"store", "state_name"}) == "Up")
+      newest = std::max(newest, time_of(item.at({"status", "last_heartbeat_ts"})));
+  }
+  return newest > 0 ? newest : std::nullopt;
 }
 
 /// A rule, or a bundle of rules as `config placement-rules rule-bundle load` prints it.
@@ -48,19 +67,22 @@ Isolation isolation_of(const Tree& labels, const std::string& level) {
 
 class PdReader {
  public:
-  explicit PdReader(Diagnostics& errors) : errors_(errors) {}
+  PdReader(operators::InputEvidence& evidence, Diagnostics& errors)
+      : evidence_(evidence), errors_(errors) {}
 
   void read(const SourceText& source) {
     // This is what pd-ctl prints instead of the rules if they are switched off.
-    if (source.text.starts_with("[412]") &&
-        source.text.find("placement rules feature is disabled") != std::string::npos)
+    if (source.text.find("[412]") != std::string::npos &&
+        source.text.find("placement rules feature is disabled") != std::string::npos) {
+      data_.are_rules_off = true;
       return;
-    const auto documents = parse_source(without_banner(source), kExpected, errors_);
+    }
+    const auto documents = parse_source(source, kExpected, errors_);
     if (!documents) return;
     for (const Tree& document : *documents) read_document(document, source.file);
   }
 
-  PdData take() {
+  PdOutput take() {
     std::ranges::sort(data_.stores, {}, &Store::id);
     std::ranges::sort(data_.members, {}, &Member::name);
     return std::move(data_);
@@ -74,15 +96,14 @@ class PdReader {
   void read_document(const Tree& document, const std::string& file) {
     const Tree& first = or_null(document.items().empty() ? nullptr : &document.items().front());
     if (const Tree& stores = value_at(document, {"stores"}); stores.is_list()) {
-      data_.has_stores = true;
-      for (const Tree& item : stores.items()) store(item);
+      store_list(stores, document.place());
     } else if (const Tree& members = value_at(document, {"members"}); members.is_list()) {
       data_.has_members = true;
-      for (const Tree& item : members.items()) member(item, false);
+      member_list(members, document, false);
       data_.leader = text_of(document.at({"leader", "name"}));
     } else if (first.find("health") != nullptr) {
       data_.has_health = true;
-      for (const Tree& item : document.items()) member(item, true);
+      member_list(document, document, true);
     } else if (document.at({"store", "id"}) != nullptr) {
       errors_.add("E015", "-",
                   "this is the output of pd-ctl store ID; a plan needs all stores, so run pd-ctl "
@@ -98,6 +119,30 @@ class PdReader {
     } else {
       reject_document(document, file, fmt::format("unknown content: {}", kExpected), errors_);
     }
+  }
+
+  void store_list(const Tree& stores, const Place& place) {
+    const auto seen = time_of_list(stores);
+    if (seen) evidence_.taken_at(*seen, place, 20);
+    if (!data_.has_stores || seen > data_.absent_store.seen)
+      data_.absent_store = {place, "absent", kAbsentStoreHarm, {}, seen};
+    data_.has_stores = true;
+    data_.responses.push_back({place, true});
+    for (const Tree& item : stores.items()) store(item, seen);
+  }
+
+  void member_list(const Tree& members, const Tree& document, bool is_health) {
+    data_.responses.push_back(
+        {document.place(), false, {}, {}, text_at(document, {"header", "cluster_id"})});
+    std::set<std::string> names;
+    for (const Tree& item : members.items()) {
+      member(item, is_health);
+      names.insert(text_of(item.find("name")));
+    }
+    names.erase("");
+    const Statement said{document.place(), joined(names, ", ")};
+    if (!first_members_) first_members_ = said;
+    evidence_.prefers_second("the list of PD members", *first_members_, said);
   }
 
   void rule(const Tree& item) {
@@ -125,12 +170,21 @@ class PdReader {
   void config(const Tree& document) {
     const Tree* section = document.find("replication");
     const Tree& settings = section == nullptr ? document : *section;
-    if (text_at(settings, {"enable-placement-rules"}) == "true")
-      data_.placement_rules_enabled = true;
+    const std::string has_rules = text_at(settings, {"enable-placement-rules"});
+    if (has_rules == "true") data_.placement_rules_enabled = true;
+    if (has_rules == "false") data_.are_rules_off = true;
     if (const Tree* level = settings.find("isolation-level"))
       data_.isolation = isolation_of(value_at(settings, {"location-labels"}), level->text());
     const Replication replication = read_replication(document);
-    if (replication.max_replicas > 0) data_.max_replicas = replication.max_replicas;
+    if (const std::int64_t count = replication.max_replicas.value_or(0); count > 0) {
+      // More replicas need more stores.
+      const Statement said{document.place(), std::to_string(count),
+                           static_cast<int>(std::min(count, kMostReplicas))};
+      if (!max_replicas_ || evidence_.prefers_second("max-replicas", *max_replicas_, said)) {
+        max_replicas_ = said;
+        data_.max_replicas = replication.max_replicas;
+      }
+    }
     if (!replication.location_labels.empty()) data_.location_labels = replication.location_labels;
     const Tree* ratio = document.at({"schedule", "low-space-ratio"});
     if (ratio != nullptr) data_.low_space_ratio = ratio->as_double();
@@ -138,7 +192,7 @@ class PdReader {
       data_.max_store_down_s = duration_seconds(text_of(down));
   }
 
-  void store(const Tree& item) {
+  void store(const Tree& item, std::optional<Time> seen) {
     FieldReader fields(item.find("store"), "store", errors_);
     const auto id = id_of(fields.raw("id"));
     if (!id) return errors_.add("E015", "stores", "a store has no id", item.place());
@@ -154,12 +208,18 @@ class PdReader {
     const std::string address = fields.string("address");
     store.host = address.substr(0, address.rfind(':'));
     const bool is_ip = store.host.find_first_not_of("0123456789.") == std::string::npos;
-    store.pod = is_ip ? store.host : address.substr(0, address.find('.'));
+    store.pod = is_ip ? store.host : store.host.substr(0, store.host.find('.'));
     for (const MapReader& label : fields.children("labels"))
       store.labels[label.string("key")] = label.string("value");
     store.tiflash = lookup(store.labels, "engine") == "tiflash";
     status(item, store);
-    same_or_add(std::move(store), item.place());
+    if (store.state != StoreState::Tombstone) {
+      data_.responses.back().hosts.push_back(store.host);
+      if (!is_ip) data_.responses.back().ids.push_back(store_identity(store));
+    }
+    Statement said = statement_of(store.state, item.place());
+    said.seen = seen;
+    add_store(std::move(store), said);
   }
 
   void status(const Tree& item, Store& store) {
@@ -172,32 +232,64 @@ class PdReader {
     store.since = status.time("last_heartbeat_ts", data_.newest);
   }
 
-  void same_or_add(Store store, const Place& place) {
-    const auto old = std::ranges::find(data_.stores, store.id, &Store::id);
-    if (old == data_.stores.end()) {
-      data_.stores.push_back(std::move(store));
-    } else if (old->state != store.state || old->pod != store.pod ||
-               old->leaders != store.leaders) {
-      errors_.add("E015", "stores",
-                  fmt::format("store {} is given twice, with different content", store.id), place);
+  void add_store(Store store, const Statement& said) {
+    const auto [known, is_new] = data_.store_statements.emplace(store.id, said);
+    if (is_new) return data_.stores.push_back(std::move(store));
+    Store& old = *find_by(data_.stores, store.id, &Store::id);
+    if (!prefers_second_store(old, known->second, store, said)) return;
+    old = std::move(store);
+    known->second = said;
+  }
+
+  bool prefers_second_store(const Store& first, Statement first_said, const Store& second,
+                            Statement second_said) {
+    const std::string subject = fmt::format("store {} ({})", first.id, first.pod);
+    if (first.pod != second.pod) {
+      first_said.value += " on " + first.pod;
+      second_said.value += " on " + second.pod;
     }
+    if (first_said.value != second_said.value)
+      return evidence_.prefers_second(subject, first_said, second_said);
+    // The sizes change all the time, so they contradict each other only if nothing orders them.
+    if (first_said.seen && second_said.seen && first_said.seen != second_said.seen)
+      return second_said.seen > first_said.seen;
+    if (!first.available_bytes || !second.available_bytes) return !first.available_bytes;
+    const auto with_size = [](Statement& said, const Store& store, const Store& other) {
+      said.value = fmt::format("left with {} bytes", store.available_bytes.value_or(0));
+      said.harm = store.available_bytes < other.available_bytes ? 1 : 0;
+    };
+    with_size(first_said, first, second);
+    with_size(second_said, second, first);
+    return evidence_.prefers_second(subject, first_said, second_said);
   }
 
   void member(const Tree& item, bool is_health) {
     const std::string name = text_of(item.find("name"));
     const auto id = known_id(item.find("member_id"), "members.member_id", errors_);
+    data_.responses.back().hosts.push_back(host_of_member(item));
+    if (id > 0U) data_.responses.back().ids.push_back(std::to_string(*id));
     if (name.empty()) return nameless(item, id);
     Member* old = find_by(data_.members, name, &Member::name);
     if (old == nullptr) {
       old = &data_.members.emplace_back();
       old->name = name;
       old->id = id.value_or(0);
-    } else if (id && old->id != 0 && old->id != *id) {
-      errors_.add("E015", "members",
-                  fmt::format("member {} is given twice, with different ids", quoted(name)),
-                  item.place());
+    } else if (id && old->id != 0 && static_cast<double>(old->id) != static_cast<double>(*id)) {
+      // jq rounds IDs to doubles. Any other difference means that the member was replaced.
+      evidence_.contradict(fmt::format("PD member {} has the ID {} in {}, but {} in {}", name,
+                                       old->id, data_.member_places.at(name).file, *id,
+                                       item.place().file));
     }
-    if (is_health) old->healthy = is_true(item.find("health"));
+    Place& place = data_.member_places.emplace(name, item.place()).first->second;
+    if (!is_health) return;
+    Member said = *old;
+    said.healthy = is_true(item.find("health"));
+    if (has_health_.insert(name).second ||
+        evidence_.prefers_second("PD member " + name, statement_of(*old, place),
+                                 statement_of(said, item.place()))) {
+      old->healthy = said.healthy;
+      place = item.place();
+    }
   }
 
   /// PD lists a member from the moment it is added, and names it once it has started.
@@ -206,12 +298,8 @@ class PdReader {
       return errors_.add("E015", "members", "a member has neither a name nor an id", item.place());
     const std::string subject = fmt::format("member {}", *id);
     if (contains(data_.remarks, subject, &Remark::subject)) return;
-    std::string host;
-    if (const std::vector<Tree>& urls = items_of(item.find("peer_urls")); !urls.empty()) {
-      host = urls.front().text();
-      host.erase(0, host.find("://") == std::string::npos ? 0 : host.find("://") + 3);
-      host = host.substr(0, host.find_first_of(".:/"));
-    }
+    std::string host = host_of_member(item);
+    host = host.substr(0, host.find('.'));
     data_.remarks.push_back(
         {"W-MEMBER-NAMELESS", subject,
          fmt::format("PD lists it without a name{}, so it was added but has not started. The plan "
@@ -220,8 +308,11 @@ class PdReader {
                      host.empty() ? "" : fmt::format(", at {}", host), *id)});
   }
 
+  operators::InputEvidence& evidence_;
   Diagnostics& errors_;
-  PdData data_;
+  PdOutput data_;
+  std::optional<Statement> first_members_, max_replicas_;
+  std::set<std::string> has_health_;  ///< the members whose health was read
 };
 
 }  // namespace
@@ -240,10 +331,36 @@ std::optional<std::int64_t> pd_size(std::string_view text) {
   return std::nullopt;
 }
 
-PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  PdReader reader(errors);
+Statement statement_of(StoreState state, Place place) {
+  const int harm = state == StoreState::Up          ? 0
+                   : state == StoreState::Offline   ? kAbsentStoreHarm - 1
+                   : state == StoreState::Tombstone ? kAbsentStoreHarm
+                                                    : kAbsentStoreHarm + 1;
+  return {std::move(place),
+          std::string(name_of(state)),
+          harm,
+          {},
+          {},
+          state == StoreState::Tombstone ? 1 : 0};
+}
+
+Statement statement_of(const Member& member, Place place) {
+  return {std::move(place), member.healthy ? "healthy" : "unhealthy", member.healthy ? 0 : 2};
+}
+
+PdOutput read_pd_output(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+                        Diagnostics& errors) {
+  PdReader reader(evidence, errors);
   for (const SourceText& source : sources) reader.read(source);
   return reader.take();
+}
+
+PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors) {
+  operators::InputEvidence evidence("", false);
+  const PdOutput output = read_pd_output(sources, evidence, errors);
+  // This interface has no other way to report that two outputs disagree.
+  for (const ballast::Remark& doubt : evidence.doubts()) errors.add("E015", "-", doubt.text);
+  return static_cast<const PdData&>(output);
 }
 
 }  // namespace ballast::tidb

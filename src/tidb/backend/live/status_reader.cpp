@@ -104,6 +104,8 @@ class StatusReader {
     if (fields.has("synced") && synced != false) synced = fields.raw("synced")->as_bool();
     status.is_empty = entries_of(fields.node()).empty();
     sets(fields, status);
+    if (const Tree* list = fields.find(row.is_store() ? "stores" : "members"))
+      status.list_place = list->key_place();
     if (row.is_member()) members(fields);
     if (row.is_store()) stores(row, fields);
     if (row.reports_health) pod_health(fields);
@@ -115,8 +117,10 @@ class StatusReader {
     status.is_list = status.is_list || set.is_list();
     for (const Tree& item : set.items())
       status.sets.push_back(read_set_status({&item, fields.path_of("statefulSet"), errors_}));
-    if (set.is_map())
+    if (set.is_map()) {
       status.sets.emplace_back(read_set_status(fields.child("statefulSet"))).key = part_;
+      status.sets.back().image = fields.string("image");
+    }
     fields.each("statefulSets", [&](const std::string& key, FieldReader one) {
       status.sets.emplace_back(read_set_status(std::move(one))).key = key;
     });
@@ -132,6 +136,7 @@ class StatusReader {
       fields.each(key, [&](const std::string& name, FieldReader one) {
         live_.members.push_back({one.id("id"), one.string("name", name), one.flag("health", true),
                                  key == "peerMembers", time(one)});
+        data_.member_places.emplace(live_.members.back().name, or_null(one.node()).place());
       });
     }
     live_.leader = fields.child("leader").string("name", live_.leader);
@@ -192,6 +197,7 @@ class StatusReader {
     store.leaders_before = fields.number("leaderCountBeforeUpgrade");
     store.since = time(fields);
     store.peer = list == "peerStores";
+    data_.store_places.emplace(store.id, value.place());
     live_.stores.push_back(std::move(store));
   }
 
@@ -211,6 +217,7 @@ SetStatus read_set_status(FieldReader fields) {
   set.observed_generation = fields.number("observedGeneration");
   set.current_revision = fields.string("currentRevision");
   set.update_revision = fields.string("updateRevision");
+  set.place = or_null(fields.node()).place();
   return set;
 }
 

@@ -20,6 +20,8 @@ struct SetStatus {
   std::optional<std::int64_t> observed_generation;
   std::string current_revision;
   std::string update_revision;
+  std::string image;  // of the component's container; empty: not known
+  Place place;
 };
 
 SetStatus read_set_status(FieldReader fields);
@@ -36,6 +38,7 @@ struct ComponentStatus {
   bool is_list = false;
   bool is_empty = false;  // The operator writes {} until it has created the component.
   std::vector<Failure> failures;
+  Place list_place;  // of its stores or members; no file: the status does not list them
 };
 
 /// The parts of a status that must still be matched with the sets and their pods.
@@ -43,6 +46,8 @@ struct StatusData {
   PerComponent<ComponentStatus> components;
   bool has_tiflash_stores = false;
   std::vector<TidbMember> tidb_members;
+  std::map<std::uint64_t, Place> store_places;
+  std::map<std::string, Place> member_places;
 };
 
 /// The status of the objects of one side; of heterogeneous clusters, all of them together. Phases,

@@ -166,6 +166,7 @@ std::optional<Tree> pd_config_of(const Live& live) {
   Tree replication = Tree::map();
   put(replication, "max-replicas", live.max_replicas);
   put(replication, "location-labels", join(live.location_labels, ","));
+  if (live.placement_rules_off) replication.set("enable-placement-rules", text("false"));
   Tree ratio = Tree::floating(fmt::format("{}", live.low_space_ratio));
   return Tree::map({{"replication", std::move(replication)},
                     {"schedule", Tree::map({{"low-space-ratio", std::move(ratio)}})}});

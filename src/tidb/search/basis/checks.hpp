@@ -20,4 +20,8 @@ void check_independent_sets(const Input& input, Outcome& outcome);
 /// Warns about what the running release of the operator does differently, or that it is unknown.
 void check_operator_release(const Input& input, Outcome& outcome);
 
+/// The assumptions that stand in for the sizes of the stores, and for PD's configuration.
+plan::CodedText assumed_store_sizes(const Live& live);
+plan::CodedText assumed_replication(const Input& input);
+
 }  // namespace ballast::tidb

@@ -81,9 +81,7 @@ void check_drain(const Live& live, const std::vector<Store>& stores, const Store
                             "labels, and the other Up stores have {}",
                             rule.count, level, targets));
   } else if (!pool.has_sizes) {
-    append_once(outcome.assumptions,
-                {"A-DRAIN-CAPACITY",
-                 "the other stores can take the drained data (store sizes are missing)"});
+    append_once(outcome.assumptions, assumed_store_sizes(live));
   } else if (pool.moved_gib > free_gib + 0.05) {
     add_warning(
         outcome, "W-DRAIN-NO-ROOM", leaving.pod,
@@ -94,6 +92,19 @@ void check_drain(const Live& live, const std::vector<Store>& stores, const Store
 }
 
 }  // namespace
+
+plan::CodedText assumed_store_sizes(const Live& live) {
+  if (live.store_labels_known)
+    return {"A-STORE-SIZES",
+            "the other stores can take the drained data (PD lists no size for some)"};
+  return {"A-DRAIN-CAPACITY",
+          "the other stores can take the drained data (store sizes are missing)"};
+}
+
+plan::CodedText assumed_replication(const Input& input) {
+  return {"A-PD-CONFIG",
+          fmt::format("max-replicas is {} (PD's configuration was not given)", input.max_replicas)};
+}
 
 void check_drains(const Input& input, Outcome& outcome) {
   const Live& live = input.live;

@@ -94,8 +94,11 @@ void check_placement_rules(const Input& input, Outcome& outcome) {
     return line.action == Action::ScaleIn && is_of_region_store(line);
   });
   if (live.placement_rules.empty() || !live.store_labels_known) {
-    // Without any output of pd-ctl, the plan already says that it assumes the state of the stores.
-    if (removes_store && (live.placement_rules_enabled || !live.placement_rules.empty())) {
+    if (!removes_store || live.placement_rules_off) return;
+    // Without the stores of pd-ctl, the plan already says that free space was not checked.
+    if (!live.placement_rules.empty()) {
+      append_once(outcome.assumptions, assumed_store_sizes(live));
+    } else if (live.store_labels_known || live.placement_rules_enabled) {
       outcome.assumptions.push_back(
           {"A-PLACEMENT-RULES",
            "no placement rule needs the removed stores (to check this, the plan needs the output "
@@ -122,6 +125,17 @@ void check_placement_rules(const Input& input, Outcome& outcome) {
     remedy.commands = {pdctl(input, "config placement-rules show")};
     return block_at(outcome, i, std::move(block), std::move(remedy));
   }
+}
+
+void assume_pd_config(const Input& input, Outcome& outcome) {
+  const bool stops_store = std::ranges::any_of(outcome.steps, [](const Line& line) {
+    return is_of_region_store(line) &&
+           (line.action == Action::ScaleIn || line.action == Action::RestartPod ||
+            line.action == Action::FailoverReplace);
+  });
+  // Without the stores, the plan already says that these checks were not made.
+  if (stops_store && input.live.stores_known && !input.live.replication_known)
+    outcome.assumptions.push_back(assumed_replication(input));
 }
 
 /// Operator v1 ends each reconcile early while a store drains, before it looks at any volume.
@@ -464,6 +478,7 @@ void review(const Input& input, Outcome& outcome) {
   check_version_skew(input, outcome);
   check_new_versions(input, outcome);
   check_drains(input, outcome);
+  assume_pd_config(input, outcome);
   check_late_expansion(input, outcome);
   check_independent_sets(input, outcome);
   if (input.options.profile == Profile::V16) check_known_differences(input, outcome);

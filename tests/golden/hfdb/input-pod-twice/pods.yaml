@@ -86,7 +86,7 @@ items:
   status: {phase: Running, podIP: 10.1.0.6}
 - kind: Pod
   metadata:
-    name: demo-storage-1
+    name: demo-storage-1-copy
     namespace: fdb
     labels:
       foundationdb.org/fdb-cluster-name: demo

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Decides whether the inputs describe one cluster at one moment, and which to use if they disagree.
+// The readers of each operator report what their inputs state. All times are Unix seconds.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/core/remark.hpp"
+#include "ballast/operators/input/diagnostics.hpp"
+
+namespace ballast::operators {
+
+/// What one input says about one thing, such as the state of a store.
+struct Statement {
+  Place place;
+  std::string value;                    ///< follows "is" in a sentence
+  int harm = 0;                         ///< higher is worse; two failures with the same harm agree
+  std::optional<std::int64_t> since{};  ///< when it became true
+  std::optional<std::int64_t> seen{};   ///< when the input was taken
+  std::optional<std::int64_t> revision{};  ///< a number that only grows, such as a generation
+  bool is_copy = false;  ///< the operator copied it into its status, so it can lag behind
+};
+
+class InputEvidence {
+ public:
+  static constexpr std::string_view kOutdated = "W-INPUT-OUTDATED";
+  static constexpr std::string_view kStatusBehind = "A-STATUS-BEHIND";
+
+  /// `conflict_code` is the tool's code for inputs that disagree. `are_simultaneous` says that the
+  /// kubectl plugin read all inputs in one run, and the custom resource first.
+  InputEvidence(std::string conflict_code, bool are_simultaneous)
+      : conflict_code_(std::move(conflict_code)), are_simultaneous_(are_simultaneous) {}
+
+  /// Compares one part of an input's identity with the first input that stated the same `key`. A
+  /// list may also cover other clusters, so the input is foreign only if no value is shared.
+  void identify(std::string_view key, const Place& place, std::vector<std::string> values);
+  /// Adds an error for each foreign file.
+  void reject_foreign(std::string_view cluster, std::string_view code, Diagnostics& errors) const;
+
+  /// The input contains this time, so it was taken later.
+  void mentions(std::int64_t time, const Place& place);
+  /// The input was taken at `time`, or at most `slack_s` later.
+  void taken_at(std::int64_t time, const Place& place, std::int64_t slack_s);
+  /// Records a doubt about each input that was taken long before a time that another contains. Call
+  /// it after all times are known. Returns the newest time if there is such an input.
+  std::optional<std::int64_t> find_outdated();
+
+  /// Whether to use `second`: the newer statement if that is certain, else the worse one, else the
+  /// first. A disagreement is recorded with both places.
+  bool prefers_second(std::string_view subject, const Statement& first, const Statement& second);
+  /// Records a disagreement that leaves no choice.
+  void contradict(std::string text);
+
+  [[nodiscard]] bool are_simultaneous() const { return are_simultaneous_; }
+  /// Warnings. With any of them, no check that needs evidence is made.
+  [[nodiscard]] std::vector<Remark> doubts() const;
+  /// The points on which the operator's status is merely behind a newer input.
+  [[nodiscard]] std::vector<Remark> assumptions() const;
+
+ private:
+  struct Identity {
+    Place place;
+    std::vector<std::string> values;
+  };
+  struct Moment {
+    std::int64_t time;
+    Place place;
+    std::int64_t slack_s = 0;
+  };
+
+  std::string conflict_code_;
+  bool are_simultaneous_;
+  std::map<std::string, Identity, std::less<>> identities_;
+  std::vector<Error> foreign_;
+  std::optional<Moment> newest_;
+  std::vector<Moment> taken_;
+  std::vector<std::string> outdated_, conflicts_, lags_;
+};
+
+}  // namespace ballast::operators
