@@ -89,7 +89,7 @@ class Checks:
         self.expect_narrow("the upgrade", text)
         numbers = [int(number) for number in re.findall(r"^ +(\d+)\. ", text, re.MULTILINE)]
         self.expect(numbers and numbers == sorted(set(numbers)), "the steps are out of order", text)
-        self.expect("Missing step numbers are waits and bookkeeping" in text, "the gaps in the step numbers are not explained", text)
+        self.expect("-v adds the waits and the bookkeeping" in text, "the gaps in the step numbers are not explained", text)
 
     def verdicts(self):
         for command, goal, assessment in PLANS:

@@ -7,6 +7,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "markdown_text.hpp"
+#include "plan_text.hpp"
 
 namespace ballast::report {
 namespace {
@@ -78,7 +79,8 @@ std::string plan_to_comment(const plan::Plan& plan) {
     items.push_back(fmt::format("- **{}.** {}\n", summary.outline.label(i),
                                 escaped(clipped(summary.outline.items[i].text))));
   }
-  add_list(text, "Steps", items);
+  add_list(text, has_gaps(summary.outline) ? "Steps, without waits and bookkeeping" : "Steps",
+           items);
   add_list(text, "Assumptions and notes", remark_items(summary.remarks));
   return text + fmt::format("\n<sub>{}</sub>\n", escaped(clipped(origin_text(plan))));
 }

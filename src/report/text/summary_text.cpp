@@ -23,10 +23,10 @@ constexpr std::ptrdiff_t kAnyLines = std::numeric_limits<std::ptrdiff_t>::max();
 std::ptrdiff_t lines_in(std::string_view text) { return std::ranges::count(text, '\n'); }
 
 std::string_view verbose_hint(const plan::Plan& plan, const Summary& summary) {
-  if (summary.outline.bookkeeping + summary.outline.waits > 0)
-    return "Missing step numbers are waits and bookkeeping. Use -v to see everything.";
-  if (!summary.omitted.empty()) return "Use -v to see everything.";
-  return plan.steps.empty() ? "" : "Use -v for every step and command.";
+  if (summary.omitted.empty())
+    return plan.steps.empty() ? "" : "Use -v for every step and command.";
+  // The heading of the steps may already mention -v.
+  return has_gaps(summary.outline) ? "" : "Use -v to see everything.";
 }
 
 class SummaryPrinter {
@@ -91,7 +91,7 @@ class SummaryPrinter {
   void print_outline(const Outline& outline, std::ptrdiff_t most_lines) {
     constexpr std::size_t kFewestItems = 3;
     if (outline.items.empty()) return;
-    heading("Steps:");
+    heading(has_gaps(outline) ? "Steps (-v adds the waits and the bookkeeping):" : "Steps:");
     std::size_t width = 0;
     for (std::size_t i = 0; i < outline.items.size(); ++i)
       width = std::max(width, outline.label(i).size());

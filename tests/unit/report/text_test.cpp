@@ -82,7 +82,7 @@ Blocked
         kubectl get nodes
 
 Checks
-  completion: failed
+  completion: failed (introduced by the change)
 
 Not part of this plan
   the version change is made after this [UPGRADE]
