@@ -12,7 +12,8 @@ PAGE = ROOT / "man/ballast-codes.7"
 SECTIONS = {"GANETI": "ganeti", "HPLAN": "hplan", "KUBERNETES": "kubernetes", "FOUNDATIONDB": "fdb", "TIDB": "tidb"}
 EFFECTS = {
     "": "", "routine": "", "confirms": "Passes the check", "fails": "Fails the check", "existing": "An existing problem for the check",
-    "worsens": "Worsens an existing problem for the check", "cures": "The plan cures", "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
+    "worsens": "Worsens an existing problem for the check", "cures": "The plan cures",
+    "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
     "lacks": "Not checked:", "doubts": "No check that needs evidence is made, nor",
 }
 MARKUP = re.compile(r"(`[^`]+`|\b[a-z][\w-]*\([1578]\))([.,;:)]*) *")

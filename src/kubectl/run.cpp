@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "../operators/cli/health_report.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/fdb/cli/run.hpp"
@@ -228,6 +229,9 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   const Result<int> status = temporary.path().empty()
                                  ? fail("cannot create a temporary directory; check TMPDIR")
                                  : PluginRun(options, temporary.path(), streams).run();
+  if (!status && options.command == "analyze")
+    operators::write_error_metric(
+        options.metrics, {{"namespace", options.name_space}, {"cluster", options.cluster}});
   return status ? *status : cli::report_failure(streams, kTool, status.error(), options.is_json);
 }
 

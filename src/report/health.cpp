@@ -35,9 +35,10 @@ Health health_of(const Finding& finding) {
 }
 
 bool needs_attention(const Finding& finding) {
-  // A read-only account never has the database's own status, and the operator's stands in for it.
-  return health_of(finding) != Health::Healthy && finding.code != "A-NO-DATABASE-STATUS" &&
-         finding.code != "database-assumed";
+  // The operator's status stands in for these inputs, which a read-only account may never have.
+  constexpr auto kOptional = std::to_array<std::string_view>(
+      {"A-NO-DATABASE-STATUS", "A-PODS", "database-assumed", "pods-assumed"});
+  return health_of(finding) != Health::Healthy && !contains(kOptional, finding.code);
 }
 
 }  // namespace ballast::report

@@ -179,13 +179,15 @@ class Tidb:
                 if component != "tidb":
                     claim = f"{'data' if self.is_v2 else component}-{name}"
                     claims[claim] = self.state.node(i)
-                    items.append({"kind": "PersistentVolumeClaim", "metadata": self.metadata(claim, labels=self.labels(component)), "status": {"phase": "Bound"},
+                    items.append({"kind": "PersistentVolumeClaim", "metadata": self.metadata(claim, labels=self.labels(component)),
+                                  "status": {"phase": "Bound"},
                                   "spec": {"storageClassName": "local", "volumeName": self.state.uid(claim), "resources": {"requests": {"storage": "100Gi"}}}})
         return items, claims
 
     def files(self):
         state = self.state
-        stores = [{"store": {"id": self.store_id(i), "address": f"{self.host('tikv', i)}:20160", "state_name": "Up" if self.is_up("tikv", i) else "Disconnected"},
+        stores = [{"store": {"id": self.store_id(i), "address": f"{self.host('tikv', i)}:20160",
+                             "state_name": "Up" if self.is_up("tikv", i) else "Disconnected"},
                    "status": {"capacity": "100GiB", "available": f"{100 - state.used_gib}GiB", "used_size": f"{state.used_gib}GiB", "region_count": 60,
                               "last_heartbeat_ts": stamp(state.time - (5 if self.is_up("tikv", i) else 270))}} for i in range(state.stores)]
         members = [{"name": self.pod_name("pd", i).replace("meta-pd", "meta"), "member_id": self.cluster_id + 10**6 * (i + 1),

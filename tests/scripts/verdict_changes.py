@@ -5,6 +5,7 @@ import argparse
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -42,10 +43,10 @@ class Case(unittest.TestCase):
         origins = {(check["code"], check["origin"]) for check in self.document["checks"] if "origin" in check}
         return self.document["verdict"], origins, [run.returncode for run in runs]
 
-    def assert_report(self, command, verdict, statuses):
-        """A health report is silent only if it is healthy, and writes its metrics in either case."""
+    def assert_report(self, command, verdict, statuses, is_quiet=False):
+        """The metrics are written whether or not the report is quiet."""
         quiet = self.run_tool(*command, "--quiet-if-nothing", "--metrics", "health.prom")
-        self.assertEqual((quiet.returncode, quiet.stdout + quiet.stderr == ""), (0, verdict == "healthy"), quiet.stdout + quiet.stderr)
+        self.assertEqual((quiet.returncode, quiet.stdout + quiet.stderr == ""), (0, is_quiet), quiet.stdout + quiet.stderr)
         self.assertRegex((self.directory / "health.prom").read_text(), rf'\nballast_health{{namespace="\w+",cluster="[\w-]+",verdict="{verdict}"}} 1\n')
         self.assertEqual([self.run_tool(*command, f"--fail-on={level}").returncode for level in ("danger", "unchecked")], statuses)
         self.assertEqual(json.loads(self.run_tool(*command, "--json").stdout)["summary"]["verdict"], verdict)
@@ -62,6 +63,12 @@ class FoundationDB(Case):
     def inputs(self):
         return ["--current", self.write("cluster.json", self.cluster), "--status", self.write("status.json", self.status),
                 "--kube", self.write("kube.json", self.kube)]
+
+    def nodes(self):
+        nodes = [{"kind": "Node", "metadata": {"name": f"node-{i}"}, "status": {"allocatable": {"cpu": "64", "memory": "256Gi"}}} for i in range(20)]
+        standard = {"kind": "StorageClass", "provisioner": "csi.example.com", "volumeBindingMode": "WaitForFirstConsumer",
+                    "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
+        return self.write("nodes.json", {"items": [*nodes, standard]})
 
     def fail_storage(self, *names):
         since = self.status["client"]["timestamp"] - 300
@@ -88,11 +95,7 @@ class FoundationDB(Case):
         self.assertEqual((origins, statuses[0]), ({("fault-tolerance", "inherited")}, 0))
         # Without the nodes, the replacement may never start.
         self.assertEqual(self.plan("processGroupsToRemove=[storage-5]")[1], {("fault-tolerance", "inherited")})
-        nodes = [{"kind": "Node", "metadata": {"name": f"node-{i}"}, "status": {"allocatable": {"cpu": "64", "memory": "256Gi"}}} for i in range(20)]
-        standard = {"kind": "StorageClass", "provisioner": "csi.example.com", "volumeBindingMode": "WaitForFirstConsumer",
-                    "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
-        _, origins, statuses = self.judge("hfdb", "plan", *self.inputs(), "--nodes", self.write("nodes.json", {"items": [*nodes, standard]}),
-                                          "--set=processGroupsToRemove=[storage-5]")
+        _, origins, statuses = self.judge("hfdb", "plan", *self.inputs(), "--nodes", self.nodes(), "--set=processGroupsToRemove=[storage-5]")
         self.assertEqual((origins, statuses[0]), ({("fault-tolerance", "cured")}, 0))
         self.assertEqual(self.plan(KNOB), ("unsafe", {("fault-tolerance", "inherited"), ("fault-tolerance", "worsened")}, [3, 3]))
 
@@ -134,6 +137,25 @@ class FoundationDB(Case):
         verdict, _, statuses = self.judge("hfdb", "plan", *single, "--set", MORE_CPU)
         self.assertEqual((verdict, statuses), ("caution", [0, 3]), self.document["assessment"])
 
+    def test_a_recreated_pod_is_no_cure(self):
+        self.fail_storage("storage-5")
+        self.assertEqual(self.judge("hfdb", "plan", *self.inputs(), "--nodes", self.nodes(), "--set=version=7.3.70")[1], {("fault-tolerance", "inherited")})
+
+    def test_an_incomplete_status_shows_no_fault_tolerance(self):
+        del self.status["cluster"]["data"], self.status["cluster"]["logs"]
+        self.status["cluster"]["messages"] = [{"name": "status_incomplete"}]
+        self.plan("version=7.3.70")
+        self.assertEqual({check["result"] for check in self.document["checks"] if check["code"] == "fault-tolerance"}, {"not_checked"})
+
+    def test_an_upgrade_stays_safe_while_it_runs(self):
+        upgrade = ["plan", *self.inputs(), "--set", "version=7.4.1"]
+        self.run_tool("hfdb", *upgrade, "--save-plan", "plan.json")
+        for step in range(1, len(json.loads((self.directory / "plan.json").read_text())["steps"])):
+            self.run_tool("hfdb", *upgrade, "--write-state", "later", "--stop-after", str(step))
+            later = ["--current=later/cluster.yaml", "--kube=later/kube.json", "--status=later/status.json"]
+            report = json.loads(self.run_tool("hplan", "check", "plan.json", *later, "--json").stdout)
+            self.assertNotIn(report["verdict"], ("unsafe", "blocked"), f"after step {step}: {report.get('assessment')}")
+
     def test_check_finds_a_new_danger(self):
         self.run_tool("hfdb", "plan", *self.inputs(), "--set", "processGroupsToRemove=[storage-4]", "--save-plan", "plan.json")
         self.assertEqual(self.run_tool("hplan", "check", "plan.json", *self.inputs()).returncode, 0)
@@ -141,11 +163,16 @@ class FoundationDB(Case):
         done = self.run_tool("hplan", "check", "plan.json", *self.inputs(), "--json")
         report = json.loads(done.stdout)
         self.assertEqual((done.returncode, report["problems"], report["verdict"]), (3, [], "unsafe"))
+        self.assertFalse(report["same_snapshot"])
         self.assertIn({"code": "settings", "from": "safe", "to": "unsafe"}, report["changed_checks"])
 
     def test_health_report(self):
-        self.assert_report(["hfdb", "analyze", *self.inputs()], "healthy", [0, 0])
-        self.assertEqual(self.run_tool("hfdb", "analyze", *self.inputs()[:2], "--fail-on=unchecked").returncode, 3)
+        self.assert_report(["hfdb", "analyze", *self.inputs()], "healthy", [0, 0], is_quiet=True)
+        for count in (2, 4):
+            self.assert_report(["hfdb", "analyze", *self.inputs()[:count]], "unchecked", [0, 3], is_quiet=True)
+        (self.directory / "failed.json").write_text("ERROR: Could not communicate with a quorum of coordination servers\n")
+        done = self.run_tool("hfdb", "analyze", *self.inputs()[:2], "--status", "failed.json", "--metrics", "health.prom")
+        self.assertEqual((done.returncode, re.findall(r'verdict="(\w+)"', (self.directory / "health.prom").read_text())), (1, ["error"]))
         self.fail_storage("storage-5")
         self.assert_report(["hfdb", "analyze", *self.inputs()], "unhealthy", [3, 3])
 
@@ -167,6 +194,12 @@ class TiDB(Case):
     def inputs(self):
         return ["--current", self.write("cluster.json", self.cluster), "--kube", self.write("kube.json", self.kube), "--now", NOW, "--auto-failover=false"]
 
+    def store_list(self, count=5):
+        stores = [{"store": {"id": int(one["id"]), "address": one["podName"] + ":20160", "state_name": one["state"]},
+                   "status": {"capacity": "100GiB", "available": "90GiB", "used_size": "10GiB", "last_heartbeat_ts": NOW}}
+                  for one in self.cluster["status"]["tikv"]["stores"].values()]
+        return self.write("stores.json", {"stores": stores[:count]})
+
     def fail_store(self, number):
         self.cluster["status"]["tikv"]["stores"][str(number + 1)]["state"] = "Down"
 
@@ -185,15 +218,17 @@ class TiDB(Case):
         self.assertEqual(self.plan("tidb.replicas=1"), ("existing-problem", {("service", "inherited")}, [0, 0]))
         # Without PD's stores and configuration, the removal may never finish.
         self.assertIn(("service", "inherited"), self.plan("tikv.replicas=4")[1])
-        stores = [{"store": {"id": int(one["id"]), "address": one["podName"] + ":20160", "state_name": one["state"]},
-                   "status": {"capacity": "100GiB", "available": "90GiB", "used_size": "10GiB"}} for one in self.cluster["status"]["tikv"]["stores"].values()]
-        pd = ["--pd", self.write("stores.json", {"stores": stores}),
-              "--pd", self.write("config.json", {"replication": {"max-replicas": 3, "enable-placement-rules": "false"}})]
+        config = self.write("config.json", {"replication": {"max-replicas": 3, "enable-placement-rules": "false"}})
+        pd = ["--pd", self.store_list(), "--pd", config]
         self.assertIn(("service", "cured"), self.judge("htidb", "plan", *self.inputs(), *pd, "--set=tikv.replicas=4")[1])
         self.assertEqual(self.plan("tidb.requests.cpu=2"), ("caution", {("service", "inherited"), ("service", "worsened")}, [0, 3]))
         self.fail_store(0)
         verdict, origins, statuses = self.plan("version=v8.5.2")
         self.assertEqual((verdict, ("replicas", "worsened") in origins, statuses), ("unsafe", True, [3, 3]))
+
+    def test_a_store_list_without_an_up_store_is_a_contradiction(self):
+        self.judge("htidb", "drain", *self.inputs(), "--pd", self.store_list(4), "--node", "node-3")
+        self.assertIn("W-INPUTS-DISAGREE", [warning["code"] for warning in self.document["warnings"]])
 
     def test_check_reports_the_verdict_of_resume(self):
         self.save("plan", "--set", "version=v8.5.2")
@@ -231,7 +266,8 @@ class TiDB(Case):
                     self.assertIn(new.strip('"'), done.stderr)
 
     def test_health_report(self):
-        self.assert_report(["htidb", "show", *self.inputs()], "healthy", [0, 0])
+        self.assert_report(["htidb", "show", *self.inputs(), "--pd", self.store_list()], "healthy", [0, 0], is_quiet=True)
+        self.assert_report(["htidb", "show", *self.inputs()], "unchecked", [0, 3], is_quiet=True)
         self.assert_report(["htidb", "show", "--current", ROOT / "data/tidb/shop/cluster.yaml"], "unchecked", [0, 3])
         self.fail_store(4)
         self.assert_report(["htidb", "show", *self.inputs()], "unhealthy", [3, 3])

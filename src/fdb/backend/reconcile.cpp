@@ -77,7 +77,8 @@ class InputComparison {
     const std::string problem = is_available ? "not fully replicated" : "unavailable";
     if (db_.is_given) {
       // The operator writes its status as a whole, so a process that reports again dates it.
-      Statement noted = in_resource("health", problem, 1);
+      Statement noted =
+          in_resource("health", is_available ? "short of replicas" : "unavailable", 1);
       for (const ProcessGroup& group : cluster_.groups) {
         if (!group.processes.empty() && group.conditions.has(Condition::MissingProcesses))
           noted.since =

@@ -56,7 +56,10 @@ std::string reconciled_text(const Analysis& analysis) {
 std::string_view health_text(const Analysis& analysis, const Cluster& cluster) {
   if (!analysis.is_available) return "the database is unavailable";
   if (!analysis.is_well() || !cluster.disagreements.empty()) return "needs attention";
-  return analysis.is_known ? "healthy" : "reconciled, but the database was not checked";
+  if (!analysis.is_known) return "reconciled, but the database was not checked";
+  if (!cluster.database.coordinators_given)
+    return "reconciled, but the coordinators were not checked";
+  return cluster.given.pods ? "healthy" : "reconciled, but the pods were not checked";
 }
 
 std::string database_lines(const Analysis& analysis) {
@@ -148,8 +151,11 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
     find(Severity::Warning, "not-reconciled",
          "operator steps, an exclusion, a deletion or a maintenance are in progress");
   }
-  if (!analysis.is_known)
-    find(Severity::Note, "database-assumed", "the database's own status was not checked");
+  if (!analysis.is_known || !cluster.database.coordinators_given)
+    find(Severity::Note, "database-assumed",
+         analysis.is_known ? "the status does not list the coordinators"
+                           : "the database's own status was not checked");
+  if (!cluster.given.pods) find(Severity::Note, "pods-assumed", "the pods were not checked");
   report::DataTable classes{
       "classes",
       {"class", "wanted", "groups", "unhealthy", "leaving", "zones", "stored_bytes"},

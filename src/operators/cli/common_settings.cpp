@@ -34,6 +34,13 @@ cli::Binding input_files(std::vector<std::string>& into) {
   return cli::field::texts(into, "FILE", "file").as_list(cli::ListKind::None);
 }
 
+Option gate_option(CommonSettings& s, const SubcommandRoles& roles) {
+  Option option = cli::fail_on_option(s.fail_on);
+  if (!roles.health.empty())
+    option.help += fmt::format("; for {}, an unhealthy cluster is a danger", roles.health);
+  return option;
+}
+
 cli::OptionTable recorded_rows(CommonSettings& s) {
   return cli::joined_tables({selection_rows(s), input_rows(s, {}, {}), rule_rows(s, {})});
 }
@@ -103,7 +110,7 @@ cli::OptionTable output_rows(CommonSettings& s, const SubcommandRoles& roles, st
        cli::field::action([&s] { ++s.verbosity; }).as_list(cli::ListKind::Repeated), std::move(verbose_help)},
       {"detailed-exit-code", "all kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(s.detailed_exit_code),
        "exit with 2 if there are steps and the plan is not blocked"},
-      {cli::fail_on_option(s.fail_on), gated, kPlanOutputHeading, InPlan::No},
+      {gate_option(s, roles), gated, kPlanOutputHeading, InPlan::No},
   }});
 }
 // clang-format on

@@ -19,6 +19,13 @@ void add_health_metric(report::Labels cluster, std::string verdict, report::Metr
   metrics.add("health", "1 for the verdict of each cluster", std::move(cluster), 1);
 }
 
+void write_error_metric(const std::string& file, report::Labels cluster) {
+  if (file.empty()) return;
+  report::Metrics metrics;
+  add_health_metric(std::move(cluster), "error", metrics);
+  static_cast<void>(write_file(file, metrics.text()));
+}
+
 Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
                       cli::Streams& streams) {
   report::Document& document = health.document;

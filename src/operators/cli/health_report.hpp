@@ -22,6 +22,10 @@ struct HealthReport {
 Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
                       cli::Streams& streams);
 
+/// Replaces the metrics of an earlier run, which would otherwise keep saying "healthy". The caller
+/// already reports an error, so a second one is dropped.
+void write_error_metric(const std::string& file, report::Labels cluster);
+
 /// Whether --fail-on turns this verdict into the exit status 3.
 bool health_fails(report::Health health, cli::FailOn level);
 

@@ -11,6 +11,7 @@
 #include "ballast/core/wrap_width.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include "ballast/report/plan_json.hpp"
+#include "health_report.hpp"
 #include "plugin_errors.hpp"
 
 namespace ballast::operators {
@@ -88,6 +89,10 @@ class Run {
     }
     const Answer answer = planner_.answer(word, streams_);
     if (answer) return *answer;
+    if (word == "analyze" || word == "show") {
+      write_error_metric(settings_.files.metrics,
+                         {{"namespace", settings_.name_space}, {"cluster", settings_.name}});
+    }
     const bool is_usage = answer.error().front().fault == Fault::Usage;
     return refuse(answer.error(), is_usage ? usage_status() : cli::kFailed);
   }

@@ -157,6 +157,13 @@ Answer answer_show(const Settings& settings, const Loaded& loaded, std::string r
                                  std::move(remarks)};
   for (const plan::CodedText& assumption : settings.assumptions)
     health.document.findings.push_back({ballast::Severity::Note, assumption.code, assumption.text});
+  // The plugin says itself why it has no output of pd-ctl.
+  if (settings.pd.empty() && !settings.is_plugin && input.live.stores_known) {
+    constexpr const char* kText = "PD's own view, such as the free space of the stores (give --pd)";
+    health.text += fmt::format("Not checked: {}.\n", kText);
+    health.document.findings.push_back(
+        {ballast::Severity::Note, "A-NO-DATABASE-STATUS", fmt::format("no input has {}", kText)});
+  }
   return operators::present_health(kProgram, settings, std::move(health), streams);
 }
 

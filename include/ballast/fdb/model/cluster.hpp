@@ -80,4 +80,16 @@ struct Cluster {
   }
 };
 
+/// Whether the group's pod is so new that its processes are still expected to start.
+inline bool has_starting_pod(const Cluster& snapshot, const ClusterSpec& desired,
+                             const ProcessGroup& group) {
+  if (!group.pod || !group.pod->created || group.pod->terminating_since) return false;
+  const Pod& pod = *group.pod;
+  const std::int64_t age = snapshot.now - *pod.created;
+  if (age >= desired.automation.ignore_pending_seconds || !pod.unschedulable.empty()) return false;
+  const bool waits = pod.phase == Phase::Pending && !pod.is_assumed;
+  return waits || (pod.phase == Phase::Running && pod.is_ready && group.processes.empty() &&
+                   snapshot.database.is_given);
+}
+
 }  // namespace ballast::fdb

@@ -26,13 +26,20 @@ class CopyFollower {
       : cluster_(cluster), fault_tolerance_(fault_tolerance) {
     for (const ProcessGroup& group : cluster.groups) {
       const bool has_run = !group.addresses.empty();  // or it never held anything
-      if (group.excluded && !group.exclusion_skipped) {
+      // The operator lets a running exclusion finish before it deletes the group.
+      const bool is_emptied = group.excluded || (group.is_marked() && group.has_excluded_process());
+      if (is_emptied && !group.exclusion_skipped) {
         excluded_.insert(group.id);
       } else if (is_stateful(group.process_class) && group.processes.empty() && has_run) {
         down_[group.id] = zone_of_group(group);
       }
     }
     record(0);
+    // In the middle of a rollout, the operator waits for the replicas before it deletes more pods.
+    for (const ProcessGroup& group : cluster.groups) {
+      if (cluster.database.is_given && has_starting_pod(cluster, cluster.spec, group))
+        down_.erase(group.id);
+    }
   }
 
   void apply(const TraceStep& step, int number) {

@@ -50,6 +50,11 @@ std::string fingerprint(const Cluster& snapshot, const ClusterSpec& desired) {
                              process.stored_bytes.value_or(-1), process.command_line));
     }
   }
+  // Only problems are added, so that stored plans of a healthy database keep their fingerprint.
+  const Database& db = snapshot.database;
+  if (!db.is_available) print.line("unavailable");
+  if (!db.data_is_healthy) print.line("data-unhealthy");
+  for (const std::string& message : db.messages) print.line(message);
   print.add(snapshot.status.connection_string);
   return print.hex();
 }

@@ -46,8 +46,8 @@ class WaitNames {
   std::map<std::pair<Reconciler, std::string>, Named> named_;
 };
 
-/// Whether the steps end the only lack of fault tolerance that the plan warns of. A database that
-/// heals while its failed pods stay down is not cured by the plan.
+/// Whether the steps end the only lack of fault tolerance that the plan warns of. A failed pod
+/// that is only recreated may fail again, so it must be removed.
 bool restores_tolerance(const Cluster& snapshot, const ClusterSpec& desired,
                         const PlanOptions& options, const Simulation& simulation,
                         const plan::Plan& plan) {
@@ -55,8 +55,13 @@ bool restores_tolerance(const Cluster& snapshot, const ClusterSpec& desired,
       simulation.ending == Ending::Blocked)
     return false;
   const World start = make_world(snapshot, desired, options);
+  const auto stays = [&](const ProcessGroup& group) {
+    return is_stateful(group.process_class) && group.processes.empty() &&
+           simulation.world.find(group.id) != nullptr;
+  };
   return lacks_fault_tolerance(start) && lacks_data(start) &&
-         !lacks_fault_tolerance(simulation.world) && !lacks_data(simulation.world);
+         std::ranges::none_of(snapshot.groups, stays) && !lacks_fault_tolerance(simulation.world) &&
+         !lacks_data(simulation.world);
 }
 
 }  // namespace
@@ -113,7 +118,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   plan.warnings = find_warnings(snapshot, desired, options, simulation);
   if (restores_tolerance(snapshot, desired, options, simulation, plan)) {
     plan.notes.push_back({"tolerance-restored",
-                          "the failed process groups are repaired or replaced, which restores the "
+                          "the failed process groups are removed or replaced, which restores the "
                           "fault tolerance"});
   }
   plan.totals = totals_of(snapshot, desired, simulation);

@@ -145,7 +145,7 @@ void warn_of_unchecked(WarningList& list) {
     // The client calls the database healthy only if all storage teams are complete, and a recovery
     // ends only when all logs are recruited. That is enough if the status lacks the details.
     const bool is_whole = db.reports_healthy && db.recovery_state == "fully_recovered" &&
-                          db.lists_processes && !lacks_data(list.start());
+                          db.messages.empty() && db.lists_processes && !lacks_data(list.start());
     if (!db.replicas_remaining && !is_whole) unchecked.emplace_back("the replication of the data");
     if (!db.logs && !is_whole) unchecked.emplace_back("the replication of the logs");
     const Version& running = list.snapshot.status.running_version;

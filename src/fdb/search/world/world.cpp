@@ -105,13 +105,7 @@ void adopt_config_map(World& world, const std::map<std::string, std::string>& fo
 }  // namespace
 
 bool is_starting(const Cluster& snapshot, const ClusterSpec& desired, const ProcessGroup& group) {
-  if (!group.pod || !group.pod->created || group.pod->terminating_since) return false;
-  const Pod& pod = *group.pod;
-  const std::int64_t age = snapshot.now - *pod.created;
-  if (age >= desired.automation.ignore_pending_seconds || !pod.unschedulable.empty()) return false;
-  const bool waits = pod.phase == Phase::Pending && !pod.is_assumed;
-  return waits || (pod.phase == Phase::Running && pod.is_ready && group.processes.empty() &&
-                   snapshot.database.is_given);
+  return has_starting_pod(snapshot, desired, group);
 }
 
 World make_world(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options) {

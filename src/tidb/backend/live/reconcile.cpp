@@ -211,11 +211,14 @@ std::vector<Store> reconciled_stores(const LiveSources& from, InputEvidence& evi
   }
   for (Store store : from.base.stores) {
     if (from.pd.store_statements.contains(store.id)) continue;
+    // A removal passes through Offline for a long time, so a status that says Up does not just lag.
+    Statement noted = in_status(store);
+    noted.is_copy = store.state != StoreState::Up || evidence.are_simultaneous();
     // pd-ctl omits Tombstone stores, so a store that was being removed has become one.
     const bool is_as_in_status =
         store.state == StoreState::Tombstone ||
         (is_kept_current(from, component_of_store(store)) &&
-         evidence.prefers_second(store_subject(store), from.pd.absent_store, in_status(store)));
+         evidence.prefers_second(store_subject(store), from.pd.absent_store, noted));
     if (!is_as_in_status && store.state != StoreState::Offline) continue;
     if (!is_as_in_status) store.state = StoreState::Tombstone;
     stores.push_back(std::move(store));
