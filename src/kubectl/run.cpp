@@ -10,6 +10,7 @@
 #include "../operators/cli/health_report.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/fdb/cli/run.hpp"
 #include "ballast/operators/cli/common_settings.hpp"
 #include "ballast/tidb/cli/run.hpp"

@@ -2,6 +2,7 @@
 #include "ballast/report/facts.hpp"
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/report/cause_words.hpp"
 #include "ballast/report/checks.hpp"
 #include "ballast/report/figures.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/report/words.hpp"
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"

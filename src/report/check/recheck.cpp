@@ -71,7 +71,7 @@ bool Recheck::has_new_danger() const {
 }
 
 std::string Recheck::headline() const {
-  const std::string summary = check_summary(saved_, steps_);
+  std::string summary = check_summary(saved_, steps_);
   if (now_.level == Level::Unchanged) return summary;
   return fmt::format("{} The verdict is {}.", summary,
                      now_.level == before_.level

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/to_plan.hpp"
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/plan/estimate.hpp"
