@@ -17,6 +17,8 @@
 #include <set>
 #include <utility>
 
+#include "blocked_signals.hpp"
+
 namespace ballast {
 namespace {
 
@@ -122,22 +124,16 @@ std::string resolved(std::string path) {
 class HeldSignals {
  public:
   HeldSignals() {
-    sigset_t held;
-    ::sigfillset(&held);
-    ::sigprocmask(SIG_BLOCK, &held, &before_);
     struct sigaction usual {};
     usual.sa_handler = SIG_DFL;
     ::sigaction(SIGCHLD, &usual, &at_child_);
   }
   HeldSignals(const HeldSignals&) = delete;
   HeldSignals& operator=(const HeldSignals&) = delete;
-  ~HeldSignals() {
-    ::sigaction(SIGCHLD, &at_child_, nullptr);
-    ::sigprocmask(SIG_SETMASK, &before_, nullptr);
-  }
+  ~HeldSignals() { ::sigaction(SIGCHLD, &at_child_, nullptr); }
 
  private:
-  sigset_t before_{};
+  BlockedSignals blocked_;
   struct sigaction at_child_ {};
 };
 

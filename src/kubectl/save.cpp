@@ -8,13 +8,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
 #include <optional>
 #include <tuple>
 
+#include "../core/blocked_signals.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/sha256.hpp"
@@ -136,14 +136,12 @@ class SaveGuard {
       : descriptor_(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)),
         mask_(::umask(S_IRWXG | S_IRWXO)) {
     ::flock(descriptor_, LOCK_EX);
-    sigset_t all;
-    ::sigfillset(&all);
-    ::sigprocmask(SIG_BLOCK, &all, &signals_);
+    // Signals are blocked only now, so that the user can interrupt the wait for the lock.
+    blocked_.emplace();
   }
   ~SaveGuard() {
     ::umask(mask_);
     ::close(descriptor_);
-    ::sigprocmask(SIG_SETMASK, &signals_, nullptr);
   }
   SaveGuard(const SaveGuard&) = delete;
   SaveGuard(SaveGuard&&) = delete;
@@ -153,7 +151,7 @@ class SaveGuard {
  private:
   int descriptor_;
   mode_t mask_;
-  sigset_t signals_{};
+  std::optional<BlockedSignals> blocked_;
 };
 
 Status stage_files(const Capture& capture, const Path& staging) {

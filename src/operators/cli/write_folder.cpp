@@ -2,11 +2,11 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
+#include "../../core/blocked_signals.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/writable.hpp"
 #include "ballast/operators/cli/planner.hpp"
@@ -16,24 +16,6 @@ namespace ballast::operators {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// A signal between two renames would leave a mix of two states, so it waits until the end.
-class BlockedSignals {
- public:
-  BlockedSignals() {
-    sigset_t all;
-    ::sigfillset(&all);
-    ::sigprocmask(SIG_BLOCK, &all, &before_);
-  }
-  ~BlockedSignals() { ::sigprocmask(SIG_SETMASK, &before_, nullptr); }
-  BlockedSignals(const BlockedSignals&) = delete;
-  BlockedSignals(BlockedSignals&&) = delete;
-  BlockedSignals& operator=(const BlockedSignals&) = delete;
-  BlockedSignals& operator=(BlockedSignals&&) = delete;
-
- private:
-  sigset_t before_{};
-};
 
 /// Writes every file to `staging`, and reports an error under the file's final name.
 Status stage_files(const fs::path& folder, const fs::path& staging, const Files& files) {
@@ -72,6 +54,7 @@ Status commit_files(const fs::path& folder, const fs::path& staging, const Files
 }  // namespace
 
 Status write_folder(const std::string& folder, const Files& files) {
+  // A signal between two renames would leave a mix of two states.
   const BlockedSignals blocked;
   std::error_code error;
   const bool is_new = fs::create_directory(folder, error);
