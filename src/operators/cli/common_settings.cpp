@@ -41,6 +41,15 @@ Option gate_option(CommonSettings& s, const SubcommandRoles& roles) {
   return option;
 }
 
+/// A plan records the assignments of a saved directory too, before those of the command line.
+cli::Binding assignments(CommonSettings& s) {
+  return cli::field::texts(s.sets, "PATH=VALUE", "none").recorded_as([&s] {
+    std::vector<std::string> all = s.saved_sets;
+    all.insert(all.end(), s.sets.begin(), s.sets.end());
+    return cli::field::to_value(all);
+  });
+}
+
 cli::OptionTable recorded_rows(CommonSettings& s) {
   return cli::joined_tables({selection_rows(s), input_rows(s, {}, {}), rule_rows(s, {})});
 }
@@ -52,7 +61,7 @@ cli::OptionTable input_rows(CommonSettings& s, const InputHelp& help, const Subc
   return {
       {"current", "all hplan", cli::common(kStateHeading), InPlan::No, input_files(s.current), help.current},
       {"desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, input_files(s.desired), help.desired},
-      {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, cli::field::texts(s.sets, "PATH=VALUE", "none"),
+      {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, assignments(s),
        "change a field of the desired spec; repeatable"},
       {"kube", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.kube, "FILE", "file"),
        fmt::format("output of kubectl get {} -o json; repeatable", help.kube)},

@@ -10,9 +10,7 @@ namespace ballast::tidb {
 cli::OptionTable option_rows(Settings& settings);
 
 /// The options that a plan records, so that hplan can run the planner again.
-inline Value shaping_options(Settings settings) {
-  settings.sets.insert(settings.sets.begin(), settings.saved_sets.begin(),
-                       settings.saved_sets.end());
+inline Value shaping_options(const Settings& settings) {
   return cli::with_recorded(Value::map(), option_rows, settings, cli::KeyStyle::Underscores);
 }
 
