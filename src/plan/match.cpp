@@ -240,13 +240,12 @@ Match match_plans(const Plan& planned, const Plan& today) {
 
 std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, const Match& match) {
   std::vector<StepProblem> problems;
-  for (const int step : match.dropped) {
-    problems.push_back(other_state(
-        step,
-        has_new_block(planned, today)
-            ? "is not among the remaining steps, which now end at a block"
-            : "is not among the remaining steps: it ran out of order, or is no longer needed"));
-  }
+  const char* const why_dropped =
+      has_new_block(planned, today)
+          ? "is not among the remaining steps, which now end at a block"
+          : "is not among the remaining steps: it ran out of order, or is no longer needed";
+  problems.reserve(match.dropped.size());
+  for (const int step : match.dropped) problems.push_back(other_state(step, why_dropped));
   if (is_of_one_snapshot(planned, today)) {
     for (const int step : match.made)
       problems.push_back(other_state(step, "is not in the current plan for this snapshot"));

@@ -103,7 +103,8 @@ operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::S
 report::Document show(const Input& input);
 
 /// The same for people; tables without rows are left out.
-std::string show_text(const Input& input);
+std::string show_text(const Input& input, const report::Document& document);
+std::string namespace_of_cluster(const Input& input);
 
 /// sets, services, pods, stores, members and failures, in the order of sets; null for what is not
 /// given. Store and member ids are texts (they need 64 bits).

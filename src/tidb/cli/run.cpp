@@ -152,9 +152,10 @@ Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams
 Answer answer_show(const Settings& settings, const Loaded& loaded, std::string remarks,
                    cli::Streams& streams) {
   const Input input = input_of(loaded, settings);
-  operators::HealthReport health{input.desired.ns.empty() ? input.live.ns : input.desired.ns,
-                                 input.desired.name, show(input), show_text(input),
-                                 std::move(remarks)};
+  report::Document document = show(input);
+  std::string text = show_text(input, document);
+  operators::HealthReport health{namespace_of_cluster(input), input.desired.name,
+                                 std::move(document), std::move(text), std::move(remarks)};
   for (const plan::CodedText& assumption : settings.assumptions)
     health.document.findings.push_back({ballast::Severity::Note, assumption.code, assumption.text});
   // The plugin says itself why it has no output of pd-ctl.

@@ -71,10 +71,6 @@ std::vector<std::vector<std::string>> lines_of(const report::DataTable& table) {
   return lines;
 }
 
-std::string namespace_of_cluster(const Input& input) {
-  return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
-}
-
 /// The parts of the cluster whose health no input shows, each with the code that plans use.
 std::vector<std::pair<std::string, std::string>> unknown_parts(const Live& live) {
   std::vector<std::pair<std::string, std::string>> parts;
@@ -112,8 +108,11 @@ report::Document show(const Input& input) {
   return document;
 }
 
-std::string show_text(const Input& input) {
-  const report::Document document = show(input);
+std::string namespace_of_cluster(const Input& input) {
+  return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
+}
+
+std::string show_text(const Input& input, const report::Document& document) {
   const std::string ns = namespace_of_cluster(input);
   std::string text =
       fmt::format("Cluster {}{}, profile {}\n", input.desired.name,
