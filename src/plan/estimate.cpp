@@ -28,6 +28,12 @@ std::int64_t transfers_of_step(const Plan& plan, const Transfer& transfer) {
   return plan.system == System::Ganeti ? 1 : transfer.parallel;
 }
 
+std::optional<std::int64_t> paced_seconds(const Step& step) {
+  const Value* told = step.system.find("copy_seconds");
+  const auto* seconds = told == nullptr ? nullptr : told->get<std::int64_t>();
+  return seconds == nullptr ? std::nullopt : std::optional(std::max<std::int64_t>(0, *seconds));
+}
+
 double seconds_waited(const Step& step) {
   double seconds = 0;
   for (const Wait& wait : step.waits_for)
@@ -49,7 +55,10 @@ void tell_downtime(Step& step, const Transfer& transfer) {
   step.detail = fmt::format("down for at least {} s", seconds);
 }
 
-std::string assumption(const Transfer& transfer) {
+std::string assumption(const Transfer& transfer, bool has_limits) {
+  if (!transfer.rate_mib && has_limits)
+    return "times are estimates from the cluster's rate limits, plus mandatory waits; slow disks "
+           "or networks make them longer";
   if (!transfer.rate_mib)
     return "times include only mandatory waits; add --rate to include copying";
   return fmt::format(
@@ -133,6 +142,11 @@ std::int64_t earliest_seconds(const Step& step) {
   return seconds == nullptr ? 0 : std::max<std::int64_t>(0, *seconds);
 }
 
+bool is_paced(const Plan& plan) {
+  return std::ranges::any_of(plan.steps,
+                             [](const Step& step) { return paced_seconds(step).has_value(); });
+}
+
 void estimate_time(Plan& plan, const Transfer& transfer) {
   const auto parallel = static_cast<double>(transfer.parallel);
   const auto of_step = static_cast<double>(transfers_of_step(plan, transfer));
@@ -145,9 +159,12 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
     for (; i < plan.steps.size() && plan.steps[i].phase == plan.steps[first].phase; ++i) {
       Step& step = plan.steps[i];
       const double copy = copy_seconds(step.cost.bytes, transfer);
-      if (transfer.rate_mib && step.cost.bytes) step.cost.seconds_at_least = whole(copy / of_step);
+      const auto paced = paced_seconds(step);
+      const double copying = std::max(copy / of_step, static_cast<double>(paced.value_or(0)));
+      if (paced || (transfer.rate_mib && step.cost.bytes))
+        step.cost.seconds_at_least = whole(copying);
       tell_downtime(step, transfer);
-      longest = std::max(longest, seconds_waited(step) + copy / of_step);
+      longest = std::max(longest, seconds_waited(step) + copying);
       copies += copy;
     }
     total += std::max({longest, copies / parallel, pause_after(plan, first, i, end)});
@@ -163,7 +180,9 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
   total = std::max(total, copy_seconds(plan.totals.bytes, transfer) / parallel);
   if (transfer.rate_mib || total > 0) plan.totals.seconds_at_least = whole(total);
   std::erase_if(plan.assumptions, [](const CodedText& text) { return text.code == kCode; });
-  if (!plan.steps.empty()) plan.assumptions.push_back({kCode, assumption(transfer)});
+
+  if (!plan.steps.empty())
+    plan.assumptions.push_back({kCode, assumption(transfer, is_paced(plan))});
 }
 
 void count_traffic(Plan& plan) {

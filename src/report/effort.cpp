@@ -79,15 +79,16 @@ std::string effort_of(const plan::Plan& plan) {
   } else {
     parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
   }
-  // Only --rate gives a duration to a step that copies. A wait has one of its own.
+  // Only --rate or a rate limit gives a duration to a step that copies. A wait has one of its own.
   const bool has_rate = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
     return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
   });
   const bool omits_copying = is_unknown || (has_bytes && !has_rate);
+  const bool is_estimate = !omits_copying && plan::is_paced(plan);
   const std::string work = join(parts, ", ");
   if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
-    return fmt::format("{}. At least {}{}.", work, duration_text(seconds),
-                       omits_copying ? ", plus copying" : "");
+    return fmt::format("{}. {} {}{}.", work, is_estimate ? "About" : "At least",
+                       duration_text(seconds), omits_copying ? ", plus copying" : "");
   }
   return work + (has_bytes ? ". Add --rate to estimate the time." : ". The time is not estimated.");
 }

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 namespace ballast {
 
@@ -29,6 +30,11 @@ class Random {
   std::size_t index(std::size_t count) { return (next() >> 32U) * count >> 32U; }
   /// True with probability `percent` / 100.
   bool chance(unsigned percent) { return below(100) < percent; }
+  /// Unlike std::shuffle, this gives the same order with every standard library.
+  template <class List>
+  void shuffle(List& items) {
+    for (std::size_t i = items.size(); i > 1; --i) std::swap(items[i - 1], items[index(i)]);
+  }
 
  private:
   std::uint64_t state_;

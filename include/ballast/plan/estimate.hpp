@@ -39,6 +39,10 @@ std::int64_t parallel_copies(const Plan& plan);
 /// planner does not say ("after_seconds" among the system's own facts).
 std::int64_t earliest_seconds(const Step& step);
 
+/// Whether some step says how long its copying takes under the system's own rate limits
+/// ("copy_seconds" among its facts). Such a time is an estimate, not a bound.
+bool is_paced(const Plan& plan);
+
 /// Fills Cost::seconds_at_least of each step that copies, the total, and the assumption "TIME" that
 /// says what was counted. A bound from below: phases follow each other; within one, a step takes
 /// its rule waits and its copy, and all copies share the transfers. A step of Ganeti is one

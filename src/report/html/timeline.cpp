@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "timeline.hpp"
 
+#include "ballast/plan/estimate.hpp"
 #include "ballast/report/words.hpp"
 #include "page.hpp"
 #include "schedule.hpp"
@@ -159,6 +160,8 @@ std::string lane_row(std::string_view name, const std::string& label, const std:
 }
 
 std::string_view caption_of(const plan::Plan& plan, const Timeline& timeline) {
+  if (timeline.is_seconds && plan::is_paced(plan))
+    return "Times are estimates. Short steps are drawn wider than they are.";
   if (timeline.is_seconds)
     return "Times are lower bounds. Short steps are drawn wider than they are.";
   if (plan.totals.bytes.value_or(0) > 0)

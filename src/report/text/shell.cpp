@@ -2,6 +2,7 @@
 // The shell format. For Ganeti, the script runs the steps in order and verifies each one. For a
 // system with an operator, it changes nothing and only waits for one step after the other.
 #include "ballast/core/shell.hpp"
+#include "../systems/findings.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/report/render.hpp"
 
@@ -23,6 +24,8 @@ namespace {
 
 /// What a gate is given beyond --timeout for data that are copied: 10 MiB/s is slow.
 constexpr std::int64_t kSlowBytesPerSecond = 10L * 1024 * 1024;
+/// The shell must be able to add up the seconds of a plan.
+constexpr std::int64_t kLongestEstimate = 100L * 365 * 24 * 3600;
 
 /// For echo, which acts on backslashes in some shells.
 std::string quoted_line(std::string_view text) {
@@ -230,6 +233,9 @@ class ScriptPrinter {
     std::int64_t waits = step.cost.seconds_at_least.value_or(0);
     for (const plan::Wait& wait : step.waits_for)
       waits = std::max(waits, wait.seconds_at_least.value_or(0));
+    // Other work shares the rate limits of a database, so it gets twice the longest estimate.
+    if (const Value* longest = step.system.find("copy_seconds_at_most"))
+      waits = std::max(waits, 2 * std::min(number_in(*longest), kLongestEstimate));
     more_seconds_ += std::max<std::int64_t>(waits, 0);
   }
 
