@@ -3,9 +3,10 @@
 """bench_htidb.py --bin DIR [--limit SECONDS] [KIND-STORES-SETS...]: CPU seconds and peak memory of whole htidb processes on made-up
 clusters of many TiKV stores, as a Markdown table. KIND: upgrade (all pods restart, half of the sets grow, the others shrink), nodes (the
 same, and every new pod must find a node without another store, and a local volume), blocked (every set shrinks below the copies, remedies are tried), groups
-(as nodes, with the groups of operator v2).
+(as nodes, with the groups of operator v2), zones (as upgrade, with stores in four zones and a table that has its own placement rules).
 There is no other program to compare with; --reference is accepted and not used.
 """
+import json
 import pathlib
 import subprocess
 import sys
@@ -13,7 +14,7 @@ import tempfile
 
 import measured
 
-ROWS = ["upgrade-100-5", "upgrade-1000-20", "upgrade-5000-50", "nodes-100-5", "nodes-1000-20", "blocked-1000-20", "groups-1000-20"]
+ROWS = ["upgrade-100-5", "upgrade-1000-20", "upgrade-5000-50", "nodes-100-5", "nodes-1000-20", "blocked-1000-20", "groups-1000-20", "zones-5000-50"]
 REQUESTS = "tikv.resources={requests: {cpu: 4, memory: 8Gi, storage: 500Gi}}"
 APART = ("tikv.affinity={podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, "
          "labelSelector: {matchLabels: {app.kubernetes.io/component: tikv}}}]}}")
@@ -27,7 +28,19 @@ def node_list(stores):
     return f"nodes:\n{nodes}"
 
 
+def add_zones(file):
+    stores = json.loads(file.read_text())
+    for i, one in enumerate(stores["stores"]):
+        one["store"]["labels"] = [{"key": "zone", "value": f"z{i % 4}"}, {"key": "host", "value": f"n{i}"}]
+    default = {"group_id": "pd", "id": "default", "role": "voter", "count": 3, "location_labels": ["zone", "host"]}
+    table = default | {"group_id": "TiDB_DDL_1", "index": 40, "start_key": "74", "end_key": "75"}
+    rules = [default, *(table | {"id": zone, "count": 1, "label_constraints": [{"key": "zone", "op": "in", "values": [zone]}]} for zone in ("z0", "z1", "z2"))]
+    file.write_text(json.dumps(stores) + json.dumps(rules))
+
+
 def arguments_of(kind, folder, stores):
+    if kind == "zones":
+        add_zones(folder / "store.json")
     if kind == "groups":
         (folder / "nodes.yaml").write_text(node_list(stores))
         return ["plan", "--current", folder / "groups-current.yaml", "--desired", folder / "groups-desired.yaml", "--kube",

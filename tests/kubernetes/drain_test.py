@@ -96,6 +96,7 @@ class Drain(PluginTest):
         self.pd["store"]["count"] = 4
         self.assertEqual(self.blocks("--node", "n0"), ["U-REGION-MAJORITY"])
         self.pd["config"]["replication"]["location-labels"] = "host"
+        self.pd["placement-rules"][0]["location_labels"] = ["host"]  # PD copies the setting to its default rule.
         for i, store in enumerate(stores):
             store["store"]["labels"] = [{"key": "host", "value": f"n{i % 3}"}]
         self.assertEqual(self.results(self.drain("--node", "n0")), {"replicas": "not_checked"})

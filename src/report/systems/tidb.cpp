@@ -51,7 +51,9 @@ void check_changefeeds(Findings& found) {
 }
 
 void check_store_space(Findings& found) {
-  if (has_step(found.plan, "scale-in", "tikv"))
+  // Only the placement rules show which TiFlash stores can take a replica.
+  if (has_step(found.plan, "scale-in", "tikv") ||
+      contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code))
     found.pass("the remaining stores can hold the data");
 }
 

@@ -71,6 +71,7 @@ class Loader {
     for (const ballast::Remark& one : evidence_.assumptions())
       live.assumptions.push_back({one.code, "", one.text});
     for (const doc::Tree& object : current.objects) {
+      compare_instance_label(object, live);
       if (object_name_of(object) != spec.name || kind_of_object(object).ends_with("Group"))
         continue;
       live.uid = text_at(object, {"metadata", "uid"});
@@ -78,6 +79,29 @@ class Loader {
     }
     for (const PdResponse& response : sources_.pd.responses) {
       if (live.cluster_id.empty()) live.cluster_id = response.cluster_id;
+    }
+  }
+
+  /// Operator v1 builds the selectors from this label, and that of a StatefulSet is immutable.
+  void compare_instance_label(const doc::Tree& object, Live& live) const {
+    constexpr std::string_view kLabel = "app.kubernetes.io/instance";
+    const std::string name = object_name_of(object);
+    const std::string label = text_at(object, {"metadata", "labels", kLabel});
+    if (kind_of_object(object) != "TidbCluster" || label.empty()) return;
+    for (const doc::Tree& set : sources_.kube.objects) {
+      const std::string selected = text_at(set, {"spec", "selector", "matchLabels", kLabel});
+      const std::string component =
+          text_at(set, {"metadata", "labels", "app.kubernetes.io/component"});
+      if (kind_of_object(set) != "StatefulSet" || object_name_of(set) != name + "-" + component ||
+          namespace_of_object(set) != namespace_of_object(object) || selected.empty() ||
+          selected == label)
+        continue;
+      live.remarks.push_back(
+          {"W-INSTANCE-LABEL", name,
+           fmt::format("its label {} is {}, but StatefulSet {} selects {}. A selector cannot "
+                       "change, so every reconcile fails until the label is {} again",
+                       kLabel, label, object_name_of(set), selected, selected)});
+      return;
     }
   }
 

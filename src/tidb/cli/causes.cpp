@@ -2,6 +2,7 @@
 // Why a pod or a store does not recover by itself, and what to do about it.
 #include <fmt/format.h>
 
+#include "../model/pd_scheduling.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/kube/object.hpp"
@@ -153,11 +154,18 @@ void add_store_symptoms(const Live& live, std::vector<std::string>& found) {
     if (store.tiflash && store.state != StoreState::Up)
       found.push_back(
           fmt::format("TiFlash store {} on {} is {}", store.id, store.pod, name_of(store.state)));
-    if (!store.tiflash && store.state == StoreState::Up && store.leaders == 0 && expects_leaders)
+    if (store.tiflash || store.state != StoreState::Up) continue;
+    if (is_evicted(live, store)) {
       found.push_back(
-          fmt::format("store {} on {} has no Region leaders. Look for an evict-leader-scheduler in "
-                      "pd-ctl scheduler show",
+          fmt::format("an evict-leader-scheduler keeps Region leaders away from store {} on {}",
                       store.id, store.pod));
+    } else if (store.leaders == 0 && expects_leaders) {
+      found.push_back(
+          fmt::format("store {} on {} has no Region leaders{}", store.id, store.pod,
+                      pd_scheduling_of(live).has_evictions
+                          ? ""
+                          : ". Look for an evict-leader-scheduler in pd-ctl scheduler show"));
+    }
   }
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "../model/pd_scheduling.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
@@ -130,20 +131,45 @@ class DrainPlanner {
       return row_of(one.set->component).is_member() &&
              (live_.leader.empty() || live_.leader == one.pod->name);
     });
-    const Member* target = find_where(
-        live_.members, [&](const Member& member) { return member.healthy && !stops(member.name); });
+    const Member* target = nullptr;
+    for (const Member& member : live_.members) {
+      if (member.healthy && !stops(member.name) &&
+          (target == nullptr || leader_priority(live_, member) > leader_priority(live_, *target)))
+        target = &member;
+    }
     if (leader == nullptr || target == nullptr) return;
     const std::string name = member_name(input_, target->name);
     add_step("transfer-leader", subject_of(*leader),
              live_.leader.empty() ? "it may be the PD leader" : "it is the PD leader",
              plan::json_gate(name + " is the PD leader", pdctl(input_, "member"),
                              ".leader.name == " + plan::jq_text(name)),
-             pdctl(input_, "member leader transfer " + shell_word(name)));
+             lower_priorities(leader_priority(live_, *target)) +
+                 pdctl(input_, "member leader transfer " + shell_word(name)));
+  }
+
+  /// PD would move the leadership back to a member with a higher priority. Each command that this
+  /// returns ends in "&&".
+  std::string lower_priorities(std::int64_t highest) {
+    std::string commands;
+    for (const Member& member : live_.members) {
+      const std::int64_t priority = leader_priority(live_, member);
+      if (!stops(member.name) || priority <= highest) continue;
+      const auto set_to = [&](std::int64_t value) {
+        return pdctl(input_, fmt::format("member leader_priority {}{} {}", value < 0 ? "-- " : "",
+                                         shell_word(member_name(input_, member.name)), value));
+      };
+      commands += set_to(highest) + " && ";
+      afterwards_.push_back(set_to(priority));
+    }
+    return commands;
   }
 
   void evict_region_leaders(const DrainedPod& one) {
     const Store* store = live_.store_of(one.pod->name);
-    if (store == nullptr || store->state != StoreState::Up) return;
+    // An eviction that someone else has started must outlast the maintenance.
+    if (store == nullptr || store->state != StoreState::Up ||
+        (store->leaders == 0 && is_evicted(live_, *store)))
+      return;
     const std::string select = fmt::format(".stores[] | select(.store.address | startswith({}))",
                                            plan::jq_text(one.pod->name + "."));
     const std::string stores = pdctl(input_, "store");

@@ -8,27 +8,13 @@
 #include <set>
 
 #include "../search/basis/checks.hpp"
+#include "../search/basis/forecast.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/words.hpp"
 
 namespace ballast::tidb {
 namespace {
-
-using Stores = std::vector<const Store*>;
-
-/// The number of fault domains at the first `depth` location labels; 0 if a store lacks a label.
-std::int64_t count_domains(const Stores& stores, const std::vector<std::string>& labels,
-                           std::size_t depth) {
-  std::set<std::vector<std::string>> domains;
-  for (const Store* store : stores) {
-    std::vector<std::string> domain;
-    for (std::size_t i = 0; i < depth; ++i) domain.push_back(lookup(store->labels, labels[i]));
-    if (contains(domain, "")) return 0;
-    domains.insert(std::move(domain));
-  }
-  return std::ssize(domains);
-}
 
 class DrainMargins {
  public:
@@ -97,8 +83,11 @@ class DrainMargins {
     const auto is_down = [&](const Member& member) {
       return !member.healthy || is_not_ready(Component::Pd, member.name) || stops(member.name);
     };
-    const std::vector<std::string> down = filtered(live_.members, is_down, &Member::name);
-    const std::int64_t all = std::ssize(live_.members);
+    std::vector<std::string> down = filtered(live_.members, is_down, &Member::name);
+    const std::vector<std::string> unstarted = unstarted_members(live_);
+    append_all(down,
+               mapped(unstarted, [](const auto& host) { return host + ", which never started"; }));
+    const std::int64_t all = std::ssize(live_.members) + std::ssize(unstarted);
     const std::int64_t left = all - std::ssize(down);
     add_margin("quorum", Component::Pd, left, all / 2 + 1);
     assume_elsewhere(Component::Pd, filtered(live_.members, std::not_fn(is_down), &Member::name));
@@ -111,65 +100,66 @@ class DrainMargins {
           "first repair the unhealthy members, add members, or move one PD pod at a time");
   }
 
-  /// The most replicas of one Region that can be on the `down` stores. PD spreads the replicas
-  /// over the topmost location label that has enough values, unless a placement rule says
-  /// otherwise.
-  std::int64_t most_replicas_on(const Stores& down, const Stores& all, std::int64_t replicas) {
-    const bool has_rules =
-        std::ranges::any_of(live_.placement_rules, [](const PlacementRule& rule) {
-          return rule.name != "pd/default" && !rule.name.starts_with("tiflash/");
-        });
-    if (has_rules || (live_.placement_rules_enabled && live_.placement_rules.empty())) {
-      plan_.assumptions.push_back(
-          {"A-REGION-PLACEMENT", fmt::format("placement rules give every Region at least {}",
-                                             counted(replicas, "voter"))});
-    }
-    const std::vector<std::string>& labels = live_.location_labels;
-    for (std::size_t depth = 1; depth <= labels.size() && !has_rules; ++depth) {
-      if (count_domains(all, labels, depth) < replicas) continue;
-      const std::int64_t domains = count_domains(down, labels, depth);
-      if (domains * 2 < replicas && std::ssize(down) * 2 >= replicas) {
-        plan_.assumptions.push_back(
-            {"A-REGION-PLACEMENT",
-             fmt::format("PD has put the replicas of every Region on stores with different values "
-                         "of the label {}",
-                         labels[depth - 1])});
-      }
-      return domains;
-    }
-    return std::ssize(down);
-  }
-
   void check_regions() {
-    Stores all;
-    Stores down;
+    const StoreChanges changes = store_changes(input_, {}, Component::Tikv);
+    const ReplicaLayout layout = layout_of(changes);
+    std::vector<bool> is_down;
+    std::vector<std::string> down;
     std::vector<std::string> up;
-    for (const Store& store : live_.stores) {
-      if (store.tiflash || store.state == StoreState::Tombstone) continue;
-      const bool has_failed =
-          store.state == StoreState::Down || store.state == StoreState::Disconnected;
+    for (const StoreLoad& store : changes.stores) {
+      is_down.push_back(has_failed(store.state) || is_not_ready(Component::Tikv, store.pod) ||
+                        stops(store.pod));
       // PD has already replaced the replicas of such a store.
-      if (store.state != StoreState::Up && store.regions == 0) continue;
-      all.push_back(&store);
-      if (has_failed || is_not_ready(Component::Tikv, store.pod) || stops(store.pod)) {
-        down.push_back(&store);
-      } else {
-        up.push_back(store.pod);
-      }
+      if (store.state != StoreState::Up && store.weight == 0) continue;
+      (is_down.back() ? down : up).push_back(store.pod);
     }
-    const std::int64_t replicas = std::min<std::int64_t>(input_.max_replicas, std::ssize(all));
-    add_margin("replicas", Component::Tikv, std::ssize(up), input_.max_replicas);
+    add_margin("replicas", Component::Tikv, std::ssize(up),
+               fewest_voters(live_, input_.max_replicas));
     assume_elsewhere(Component::Tikv, up);
     if (!live_.stores_known) plan_.assumptions.push_back({"A-STORES", "all stores are Up"});
     if (live_.stores_known && !live_.replication_known)
       plan_.assumptions.push_back(assumed_replication(input_));
-    const std::int64_t lost = std::min(replicas, most_replicas_on(down, all, replicas));
-    if (lost == 0 || lost * 2 < replicas) return;
+    assume_placement(changes, layout, is_down);
+    std::set<std::string> stopping;
+    for (const DrainedPod& one : pods_) stopping.insert(one.pod->name);
+    if (std::string text = leader_obstacle(input_, stopping); !text.empty())
+      warn("W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text));
+    const auto loss = majority_loss(layout, is_down);
+    if (!loss) return;
     block("U-REGION-MAJORITY",
-          fmt::format("{} would be down ({}), so a Region can lose {} of its {}",
-                      counted(down.size(), "TiKV store"), listed(mapped(down, &Store::pod)), lost,
-                      counted(replicas, "replica")),
+          fmt::format(
+              "{} would be down ({}), so a Region{} can lose {} of its {}",
+              counted(down.size(), "TiKV store"), listed(down),
+              layout.set_count() > 1 ? " of rule " + layout.replicas_of(loss->set)[0]->name : "",
+              loss->lost, counted(loss->voters, "replica")),
           "first repair the failed stores, add stores, or move one TiKV pod at a time");
+  }
+
+  void assume_placement(const StoreChanges& changes, const ReplicaLayout& layout,
+                        const std::vector<bool>& is_down) {
+    if (!changes.rules.guessed_groups.empty())
+      plan_.assumptions.push_back(assumed_rule_groups(changes.rules));
+    if (!changes.are_rules_known &&
+        (live_.placement_rules_enabled || !live_.placement_rules.empty())) {
+      plan_.assumptions.push_back(
+          {"A-REGION-PLACEMENT",
+           fmt::format("placement rules give every Region at least {}",
+                       counted(fewest_voters(live_, input_.max_replicas), "voter"))});
+    }
+    // No input shows that PD has isolated every single Region.
+    std::vector<RuleSet> unisolated = changes.rules.sets;
+    for (RuleSet& set : unisolated) {
+      for (RangedRule& rule : set) {
+        rule.location_labels.clear();
+        rule.isolation.clear();
+      }
+    }
+    if (!majority_loss(layout, is_down) &&
+        majority_loss(ReplicaLayout(changes.stores, unisolated, {}, false), is_down)) {
+      plan_.assumptions.push_back(
+          {"A-REGION-PLACEMENT",
+           "PD has put the replicas of every Region as far apart as the location labels allow"});
+    }
   }
 
   void check_pods(const ComponentRow& row) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "parts.hpp"
 
+#include "../model/pd_scheduling.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
@@ -126,15 +127,16 @@ class Ailments {
   /// More stores away than the copies of a region survive.
   void lost_copies() {
     const auto away = std::ranges::count_if(input_.live.stores, [&](const Store& store) {
-      return !store.tiflash && !store.peer &&
+      return !store.tiflash && !store.peer && store.regions != 0 &&
              (store.state == StoreState::Down || store.state == StoreState::Disconnected);
     });
-    const std::int64_t survived = (input_.max_replicas - 1) / 2;
+    const std::int64_t voters = fewest_voters(input_.live, input_.max_replicas);
+    const std::int64_t survived = (voters - 1) / 2;
     if (away <= survived) return;
     found_.push_back(
         fmt::format("{} replicas tolerate the loss of {}, so Regions may have lost their majority, "
                     "which new pods do not restore",
-                    input_.max_replicas, survived));
+                    voters, survived));
   }
 
   /// Leaders that are kept away, and no roll-out that would end it.
@@ -290,7 +292,7 @@ void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan&
   }
   // With more failures than the replicas tolerate, new pods do not bring the Regions back.
   if (plan.blocked.empty() && replaced > 0 && replaced == failed_at_start &&
-      replaced_stores <= (input.max_replicas - 1) / 2)
+      replaced_stores <= (fewest_voters(input.live, input.max_replicas) - 1) / 2)
     plan.notes.push_back(
         {"N-FAILED-PODS-REMOVED", "the plan removes or replaces every failed pod"});
 }

@@ -84,7 +84,7 @@ Status set_pd_url(std::string& into, OptionValue given) {
 cli::OptionTable database_rows(Settings& s) {
   return {
       {"pd", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.pd, "FILE", "file"),
-       "output of pd-ctl store, member, health, config show or placement-rules; repeatable"},
+       "output of pd-ctl, such as store, store limit, member or config show; repeatable"},
       {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.load.cluster, "NAME", "none"),
        "cluster name for values files without clusterName"},
       TableRow{"node", "drain", cli::common(kStateHeading), InPlan::Reapplied,

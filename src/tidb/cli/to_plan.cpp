@@ -33,6 +33,9 @@ Value system_facts(const Line& step) {
     facts.set("placement", std::move(placement));
   }
   if (!step.placements.empty()) facts.set("placements", text_list(step.placements));
+  if (const auto* more = step.facts.get<ValueMap>()) {
+    for (const auto& [key, value] : *more) facts.set(key, value);
+  }
   return facts;
 }
 
@@ -267,7 +270,8 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.before = sets_value(input, outcome, false);
   plan.after = sets_value(input, outcome, true);
   fill_totals(plan, counts);
-  if (input.options.rate_mib)
+
+  if (input.options.rate_mib || plan::is_paced(plan))
     plan::estimate_time(plan, {input.options.rate_mib, input.options.parallel});
   return plan;
 }

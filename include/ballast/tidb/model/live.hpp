@@ -40,7 +40,9 @@ struct Store {
   std::optional<std::int64_t> capacity_bytes;
   std::optional<std::int64_t> available_bytes;
   std::map<std::string, std::string> labels;
-  std::string host{};  // from its address; empty: not known
+  std::string host{};                        // from its address; empty: not known
+  std::optional<std::int64_t> region_mib{};  // the size of its Regions before compression
+  std::string version{};                     // as PD reports it; empty: not known
 };
 
 /// PD's location labels down to its isolation level, such as {"region", "zone"}. Empty: no level.
@@ -187,6 +189,8 @@ struct Volume {
 using kube::Machine;
 using kube::Taint;
 
+struct PdScheduling;
+
 /// What runs now.
 struct Live {
   bool exists = false;  // false: a new cluster
@@ -246,6 +250,7 @@ struct Live {
   bool placement_rules_off = false;   // the output of pd-ctl says so
   std::vector<Remark> doubts{};       // warnings about inputs that are outdated or disagree
   std::vector<Remark> assumptions{};  // about what the given inputs lack
+  std::shared_ptr<const PdScheduling> pd_scheduling{};  // may be null
 
   const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }

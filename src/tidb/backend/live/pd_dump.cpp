@@ -43,28 +43,6 @@ std::optional<Time> time_of_list(const Tree& stores) {
   return newest > 0 ? newest : std::nullopt;
 }
 
-/// A rule, or a bundle of rules as `config placement-rules rule-bundle load` prints it.
-bool is_placement_rule(const Tree& node) {
-  return node.find("group_id") != nullptr &&
-         (node.find("count") != nullptr || node.find("rules") != nullptr);
-}
-
-std::optional<Requirement::Op> constraint_op(const std::string& name) {
-  if (name == "in") return Requirement::Op::In;
-  if (name == "notIn") return Requirement::Op::NotIn;
-  if (name == "exists") return Requirement::Op::Exists;
-  if (name == "notExists") return Requirement::Op::DoesNotExist;
-  return std::nullopt;
-}
-
-/// PD ignores a level that is not one of the location labels.
-Isolation isolation_of(const Tree& labels, const std::string& level) {
-  Isolation keys = label_list(labels);
-  const auto last = std::ranges::find(keys, level);
-  keys.erase(last == keys.end() ? keys.begin() : last + 1, keys.end());
-  return keys;
-}
-
 class PdReader {
  public:
   PdReader(operators::InputEvidence& evidence, Diagnostics& errors)
@@ -77,6 +55,8 @@ class PdReader {
       data_.are_rules_off = true;
       return;
     }
+    // And this instead of the configuration of a scheduler that does not run.
+    if (source.text.starts_with("[404] scheduler not found")) return;
     const auto documents = parse_source(source, kExpected, errors_);
     if (!documents) return;
     for (const Tree& document : *documents) read_document(document, source.file);
@@ -85,13 +65,14 @@ class PdReader {
   PdOutput take() {
     std::ranges::sort(data_.stores, {}, &Store::id);
     std::ranges::sort(data_.members, {}, &Member::name);
+    data_.placement_rules.assign(data_.scheduling.rules.begin(), data_.scheduling.rules.end());
     return std::move(data_);
   }
 
  private:
   static constexpr std::string_view kExpected =
-      "expected the output of pd-ctl store, member, health, config show or config placement-rules "
-      "show";
+      "expected the output of pd-ctl store, store limit, member, health, config show, config "
+      "placement-rules or scheduler show";
 
   void read_document(const Tree& document, const std::string& file) {
     const Tree& first = or_null(document.items().empty() ? nullptr : &document.items().front());
@@ -109,14 +90,10 @@ class PdReader {
                   "this is the output of pd-ctl store ID; a plan needs all stores, so run pd-ctl "
                   "store without an ID",
                   document.place());
-    } else if (is_placement_rule(document)) {
-      rule(document);
-    } else if (is_placement_rule(first)) {
-      for (const Tree& item : document.items()) rule(item);
     } else if (document.find("replication") != nullptr || document.find("schedule") != nullptr ||
                document.find("max-replicas") != nullptr) {
       config(document);
-    } else {
+    } else if (!read_scheduling(document, data_.scheduling, errors_)) {
       reject_document(document, file, fmt::format("unknown content: {}", kExpected), errors_);
     }
   }
@@ -145,28 +122,6 @@ class PdReader {
     evidence_.prefers_second("the list of PD members", *first_members_, said);
   }
 
-  void rule(const Tree& item) {
-    FieldReader fields(&item, "", errors_);
-    if (const Tree* bundle = fields.find("rules")) {
-      for (const Tree& one : bundle->items()) rule(one);
-      return;
-    }
-    PlacementRule rule;
-    rule.name = fields.string("group_id") + "/" + fields.string("id");
-    rule.count = fields.number("count").value_or(0);
-    rule.isolation =
-        isolation_of(fields.value("location_labels"), fields.string("isolation_level"));
-    for (const MapReader& one : fields.children("label_constraints")) {
-      if (const auto op = constraint_op(one.string("op"))) {
-        rule.constraints.push_back({one.string("key"), *op, label_list(one.value("values"))});
-      } else {
-        fields.complain("E015", *one.node(), "label_constraints",
-                        "op must be in, notIn, exists or notExists");
-      }
-    }
-    data_.placement_rules.push_back(std::move(rule));
-  }
-
   void config(const Tree& document) {
     const Tree* section = document.find("replication");
     const Tree& settings = section == nullptr ? document : *section;
@@ -186,6 +141,12 @@ class PdReader {
       }
     }
     if (!replication.location_labels.empty()) data_.location_labels = replication.location_labels;
+    // Only the checker that runs without placement rules reads this setting.
+    if (has_rules == "false" &&
+        text_at(document, {"schedule", "enable-replace-offline-replica"}) == "false")
+      data_.scheduling.stopping_settings.push_back(
+          {"enable-replace-offline-replica", "false", "true", true});
+    read_schedule_settings(value_at(document, {"schedule"}), data_.scheduling, errors_);
     const Tree* ratio = document.at({"schedule", "low-space-ratio"});
     if (ratio != nullptr) data_.low_space_ratio = ratio->as_double();
     if (const Tree* down = document.at({"schedule", "max-store-down-time"}))
@@ -205,6 +166,7 @@ class PdReader {
     Store store;
     store.id = *id;
     store.state = *state;
+    store.version = fields.string("version");
     const std::string address = fields.string("address");
     store.host = address.substr(0, address.rfind(':'));
     const bool is_ip = store.host.find_first_not_of("0123456789.") == std::string::npos;
@@ -226,6 +188,7 @@ class PdReader {
     FieldReader status(item.find("status"), "stores.status", errors_);
     store.leaders = status.number("leader_count");
     store.regions = status.number("region_count");
+    store.region_mib = status.number("region_size");
     store.capacity_bytes = pd_size(status.string("capacity"));
     store.available_bytes = pd_size(status.string("available"));
     store.used_bytes = pd_size(status.string("used_size"));
@@ -280,6 +243,8 @@ class PdReader {
                                        old->id, data_.member_places.at(name).file, *id,
                                        item.place().file));
     }
+    if (const auto priority = value_at(item, {"leader_priority"}).as_int())
+      data_.scheduling.leader_priorities[name] = *priority;
     Place& place = data_.member_places.emplace(name, item.place()).first->second;
     if (!is_health) return;
     Member said = *old;
@@ -300,10 +265,11 @@ class PdReader {
     if (contains(data_.remarks, subject, &Remark::subject)) return;
     std::string host = host_of_member(item);
     host = host.substr(0, host.find('.'));
+    data_.scheduling.unstarted_members.push_back(host.empty() ? subject : host);
     data_.remarks.push_back(
         {"W-MEMBER-NAMELESS", subject,
-         fmt::format("PD lists it without a name{}, so it was added but has not started. The plan "
-                     "ignores it, as the operator does, but PD counts it toward its quorum. If it "
+         fmt::format("PD lists it without a name{}, so it was added but has not started. The "
+                     "operator ignores it, but PD counts it toward its quorum. If it "
                      "does not start soon, run: pd-ctl member delete id {}",
                      host.empty() ? "" : fmt::format(", at {}", host), *id)});
   }

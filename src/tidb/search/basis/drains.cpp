@@ -1,94 +1,378 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// PD moves a replica only to a store that is not low on space and has no replica of that Region.
-// With an isolation level, the store's whole zone must have none (ReplicaStrategy in tikv/pd).
+// What the placement model says about the store removals of a plan, as its findings and values.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
 #include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/units.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
 #include "checks.hpp"
+#include "forecast.hpp"
+#include "store_zones.hpp"
 
 namespace ballast::tidb {
 namespace {
 
-/// The stores that can take the data of one removed store, and those removed before it.
-struct StorePool {
-  /// Stores that together hold at most one replica of each Region.
-  struct Domain {
-    bool is_up = false;
-    double used_gib = 0;
-    double free_gib = 0;
-  };
-  std::vector<Domain> domains;
-  std::map<std::string, std::size_t> index_of_labels;
-  double total_gib = 0;
-  double moved_gib = 0;
-  bool has_sizes = true;
-  bool has_labels = true;
+std::int64_t percent(double share) { return std::llround(100 * share); }
+std::int64_t rounded(double amount) { return std::llround(std::clamp(amount, 0.0, 1e18)); }
 
-  void add(const Store& store, const Isolation& isolation, double low_space_ratio) {
-    const auto gib = [&](std::optional<std::int64_t> bytes) {
-      has_sizes = has_sizes && (bytes || store.state == StoreState::Down);
-      return static_cast<double>(bytes.value_or(0)) / (1 << 30);
-    };
-    // A Down store keeps its last reported size after PD has replaced its replicas.
-    if (store.state == StoreState::Down && store.regions == 0) return;
-    total_gib += gib(store.used_bytes);
-    // PD also moves the replicas of Offline and Down stores, and they compete for the same space.
-    if (store.state != StoreState::Up && store.state != StoreState::Disconnected) {
-      moved_gib += gib(store.used_bytes);
-      return;
+std::string tolerance_text(const Tolerance& tolerance) {
+  return tolerance.count == 0 ? "none" : counted(std::int64_t{tolerance.count}, tolerance.level);
+}
+
+Value tolerance_value(const Tolerance& tolerance) {
+  return Value::map().set("level", tolerance.level).set("count", tolerance.count);
+}
+
+Value fullness_value(const Fullness& fullness) {
+  return Value::map().set("pod", fullness.pod).set("percent", percent(fullness.share));
+}
+
+class RemovalCheck {
+ public:
+  RemovalCheck(const Input& input, Outcome& outcome, Component component, StoreChanges changes)
+      : input_(input),
+        outcome_(outcome),
+        is_tikv_(row_of(component).holds_regions()),
+        changes_(std::move(changes)),
+        layout_(layout_of(changes_)),
+        forecast_(forecast(changes_, layout_)) {}
+
+  /// Returns whether it has replaced a removal with a block.
+  bool block_if_impossible() {
+    if (!forecast_.by_rules || forecast_.by_rules->stuck.empty()) return false;
+    const StuckRemoval& stuck = forecast_.by_rules->stuck.front();
+    // The operator's own check of max-replicas covers the rule that stands for that setting.
+    if (!changes_.are_rules_known || is_isolation(stuck)) return false;
+    const std::size_t index = changes_.line_of.at(stuck.store);
+    std::vector<std::string> names;
+    std::int64_t needed = 0;
+    for (const BoundRule* rule : layout_.replicas_of(stuck.set)) {
+      if (!competes(*rule, *stuck.rule)) continue;
+      append_once(names, rule->name);
+      ++needed;
     }
-    const bool is_labelled = !isolation.empty() && store.labels.contains(isolation.back());
-    has_labels = has_labels && (is_labelled || isolation.empty());
-    const auto label = [&](const std::string& key) { return lookup(store.labels, key); };
-    std::size_t index = domains.size();
-    if (is_labelled)
-      index = index_of_labels.try_emplace(joined(isolation, "/", label), index).first->second;
-    Domain& domain = index < domains.size() ? domains[index] : domains.emplace_back();
-    domain.used_gib += gib(store.used_bytes);
-    if (store.state != StoreState::Up) return;
-    domain.is_up = true;
-    const double reserved = (1 - low_space_ratio) * gib(store.capacity_bytes);
-    domain.free_gib += std::max(0.0, gib(store.available_bytes) - reserved);
+    const std::string required =
+        names.size() == 1 ? fmt::format("placement rule {} needs {}", names[0],
+                                        counted(stuck.rule->count, "matching store"))
+                          : fmt::format("placement rules {} need {} different stores together",
+                                        listed(names), needed);
+    Line block = blocked(outcome_.steps[index], "U-PLACEMENT-RULE", required,
+                         fmt::format("PD finds no other store for a replica of {}, so the store of "
+                                     "{} would stay Offline",
+                                     stuck.rule->name, pod_of(stuck.store)));
+    if (input_.options.allow_unsafe) {
+      outcome_.warnings.push_back(danger_of(block, index));
+      return false;
+    }
+    Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule{}",
+                              stuck.rule->name, slots_advice(input_, outcome_, changes_))};
+    remedy.commands = {pdctl(input_, "config placement-rules show")};
+    block_at(outcome_, index, std::move(block), std::move(remedy));
+    return true;
   }
+
+  void report() {
+    add_assumptions();
+    const bool is_stopped = check_majority() || are_replicas_stopped(input_);
+    check_evicted_receivers();
+    if (forecast_.by_rules || forecast_.is_certain()) {
+      warn_of_harm();
+    } else if (const Scenario* possible = forecast_.possible_harm()) {
+      doubt(*possible);
+    } else if (const auto* one =
+                   find_where(forecast_.scenarios, [](auto& s) { return s.refitted != nullptr; })) {
+      add_warning(
+          outcome_, "W-RULES-REFIT", one->refitted->name,
+          fmt::format(
+              "for some Regions, the only stores for rule {} have replicas of other rules. "
+              "The removal finishes only if PD reassigns those, which it does not always do",
+              one->refitted->name));
+    } else if (is_tikv_) {
+      if (const auto& loss = expected().loss)
+        add_warning(outcome_, "W-LESS-TOLERANCE", loss->level, loss_text(*loss));
+      warn_of_uneven_zones(input_, outcome_, changes_);
+    }
+    if (!changes_.has_sizes || is_stopped) return;
+    add_costs();
+    if (expected().stuck.empty() && (!forecast_.by_rules || forecast_.by_rules->stuck.empty()))
+      add_end_state();
+  }
+
+ private:
+  [[nodiscard]] const Scenario& expected() const { return forecast_.scenarios.front(); }
+  [[nodiscard]] const std::string& pod_of(std::size_t store) const {
+    return changes_.stores[store].pod;
+  }
+
+  static bool competes(const BoundRule& rule, const BoundRule& other) {
+    return &rule == &other ||
+           std::ranges::any_of(rule.holders, [&](std::size_t i) { return other.matching[i]; });
+  }
+
+  /// Whether the rule has enough stores, so that its isolation level is the obstacle.
+  [[nodiscard]] bool is_isolation(const StuckRemoval& stuck) const {
+    std::int64_t stores = 0;
+    for (std::size_t i = 0; i < changes_.stores.size(); ++i) {
+      stores += stuck.rule->matching[i] && changes_.stores[i].state == StoreState::Up &&
+                !forecast_.by_rules->removals.contains(i);
+    }
+    return !stuck.rule->isolation.empty() && stores >= stuck.rule->count;
+  }
+
+  void add_assumptions() {
+    const auto assume = [&](const plan::CodedText& text) {
+      append_once(outcome_.assumptions, text);
+    };
+    if (!changes_.has_sizes) assume(assumed_store_sizes(input_.live));
+    if (const std::string& label = changes_.guessed_label; !label.empty()) {
+      assume({"A-ISOLATION-LEVEL",
+              fmt::format("each store without a known {0} label is in a {0} of its own. For a new "
+                          "store, give --nodes or pin its set to a {0}",
+                          label)});
+    }
+    if (!changes_.rules.guessed_groups.empty()) assume(assumed_rule_groups(changes_.rules));
+  }
+
+  /// A Region without a majority cannot change its members, so none of its replicas moves.
+  bool check_majority() {
+    auto failed = mapped(changes_.stores, [](const auto& one) { return has_failed(one.state); });
+    const auto loss = majority_loss(layout_, failed);
+    if (!loss) return false;
+    const auto names = filtered(
+        changes_.stores, [](const auto& one) { return has_failed(one.state) && one.weight > 0; },
+        &StoreLoad::pod);
+    const std::int64_t on_failed = layout_.most_on(loss->set, failed, false);
+    for (const auto& [store, line] : changes_.line_of) {
+      std::vector<bool> with_store = failed;
+      with_store[store] = true;
+      if (failed[store] ? changes_.stores[store].weight == 0
+                        : layout_.most_on(loss->set, with_store, false) == on_failed)
+        continue;
+      add_warning(outcome_, "W-DRAIN-NO-MAJORITY", pod_of(store),
+                  fmt::format("a Region with {} of its {} on the failed {} has no majority, so PD "
+                              "cannot move it, and this store may hold its last replica. Repair "
+                              "the failed stores first",
+                              loss->lost, counted(loss->voters, "voter"), listed(names)));
+      return true;
+    }
+    return false;
+  }
+
+  /// If only one replica may lead, the leadership must move to the new replica. PD picks the store
+  /// for it without regard to evictions, and then fails again and again.
+  void check_evicted_receivers() {
+    for (std::size_t set = 0; set < layout_.set_count(); ++set) {
+      const auto leading = filtered(layout_.replicas_of(set), &BoundRule::may_lead);
+      if (leading.size() != 1) continue;
+      const BoundRule& rule = *leading.front();
+      const auto removed = std::ranges::find_if(changes_.line_of, [&](const auto& removal) {
+        return contains(rule.holders, removal.first);
+      });
+      const Store* evicted = find_where(input_.live.stores, [&](const Store& store) {
+        return store.state == StoreState::Up && is_evicted(input_.live, store) &&
+               matches(rule, store.labels) && removed != changes_.line_of.end() &&
+               store.pod != pod_of(removed->first);
+      });
+      if (evicted == nullptr) continue;
+      return add_warning(
+          outcome_, "W-DRAIN-EVICTED", pod_of(removed->first),
+          fmt::format(
+              "it has the only replica that may lead some Regions, and PD does not move that "
+              "replica while it prefers {}, whose leaders it evicts. First run: {}",
+              evicted->pod,
+              pdctl(input_,
+                    fmt::format("scheduler remove evict-leader-scheduler-{}", evicted->id))));
+    }
+  }
+
+  [[nodiscard]] std::string stuck_text(const StuckRemoval& stuck) const {
+    const std::string rule =
+        layout_.set_count() > 1 ? " by rule " + stuck.rule->name
+        : stuck.rule->isolation.empty()
+            ? ""
+            : fmt::format(" with one replica of a Region per {}", stuck.rule->isolation.back());
+    return fmt::format("{} stay on {}, because no store that PD may use{} is below {} % full",
+                       changes_.has_sizes ? "about " + size_text(rounded(stuck.bytes)) : "Regions",
+                       pod_of(stuck.store), rule, percent(changes_.low_space_ratio));
+  }
+
+  [[nodiscard]] std::string loss_text(const ProtectionLoss& loss) const {
+    const std::string regions = fmt::format(
+        "{} Regions{}",
+        loss.share > 0.995
+            ? "all"
+            : fmt::format("about {} % of the", std::max<std::int64_t>(1, percent(loss.share))),
+        layout_.set_count() > 1 ? " of rule " + layout_.replicas_of(loss.set)[0]->name : "");
+    if (loss.after > kSurvives) {
+      return fmt::format("{} tolerate the loss of {} instead of {}", regions,
+                         counted(std::int64_t{loss.after - kSurvives}, loss.level),
+                         loss.before - kSurvives);
+    }
+    return fmt::format("{} then lose {} if one {} fails", regions,
+                       loss.before > kSurvives ? "their majority" : "all their replicas",
+                       loss.level);
+  }
+
+  void warn_of_harm() {
+    const Scenario by_rules = forecast_.by_rules.value_or(Scenario());
+    const Scenario by_space = forecast_.is_certain() ? expected() : Scenario();
+    std::string advice;
+    if (is_tikv_) {
+      advice = slots_advice(input_, outcome_, changes_);
+      advice = zone_counts_text(changes_) + (advice.empty() ? set_advice(changes_) : advice);
+    }
+    // One remedy serves all findings, so only the first has it.
+    const auto warn = [&](const char* code, const std::string& subject, const std::string& text) {
+      add_warning(outcome_, code, subject, text + std::exchange(advice, ""));
+    };
+    if (!by_rules.stuck.empty() && is_isolation(by_rules.stuck.front())) {
+      const StuckRemoval& stuck = by_rules.stuck.front();
+      warn("W-ISOLATION-LEVEL", pod_of(stuck.store),
+           fmt::format("its store stays Offline: the isolation level needs {} different {} labels, "
+                       "and the other Up stores have too few",
+                       std::max<std::int64_t>(2, stuck.rule->count), stuck.rule->isolation.back()));
+    }
+    const bool is_by_rules = by_rules.loses_protection();
+    if (const auto& loss = is_by_rules ? by_rules.loss : by_space.loss;
+        loss && loss->after <= kSurvives) {
+      const std::string emptied = is_by_rules ? emptied_domain(changes_, loss->level) : "";
+      const std::string cause = is_by_rules
+                                    ? "no better store remains"
+                                    : fmt::format("the best isolated stores fill up to {} %",
+                                                  percent(changes_.low_space_ratio));
+      if (emptied.empty()) {
+        warn("W-ISOLATION-LOST", "tikv",
+             fmt::format("{}, so PD puts replicas of a Region together: {}", cause,
+                         loss_text(*loss)));
+      } else {
+        warn("W-ZONE-EMPTIED", emptied,
+             fmt::format("{} {} loses its last store, and {}", loss->level, emptied,
+                         loss_text(*loss)));
+      }
+    }
+    for (const StuckRemoval& stuck : by_space.stuck) {
+      if (!contains(by_rules.stuck, stuck.store, &StuckRemoval::store))
+        warn("W-DRAIN-NO-ROOM", pod_of(stuck.store), stuck_text(stuck));
+    }
+  }
+
+  void doubt(const Scenario& harm) {
+    // In the order of Scenario::Premise.
+    constexpr auto kPremises = std::to_array<std::string_view>({
+        "in the worst case",
+        "PD does not report how much data each placement rule covers. In the worst case",
+        "if the Disconnected stores do not return",
+        "the data only just fits. If the stores fill up by another 2 %",
+        "the data just misses the space that it needs. Unless PD overshoots its limit by 1 %",
+    });
+    const std::string_view premise = kPremises.at(static_cast<std::size_t>(harm.premise));
+    const ProtectionLoss loss = harm.loss.value_or(ProtectionLoss());
+    add_warning(
+        outcome_, "W-PLACEMENT-OPEN", pod_of(changes_.waves.back().back()),
+        fmt::format("{}, {}", premise,
+                    harm.stuck.empty() ? "PD cannot keep the replicas apart: " + loss_text(loss)
+                                       : stuck_text(harm.stuck.front())));
+  }
+
+  void add_costs() {
+    const bool is_timed = changes_.has_counts && !pd_scheduling_of(input_.live).has_flow_control;
+    for (const auto& [store, removal] : expected().removals) {
+      Line& line = outcome_.steps[changes_.line_of.at(store)];
+      if (line.bytes && line.bytes != rounded(removal.bytes))
+        line.facts.set("store_bytes", *line.bytes);
+      line.bytes = rounded(removal.bytes);
+      if (!is_timed || contains(expected().stuck, store, &StuckRemoval::store)) continue;
+      double longest = 0;
+      for (const Scenario& scenario : forecast_.scenarios)
+        longest = std::max(longest, lookup(scenario.removals, store).seconds);
+      line.facts.set("copy_seconds", rounded(std::ceil(removal.seconds)));
+      line.facts.set("copy_seconds_at_most", rounded(std::ceil(longest)));
+      if (changes_.has_limits) continue;
+      append_once(outcome_.assumptions,
+                  {"A-STORE-LIMITS",
+                   "the time follows from PD's default store limits (give pd-ctl store limit)"});
+    }
+  }
+
+  void add_end_state() {
+    const auto fullness =
+        mapped(forecast_.scenarios, [](const auto& one) { return one.fullest.share; });
+    const auto [least, most] = std::ranges::minmax(fullness);
+    const Fullness& after = expected().fullest;
+    if (after.pod.empty()) return;
+    Value before_value =
+        Value::map().set("fullest_store", fullness_value(forecast_.fullest_before));
+    Value after_value = Value::map().set(
+        "fullest_store", fullness_value(after).set("percent_at_most", percent(most)));
+    std::string text =
+        fmt::format("the fullest {} store goes from {} % to {} % ({})",
+                    is_tikv_ ? "TiKV" : "TiFlash", percent(forecast_.fullest_before.share),
+                    percent(least) == percent(most)
+                        ? std::to_string(percent(most))
+                        : fmt::format("between {} % and {}", percent(least), percent(most)),
+                    after.pod);
+    if (is_tikv_ && (changes_.are_rules_known || input_.live.placement_rules_off)) {
+      before_value.set("tolerated_failure", tolerance_value(forecast_.tolerance_before));
+      after_value.set("tolerated_failure", tolerance_value(expected().tolerance));
+      text += fmt::format(". Tolerated failure: {} now, {} afterwards",
+                          tolerance_text(forecast_.tolerance_before),
+                          tolerance_text(expected().tolerance));
+    }
+    outcome_.notes.push_back({"N-PLACEMENT", std::move(text)});
+    outcome_.steps[changes_.line_of.at(changes_.waves.back().back())].facts.set(
+        "forecast",
+        Value::map().set("before", std::move(before_value)).set("after", std::move(after_value)));
+  }
+
+  const Input& input_;
+  Outcome& outcome_;
+  bool is_tikv_;
+  StoreChanges changes_;
+  ReplicaLayout layout_;
+  Forecast forecast_;
 };
 
-void check_drain(const Live& live, const std::vector<Store>& stores, const Store& leaving,
-                 const PlacementRule& rule, Outcome& outcome) {
-  StorePool pool;
-  pool.domains.reserve(stores.size());
-  for (const Store& store : stores) {
-    if (matches(rule, store.labels)) pool.add(store, rule.isolation, live.low_space_ratio);
-  }
-  std::int64_t targets = 0;
-  double free_gib = 0;
-  const double replica_gib = pool.total_gib / static_cast<double>(rule.count);
-  for (const StorePool::Domain& domain : pool.domains) {
-    targets += domain.is_up ? 1 : 0;
-    free_gib += std::clamp(replica_gib - domain.used_gib, 0.0, domain.free_gib);
-  }
-  const std::string level = rule.isolation.empty() ? "store" : rule.isolation.back();
-  if (!pool.has_labels)
-    append_once(
-        outcome.assumptions,
-        {"A-ISOLATION-LEVEL",
-         fmt::format("each store without a known {0} label is in a {0} of its own", level)});
-  if (targets < rule.count) {
-    if (rule.isolation.empty()) return;  // The checks of max-replicas and of the rules report this.
-    add_warning(outcome, "W-ISOLATION-LEVEL", leaving.pod,
-                fmt::format("its store stays Offline: the isolation level needs {} different {} "
-                            "labels, and the other Up stores have {}",
-                            rule.count, level, targets));
-  } else if (!pool.has_sizes) {
+bool removes(const Outcome& outcome, Component component) {
+  return std::ranges::any_of(outcome.steps, [&](const Line& line) {
+    return line.action == Action::ScaleIn && line.component == component;
+  });
+}
+
+void assume_rules(const Live& live, Outcome& outcome) {
+  if (live.placement_rules_off || (!live.placement_rules.empty() && live.store_labels_known))
+    return;
+  // Without the stores of pd-ctl, the plan already says that free space was not checked.
+  if (!live.placement_rules.empty()) {
     append_once(outcome.assumptions, assumed_store_sizes(live));
-  } else if (pool.moved_gib > free_gib + 0.05) {
-    add_warning(
-        outcome, "W-DRAIN-NO-ROOM", leaving.pod,
-        fmt::format("with this store, {:.1f} GiB must move. With one replica of a Region per {}, "
-                    "the other Up stores can take only {:.1f} GiB before they are low on space",
-                    pool.moved_gib, level, free_gib));
+  } else if (live.store_labels_known || live.placement_rules_enabled) {
+    append_once(outcome.assumptions,
+                {"A-PLACEMENT-RULES",
+                 "no placement rule needs the removed stores (to check this, the plan needs the "
+                 "output of pd-ctl store and of pd-ctl config placement-rules show)"});
   }
+}
+
+void check_removals(const Input& input, Outcome& outcome, Component component) {
+  if (!removes(outcome, component)) return;
+  if (row_of(component).holds_regions()) assume_rules(input.live, outcome);
+  StoreChanges changes = store_changes(input, outcome.steps, component);
+  if (changes.waves.empty() || changes.rules.sets.empty()) return;
+  // TiDB keeps a placement rule for each table that has TiFlash replicas.
+  if (!row_of(component).holds_regions())
+    std::erase_if(outcome.warnings, [](const plan::Warning& warning) {
+      return warning.code == "W-TIFLASH-REPLICAS-NOT-CHECKED";
+    });
+  RemovalCheck check(input, outcome, component, std::move(changes));
+  // The removals before a block still happen.
+  if (check.block_if_impossible()) return check_removals(input, outcome, component);
+  check.report();
 }
 
 }  // namespace
@@ -106,42 +390,18 @@ plan::CodedText assumed_replication(const Input& input) {
           fmt::format("max-replicas is {} (PD's configuration was not given)", input.max_replicas)};
 }
 
+plan::CodedText assumed_rule_groups(const EffectiveRules& rules) {
+  return {"A-RULE-GROUPS",
+          fmt::format("the rules of {} override those of other groups (give pd-ctl config "
+                      "placement-rules rule-group show)",
+                      listed(mapped(rules.guessed_groups, std::identity())))};
+}
+
 void check_drains(const Input& input, Outcome& outcome) {
-  const Live& live = input.live;
-  std::vector<Store> stores = filtered(live.stores, [](const Store& store) {
-    return !store.tiflash && store.state != StoreState::Tombstone;
-  });
-  const auto lines = filtered(outcome.steps, [](const Line& line) {
-    return line.component == Component::Tikv && line.action != Action::RestartPod;
-  });
-  std::map<std::string, StoreLabels> labels_of_set;
-  // The stores that the plan adds count from the start, because a removal waits for them.
-  for (const Line& line : lines) {
-    const SetSpec* spec = input.desired.find(Component::Tikv, line.set);
-    const bool creates = line.action == Action::CreateStatefulSet && line.reason_code != "RESUMED";
-    if (spec == nullptr || (!creates && line.action != Action::ScaleOut)) continue;
-    Store store;
-    if (!labels_of_set.contains(line.set)) labels_of_set[line.set] = new_store_labels(input, line);
-    store.labels = labels_of_set[line.set];
-    store.used_bytes = 0;
-    const auto limit = parse_count<std::int64_t>(lookup(spec->pod_template, "limits.storage"));
-    store.capacity_bytes = store.available_bytes =
-        limit > 0 ? std::min(limit, spec->storage_bytes) : spec->storage_bytes;
-    stores.insert(stores.end(), creates ? static_cast<std::size_t>(line.count) : 1, store);
-  }
-  std::vector<PlacementRule> rules = live.placement_rules;
-  if (rules.empty()) rules.push_back({"", input.max_replicas, {}, live.isolation});
-  for (const Line& line : lines) {
-    if (line.action != Action::ScaleIn) continue;
-    Store* leaving = find_by(stores, line.object, &Store::pod);
-    if (leaving == nullptr) continue;
-    leaving->state = StoreState::Tombstone;
-    // The share of each rule in the data is unknown, so each must be able to take all of it.
-    for (const PlacementRule& rule : rules) {
-      if (rule.count > 0 && matches(rule, leaving->labels))
-        check_drain(live, stores, *leaving, rule, outcome);
-    }
-  }
+  // The operator reconciles TiFlash first, and a block there holds TiKV back.
+  for (const Component component : {Component::Tiflash, Component::Tikv})
+    check_removals(input, outcome, component);
+  warn_of_zone_loss(input, outcome);
 }
 
 }  // namespace ballast::tidb

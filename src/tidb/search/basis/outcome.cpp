@@ -76,10 +76,11 @@ plan::Wait wait_for(std::string text, std::string required, std::string observed
 }
 
 Severity severity_of(std::string_view code) {
-  constexpr std::array<std::string_view, 12> kDangers = {
-      "W-ISOLATION-LEVEL", "W-RESTART-TOGETHER", "W-SERVICE-EMPTY",       "W-DOWNGRADE",
-      "W-FORCE-UPGRADE",   "W-LEAVE-TOGETHER",   "W-MEMBER-LEFT",         "W-RESTART-WITH-DOWN",
-      "W-SUSPEND",         "W-ZONE-EMPTIED",     "W-LIMIT-BELOW-REQUEST", "W-INVALID-TEMPLATE"};
+  constexpr std::array<std::string_view, 15> kDangers = {
+      "W-ISOLATION-LOST",   "W-DRAIN-NO-MAJORITY",   "W-SCHEDULING-STOPPED", "W-ISOLATION-LEVEL",
+      "W-RESTART-TOGETHER", "W-SERVICE-EMPTY",       "W-DOWNGRADE",          "W-FORCE-UPGRADE",
+      "W-LEAVE-TOGETHER",   "W-MEMBER-LEFT",         "W-RESTART-WITH-DOWN",  "W-SUSPEND",
+      "W-ZONE-EMPTIED",     "W-LIMIT-BELOW-REQUEST", "W-INVALID-TEMPLATE"};
   const bool is_danger = code.starts_with("U-") || contains(kDangers, code);
   return is_danger ? Severity::Danger : Severity::Warning;
 }

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
@@ -18,113 +17,8 @@ namespace ballast::tidb {
 
 namespace {
 
-/// Replaces the lines from `index` on with a block, and drops what was said about them.
-void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
-  outcome.steps.resize(index);
-  outcome.steps.push_back(std::move(block));
-  for (plan::Warning& warning : outcome.warnings) {
-    if (warning.steps.empty()) continue;
-    std::erase_if(warning.steps, [&](int line) { return static_cast<std::size_t>(line) > index; });
-    if (warning.steps.empty()) warning.code.clear();
-  }
-  std::erase_if(outcome.warnings, [&](const plan::Warning& warning) {
-    const bool is_about_removal =
-        warning.code == "W-CLAIM-LEFT" || warning.code == "W-REMOVE-UNDRAINED";
-    return warning.code.empty() || (index == 0 && is_about_removal);
-  });
-  if (outcome.first_block() != &outcome.steps.back()) return;
-  outcome.remedies = {std::move(remedy)};
-  outcome.snippet.clear();
-}
-
-bool satisfies(const StoreLabels& labels, const Requirement& constraint) {
-  const auto label = labels.find(constraint.key);
-  const bool exists = label != labels.end();
-  const bool is_in = exists && contains(constraint.values, label->second);
-  if (constraint.op == Requirement::Op::Exists) return exists;
-  if (constraint.op == Requirement::Op::DoesNotExist) return !exists;
-  return is_in == (constraint.op == Requirement::Op::In);
-}
-
 bool is_of_region_store(const Line& line) {
   return line.component && row_of(*line.component).holds_regions();
-}
-
-/// Follows the stores through the plan, to find a removal that leaves a rule too few of them.
-class RuleCheck {
- public:
-  explicit RuleCheck(const Input& input) : input_(input) {
-    for (const Store& store : input.live.stores) {
-      if (store.state == StoreState::Up || store.state == StoreState::Disconnected)
-        stores_.emplace(store.pod, store.labels);
-    }
-  }
-
-  /// The rule that this line breaks, or null.
-  const PlacementRule* apply(const Line& line) {
-    if (is_of_region_store(line) && line.action == Action::ScaleOut) add(line);
-    if (is_of_region_store(line) && line.action == Action::CreateStatefulSet) {
-      for (std::int64_t i = 0; i < line.count; ++i) add(line);
-    }
-    const auto leaving = stores_.find(line.object);
-    if (line.action != Action::ScaleIn || leaving == stores_.end()) return nullptr;
-    const StoreLabels labels = leaving->second;
-    stores_.erase(leaving);
-    for (const PlacementRule& rule : input_.live.placement_rules) {
-      if (matches(rule, labels) && matching(rule) < rule.count) return &rule;
-    }
-    return nullptr;
-  }
-
-  [[nodiscard]] std::int64_t matching(const PlacementRule& rule) const {
-    return std::ranges::count_if(stores_,
-                                 [&](const auto& store) { return matches(rule, store.second); });
-  }
-
- private:
-  void add(const Line& line) { stores_.emplace(line.object, new_store_labels(input_, line)); }
-
-  const Input& input_;
-  std::multimap<std::string, StoreLabels> stores_;
-};
-
-void check_placement_rules(const Input& input, Outcome& outcome) {
-  const Live& live = input.live;
-  const bool removes_store = std::ranges::any_of(outcome.steps, [](const Line& line) {
-    return line.action == Action::ScaleIn && is_of_region_store(line);
-  });
-  if (live.placement_rules.empty() || !live.store_labels_known) {
-    if (!removes_store || live.placement_rules_off) return;
-    // Without the stores of pd-ctl, the plan already says that free space was not checked.
-    if (!live.placement_rules.empty()) {
-      append_once(outcome.assumptions, assumed_store_sizes(live));
-    } else if (live.store_labels_known || live.placement_rules_enabled) {
-      outcome.assumptions.push_back(
-          {"A-PLACEMENT-RULES",
-           "no placement rule needs the removed stores (to check this, the plan needs the output "
-           "of pd-ctl store and of pd-ctl config placement-rules show)"});
-    }
-    return;
-  }
-  RuleCheck check(input);
-  for (std::size_t i = 0; i < outcome.steps.size(); ++i) {
-    const Line& line = outcome.steps[i];
-    const PlacementRule* rule = check.apply(line);
-    if (rule == nullptr) continue;
-    const std::string required = fmt::format("placement rule {} needs {}", rule->name,
-                                             counted(rule->count, "matching store"));
-    const std::string observed =
-        fmt::format("only {} would remain, so the store of {} would stay Offline",
-                    check.matching(*rule), line.object);
-    Line block = blocked(line, "U-PLACEMENT-RULE", required, observed);
-    if (input.options.allow_unsafe) {
-      outcome.warnings.push_back(danger_of(block, i));
-      continue;
-    }
-    Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule", rule->name)};
-    remedy.commands = {pdctl(input, "config placement-rules show")};
-    return block_at(outcome, i, std::move(block), std::move(remedy));
-  }
 }
 
 void assume_pd_config(const Input& input, Outcome& outcome) {
@@ -415,41 +309,25 @@ plan::Warning warning_of(const Edit& edit) {
 
 }  // namespace
 
-/// PD reserves a store with an exclusive label for the rules that name that label.
-bool matches(const PlacementRule& rule, const StoreLabels& labels) {
-  for (const auto& [key, value] : labels) {
-    const bool is_exclusive = key == "engine" || key == "exclusive" || key.starts_with('$');
-    if (is_exclusive && !contains(rule.constraints, key, &Requirement::key)) return false;
+void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
+  outcome.steps.resize(index);
+  outcome.steps.push_back(std::move(block));
+  for (plan::Warning& warning : outcome.warnings) {
+    if (warning.steps.empty()) continue;
+    std::erase_if(warning.steps, [&](int line) { return static_cast<std::size_t>(line) > index; });
+    if (warning.steps.empty()) warning.code.clear();
   }
-  return std::ranges::all_of(rule.constraints,
-                             [&](const Requirement& one) { return satisfies(labels, one); });
-}
-
-StoreLabels new_store_labels(const Input& input, const Line& line) {
-  std::optional<StoreLabels> shared;
-  if (const LiveSet* set = input.live.find(*line.component, line.set)) {
-    for (const LivePod& pod : set->pods) {
-      const Store* store = input.live.store_of(pod.name);
-      if (store == nullptr) continue;
-      if (!shared) shared = store->labels;
-      std::erase_if(*shared, [&](const auto& label) { return !contains(store->labels, label); });
-    }
-  }
-  StoreLabels labels = shared.value_or(StoreLabels());
-  if (const SetSpec* spec = input.desired.find(*line.component, line.set)) {
-    constexpr std::string_view kPrefix = "config.server.labels.";
-    for (const auto& [key, value] : spec->placement.node_selector) {
-      if (key == "topology.kubernetes.io/zone" || key == "zone") labels["zone"] = value;
-    }
-    for (const auto& [path, value] : spec->shown) {
-      if (path.starts_with(kPrefix)) labels[path.substr(kPrefix.size())] = value;
-    }
-  }
-  return labels;
+  std::erase_if(outcome.warnings, [&](const plan::Warning& warning) {
+    const bool is_about_removal =
+        warning.code == "W-CLAIM-LEFT" || warning.code == "W-REMOVE-UNDRAINED";
+    return warning.code.empty() || (index == 0 && is_about_removal);
+  });
+  if (outcome.first_block() != &outcome.steps.back()) return;
+  outcome.remedies = {std::move(remedy)};
+  outcome.snippet.clear();
 }
 
 void review(const Input& input, Outcome& outcome) {
-  check_placement_rules(input, outcome);
   const std::vector<Edit>& edits = input.desired.edits;
   // The edits say the same as the simulation's general warning, but field by field.
   if (input.desired.edits_known)
@@ -473,11 +351,12 @@ void review(const Input& input, Outcome& outcome) {
     block_at(outcome, is_blocked ? outcome.steps.size() : 0, std::move(block), std::move(remedy));
     is_blocked = true;
   }
+  check_pd_obstacles(input, outcome);
+  check_drains(input, outcome);
   check_version_prefix(input, outcome);
   check_version_tags(input, outcome);
   check_version_skew(input, outcome);
   check_new_versions(input, outcome);
-  check_drains(input, outcome);
   assume_pd_config(input, outcome);
   check_late_expansion(input, outcome);
   check_independent_sets(input, outcome);

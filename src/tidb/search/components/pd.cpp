@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "pd.hpp"
+#include "../../model/pd_scheduling.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
@@ -138,7 +139,18 @@ bool PdRules::require_unused(const Target& target) {
                            of_count(pods, "runs", "run"))});
 }
 
+/// The operator does not count them, but PD does. One whose pod the plan has waited for has
+/// started.
+std::int64_t PdRules::unstarted() const {
+  return std::ranges::count_if(unstarted_members(live_), [&](const std::string& host) {
+    return std::ranges::none_of(journal_.steps, [&](const Line& line) {
+      return line.object == host && line.action == Action::Wait;
+    });
+  });
+}
+
 bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int64_t remaining) {
+  if (remaining > 0) remaining += unstarted();
   if (remaining <= 0 || healthy >= majority_of(remaining)) return true;
   return journal_.reject(target, {"U-PD-QUORUM",
                                   fmt::format("this removal leaves {}, of which {} must be healthy",
@@ -147,11 +159,12 @@ bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int
 }
 
 bool PdRules::check_restart(const Target& target, std::int64_t healthy, std::string_view cause) {
-  if (members() < 3 || healthy >= majority_of(members())) return true;
+  const std::int64_t voters = members() + unstarted();
+  if (members() < 3 || healthy >= majority_of(voters)) return true;
   return journal_.reject(target,
                          {"U-PD-QUORUM",
                           fmt::format("{} of {} members must stay healthy during the restart",
-                                      majority_of(members()), members()),
+                                      majority_of(voters), voters),
                           fmt::format("only {} would be{}", healthy, cause)});
 }
 
@@ -233,6 +246,16 @@ void PdRules::transfer_leader(const std::string& from, const std::string& to, Li
   step.commands.push_back(
       pdctl(CommandUse::Hand, "member leader transfer {}", member_name(input_, to)));
   if (is_known) live_.leader = step.leader = to;
+  const Member* old = live_.member_of(from);
+  const Member* next = live_.member_of(to);
+  if (old != nullptr && next != nullptr &&
+      leader_priority(live_, *old) > leader_priority(live_, *next)) {
+    journal_.warn(
+        "W-LEADER-PRIORITY", from,
+        fmt::format("its leader_priority is above that of {}, so PD can move the leadership "
+                    "back before it stops",
+                    to));
+  }
 }
 
 /// Returns an empty name if no other member can lead.

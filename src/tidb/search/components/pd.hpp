@@ -38,6 +38,7 @@ class PdRules final : public ComponentRules {
 
  private:
   [[nodiscard]] std::int64_t members() const { return std::ssize(live_.members); }
+  [[nodiscard]] std::int64_t unstarted() const;
   [[nodiscard]] bool is_healthy_member(const std::string& pod) const;
   [[nodiscard]] bool is_quorum_lost() const;
   /// The running sets: first the desired ones, then the removed ones if `with_removed`.

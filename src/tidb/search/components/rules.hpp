@@ -139,7 +139,7 @@ std::unique_ptr<ComponentRules> microservice_rules(Simulation& simulation, Compo
 /// Warns if the loss of one zone would cost PD its quorum.
 void review_pd_zones(Simulation& simulation);
 
-/// Warns if a step empties a zone, or if the loss of one zone would cost Regions their quorum.
+/// Warns if PD cannot learn the zones of the stores.
 void review_tikv_zones(Simulation& simulation);
 
 }  // namespace ballast::tidb

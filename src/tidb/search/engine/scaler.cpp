@@ -101,6 +101,7 @@ bool Scaler::create_set(const SetSpec& spec) {
   for (const Capacity::Placed& pod : *placed)
     step.placements.push_back(fmt::format("{} on {}{}", pod.pod, pod.node,
                                           pod.volume.empty() ? "" : ", volume " + pod.volume));
+  step.nodes = mapped(*placed, &Capacity::Placed::node);
   if (!pods.empty())
     step.waits = {
         ready_wait(fmt::format("every pod of {} is {}", spec.statefulset, healthy_text(row_)))};

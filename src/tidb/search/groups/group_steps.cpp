@@ -62,6 +62,7 @@ void GroupUpdater::create() {
   for (const Capacity::Placed& pod : group_.placed)
     step.placements.push_back(fmt::format("{}-?????? on {}{}", spec.statefulset, pod.node,
                                           pod.volume.empty() ? "" : ", volume " + pod.volume));
+  step.nodes = mapped(group_.placed, &Capacity::Placed::node);
   step.commands = {watch("?")};
   for (std::int64_t i = 0; i < spec.replicas; ++i) group_.instances.push_back(new_instance());
   if (spec.replicas > 0) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/placement/zone.hpp"
+#include "../basis/store_changes.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 
@@ -46,23 +47,7 @@ std::string ZoneFinder::of_store(const Store& store) const {
   return "";
 }
 
-std::string ZoneFinder::pinned_to(const SetSpec& set) const {
-  for (const std::string& key : keys_) {
-    const auto selector = set.placement.node_selector.find(key);
-    if (selector != set.placement.node_selector.end()) return selector->second;
-  }
-  std::string zone;
-  for (const auto& term : set.placement.node_terms) {
-    std::string here;
-    for (const Requirement& requirement : term) {
-      const bool fixes = requirement.op == Requirement::Op::In && requirement.values.size() == 1;
-      if (fixes && contains(keys_, requirement.key)) here = requirement.values.front();
-    }
-    if (here.empty() || (!zone.empty() && here != zone)) return "";
-    zone = here;
-  }
-  return zone;
-}
+std::string ZoneFinder::pinned_to(const SetSpec& set) const { return pinned_value(set, keys_); }
 
 std::string ZoneFinder::of_pod(const std::string& pod, const SetSpec& set) const {
   if (std::string zone = pinned_to(set); !zone.empty()) return zone;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/tidb/search/steps/plan_steps.hpp"
 #include "blocked_set.hpp"
@@ -32,6 +33,10 @@ void more_stores(Candidates& into, const BlockedSet& at) {
 
 /// The most copies that let the plan through; fewer are only worse, and one is none.
 void fewer_copies(Candidates& into, const Input& input) {
+  // PD rejects a new max-replicas unless its default rule still has the old one.
+  const auto* rule = find_by(input.live.placement_rules, "pd/default", &PlacementRule::name);
+  if (!input.live.placement_rules.empty() && (rule == nullptr || rule->count != input.max_replicas))
+    return;
   for (std::int64_t copies = input.max_replicas - 1; copies >= 2; --copies) {
     const auto apply = [copies](Input& tried) { tried.max_replicas = copies; };
     if (!block_after(input, apply).empty()) continue;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "peers.hpp"
 
+#include "../../model/pd_scheduling.hpp"
+#include "ballast/core/find.hpp"
+
 namespace ballast::tidb {
 
 namespace {
@@ -51,7 +54,8 @@ void Peers::Side::settle() {
   comes.clear();
 }
 
-Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
+Peers::Peers(const Input& input, const Outcome& outcome)
+    : input_(input), voters_(fewest_voters(input.live, input.max_replicas)) {
   for (const Line& step : outcome.made()) {
     if (step.component && takes_away(step)) of(*step.component).is_touched = input.live.exists;
     if (step.action == Action::RestartPod && input.desired.form == Form::Hetero)
@@ -61,6 +65,10 @@ Peers::Peers(const Input& input, const Outcome& outcome) : input_(input) {
     Side& side = of(row.component);
     if (row.is_member()) {
       for (const Member& member : input.live.members) side.add(member.name, member.healthy);
+      for (const std::string& host : unstarted_members(input.live)) {
+        // A pod that the plan waits for starts before any other stops.
+        if (!contains(outcome.steps, host, &Line::object)) side.add(host, false);
+      }
     } else if (row.is_store()) {
       for (const Store& store : input.live.stores) {
         if (store.tiflash == (row.membership == Membership::TiflashStore) &&
@@ -110,7 +118,7 @@ void Peers::create(Component c, const Line& step) {
 std::int64_t Peers::required(Component c) const {
   const Membership membership = row_of(c).membership;
   if (membership == Membership::PdMember) return sides_[index_of(c)].total() / 2 + 1;
-  return membership == Membership::TikvStore ? input_.max_replicas : 1;
+  return membership == Membership::TikvStore ? voters_ : 1;
 }
 
 std::vector<plan::Margin> Peers::margins() const {

@@ -47,6 +47,7 @@ class Peers {
   [[nodiscard]] std::int64_t required(Component c) const;
 
   const Input& input_;
+  std::int64_t voters_;  ///< the fewest that a Region has
   PerComponent<Side> sides_;
   const Line* before_ = nullptr;
 };

@@ -94,6 +94,8 @@ struct Line {
   /// For a step that is listed after a block: the reconcile, from 1, that makes it before the
   /// operator reaches the block.
   std::int64_t reconcile = 1;
+  std::vector<std::string> nodes{};  ///< create-statefulset: those of `placements`
+  Value facts{};                     ///< further keys for the system's own facts of the step
 };
 
 std::string component_label(const Line& line);

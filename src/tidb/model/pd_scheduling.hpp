@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What PD reports about its own scheduling, and which placement rules apply to which Regions.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "ballast/tidb/model/live.hpp"
+
+namespace ballast::tidb {
+
+using StoreLabels = std::map<std::string, std::string>;
+
+/// A placement rule with the fields that decide where it applies.
+struct RangedRule : PlacementRule {
+  std::vector<std::string> location_labels{};
+  bool is_voter = true;
+  bool may_lead = true;
+  std::string group{};
+  std::int64_t index = 0;
+  bool overrides = false;
+  std::string start_key{};  ///< in lower-case hexadecimal, which sorts like the bytes
+  std::string end_key{};    ///< exclusive; empty for the end of the key space
+};
+
+struct RuleGroup {
+  std::int64_t index = 0;
+  bool overrides = false;
+};
+
+/// A setting of PD that stops some of its scheduling.
+struct StoppingSetting {
+  std::string name;
+  std::string value;
+  std::string default_value;
+  bool stops_replicas = false;
+  bool stops_leaders = false;
+};
+
+struct PdScheduling {
+  std::vector<RangedRule> rules;
+  std::map<std::string, RuleGroup> groups;
+  bool are_groups_known = false;
+  std::map<std::uint64_t, double> add_peer_limits;  ///< new replicas per minute, by store ID
+  /// With store-limit-version v2, PD limits snapshots by their duration instead.
+  bool has_flow_control = false;
+  std::vector<StoppingSetting> stopping_settings;
+  /// Whether an evict-leader-scheduler runs; none if the schedulers were not given.
+  std::optional<bool> has_evictions;
+  std::set<std::uint64_t> evicted_stores;  ///< empty if its configuration was not given
+  /// The hosts of the members that were added but never started. They count toward the quorum.
+  std::vector<std::string> unstarted_members;
+  std::map<std::string, std::int64_t> leader_priorities;  ///< by PD's name of the member
+};
+
+/// Empty values if no output of pd-ctl was given.
+const PdScheduling& pd_scheduling_of(const Live& live);
+
+/// Whether an evict-leader-scheduler is known to keep Region leaders away from the store.
+bool is_evicted(const Live& live, const Store& store);
+
+/// Those of PdScheduling that have not become members since.
+std::vector<std::string> unstarted_members(const Live& live);
+
+/// 0 unless it was set. PD moves its leadership to the healthy member with the highest priority.
+std::int64_t leader_priority(const Live& live, const Member& member);
+
+bool matches(const PlacementRule& rule, const StoreLabels& labels);
+
+/// The rules that apply together to some Regions. Each of their replicas needs its own store.
+using RuleSet = std::vector<RangedRule>;
+
+struct EffectiveRules {
+  std::vector<RuleSet> sets;  ///< distinct and not empty, in the order of their first keys
+  /// The groups that are taken to override others, because their settings were not given.
+  std::set<std::string> guessed_groups;
+};
+
+/// The rules for the stores of TiKV or of TiFlash. It has no sets if no rules were given.
+EffectiveRules effective_rules(const Live& live, bool for_tiflash);
+
+std::int64_t voters_of(const RuleSet& rules);
+
+/// The fewest voters that any Region has: `max_replicas`, unless placement rules were given.
+std::int64_t fewest_voters(const Live& live, std::int64_t max_replicas);
+
+}  // namespace ballast::tidb
