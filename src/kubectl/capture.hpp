@@ -17,10 +17,11 @@
 
 namespace ballast::kubectl {
 
-inline constexpr std::array kCaptureFiles{"index.json",     "current.json",   "desired.json",
-                                          "kube.json",      "nodes.json",     "pvs.json",
-                                          "status.json",    "pd-store.json",  "pd-member.json",
-                                          "pd-health.json", "pd-config.json", "pd-rules.json"};
+inline constexpr std::array kCaptureFiles{
+    "index.json",     "current.json",       "desired.json",      "kube.json",
+    "nodes.json",     "pvs.json",           "status.json",       "pd-store.json",
+    "pd-member.json", "pd-health.json",     "pd-config.json",    "pd-rules.json",
+    "pd-limits.json", "pd-schedulers.json", "pd-evictions.json", "pd-rule-groups.json"};
 
 /// Builds the text of a List, one item per line.
 class ListText {

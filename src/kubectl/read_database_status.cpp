@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 
+#include "../tidb/backend/live/pd_output.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/doc/access.hpp"
@@ -22,6 +23,7 @@ struct Query {
   std::string_view file;
   std::string_view words;
   /// The response is a mapping with this key (or with either of "a|b"), or a list of such mappings.
+  /// Empty for any of PD's scheduling state.
   std::string_view key;
   const char* code;
   std::string_view assumed;  ///< if only this query fails
@@ -39,6 +41,19 @@ constexpr std::array<Query, 5> kPdQueries{
       "PD's replication settings match the spec"},
      {"pd-rules.json", "config placement-rules show", "group_id", "A-NO-PLACEMENT-RULES",
       "no placement rule stands in the way of the change"}}};
+
+/// If one of these fails, the planner itself says what it assumes, and only where that matters.
+constexpr std::array<Query, 4> kSchedulingQueries{
+    {{"pd-limits.json", "store limit", "", "", ""},
+     {"pd-schedulers.json", "scheduler show", "", "", ""},
+     {"pd-evictions.json", "scheduler config evict-leader-scheduler", "", "", ""},
+     {"pd-rule-groups.json", "config placement-rules rule-group show", "", "", ""}}};
+
+bool describes_scheduling(const doc::Tree& document) {
+  tidb::PdScheduling scheduling;
+  tidb::Diagnostics errors;
+  return tidb::read_scheduling(document, scheduling, errors) && errors.empty();
+}
 
 struct Response {
   std::string text;
@@ -58,7 +73,9 @@ std::optional<Response> find_response(std::string_view output, std::string_view 
     const auto is_absent = [&](std::string_view one) {
       return doc::value_at(first, {one}).is_null();
     };
-    if (std::ranges::all_of(split(key, '|'), is_absent)) return std::nullopt;
+    if (key.empty() ? !describes_scheduling(document)
+                    : std::ranges::all_of(split(key, '|'), is_absent))
+      return std::nullopt;
     return Response{std::string(rest), std::move(documents->front())};
   }
   return std::nullopt;
@@ -143,6 +160,15 @@ class StatusReader {
     }
     if (!unchecked.empty()) report_failed_query();
     if (files.empty()) return assume_no_status(capture_, first_failure);
+    for (const Query& query : kSchedulingQueries) {
+      const bool is_useful =
+          query.file == "pd-evictions.json"
+              ? lookup(files, "pd-schedulers.json").find("evict-leader") != std::string::npos
+              : files.contains(query.file == "pd-rule-groups.json" ? "pd-rules.json"
+                                                                   : "pd-store.json");
+      if (auto response = is_useful ? ask_any_pod(query) : std::nullopt)
+        files[std::string(query.file)] = std::move(response->text);
+    }
     // The planner would take the members that PD merely lists for healthy ones.
     if (!files.contains("pd-health.json")) files.erase("pd-member.json");
     for (auto& [name, text] : files) capture_.add_file(capture_.index.pd, name, std::move(text));

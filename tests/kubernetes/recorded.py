@@ -16,6 +16,8 @@ KUBECTL = """for word; do case $word in -*) ;; *) last=$word ;; esac; done
 case "$*" in
   api-resources*) echo pdgroups.core.pingcap.com; exit ;;
   *--all-namespaces*) last=none ;;
+  *rule-group*) last=rule-group ;;
+  *"scheduler show") last=schedulers ;;
   *placement-rules*) last=placement-rules ;;
   *"config show") last=config ;;
   *fdbcli*) last=fdbcli ;;

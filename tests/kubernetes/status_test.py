@@ -61,6 +61,22 @@ class Pd(StatusTest):
         self.assertEqual(self.save("--fail-on", "unchecked").returncode, 3)
         self.assertEqual(self.save("--quiet-if-nothing", "--no-exec").stdout, "")
 
+    def test_store_limits_and_schedulers(self):
+        limits = {str(store): {"add-peer": 40, "remove-peer": 15} for store in (1, 2, 3)}
+        self.respond("limit", json.dumps(limits))
+        self.respond("rule-group", '[{"id": "pd"}]')
+        self.respond("schedulers", '["balance-region-scheduler", "evict-leader-scheduler"]')
+        self.respond("evict-leader-scheduler", '{"store-id-ranges": {"2": []}, "batch": 3}')
+        self.assertIn("keeps Region leaders away from store 2", " ".join(self.save().stdout.split()))
+        self.assertEqual(json.loads((self.saved / "pd-limits.json").read_text()), limits)
+        self.assertTrue((self.saved / "pd-rule-groups.json").exists())
+
+    def test_store_limits_are_optional(self):
+        for query in ("limit", "schedulers", "rule-group"):
+            self.respond(query, "[503] no leader\n")
+        self.assertEqual(self.save("--quiet-if-nothing", "--fail-on", "unchecked").stdout, "")
+        self.assertFalse((self.saved / "pd-limits.json").exists())
+
     def test_second_pod_responds(self):
         self.respond("store@shop-pd-0", "Failed to get store: [503] no leader\n")
         self.assertEqual(self.unchecked(), {})
