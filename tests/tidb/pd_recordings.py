@@ -1,0 +1,60 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Compares htidb with what a real PD did in recorded store removals, and prints the figures of docs/validation.md.
+docs/internals/pd-model.md describes the recordings."""
+import collections
+import json
+import pathlib
+import unittest
+
+from manifests import run_tests
+from pd_clusters import STORE_FIELDS, forecast, judgement, plan, rule
+
+RECORDINGS = pathlib.Path(__file__).with_name("pd_recordings.jsonl")
+
+
+def predicted(record):
+    stores = [dict(zip(STORE_FIELDS, row, strict=True)) for row in record["stores"]]
+    more = [record["groups"], {"store-id-ranges": dict.fromkeys(record["evicted"], [])}]
+    return plan(record["edit"], stores, [rule(**one) for one in record["rules"]], more, record["max_replicas"])
+
+
+def is_harmful(outcome):
+    return outcome["result"] != "finished" or any(before == 0 < after for before, after in outcome["exposed"].values())
+
+
+class Recordings(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.runs = [(record, predicted(record)) for record in map(json.loads, RECORDINGS.read_text().splitlines())]
+
+    def test_verdicts(self):
+        seeds = collections.defaultdict(list)
+        for record, found in self.runs:
+            if not record["timed"]:
+                word = "safe" if found["verdict"] == "safe" else judgement(found)
+                seeds[is_harmful(record["outcome"]), word].append(record["seed"])
+        for (harmful, word), listed in sorted(seeds.items()):
+            print("harmful" if harmful else "harmless", word, len(listed))
+        total = sum(map(len, seeds.values()))
+        harmless = sum(len(listed) for (harmful, _), listed in seeds.items() if not harmful)
+        self.assertEqual(seeds[True, "safe"] + seeds[True, "passes"], [])
+        self.assertLessEqual(len(seeds[False, "alarm"]), 0.03 * total, seeds[False, "alarm"])
+        self.assertGreaterEqual(len(seeds[False, "safe"] + seeds[False, "passes"]), 0.8 * harmless)
+
+    def test_times_and_fullest_stores(self):
+        timed = [(record, found) for record, found in self.runs if record["timed"]]
+        missed = []
+        for record, found in timed:
+            outcome = record["outcome"]
+            ratio = found["totals"].get("seconds_at_least", 0) / outcome["seconds"]
+            points = forecast(found)["after"]["fullest_store"]["percent"] - outcome["fullest_percent"] if forecast(found) else 100
+            print(f"seed {record['seed']}: {ratio:.2f} times the time, {points:+.1f} points")
+            if abs(ratio - 1) > 0.2 or abs(points) > 5:
+                missed.append(record["seed"])
+        self.assertGreaterEqual(len(timed), 20)
+        self.assertLessEqual(len(missed), len(timed) // 10, missed)
+
+
+if __name__ == "__main__":
+    run_tests(__doc__)
