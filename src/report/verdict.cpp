@@ -31,6 +31,8 @@ struct Clauses {
     for (const Check& check : checks) {
       if (!check.is_implied) append_once(list_of(check), check.text);
     }
+    // One cause can fail the completion and another check.
+    std::erase_if(cautions, [&](const std::string& text) { return contains(blocks, text); });
   }
 
   std::vector<std::string>& list_of(const Check& check) {

@@ -4,7 +4,7 @@
 import re
 import unittest
 
-from manifests import Htidb, codes, edited, part, run_tests, tidb_cluster
+from manifests import Htidb, codes, edited, groups, part, run_tests, tidb_cluster
 from pd_clusters import forecast, inputs, judgement, plan, rule, store, store_list
 
 TABLE = ("7480", "7490")
@@ -46,6 +46,35 @@ class Space(unittest.TestCase):
     def test_a_single_replica_must_leave_its_zone(self):
         for zones, expected in (("aaa", "alarm"), ("aba", "passes")):
             self.assertEqual(judgement(plan("tikv.replicas=2", zoned(zones), [rule(count=1, isolation="zone")], replicas=1)), expected)
+
+    def test_a_removal_without_space_fails_the_gate(self):
+        done = Htidb().run("plan", "--set=tikv.replicas=4", "--fail-on=danger", "--json", **inputs(zoned([None] * 6, 300)))
+        self.assertEqual(done.returncode, 3)
+        self.assertNotIn("seconds_at_least", done.stdout)
+
+    def test_a_repair_of_another_store_costs_the_isolation(self):
+        stores = [*zoned("abcab", 250), store(5, "c", 250, state="Offline"), store(6, "a", 0)]
+        found = plan("tikv.replicas=6", stores)
+        self.assertEqual((found["verdict"], codes(found) & {"W-REPAIR-SPILLS", "W-ISOLATION-LOST"}), ("existing-problem", {"W-REPAIR-SPILLS"}))
+
+    def test_labels_as_pd_reads_them(self):
+        reserved = zoned("abcabc")
+        reserved[2]["labels"]["specialUse"] = "reserved"
+        self.assertEqual(plan("tikv.replicas=5", reserved)["verdict"], "unsafe")
+        self.assertEqual(plan("tikv.replicas=3", [*zoned("ab", 100), store(2, "A", 100), store(3, "c", 150)])["verdict"], "unsafe")
+
+    def test_impossible_values_are_not_safe(self):
+        for fields in ({"used_mib": 0}, {"available_mib": 900 * 1024}):
+            self.assertEqual(judgement(plan("tikv.replicas=5", [*zoned("abcab"), store(5, "c", **fields)])), "open", fields)
+        for one in (rule(count=0), rule(keys=("75", "74"))):
+            self.assertEqual(judgement(plan("tikv.replicas=5", zoned("abcabc"), [one])), "open", one)
+
+    def test_an_unknown_instance_is_not_safe(self):
+        stores = store_list(zoned("abca"))
+        for i, one in enumerate(stores["stores"]):
+            one["store"]["address"] = f"kv-tikv-{i}.kv-tikv-peer.db:20160"
+        found = Htidb().plan("--set=kv.replicas=3", current=groups(), pd=stores)
+        self.assertIn("A-REMOVED-STORE", [one["code"] for one in found["assumptions"]])
 
     def test_a_close_result_is_open(self):
         for gib, expected in ((190, "passes"), (198, "open"), (202, "open"), (210, "alarm")):
@@ -161,6 +190,9 @@ class Time(unittest.TestCase):
 
     def test_default_limits_are_named(self):
         self.assertIn("store limit", text_of(plan("tikv.replicas=5", [one | {"limit": None} for one in zoned("abcabc")]), "A-STORE-LIMITS"))
+
+    def test_a_high_limit_needs_fast_disks(self):
+        self.assertIn("--rate", text_of(plan("tikv.replicas=5", [one | {"limit": 6000} for one in zoned("abcabc")]), "A-COPY-RATE"))
 
     def test_flow_control_gives_no_time(self):
         self.assertNotIn("seconds_at_least", plan("tikv.replicas=5", zoned("abcabc"), store_limit_version="v2")["totals"])

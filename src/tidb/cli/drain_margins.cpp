@@ -97,7 +97,10 @@ class DrainMargins {
     block("U-PD-QUORUM",
           fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", down.size(),
                       all, listed(down), all / 2 + 1),
-          "first repair the unhealthy members, add members, or move one PD pod at a time");
+          unstarted.empty()
+              ? "first repair the unhealthy members, add members, or move one PD pod at a time"
+              : "first start the member that never started, or remove it with pd-ctl member delete "
+                "id");
   }
 
   void check_regions() {
@@ -132,7 +135,9 @@ class DrainMargins {
               counted(down.size(), "TiKV store"), listed(down),
               layout.set_count() > 1 ? " of rule " + layout.replicas_of(loss->set)[0]->name : "",
               loss->lost, counted(loss->voters, "replica")),
-          "first repair the failed stores, add stores, or move one TiKV pod at a time");
+          down.size() == 1
+              ? "first give these Regions at least 3 voters"
+              : "first repair the failed stores, add stores, or move one TiKV pod at a time");
   }
 
   void assume_placement(const StoreChanges& changes, const ReplicaLayout& layout,

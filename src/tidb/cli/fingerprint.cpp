@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/operators/plan/fingerprint.hpp"
+#include "../model/pd_scheduling.hpp"
 #include "ballast/tidb/cli/to_plan.hpp"
 
 #include <fmt/format.h>
@@ -61,6 +62,10 @@ void put_live(Fingerprint& print, const Live& live) {
                                    store.leaders.value_or(-1), store.used_bytes.value_or(-1),
                                    store.since.value_or(0)));
   }
+  for (const StoppingSetting& setting : pd_scheduling_of(live).stopping_settings)
+    print.put("stopped", setting.name);
+  for (const std::uint64_t id : pd_scheduling_of(live).evicted_stores)
+    print.put("evicted", std::to_string(id));
   for (const Member& member : live.members)
     print.put("member", fmt::format("{} {} {} {}", member.name, member.id, member.healthy,
                                     member.since.value_or(0)));

@@ -99,10 +99,24 @@ class RemovalCheck {
         add_warning(outcome_, "W-LESS-TOLERANCE", loss->level, loss_text(*loss));
       warn_of_uneven_zones(input_, outcome_, changes_);
     }
+    if (const auto& loss = expected().loss_anyway) {
+      add_warning(
+          outcome_, "W-REPAIR-SPILLS", "tikv",
+          "with or without this change, PD must put replicas of a Region together to replace "
+          "the Down and Offline stores: " +
+              loss_text(*loss));
+    }
     if (!changes_.has_sizes || is_stopped) return;
-    add_costs();
-    if (expected().stuck.empty() && (!forecast_.by_rules || forecast_.by_rules->stuck.empty()))
-      add_end_state();
+    for (const auto& [store, removal] : expected().removals) {
+      Line& line = outcome_.steps[changes_.line_of.at(store)];
+      if (line.bytes && line.bytes != rounded(removal.bytes))
+        line.facts.set("store_bytes", *line.bytes);
+      line.bytes = rounded(removal.bytes);
+    }
+    if (!expected().stuck.empty() || (forecast_.by_rules && !forecast_.by_rules->stuck.empty()))
+      return;
+    if (changes_.has_counts && !pd_scheduling_of(input_.live).has_flow_control) add_times();
+    add_end_state();
   }
 
  private:
@@ -281,23 +295,29 @@ class RemovalCheck {
                                        : stuck_text(harm.stuck.front())));
   }
 
-  void add_costs() {
-    const bool is_timed = changes_.has_counts && !pd_scheduling_of(input_.live).has_flow_control;
+  void add_times() {
+    // TiKV sends snapshots at no more than about a fifth of this by default.
+    constexpr double kFastBytesPerSecond = 500 << 20;
+    double fastest = 0;
     for (const auto& [store, removal] : expected().removals) {
-      Line& line = outcome_.steps[changes_.line_of.at(store)];
-      if (line.bytes && line.bytes != rounded(removal.bytes))
-        line.facts.set("store_bytes", *line.bytes);
-      line.bytes = rounded(removal.bytes);
-      if (!is_timed || contains(expected().stuck, store, &StuckRemoval::store)) continue;
       double longest = 0;
       for (const Scenario& scenario : forecast_.scenarios)
         longest = std::max(longest, lookup(scenario.removals, store).seconds);
-      line.facts.set("copy_seconds", rounded(std::ceil(removal.seconds)));
-      line.facts.set("copy_seconds_at_most", rounded(std::ceil(longest)));
-      if (changes_.has_limits) continue;
+      outcome_.steps[changes_.line_of.at(store)]
+          .facts.set("copy_seconds", rounded(std::ceil(removal.seconds)))
+          .set("copy_seconds_at_most", rounded(std::ceil(longest)));
+      fastest = std::max(fastest, removal.bytes / std::max(1.0, removal.seconds));
+    }
+    if (!changes_.has_limits) {
       append_once(outcome_.assumptions,
                   {"A-STORE-LIMITS",
                    "the time follows from PD's default store limits (give pd-ctl store limit)"});
+    }
+    if (fastest > kFastBytesPerSecond && !input_.options.rate_mib) {
+      outcome_.assumptions.push_back(
+          {"A-COPY-RATE", fmt::format("the stores copy {} per second in total, as their store "
+                                      "limits allow. If they are slower, give --rate",
+                                      size_text(rounded(fastest)))});
     }
   }
 
@@ -339,17 +359,10 @@ class RemovalCheck {
   Forecast forecast_;
 };
 
-bool removes(const Outcome& outcome, Component component) {
-  return std::ranges::any_of(outcome.steps, [&](const Line& line) {
-    return line.action == Action::ScaleIn && line.component == component;
-  });
-}
-
 void assume_rules(const Live& live, Outcome& outcome) {
-  if (live.placement_rules_off || (!live.placement_rules.empty() && live.store_labels_known))
-    return;
+  if (live.placement_rules_off) return;
   // Without the stores of pd-ctl, the plan already says that free space was not checked.
-  if (!live.placement_rules.empty()) {
+  if (!live.placement_rules.empty() && !live.store_labels_known) {
     append_once(outcome.assumptions, assumed_store_sizes(live));
   } else if (live.store_labels_known || live.placement_rules_enabled) {
     append_once(outcome.assumptions,
@@ -360,9 +373,24 @@ void assume_rules(const Live& live, Outcome& outcome) {
 }
 
 void check_removals(const Input& input, Outcome& outcome, Component component) {
-  if (!removes(outcome, component)) return;
-  if (row_of(component).holds_regions()) assume_rules(input.live, outcome);
+  const auto removals = filtered(
+      outcome.steps,
+      [&](const Line& line) {
+        return line.action == Action::ScaleIn && line.component == component;
+      },
+      &Line::object);
+  if (removals.empty()) return;
   StoreChanges changes = store_changes(input, outcome.steps, component);
+  if (row_of(component).holds_regions() && !changes.are_rules_known)
+    assume_rules(input.live, outcome);
+  // Operator v2 chooses the instance, so only the pods show which store that is.
+  if (input.live.store_labels_known &&
+      std::ranges::any_of(removals, [](const auto& pod) { return pod.ends_with('?'); })) {
+    append_once(outcome.assumptions,
+                {"A-REMOVED-STORE",
+                 "the other stores can take the data of whichever store the operator removes"});
+    return;
+  }
   if (changes.waves.empty() || changes.rules.sets.empty()) return;
   // TiDB keeps a placement rule for each table that has TiFlash replicas.
   if (!row_of(component).holds_regions())

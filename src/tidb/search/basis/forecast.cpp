@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <utility>
 
 #include "ballast/core/find.hpp"
 #include "rule_shares.hpp"
@@ -113,7 +114,9 @@ class Trial {
     // PD replaces the other Down and Offline stores with or without the plan.
     std::vector<RegionGroup> anyway =
         move_replicas(layout_, groups_, {}, without_plan(options)).groups;
-    scenario.loss = loss_of(layout_, before_, histograms_of(layout_, anyway, false), after);
+    const auto all = std::exchange(
+        scenario.loss, loss_of(layout_, before_, histograms_of(layout_, anyway, false), after));
+    if (!scenario.loses_protection() && all && all->after <= kSurvives) scenario.loss_anyway = all;
     return scenario;
   }
 

@@ -43,6 +43,8 @@ struct Scenario {
   std::map<std::size_t, Removal> removals{};
   std::vector<StuckRemoval> stuck{};
   std::optional<ProtectionLoss> loss{};
+  std::optional<ProtectionLoss>
+      loss_anyway{};  ///< by the repair of other stores, even without the plan
   const BoundRule* refitted = nullptr;
   Fullness fullest{};
   Tolerance tolerance{};

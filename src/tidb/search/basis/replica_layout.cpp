@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <cctype>
 #include <cmath>
 #include <map>
 #include <numeric>
@@ -23,7 +24,10 @@ Locations locations_of(const std::vector<StoreLoad>& stores,
   return mapped(stores, [&](const StoreLoad& store) {
     return mapped(labels, [&](const std::string& key) {
       const auto next = static_cast<int>(numbers.size());
-      return numbers.try_emplace(lookup(store.labels, key), next).first->second;
+      // PD ignores the case of the values.
+      std::string value = lookup(store.labels, key);
+      std::ranges::transform(value, value.begin(), [](unsigned char c) { return std::tolower(c); });
+      return numbers.try_emplace(value, next).first->second;
     });
   });
 }

@@ -50,7 +50,9 @@ class Mover {
               : HUGE_VAL;
       if (options.exempts_small_stores)
         store.room_bytes = std::max(store.room_bytes, store.exempt_bytes);
-      store.is_receiver = store.state == StoreState::Up && store.room_bytes >= 1;
+      const std::string use = lookup(store.labels, "specialUse");
+      store.is_receiver = store.state == StoreState::Up && store.room_bytes >= 1 &&
+                          use != "reserved" && use != "hotRegion";
       store.is_due = store.state == StoreState::Down || store.state == StoreState::Offline;
       store.weight = 0;
       if (store.is_receiver) receivers_.push_back(stores_.size() - 1);
@@ -207,7 +209,7 @@ class Mover {
     if (tasks.size() == 1 && tasks[0].witness == kNoStore) return refit(index, tasks[0].replica);
     // PD orders the replicas by their IDs, but puts those that are down last.
     random_.shuffle(tasks);
-    std::ranges::stable_partition(tasks, [&](const Task& task) {
+    std::stable_partition(tasks.begin(), tasks.end(), [&](const Task& task) {
       return stores[task.replica] == kNoStore || !has_failed(stores_[stores[task.replica]].state);
     });
     for (const Task& task : tasks) {

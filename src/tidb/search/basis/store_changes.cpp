@@ -26,8 +26,9 @@ double limit_cost(const Store& store) {
 
 /// PD keeps disk sizes only in memory, and only a running store updates them.
 bool has_current_sizes(const Store& store) {
-  return !has_failed(store.state) && store.used_bytes && store.available_bytes &&
-         store.capacity_bytes > 0;
+  const bool lacks_its_data = store.used_bytes == 0 && store.region_mib > store.regions;
+  return !has_failed(store.state) && store.used_bytes && !lacks_its_data && store.available_bytes &&
+         store.capacity_bytes > 0 && store.available_bytes <= store.capacity_bytes;
 }
 
 class ChangeReader {

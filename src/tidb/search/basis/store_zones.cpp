@@ -128,7 +128,7 @@ std::string slots_text(const Input& input, const Slots& slots) {
 std::string emptied_domain(const StoreChanges& changes, const std::string& label) {
   const ZoneCounts counts = stores_by(changes, label, true);
   for (const auto& [store, line] : changes.line_of) {
-    const std::string domain = lookup(changes.stores[store].labels, label);
+    std::string domain = lookup(changes.stores[store].labels, label);
     if (counts.at(domain) == 0) return domain;
   }
   return "";
