@@ -10,11 +10,30 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <cctype>
+
 namespace ballast::report {
 
 std::string escaped(std::string_view text) {
+  const std::string line = one_line(text);
+  const auto is_word = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   std::string out;
-  for (const char c : one_line(text)) {
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    const char c = line[i];
+    // GitHub and GitLab notify @name and link #12 even after a backslash, but not in a code span.
+    if ((c == '@' || c == '#') && (i == 0 || !is_word(line[i - 1]))) {
+      const auto name =
+          std::find_if(line.begin() + static_cast<std::ptrdiff_t>(i), line.end(), [&](char next) {
+            return !is_word(next) && std::string_view("@#_-/").find(next) == std::string_view::npos;
+          });
+      const std::string word = line.substr(i, static_cast<std::size_t>(name - line.begin()) - i);
+      if (std::ranges::any_of(word, is_word)) {
+        out += '`' + word + '`';
+        i += word.size() - 1;
+        continue;
+      }
+    }
     if (std::string_view("\\`*_{}[]<>#|~&").find(c) != std::string_view::npos) out += '\\';
     out += c;
   }

@@ -8,7 +8,7 @@
 
 namespace ballast::report {
 
-/// One line of CommonMark text that shows exactly `text`.
+/// One line of CommonMark text that shows exactly `text`, and mentions nobody.
 std::string escaped(std::string_view text);
 
 /// The goal as a heading that starts with `hashes`, then the assessment and the effort.
