@@ -121,6 +121,7 @@ void add_failure(const Mention& mention, Findings& found) {
 
 void apply_mention(const Mention& mention, Findings& found, Review& review) {
   const CodeRow& row = mention.row;
+  if (row.effect == Effect::Premise) return;
   if (is_failure(row.effect)) return add_failure(mention, found);
   if (row.effect == Effect::Unchecked) return found.unknown(row.needs, row.clause);
   if (row.effect == Effect::Doubts && contains(split(row.checks, ' '), found.code()))
@@ -139,9 +140,30 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
     // If the verdict asks for no input, only the assumption says what the given input lacks.
     review.reported.insert(mention.code);
   }
-  if (row.effect != Effect::Confirms) return found.unknown(row.needs, row.clause);
-  if (!contains(found.results, CheckResult::Passed, &Check::result))
+  if (row.effect != Effect::Confirms) {
+    found.unknown(row.needs, row.clause);
+    found.results.back().is_denied = row.effect == Effect::Denied;
+  } else if (!contains(found.results, CheckResult::Passed, &Check::result)) {
     found.pass(std::string(row.clause));
+  }
+}
+
+/// Null if the plan has none. A premise does not explain inputs that are doubtful or incomplete.
+const Mention* premise_in(const std::vector<Mention>& mentions) {
+  const auto effect = [](const Mention& one) { return one.row.effect; };
+  if (contains(mentions, Effect::Doubts, effect) || contains(mentions, Effect::Lacks, effect))
+    return nullptr;
+  return find_by(mentions, Effect::Premise, effect);
+}
+
+/// A premise stands for missing evidence, but not for a particular doubt, which has its own clause.
+void apply_premise(const Mention& premise, const CheckRow& row, Findings& found) {
+  const bool is_covered = contains(split(premise.row.checks, ' '), row.code);
+  for (Judged& one : found.results) {
+    if (one.result != CheckResult::NotChecked) continue;
+    one.is_premised = is_covered && (one.is_denied || one.text == row.subject);
+    one.needs.clear();
+  }
 }
 
 /// A problem counts as cured only if nothing else keeps its check from passing.
@@ -180,17 +202,26 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
 
 /// Any input that another check lacks could show a reason for which the operator never finishes.
 void doubt_completion(std::vector<Judged>& checks) {
-  Check* completion = find_by(checks, kCompletion, &Check::code);
-  const Check* open = find_where(checks, [](const Check& check) { return !check.needs.empty(); });
+  Judged* completion = find_by(checks, kCompletion, &Check::code);
+  const Judged* open = find_where(checks, [](const Judged& check) { return !check.needs.empty(); });
+  if (open == nullptr)
+    open = find_where(checks, [](const Judged& one) { return one.is_denied || one.is_premised; });
   if (completion == nullptr || completion->result != CheckResult::Passed || open == nullptr) return;
-  *completion = {kCompletion, CheckResult::NotChecked, "whether the operator finishes",
-                 open->needs};
+  *completion = {
+      {kCompletion, CheckResult::NotChecked, "whether the operator finishes", open->needs}};
   completion->is_implied = true;
+  completion->is_premised = open->is_premised;
 }
 
 Review reviewed(const plan::Plan& plan, bool counts_cures) {
   Review review;
   const std::vector<Mention> mentions = mentions_in(plan);
+  const Mention* premise = premise_in(mentions);
+  for (const Mention& one : mentions) {
+    if (premise != nullptr &&
+        (one.row.effect == Effect::Assumes || contains(split(premise->row.clause, ' '), one.code)))
+      review.premised.insert(one.code);
+  }
   for (const auto rows :
        {table_of(plan.system).checks, std::span<const CheckRow>(kGeneralChecks)}) {
     for (const CheckRow& row : rows) {
@@ -203,6 +234,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
       for (const Mention& mention : mentions) {
         if (affects(mention.row, plan.system, row.code)) apply_mention(mention, found, review);
       }
+      if (premise != nullptr) apply_premise(*premise, row, found);
       if (counts_cures) apply_cures(found);
       settle(std::move(found.results), review.checks);
       append_all(review.side_effects, found.side_effects);

@@ -18,6 +18,7 @@ namespace ballast::report {
 enum class Level : std::uint8_t {
   Unchanged,        ///< there is nothing to do, and nothing to report
   Safe,             ///< every relevant check passed
+  NoDanger,         ///< the only checks that were not made are those that a premise stands for
   ExistingProblem,  ///< the only failures are those that the change inherits
   Unchecked,        ///< a check was not made
   Caution,          ///< the change fails a check, without a risk to data or a quorum
@@ -30,7 +31,7 @@ std::string_view verdict_word(Level level);
 std::string_view origin_word(Origin origin);
 
 /// The verdict of a plan that has only this result.
-Level check_level(const Check& check);
+Level check_level(const Judged& check);
 Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks);
 
 struct Review {
@@ -38,6 +39,7 @@ struct Review {
   std::vector<Judged> checks;
   std::vector<std::string> side_effects;
   std::set<std::string_view> reported;  ///< the codes of assumptions that a check stands for
+  std::set<std::string_view> premised;  ///< the codes that the plan's premise stands for
 };
 
 Review review_of(const plan::Plan& plan);

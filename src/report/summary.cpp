@@ -165,7 +165,7 @@ class Summariser {
 
   /// Any code that is neither routine nor a part of the verdict is shown, so none is overlooked.
   [[nodiscard]] bool is_hidden(const std::string& code) const {
-    return review_.reported.contains(code) || is_routine(code);
+    return review_.reported.contains(code) || review_.premised.contains(code) || is_routine(code);
   }
 
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
@@ -188,7 +188,9 @@ class Summariser {
     std::vector<std::string> codes;
     std::size_t count = 0;
     for (const plan::Warning& warning : plan_.warnings) {
-      if (warning.severity != plan::Severity::Warning || !is_hidden(warning.code)) continue;
+      if (warning.severity != plan::Severity::Warning || !is_hidden(warning.code) ||
+          review_.premised.contains(warning.code))
+        continue;
       append_once(codes, warning.code);
       ++count;
     }

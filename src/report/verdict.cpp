@@ -28,8 +28,8 @@ struct Clauses {
   std::vector<std::pair<std::string, std::vector<std::string>>> unchecked;  ///< by missing input
 
   explicit Clauses(const std::vector<Judged>& checks) {
-    for (const Check& check : checks) {
-      if (!check.is_implied) append_once(list_of(check), check.text);
+    for (const Judged& check : checks) {
+      if (!check.is_implied && !check.is_premised) append_once(list_of(check), check.text);
     }
     // One cause can fail the completion and another check.
     std::erase_if(cautions, [&](const std::string& text) { return contains(blocks, text); });
@@ -116,7 +116,8 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Review& review)
   if (is_stuck && found.dangers.empty()) sentences.push_back(advice_on_block(plan));
   sentences.push_back(sentence(safety == Safety::Caution ? "Caution: " : "Also, ", found.cautions));
   if (safety == Safety::Caution && found.cautions.empty()) {
-    sentences.push_back(found.existing.empty() ? "No danger found. " + unchecked_sentence(found)
+    const std::string open = found.unchecked.empty() ? "" : " " + unchecked_sentence(found);
+    sentences.push_back(found.existing.empty() ? "No danger found." + open
                                                : "No danger found in the change.");
   }
   sentences.push_back(sentence("Existing problem: ", found.existing, 3));
@@ -157,14 +158,15 @@ void mark_as_edited(plan::Plan& plan) {
 }
 
 std::string_view verdict_word(Level level) {
-  return std::to_array<std::string_view>(
-             {"unchanged", "safe", "existing-problem", "unchecked", "caution", "unsafe", "blocked"})
+  return std::to_array<std::string_view>({"unchanged", "safe", "no-danger", "existing-problem",
+                                          "unchecked", "caution", "unsafe", "blocked"})
       .at(static_cast<std::size_t>(level));
 }
 
-Level check_level(const Check& check) {
+Level check_level(const Judged& check) {
   if (check.result == CheckResult::Passed) return Level::Safe;
-  if (check.result == CheckResult::NotChecked) return Level::Unchecked;
+  if (check.result == CheckResult::NotChecked)
+    return check.is_premised ? Level::NoDanger : Level::Unchecked;
   if (check.code == kCompletion) return Level::Blocked;
   if (check.is_preexisting) return Level::ExistingProblem;
   return check.is_danger ? Level::Unsafe : Level::Caution;
@@ -173,7 +175,7 @@ Level check_level(const Check& check) {
 Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks) {
   const bool is_empty = plan.steps.empty() && plan.result != plan::Outcome::Changes;
   Level worst = is_empty ? Level::Unchanged : Level::Safe;
-  for (const Check& check : checks) {
+  for (const Judged& check : checks) {
     if (check.result != CheckResult::Passed) worst = std::max(worst, check_level(check));
   }
   return worst;

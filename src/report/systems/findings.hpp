@@ -21,6 +21,8 @@ enum class Origin : std::uint8_t { Introduced, Worsened, Inherited, Cured };
 struct Judged : Check {
   bool is_worsened = false;  ///< the cluster already has the problem, and the change adds to it
   std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
+  bool is_denied = false;    ///< not made, because the kubectl plugin could not read its evidence
+  bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
 
   /// Empty if the result is not a finding: the check was not made, or there never was a problem.
   [[nodiscard]] std::optional<Origin> origin() const {

@@ -23,9 +23,9 @@ constexpr std::string_view kEvidenceRows =
     ;
 
 /// In the order of Effect.
-constexpr auto kEffectWords =
-    std::to_array<std::string_view>({"", "routine", "fails", "existing", "unchecked", "assumes",
-                                     "denied", "confirms", "worsens", "cures", "doubts", "lacks"});
+constexpr auto kEffectWords = std::to_array<std::string_view>(
+    {"", "routine", "fails", "existing", "unchecked", "assumes", "denied", "confirms", "worsens",
+     "cures", "doubts", "lacks", "premise"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 4>& system_tables() {
@@ -95,7 +95,7 @@ bool affects(const CodeRow& row, plan::System system, std::string_view check) {
 bool is_routine(std::string_view code) {
   const CodeRow* row = code_row(code);
   return row != nullptr && (row->effect == Effect::Routine || row->effect == Effect::Confirms ||
-                            row->effect == Effect::Cures);
+                            row->effect == Effect::Cures || row->effect == Effect::Premise);
 }
 
 }  // namespace ballast::report

@@ -67,7 +67,8 @@ enum class Effect : std::uint8_t {
   Worsens,
   Cures,
   Doubts,
-  Lacks
+  Lacks,
+  Premise
 };
 
 struct CodeRow {
