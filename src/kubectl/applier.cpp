@@ -8,6 +8,7 @@
 #include <optional>
 #include <tuple>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
@@ -42,7 +43,8 @@ constexpr std::array<ToolRow, 5> kTools{
       "helm.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/namespace"},
      {Tool::Helm, "helm", "Helm", "helm", Method::HelmPatch, "meta.helm.sh/release-name",
       "meta.helm.sh/release-namespace"},
-     {Tool::Kubectl, "kubectl", "kubectl", "", Method::ClientSide, "", ""}}};
+     {Tool::Kubectl, "kubectl", "kubectl", "", Method::ClientSide, "applyset.kubernetes.io/part-of",
+      ""}}};
 
 const ToolRow& row_of(Tool tool) { return *find_by(kTools, tool, &ToolRow::tool); }
 
@@ -79,11 +81,6 @@ std::optional<Applier> applier_in_managed_fields(const doc::Tree& live) {
             is_known || is_apply ? manager : ""};
   }
   return best;
-}
-
-bool has_sync_option(const doc::Tree& object, std::string_view option) {
-  return object_annotation(object, "argocd.argoproj.io/sync-options").find(option) !=
-         std::string::npos;
 }
 
 /// Argo CD sets the label to the name of the Application, unless it tracks objects in another way.
@@ -149,7 +146,15 @@ Applier detect_applier(const doc::Tree& live) {
   return recorded.value_or(Applier());
 }
 
-Applier choose_applier(const Options& options, const doc::Tree& live, const doc::Tree& manifest) {
+SyncOptions sync_options_of(const doc::Tree& object) {
+  std::string text = object_annotation(object, "argocd.argoproj.io/sync-options");
+  std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\n'; });
+  return filtered(
+      split(text, ','), [](std::string_view one) { return !one.empty(); },
+      [](std::string_view one) { return std::string(one); });
+}
+
+Applier choose_applier(const Options& options, const doc::Tree& live, const SyncOptions& sync) {
   const Applier detected = detect_applier(live);
   const bool is_server_side = options.is_server_side || options.applied_by == "server-side";
   Applier chosen = detected;
@@ -175,10 +180,14 @@ Applier choose_applier(const Options& options, const doc::Tree& live, const doc:
   if (!options.field_manager.empty()) chosen.manager = options.field_manager;
   if (is_server_side) chosen.method = Method::ServerSide;
   chosen.is_detected = options.applied_by.empty() && !is_server_side;
+  // An object without the trace of any tool, such as one that was not read, may be Argo CD's.
+  const bool is_unknown = chosen.tool == Tool::Kubectl && chosen.is_detected;
+  chosen.recreates = (chosen.tool == Tool::ArgoCd || is_unknown) && contains(sync, "Force=true") &&
+                     contains(sync, "Replace=true");
   if (chosen.tool != Tool::ArgoCd) return chosen;
-  if (has_sync_option(manifest, "ServerSideApply=true")) chosen.method = Method::ServerSide;
-  if (has_sync_option(manifest, "ServerSideApply=false")) chosen.method = Method::ClientSide;
-  if (has_sync_option(manifest, "Replace=true")) chosen.method = Method::Replace;
+  if (contains(sync, "ServerSideApply=true")) chosen.method = Method::ServerSide;
+  if (contains(sync, "ServerSideApply=false")) chosen.method = Method::ClientSide;
+  if (contains(sync, "Replace=true")) chosen.method = Method::Replace;
   return chosen;
 }
 
@@ -191,14 +200,13 @@ std::string release_of(Tool tool, const doc::Tree& live) {
 }
 
 bool is_protected_from_pruning(Tool tool, const doc::Tree& live) {
-  if (tool == Tool::ArgoCd) return has_sync_option(live, "Prune=false");
+  if (tool == Tool::ArgoCd) return contains(sync_options_of(live), "Prune=false");
   if (tool == Tool::Flux)
     return has_flux_setting(live, "prune", "disabled") || is_skipped_by_flux(live, doc::Tree());
-  return object_annotation(live, "helm.sh/resource-policy") == "keep";
+  return is_helm(tool) && object_annotation(live, "helm.sh/resource-policy") == "keep";
 }
 
 void keep_tracking_metadata(Tool tool, const doc::Tree& live, doc::Tree& desired) {
-  if (tool == Tool::Kubectl) return;
   std::vector<std::string_view> keys{row_of(tool).name_key, row_of(tool).namespace_key};
   if (is_helm(tool)) {
     keys.insert(keys.end(), {"app.kubernetes.io/managed-by", row_of(Tool::Helm).name_key,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "ballast/doc/tree.hpp"
 #include "options.hpp"
@@ -24,6 +25,7 @@ struct Applier {
   Method method = Method::ClientSide;
   std::string manager;  ///< the field manager; empty for kubectl's default
   bool is_detected = true;
+  bool recreates = false;  ///< it deletes the object, and creates it again
 
   [[nodiscard]] bool forces_conflicts() const {
     return tool != Tool::Kubectl && tool != Tool::Helm;
@@ -37,10 +39,17 @@ std::string_view title_of(Tool tool);
 /// Reads metadata.managedFields, or else the labels and annotations that the tools add.
 Applier detect_applier(const doc::Tree& live);
 
-/// The detected tool, unless the options or the manifest say otherwise.
-Applier choose_applier(const Options& options, const doc::Tree& live, const doc::Tree& manifest);
+/// Argo CD's sync options, as NAME=VALUE.
+using SyncOptions = std::vector<std::string>;
 
-/// The Helm release, Kustomization or Application that `live` is part of; empty if it is unknown.
+/// Those in the object's annotation.
+SyncOptions sync_options_of(const doc::Tree& object);
+
+/// The detected tool, unless the options say otherwise.
+Applier choose_applier(const Options& options, const doc::Tree& live, const SyncOptions& sync = {});
+
+/// The Helm release, Kustomization, Application or ApplySet that `live` is part of; empty if it is
+/// unknown.
 std::string release_of(Tool tool, const doc::Tree& live);
 
 /// Whether an annotation tells the tool not to delete the object.

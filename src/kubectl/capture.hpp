@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -23,6 +24,8 @@ inline constexpr std::array kCaptureFiles{
     "pd-member.json", "pd-health.json",     "pd-config.json",    "pd-rules.json",
     "pd-limits.json", "pd-schedulers.json", "pd-evictions.json", "pd-rule-groups.json"};
 
+inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
+
 /// Builds the text of a List, one item per line.
 class ListText {
  public:
@@ -39,21 +42,53 @@ struct ClusterId {
   const ClusterKind* kind = nullptr;
   std::string name_space;  ///< empty: that of the context, whose name is not known
   std::string name;
-  friend bool operator==(const ClusterId&, const ClusterId&) = default;
+  friend auto operator<=>(const ClusterId&, const ClusterId&) = default;
 };
 
+inline ClusterId cluster_of(const doc::Tree& object, const std::string& name_space) {
+  return {cluster_kind(object), name_space, cluster_name(object, name_space)};
+}
+
+/// The verdict of a row. The worst comes first.
+enum class Rank : std::uint8_t {
+  Error,
+  Deleted,
+  MayBeDeleted,
+  Blocked,
+  Unsafe,
+  Unhealthy,
+  Caution,
+  Unchecked,
+  ExistingProblem,
+  Drift,
+  NoDanger,
+  Safe,
+  Unchanged,
+  Healthy
+};
+
+/// The result for a cluster that no planner can judge.
+struct Unplanned {
+  Rank rank = Rank::Unchecked;
+  std::string summary;
+};
+
+/// With --offline, the manifests of the base revision stand for the live objects.
 struct LiveObject {
   ClusterId cluster;
   doc::Tree object;
 };
 
-/// A live object that the manifests lack, and that its tool may therefore delete.
+/// An object that the manifests lack, and that its tool may therefore delete.
 struct Omitted {
   std::string name;  ///< KIND/NAME
   Tool tool;
   std::string release;
   bool is_in_release = false;  ///< it is known to share its release with an object of the manifests
   ClusterId cluster{};
+  bool is_removed = false;  ///< the change removes it from the base revision
+  bool is_kept = false;     ///< an annotation tells the tool not to delete it
+  std::string holder{};     ///< the Namespace or CRD whose removal takes it along, as KIND/NAME
 };
 
 struct Capture {
@@ -65,18 +100,20 @@ struct Capture {
   operators::SavedInput index;
   std::map<std::string, std::string> files;  ///< by name
   std::vector<Manifest> manifests;
-  std::optional<Error> error;   ///< why the cluster cannot be planned
-  bool is_dropped = false;      ///< the manifests lack the whole cluster, which `omitted` lists
-  std::string deployer;         ///< it is in the input instead of the cluster's manifests
+  std::optional<Error> error;  ///< why the cluster cannot be planned
+  std::optional<Unplanned> unplanned;
+  std::vector<Manifest> base;   ///< its manifests in --previous
+  bool is_touched = true;       ///< false if both revisions say the same about the cluster
+  Words accepted;               ///< the findings that were waived before it was planned
   std::set<std::string> nodes;  ///< those that run its pods
   bool has_pod_list = false;    ///< the pods of its namespace could be listed
-  std::map<std::size_t, std::string> own_objects;  ///< whole, by index in Surroundings::objects
+  std::map<std::size_t, std::string> own_objects;  ///< whole, by their keys in Surroundings
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {
     return std::string(kind->short_name) + "/" + index.name;
   }
-  [[nodiscard]] bool is_plannable() const { return !error && !is_dropped && deployer.empty(); }
+  [[nodiscard]] bool is_plannable() const { return !error && !unplanned; }
   void assume(std::string code, std::string text) {
     index.assumptions.push_back({std::move(code), std::move(text)});
   }
@@ -86,6 +123,12 @@ struct Capture {
     files[name] = std::move(text);
   }
 };
+
+/// The value of --accept for a finding of the row with this namespace and KIND/NAME.
+inline std::string acceptance(const std::string& name_space, const std::string& label,
+                              std::string_view finding) {
+  return (name_space.empty() ? "" : name_space + "/") + label + "=" + std::string(finding);
+}
 
 /// A private directory that is removed at the end, and also on SIGINT, SIGTERM and SIGHUP. Only one
 /// may exist at a time, and it may hold only the files of a capture and kScratchFile.

@@ -250,6 +250,25 @@ Reply<Words> Client::resources(const std::string& group) {
   return names;
 }
 
+Failure Client::explain_unknown(const Failure& failure, std::string_view group,
+                                const std::string& resource) {
+  if (failure.kind != Failure::Kind::UnknownResource) return failure;
+  if (!discovery_) {
+    std::string output;
+    auto end = run({command_line({"api-resources", "--output=name"}),
+                    [&](std::string_view bytes) { output += bytes; }});
+    if (!end) return end.error();
+    discovery_.emplace(std::move(output), std::move(*end));
+  }
+  const auto& [names, end] = *discovery_;
+  const bool has_failed =
+      !end.succeeded && (names.empty() || mentions(end.errors, fmt::format(" {}/", group)));
+  if (!has_failed && !contains(split(names, '\n'), resource)) return failure;
+  return {Failure::Kind::Other,
+          fmt::format("the discovery of the API group {} failed, so its clusters are unknown: {}",
+                      group, has_failed ? one_line(end.errors) : failure.message)};
+}
+
 Reply<Objects> Client::dry_run(Words arguments) {
   arguments.insert(arguments.begin() + 1, "--dry-run=server");
   return call_for_objects(std::move(arguments));
@@ -274,10 +293,11 @@ Reply<Printed> Client::exec(const std::string& pod, const std::string& container
 
 Reply<std::string> Client::kustomize(const std::string& directory) {
   std::string output;
-  const auto done = call(
-      {{"kubectl", "kustomize", "--", directory}, [&](std::string_view bytes) { output += bytes; }},
-      false);
-  if (!done) return tl::unexpected(done.error());
+  const auto collect = [&](std::string_view bytes) { output += bytes; };
+  auto end = run({{"kubectl", "kustomize", "--", directory}, collect});
+  if (!end) end = run({{"kustomize", "build", "--", directory}, collect});
+  if (!end) return other_failure("a kustomization needs kubectl or kustomize in PATH; install one");
+  if (!end->succeeded) return tl::unexpected(failure_of(end->errors));
   return output;
 }
 

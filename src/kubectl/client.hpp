@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -65,10 +66,15 @@ class Client {
   Reply<Objects> get(const std::string& resource, const std::string& name);
   /// The qualified names of the resources of an API group.
   Reply<Words> resources(const std::string& group);
+  /// kubectl reports a resource as unknown both if its CRD is missing and if the discovery of its
+  /// API group has failed. This returns the second case as a failure of the kind Other.
+  Failure explain_unknown(const Failure& failure, std::string_view group,
+                          const std::string& resource);
   /// The objects as the server would store them. `arguments` start with apply or patch.
   Reply<Objects> dry_run(Words arguments);
   /// Fails unless the command in the container ends with status 0.
   Reply<Printed> exec(const std::string& pod, const std::string& container, const Words& command);
+  /// Runs kubectl kustomize, or kustomize itself if kubectl is not installed.
   Reply<std::string> kustomize(const std::string& directory);
 
  private:
@@ -79,6 +85,7 @@ class Client {
 
   Words connection_flags_;
   std::string namespace_;
+  std::optional<std::pair<std::string, ProcessEnd>> discovery_;  ///< the output of api-resources
   cli::Streams& streams_;
 };
 

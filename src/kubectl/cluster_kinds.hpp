@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "ballast/core/strings.hpp"
 #include "ballast/doc/tree.hpp"
 
 namespace ballast::kubectl {
@@ -18,6 +19,7 @@ struct ClusterKind {
   std::string_view group;
   std::string_view plural;
   std::string_view short_name;
+  std::string_view version;  ///< of the API that the planner reads
 
   [[nodiscard]] std::string resource() const {
     return std::string(plural) + "." + std::string(group);
@@ -25,9 +27,10 @@ struct ClusterKind {
 };
 
 inline constexpr std::array<ClusterKind, 3> kClusterKinds{
-    {{Operator::Fdb, "FoundationDBCluster", "apps.foundationdb.org", "foundationdbclusters", "fdb"},
-     {Operator::TidbV1, "TidbCluster", "pingcap.com", "tidbclusters", "tc"},
-     {Operator::TidbV2, "Cluster", "core.pingcap.com", "clusters", "cluster"}}};
+    {{Operator::Fdb, "FoundationDBCluster", "apps.foundationdb.org", "foundationdbclusters", "fdb",
+      "v1beta2"},
+     {Operator::TidbV1, "TidbCluster", "pingcap.com", "tidbclusters", "tc", "v1alpha1"},
+     {Operator::TidbV2, "Cluster", "core.pingcap.com", "clusters", "cluster", "v1alpha1"}}};
 
 inline std::string object_name(const doc::Tree& object) {
   return text_at(object, {"metadata", "name"});
@@ -48,6 +51,11 @@ inline std::string object_annotation(const doc::Tree& object, std::string_view k
 /// KIND/NAME, as kubectl accepts it.
 inline std::string qualified_name(const doc::Tree& object) {
   return text_at(object, {"kind"}) + "/" + object_name(object);
+}
+
+/// The name of the CRD of a cluster or a group.
+inline std::string resource_of(const ClusterKind& kind, const doc::Tree& object) {
+  return lower_case(text_at(object, {"kind"})) + "s." + std::string(kind.group);
 }
 
 /// The kind of cluster that the object describes or is a group of; null for other objects.

@@ -3,7 +3,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <map>
 #include <set>
 
 #include "ballast/core/collect.hpp"
@@ -11,6 +13,7 @@
 #include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
+#include "comparison.hpp"
 #include "readers.hpp"
 
 namespace ballast::kubectl {
@@ -47,10 +50,6 @@ Result<Wanted> parse_wanted(const Options& options) {
                           quoted(type)));
 }
 
-ClusterId cluster_of(const doc::Tree& object, const std::string& name_space) {
-  return {cluster_kind(object), name_space, cluster_name(object, name_space)};
-}
-
 ClusterId id_of(const Capture& capture) {
   return {capture.kind, capture.index.name_space, capture.index.name};
 }
@@ -61,36 +60,32 @@ class ClusterFinder {
       : options_(options), wanted_(std::move(wanted)), client_(client), streams_(streams) {}
 
   Result<std::vector<Capture>> in_manifests(Input input) {
-    std::vector<Manifest>& manifests = input.manifests;
-    for (Manifest& one : manifests) one.name_space = namespace_for(one, manifests);
-    auto selected = select(manifests);
-    if (!selected) return fail(selected.error());
-    std::set<std::string> namespaces;
-    for (const Manifest* one : *selected) namespaces.insert(one->name_space);
-    if (options_.all_namespaces) namespaces.clear();
-    for (const ClusterKind& kind : kClusterKinds) {
-      const auto own = filtered(
-          *selected, [&](const Manifest* one) { return cluster_kind(one->object) == &kind; });
-      // The other kinds are read because the manifests may have lost their last cluster.
-      if (!own.empty() || !options_.wants_one_cluster()) read_kind(kind, namespaces, own);
+    std::vector<Manifest>& manifests = input.head.manifests;
+    const std::array revisions{&input.head, &input.base};
+    for (Rendering* revision : revisions) {
+      for (Manifest& one : revision->manifests)
+        one.name_space = namespace_for(one, revision->manifests);
     }
-    for (Manifest& one : manifests) {
-      if (one.name_space.empty()) one.name_space = context_namespace_;
+    auto selected = select(input);
+    if (!selected) return fail(selected.error());
+    const std::set<std::string> namespaces = read_live(input, *selected);
+    for (Rendering* revision : revisions) {
+      for (Manifest& one : revision->manifests) {
+        if (one.name_space.empty()) one.name_space = context_namespace_;
+      }
     }
     for (const Manifest* one : *selected) capture_for(cluster_of(one->object, one->name_space));
     if (has_rows() && !options_.all_namespaces) add_live_of_other_namespaces(input, namespaces);
-    const auto omitted = find_omitted(options_, manifests, live_, unlisted_);
-    const auto described = mapped(
-        manifests, [](const Manifest& one) { return cluster_of(one.object, one.name_space); });
-    for (Manifest& one : manifests) {
-      const ClusterId cluster = cluster_of(one.object, one.name_space);
-      if (Capture* capture = find_by(captures_, cluster, id_of))
-        capture->manifests.push_back(std::move(one));
+    const Comparison comparison(options_, input, live_);
+    for (const Manifest& one : manifests) {
+      if (Capture* capture = find_capture(cluster_of(one.object, one.name_space)))
+        capture->manifests.push_back(one);
     }
-    add_omitted(omitted);
-    if (options_.all_namespaces) add_unread_kinds();
+    for (Capture& capture : captures_) comparison.complete(capture);
+    add_omitted(input);
+    add_unread_kinds();
     if (!left_out_.empty()) add_left_out();
-    if (has_rows()) add_unrendered(input.deployers, described);
+    if (has_rows()) add_unrendered(comparison);
     return finish();
   }
 
@@ -116,7 +111,7 @@ class ClusterFinder {
                               wanted_.name.empty() ? "" : "named " + wanted_.name + " ", scope(),
                               denied));
     }
-    if (!options_.wants_one_cluster()) add_unread_kinds();
+    add_unread_kinds();
     return finish();
   }
 
@@ -152,20 +147,29 @@ class ClusterFinder {
     return stated.size() == 1 ? *stated.begin() : "";
   }
 
-  Result<std::vector<const Manifest*>> select(const std::vector<Manifest>& manifests) {
+  [[nodiscard]] bool is_wanted(const Manifest& one) const {
+    return wanted_.matches(cluster_of(one.object, one.name_space), one.object);
+  }
+
+  Result<std::vector<const Manifest*>> select(const Input& input) {
+    const std::vector<Manifest>& manifests = input.head.manifests;
     std::vector<const Manifest*> selected;
     std::vector<const Manifest*> elsewhere;
     for (const Manifest& one : manifests) {
-      if (!wanted_.matches(cluster_of(one.object, one.name_space), one.object)) continue;
-      if (options_.all_namespaces && one.name_space.empty())
+      if (!is_wanted(one)) continue;
+      if (options_.all_namespaces && one.name_space.empty() && !options_.is_offline)
         return fail("the manifest has no namespace; with -A, give it with -n", one.object.place());
       const bool is_in_scope = options_.all_namespaces || options_.name_space.empty() ||
                                one.name_space == options_.name_space;
       (is_in_scope ? selected : elsewhere).push_back(&one);
     }
     if (selected.empty() && elsewhere.empty()) {
+      if (wanted_.name.empty() ||
+          std::ranges::any_of(input.base.manifests,
+                              [&](const Manifest& one) { return is_wanted(one); }))
+        return selected;
       return fail(fmt::format("the manifests have no cluster named {}", wanted_.name),
-                  manifests.front().object.place());
+                  manifests.empty() ? Place() : manifests.front().object.place());
     }
     if (selected.empty()) {
       return fail(fmt::format("the manifest is for the namespace {}, but -n says {}",
@@ -176,6 +180,27 @@ class ClusterFinder {
       if (options_.cluster.empty()) left_out_.push_back(qualified_name(one->object));
     }
     return selected;
+  }
+
+  /// Returns the namespaces that were read; none means all.
+  std::set<std::string> read_live(const Input& input, std::vector<const Manifest*> manifests) {
+    std::set<std::string> namespaces;
+    for (const Manifest& one : input.base.manifests) {
+      if (options_.is_offline) add_live(one.name_space, as_written(one.object));
+      const bool is_in_scope = options_.name_space.empty() || one.name_space == options_.name_space;
+      if (is_wanted(one) && (is_in_scope || options_.all_namespaces)) manifests.push_back(&one);
+    }
+    if (options_.is_offline) return namespaces;
+    for (const Manifest* one : manifests) namespaces.insert(one->name_space);
+    if (namespaces.empty()) namespaces.insert(options_.name_space);
+    if (options_.all_namespaces) namespaces.clear();
+    for (const ClusterKind& kind : kClusterKinds) {
+      const auto own = filtered(
+          manifests, [&](const Manifest* one) { return cluster_kind(one->object) == &kind; });
+      // The other kinds are read because the manifests may have lost their last cluster.
+      if (!own.empty() || !options_.wants_one_cluster()) read_kind(kind, namespaces, own);
+    }
+    return namespaces;
   }
 
   void add_live(const std::string& listed_in, doc::Tree object) {
@@ -202,12 +227,13 @@ class ClusterFinder {
   /// A release can span namespaces, and the input may have lost its last cluster in one of them. An
   /// account that is bound to its own namespaces is denied this read, which is not an error.
   void add_live_of_other_namespaces(const Input& input, const std::set<std::string>& namespaces) {
-    std::vector<Deployer> deployers = input.deployers;
+    std::vector<Deployer> deployers = input.head.deployers;
+    append_all(deployers, input.base.deployers);
     for (const LiveObject& one : live_) {
       const Tool tool = detect_applier(one.object).tool;
       const std::string release = release_of(tool, one.object);
-      if (!release.empty() && contains(captures_, one.cluster, id_of))
-        deployers.push_back({"", tool, release});
+      if (!release.empty() && find_capture(one.cluster) != nullptr)
+        deployers.push_back({{}, tool, {release}});
     }
     if (deployers.empty()) return;
     const auto keep = [&](const std::string&, doc::Tree one) {
@@ -227,14 +253,16 @@ class ClusterFinder {
     }
   }
 
-  void add_unrendered(const std::vector<Deployer>& deployers,
-                      const std::vector<ClusterId>& described) {
+  void add_unrendered(const Comparison& comparison) {
     for (const LiveObject& live : live_) {
-      const Deployer* deployer =
-          find_where(deployers, [&](const Deployer& one) { return one.deploys(live.object); });
-      if (deployer != nullptr && !contains(described, live.cluster) &&
-          !contains(captures_, live.cluster, id_of))
-        capture_for(live.cluster).deployer = deployer->name;
+      const Capture* known = find_capture(live.cluster);
+      const auto found = comparison.deployed_result(live);
+      if (!found ||
+          (known != nullptr && (known->unplanned || found->result.rank == Rank::Unchecked)))
+        continue;
+      Capture& capture = capture_for(live.cluster);
+      capture.unplanned = found->result;
+      capture.is_touched = found->is_touched;
     }
   }
 
@@ -252,7 +280,8 @@ class ClusterFinder {
 
   void read_kind(const ClusterKind& kind, const std::set<std::string>& namespaces,
                  const std::vector<const Manifest*>& manifests) {
-    for (const auto& [name_space, failure] : list(kind.resource(), namespaces)) {
+    for (const auto& [name_space, reported] : list(kind.resource(), namespaces)) {
+      const Failure failure = client_.explain_unknown(reported, kind.group, kind.resource());
       if (failure.kind != Failure::Kind::UnknownResource)
         append_once(unlisted_, std::string(kind.kind));
       Words names;
@@ -283,9 +312,16 @@ class ClusterFinder {
       unread_.push_back({&kind, name_space, failure});
   }
 
+  Capture* find_capture(const ClusterId& cluster) {
+    const auto found = positions_.find(cluster);
+    return found == positions_.end() ? nullptr : &captures_[found->second];
+  }
+
   Capture& capture_for(const ClusterId& cluster) {
-    if (Capture* known = find_by(captures_, cluster, id_of)) return *known;
+    if (Capture* known = find_capture(cluster)) return *known;
+    positions_[cluster] = captures_.size();
     Capture& capture = captures_.emplace_back();
+    capture.is_touched = !options_.compares();
     capture.kind = cluster.kind;
     capture.index.kind = cluster.kind->kind;
     capture.index.name = cluster.name;
@@ -293,39 +329,78 @@ class ClusterFinder {
     return capture;
   }
 
-  /// A whole cluster gets a row of its own if the input is likely to be the whole release. A few
-  /// files that describe one cluster of Flux or Argo CD are more likely to be an excerpt.
-  void add_omitted(const std::vector<Omitted>& omitted) {
-    const std::size_t described = captures_.size();
+  /// A few files that describe one cluster of Flux or Argo CD are likely to be an excerpt.
+  [[nodiscard]] bool is_excerpt() const {
     const auto is_plain_file = [](const std::string& path) {
       std::error_code ignored;
       return path != "-" && std::filesystem::is_regular_file(path, ignored);
     };
-    const bool is_excerpt = described == 1 && !options_.all_namespaces &&
-                            options_.kustomization.empty() &&
-                            std::ranges::all_of(options_.files, is_plain_file);
-    for (Omitted one : omitted) {
-      if (Capture* own = find_by(captures_, one.cluster, id_of)) {
-        own->omitted.push_back(one);
-      } else if (has_rows() && one.is_in_release && (is_helm(one.tool) || !is_excerpt)) {
-        Capture& dropped = capture_for(one.cluster);
-        dropped.is_dropped = true;
-        dropped.omitted.push_back(one);
-      } else {
+    return captures_.size() == 1 && !options_.all_namespaces && options_.kustomization.empty() &&
+           std::ranges::all_of(options_.files, is_plain_file);
+  }
+
+  /// The base revision is a fact. The owners of live objects add only what it does not cover.
+  [[nodiscard]] std::vector<Omitted> all_omitted(const Input& input) const {
+    std::vector<Omitted> omitted = find_removed(options_, input, live_);
+    if (options_.is_offline) return omitted;
+    std::set<std::pair<ClusterId, std::string>> removed;
+    for (const Omitted& one : omitted) removed.emplace(one.cluster, one.name);
+    for (const Omitted& one : find_omitted(options_, input.head.manifests, live_, unlisted_)) {
+      if (!options_.compares() || (one.is_in_release && !removed.contains({one.cluster, one.name})))
+        omitted.push_back(one);
+    }
+    return omitted;
+  }
+
+  /// A whole cluster gets a row of its own if the change removes it, or if the input is likely to
+  /// be the whole release.
+  void add_omitted(const Input& input) {
+    const std::size_t described = captures_.size();
+    const bool may_be_excerpt = is_excerpt();
+    for (Omitted one : all_omitted(input)) {
+      const bool is_asked =
+          one.is_removed &&
+          (options_.cluster.empty() ? described == 0 : wanted_.matches(one.cluster, {}));
+      const bool is_whole =
+          one.is_removed || (one.is_in_release && (is_helm(one.tool) || !may_be_excerpt));
+      if (find_capture(one.cluster) != nullptr || is_asked || (has_rows() && is_whole)) {
+        Capture& own = capture_for(one.cluster);
+        own.is_touched = own.is_touched || one.is_removed;
+        own.omitted.push_back(one);
+      } else if (!one.is_kept) {
         if (!one.cluster.name_space.empty())
           one.name += " in the namespace " + one.cluster.name_space;
+        one.is_removed = false;
+        one.holder.clear();
         for (std::size_t i = 0; i < described; ++i) captures_[i].omitted.push_back(one);
       }
+    }
+    const auto is_new = [&](const Capture& one) {
+      return options_.compares() && !one.manifests.empty() && one.base.empty();
+    };
+    const std::vector<ClusterId> created = filtered(captures_, is_new, id_of);
+    const bool has_new_gap = !new_unreadable(input.head, input.base).empty() && options_.compares();
+    for (Capture& capture : captures_) {
+      if (!is_dropped(capture)) continue;
+      capture.unplanned = has_new_gap ? Unplanned{Rank::Unchecked,
+                                                  "Not planned: the part of the input that could "
+                                                  "be read lacks this cluster."}
+                                      : deletion_of(options_, capture, created);
     }
   }
 
   /// A kind that cannot be listed may have any number of clusters. A Role for one operator is
   /// enough to analyze the only cluster of a namespace, as long as nothing is gated on the result.
   void add_unread_kinds() {
+    if (options_.wants_one_cluster()) return;
+    const bool has_manifests = !options_.files.empty() || !options_.kustomization.empty();
     const bool is_lenient = options_.command == "analyze" && captures_.size() == 1 &&
                             !options_.all_namespaces && options_.fail_on == cli::FailOn::Nothing;
     for (const Unread& one : unread_) {
       if (one.failure.kind == Failure::Kind::UnknownResource) continue;
+      // Manifests name their clusters, so an account need not see the other kinds.
+      if (has_manifests && !options_.all_namespaces && one.failure.kind == Failure::Kind::Denied)
+        continue;
       if (is_lenient && one.failure.kind == Failure::Kind::Denied) {
         streams_.err(fmt::format("{}: warning: {}\n", kTool, one.failure.message));
       } else if (!contains(captures_, one.kind, &Capture::kind)) {
@@ -356,7 +431,7 @@ class ClusterFinder {
         return one.kind == cluster.kind &&
                (one.name_space.empty() || one.name_space == cluster.name_space);
       });
-      if (unread != nullptr) capture.error = error_of(*unread);
+      if (unread != nullptr && !capture.unplanned) capture.error = error_of(*unread);
     }
     return std::move(captures_);
   }
@@ -380,6 +455,7 @@ class ClusterFinder {
   Words left_out_;                 ///< the manifests of other namespaces than that of -n
   std::string context_namespace_;  ///< empty until an object reveals it
   std::vector<Capture> captures_;
+  std::map<ClusterId, std::size_t> positions_;  ///< in captures_
 };
 
 }  // namespace
@@ -389,7 +465,8 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
   auto wanted = parse_wanted(options);
   if (!wanted) return fail(wanted.error());
   ClusterFinder finder(options, std::move(*wanted), client, streams);
-  return input.manifests.empty() ? finder.on_server() : finder.in_manifests(std::move(input));
+  if (input.head.manifests.empty() && !options.compares()) return finder.on_server();
+  return finder.in_manifests(std::move(input));
 }
 
 }  // namespace ballast::kubectl

@@ -4,90 +4,116 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/documents.hpp"
 #include "cluster_kinds.hpp"
+#include "origins.hpp"
+#include "validation.hpp"
 
 namespace ballast::kubectl {
 namespace {
 
-struct DeployerKind {
-  std::string_view group;
-  std::string_view kind;
-  Tool tool;
+/// Where a document comes from.
+struct DocumentStart {
+  std::string file;
+  std::size_t lines_before = 0;
+  std::string source{};  ///< as in Manifest
 };
 
-constexpr std::array<DeployerKind, 3> kDeployerKinds{
-    {{"helm.toolkit.fluxcd.io/v", "HelmRelease", Tool::FluxHelm},
-     {"kustomize.toolkit.fluxcd.io/v", "Kustomization", Tool::Flux},
-     {"argoproj.io/v", "Application", Tool::ArgoCd}}};
-
-void add_deployer(const doc::Tree& object, Input& input) {
-  for (const auto& [group, kind, tool] : kDeployerKinds) {
-    if (text_at(object, {"kind"}) != kind || !text_at(object, {"apiVersion"}).starts_with(group) ||
-        object_name(object).empty())
-      continue;
-    const std::string prefix = tool == Tool::ArgoCd ? "" : object_namespace(object) + "/";
-    input.deployers.push_back({qualified_name(object), tool, prefix + object_name(object)});
+void move_down(doc::Tree& node, const doc::FileName& file, std::size_t lines) {
+  const auto moved = [&](const Place& place) {
+    return doc::Position{static_cast<std::uint32_t>(place.line + lines),
+                         static_cast<std::uint32_t>(place.column)};
+  };
+  node.set_origin(file, moved(node.place()), moved(node.key_place()));
+  if (node.is_map()) {
+    for (auto& entry : node.entries()) move_down(entry.second, file, lines);
+  } else if (node.is_list()) {
+    for (doc::Tree& item : node.items()) move_down(item, file, lines);
   }
 }
 
-/// `first_line` is the number of lines of the file that come before `text`.
-Status add_document(const std::string& text, const std::string& file, std::size_t first_line,
-                    Input& input) {
-  const auto mentions_group = [&](const auto& kind) {
-    return text.find(kind.group) != std::string::npos;
-  };
-  const bool may_have_cluster = std::ranges::any_of(kClusterKinds, mentions_group);
-  if (!may_have_cluster && std::ranges::none_of(kDeployerKinds, mentions_group)) return {};
+Result<Objects> parse_at(const std::string& text, const DocumentStart& start,
+                         std::vector<Remark>& repeats) {
+  auto documents = doc::parse_manifests(text, start.file, &repeats);
+  if (documents && repeats.empty()) {
+    const auto file = std::make_shared<const std::string>(start.file);
+    for (doc::Tree& one : *documents) move_down(one, file, start.lines_before);
+    return documents;
+  }
+  // Messages have line numbers in their text. To pad every document would take quadratic time.
+  repeats.clear();
+  return doc::parse_manifests(std::string(start.lines_before, '\n') + text, start.file, &repeats);
+}
+
+void add_document(std::string text, DocumentStart start, Rendering& rendering) {
+  // Helm names the template in the first line of each document.
+  if (constexpr std::string_view kLead = "# Source: ";
+      text.starts_with(kLead) && start.source.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size() - 1);
+    start.source = text.substr(kLead.size(), text.find_first_of("\r\n") - kLead.size());
+    start = {"the output of " + start.source, 0, start.source};
+    text.erase(0, end + 1);
+  }
   std::vector<Remark> assumptions;
-  auto documents = doc::parse_manifests(std::string(first_line, '\n') + text, file, &assumptions);
-  if (!documents) return may_have_cluster ? fail(documents.error()) : Status();
+  auto documents = parse_at(text, start, assumptions);
+  if (!documents) return rendering.unreadable.push_back({documents.error(), text});
   const bool is_alone = documents->size() == 1 && documents->front().find("items") == nullptr;
   for (doc::Tree& object : kube::flatten_lists(std::move(*documents))) {
-    add_deployer(object, input);
-    if (cluster_kind(object) == nullptr) continue;
-    if (object_name(object).empty()) return fail("metadata.name is missing", object.place());
-    std::string written = is_alone ? text : doc::emit_json(object) + "\n";
-    input.manifests.push_back(
-        {std::move(object), std::move(written), std::exchange(assumptions, {})});
+    const std::string kind = text_at(object, {"kind"});
+    if (auto error = identity_error(object)) {
+      error->place = source_place(object, start.source, error->place);
+      rendering.unreadable.push_back({std::move(*error), doc::emit_json(object),
+                                      object_namespace(object),
+                                      object_name(object).empty() ? "" : qualified_name(object)});
+    } else if (cluster_kind(object) != nullptr) {
+      std::string written = is_alone ? text : doc::emit_json(object) + "\n";
+      rendering.manifests.push_back(
+          {std::move(object), std::move(written), std::exchange(assumptions, {}), start.source});
+    } else if (kind == "Namespace" || kind == "CustomResourceDefinition") {
+      object.erase("spec");
+      rendering.holders.push_back(std::move(object));
+    } else if (auto deployer = as_deployer(object)) {
+      rendering.deployers.push_back(std::move(*deployer));
+    }
   }
-  return {};
 }
 
-Status add_documents(std::string_view text, const std::string& file, Input& input) {
+void add_documents(std::string_view text, DocumentStart start, Rendering& rendering) {
   std::string document;
-  std::size_t first_line = 0;
   std::size_t line_number = 0;
   for (const std::string_view line : split(text, '\n')) {
     ++line_number;
-    const std::size_t rest = line.find_first_not_of(" \t", 3);
+    const std::size_t rest = line.find_first_not_of(" \t\r", 3);
     if (!line.starts_with("---") || (rest != std::string_view::npos && line[rest] != '#')) {
       document.append(line).push_back('\n');
       continue;
     }
-    if (Status added = add_document(document, file, first_line, input); !added) return added;
-    document.clear();
-    first_line = line_number;
+    add_document(std::exchange(document, {}), start, rendering);
+    start.lines_before = line_number;
   }
   // The last line has no line break of its own.
   if (!document.empty()) document.pop_back();
-  return add_document(document, file, first_line, input);
+  add_document(document, start, rendering);
 }
 
-Status add_files(const std::filesystem::path& path, bool is_recursive, Input& input) {
+Status add_files(const std::filesystem::path& path, bool is_recursive, Rendering& rendering) {
   std::error_code error;
   if (path == "-" || !std::filesystem::is_directory(path, error)) {
     const auto text = read_input(path.string());
     if (!text) return fail(text.error());
-    return add_documents(*text, path == "-" ? "standard input" : path.string(), input);
+    add_documents(*text, {path == "-" ? "standard input" : path.string()}, rendering);
+    return {};
+  }
+  if (!kustomization_file(path).empty()) {
+    return fail("this directory is a kustomization, whose patches -f would ignore; use -k",
+                Place{path.string()});
   }
   std::vector<std::filesystem::directory_entry> entries(
       std::filesystem::directory_iterator(path, error), {});
@@ -100,24 +126,35 @@ Status add_files(const std::filesystem::path& path, bool is_recursive, Input& in
             ? is_recursive && !entry.is_symlink(error)
             : extension == ".yaml" || extension == ".yml" || extension == ".json";
     if (!is_wanted) continue;
-    if (entry.path().stem() == "kustomization" && !entry.is_directory(error)) {
-      return fail("this directory is a kustomization, whose patches -f would ignore; use -k",
-                  Place{path.string()});
-    }
-    if (Status added = add_files(entry.path(), is_recursive, input); !added) return added;
+    if (Status added = add_files(entry.path(), is_recursive, rendering); !added) return added;
   }
   return {};
 }
 
-Status add_previous_revisions(const std::string& file, std::vector<Manifest>& manifests) {
-  Input revisions;
-  if (Status added = add_files(file, true, revisions); !added) return added;
-  for (Manifest& manifest : manifests) {
-    const auto same = filtered(revisions.manifests, [&](const Manifest& old) {
-      return qualified_name(old.object) == qualified_name(manifest.object) &&
-             object_namespace(old.object) == object_namespace(manifest.object);
-    });
-    if (same.size() == 1) manifest.previous = same.front().object;
+Status add_kustomization(const std::string& directory, Client& client, Rendering& rendering) {
+  const auto text = client.kustomize(directory);
+  if (!text) return fail(text.error().message, Place{directory});
+  add_documents(*text, {"the output of kustomize", 0, directory}, rendering);
+  return {};
+}
+
+Status read_base(const Options& options, Client& client, Rendering& base) {
+  // Both revisions of a directory must be read to the same depth.
+  const bool is_recursive =
+      options.is_recursive || std::ranges::none_of(options.files, [](const std::string& path) {
+        std::error_code ignored;
+        return std::filesystem::is_directory(path, ignored);
+      });
+  for (const std::string& path : options.previous) {
+    std::error_code ignored;
+    // kustomize also takes the address of a repository.
+    const bool is_remote = !options.kustomization.empty() &&
+                           path.find("://") != std::string::npos &&
+                           !std::filesystem::exists(path, ignored);
+    Status added = is_remote || !kustomization_file(path).empty()
+                       ? add_kustomization(path, client, base)
+                       : add_files(path, is_recursive, base);
+    if (!added) return fail("--previous: " + to_string(added.error()));
   }
   return {};
 }
@@ -126,30 +163,27 @@ Status add_previous_revisions(const std::string& file, std::vector<Manifest>& ma
 
 Result<Input> read_manifests(const Options& options, Client& client) {
   Input input;
+  Rendering& head = input.head;
   Words sources = options.files;
   std::ranges::replace(sources, std::string("-"), std::string("standard input"));
   for (const std::string& file : options.files) {
-    if (Status added = add_files(file, options.is_recursive, input); !added)
+    if (Status added = add_files(file, options.is_recursive, head); !added)
       return fail(added.error());
   }
   if (!options.kustomization.empty()) {
     sources = {options.kustomization};
-    const auto text = client.kustomize(options.kustomization);
-    if (!text) return fail(text.error().message, Place{options.kustomization});
-    if (Status added = add_documents(*text, "the output of kustomize", input); !added)
+    if (Status added = add_kustomization(options.kustomization, client, head); !added)
       return fail(added.error());
   }
-  if (input.manifests.empty() && !sources.empty()) {
-    return fail(fmt::format(
-        "found no FoundationDBCluster, TidbCluster or TiDB group in {}; {}", join(sources, ", "),
-        input.deployers.empty()
-            ? "if the change removes the last one, deploying it may delete that cluster"
-            : "give the manifests that " + input.deployers.front().name + " deploys"));
-  }
-  if (options.previous.empty()) return input;
-  if (Status added = add_previous_revisions(options.previous, input.manifests); !added)
-    return fail(added.error());
-  return input;
+  if (Status read = read_base(options, client, input.base); !read) return fail(read.error());
+  if (!head.manifests.empty() || sources.empty() || options.compares()) return input;
+  if (!head.unreadable.empty()) return fail(head.unreadable.front().error);
+  return fail(fmt::format(
+      "found no FoundationDBCluster, TidbCluster or TiDB group in {}; {}", join(sources, ", "),
+      head.deployers.empty()
+          ? "if the change removes the last one, give the base revision with --previous"
+          : "give the manifests that " + qualified_name(head.deployers.front().object) +
+                " deploys"));
 }
 
 }  // namespace ballast::kubectl

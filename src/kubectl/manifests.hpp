@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "applier.hpp"
 #include "ballast/core/remark.hpp"
 #include "client.hpp"
+#include "deployer.hpp"
 #include "options.hpp"
 
 namespace ballast::kubectl {
@@ -18,30 +18,35 @@ struct Manifest {
   /// else.
   std::string text;
   std::vector<Remark> assumptions;
+  std::string source{};                 ///< the kustomization or the template that rendered it
   std::string name_space{};             ///< where it will be applied; empty: in that of the context
-  std::optional<doc::Tree> previous{};  ///< the same object in the file of --previous
+  std::optional<doc::Tree> previous{};  ///< the same object in --previous
+  SyncOptions sync_options{};           ///< its own, and those of its Application
+  Words unfollowed{};                   ///< the settings of its deployer that are not simulated
 };
 
-/// A HelmRelease, Kustomization or Application. The manifests that it deploys are not in the input.
-struct Deployer {
-  std::string name;  ///< KIND/NAME
-  Tool tool;
-  std::string release;  ///< as release_of gives it
+/// A document that may describe a cluster, but that cannot be parsed or has a misspelled type.
+struct Unreadable {
+  Error error;
+  std::string text;
+  std::string name_space{};
+  std::string name{};  ///< KIND/NAME, if it has one
+};
 
-  /// A deployer without a namespace gets one when it is applied, so only its name is compared.
-  [[nodiscard]] bool deploys(const doc::Tree& live) const {
-    const std::string own = release_of(tool, live);
-    return release.starts_with('/') ? own.ends_with(release) : own == release;
-  }
+/// One revision. Other objects, including Secrets, are dropped and never sent to the server.
+struct Rendering {
+  std::vector<Manifest> manifests;
+  std::vector<Deployer> deployers;
+  Objects holders;  ///< Namespaces and CRDs, without their specs; clusters are deleted with them
+  std::vector<Unreadable> unreadable;
 };
 
 struct Input {
-  std::vector<Manifest> manifests;
-  std::vector<Deployer> deployers;
+  Rendering head;  ///< of -f or -k
+  Rendering base;  ///< of --previous
 };
 
-/// The objects of -f or -k that have a planner. The others, including Secrets, are dropped here and
-/// never sent to the server.
+/// Fails if a file or a kustomization cannot be read at all.
 Result<Input> read_manifests(const Options& options, Client& client);
 
 }  // namespace ballast::kubectl

@@ -67,6 +67,24 @@ bool Membership::includes(const doc::Tree& object) {
   return is_own;
 }
 
+std::set<std::string> Membership::marks() const {
+  std::set<std::string> marks = instances_;
+  for (const auto& label : fdb_labels_) marks.insert(label.second);
+  for (const auto& [name, is_own] : stateful_sets_) {
+    if (is_own) marks.insert(name);
+  }
+  return marks;
+}
+
+Words marks_of(const doc::Tree& object) {
+  Words marks;
+  for (const doc::Tree& owner : doc::items_of(object.at({"metadata", "ownerReferences"})))
+    marks.push_back(text_at(owner, {"name"}));
+  for (const auto& label : doc::entries_of(object.at({"metadata", "labels"})))
+    marks.push_back(label.second.text());
+  return marks;
+}
+
 bool Membership::decide(const doc::Tree& object) const {
   const doc::Tree& owner = doc::or_null(controller_of(object));
   const std::string owner_kind = text_at(owner, {"kind"});

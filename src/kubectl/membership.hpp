@@ -19,6 +19,8 @@ class Membership {
 
   /// Pass the StatefulSets first, because they decide about their pods.
   bool includes(const doc::Tree& object);
+  /// Every object of the cluster has one of these among its marks_of.
+  [[nodiscard]] std::set<std::string> marks() const;
 
  private:
   [[nodiscard]] bool decide(const doc::Tree& object) const;
@@ -32,6 +34,9 @@ class Membership {
   kube::Labels fdb_labels_;
   std::string fdb_id_label_ = "foundationdb.org/fdb-process-group-id";
 };
+
+/// The names of an object's owners and the values of its labels.
+Words marks_of(const doc::Tree& object);
 
 /// The fields of a pod, a PVC or a StorageClass that decide where pods and volumes can be placed.
 doc::Tree scheduling_fields(const doc::Tree& object);

@@ -12,6 +12,7 @@
 #include "../fdb/cli/option_rows.hpp"
 #include "../tidb/cli/option_rows.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/glob.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "help.hpp"
@@ -26,8 +27,11 @@ constexpr const char* kExamples = R"(Examples:
   # Try an edit without a file
   kubectl ballast plan shop -n db --set tikv.replicas=5
 
-  # Plan every cluster of a Helm chart, and format the plan for a pull request
-  helm template shop ./chart | kubectl ballast plan -f - -o markdown
+  # Plan every cluster of a Helm chart
+  helm template shop ./chart | kubectl ballast plan -f -
+
+  # Gate a pull request without cluster access
+  kubectl ballast plan -k prod --previous ../base/prod --offline --fail-on danger
 
   # Check the health of all clusters; plan the drain of a node
   kubectl ballast analyze -A
@@ -36,6 +40,10 @@ constexpr const char* kExamples = R"(Examples:
 Arguments after -- go to hfdb or htidb unchanged. Nothing is written to the cluster.
 Exit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With --detailed-exit-code, 2 means that )"
                                   "the plan has steps.";
+
+/// What --accept takes. All but the last are verdicts.
+constexpr auto kFindings = std::to_array<std::string_view>(
+    {"deleted", "may-be-deleted", "blocked", "unsafe", "caution", "unchecked", kSchemaFinding});
 
 /// Declares an option that is handed to another program under the same long name.
 CLI::Option* pass_on(CLI::App& app, const std::string& name, const std::string& value_name,
@@ -175,8 +183,16 @@ void add_plan_options(CLI::App& app, Options& options) {
       ->type_name("TOOL")
       ->check(CLI::IsMember({"kubectl", "server-side", "helm", "flux", "argocd"}));
   app.add_option("--previous", options.previous,
-                 "The output of helm get manifest, which client-side Helm compares the chart with")
-      ->type_name("FILE");
+                 "The base revision: a manifest, a directory, a kustomization or -; repeatable")
+      ->type_name("FILE")
+      ->group(kCommonGroup)
+      ->allow_extra_args(false);
+  app.add_flag("--offline", options.is_offline, "Compare with --previous alone, without a cluster")
+      ->group(kCommonGroup);
+  app.add_option("--accept", options.accepted,
+                 "Let one finding of one cluster pass, such as db/tc/shop=deleted; repeatable")
+      ->type_name("CLUSTER=FINDING")
+      ->allow_extra_args(false);
   app.add_flag("--server-side", options.is_server_side, "Merge as server-side apply does");
   app.add_flag("--force-conflicts", options.forces_conflicts,
                "With --server-side, take over conflicting fields");
@@ -269,8 +285,31 @@ void read_shared_flags(const PlannerTables& tables, Options& options) {
     options.one_cluster_option = fmt::format("-o {}", cli::word_of(options.format));
 }
 
+/// Empty if --previous, --offline and --accept make sense.
+std::string comparison_problem(const Options& options) {
+  if (options.is_offline && !options.compares())
+    return "--offline needs --previous; give /dev/null if there is no base revision";
+  if (options.is_offline && options.files.empty() && options.kustomization.empty())
+    return "--offline needs -f FILE or -k DIR";
+  if (contains(options.files, "-") && contains(options.previous, "-"))
+    return "-f and --previous cannot both read standard input";
+  for (const std::string& one : options.accepted) {
+    if (!matches_glob("?*/?*=?*", one) || !contains(kFindings, one.substr(one.rfind('=') + 1))) {
+      return fmt::format(
+          "--accept {}: expected NAMESPACE/KIND/NAME=FINDING, such as "
+          "db/tc/shop=deleted; the findings are {}",
+          quoted(one), fmt::join(kFindings, ", "));
+    }
+  }
+  if (options.one_cluster_option.empty() || (!options.is_offline && options.accepted.empty()))
+    return "";
+  return options.one_cluster_option + " cannot be used with " +
+         (options.is_offline ? "--offline" : "--accept");
+}
+
 /// Empty if the options make sense together.
 std::string usage_problem(const Options& options) {
+  if (std::string problem = comparison_problem(options); !problem.empty()) return problem;
   if (options.command == "plan" && options.cluster.empty() && options.files.empty() &&
       options.kustomization.empty() && options.sets.empty() && options.name_space.empty() &&
       !options.all_namespaces)
@@ -323,6 +362,10 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
     if (separator != words.end())
       options.planner_flags.insert(options.planner_flags.end(), separator + 1, words.end());
     read_shared_flags(tables, options);
+    options.all_namespaces = options.all_namespaces || options.is_offline;
+    // Without both revisions, there is nothing to compare.
+    if (options.files.empty() && options.kustomization.empty() && !options.is_offline)
+      options.previous.clear();
     problem = usage_problem(options);
   }
   if (problem.empty()) return std::nullopt;

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ballast/cli/plan_output.hpp"
@@ -11,6 +12,9 @@ namespace ballast::kubectl {
 
 inline constexpr const char* kTool = "kubectl-ballast";
 
+/// The finding that a manifest does not match the CRD that is built in.
+inline constexpr std::string_view kSchemaFinding = "schema";
+
 struct Options {
   std::string command;  ///< "plan", "analyze" or "drain"
   std::string cluster;  ///< NAME or KIND/NAME; may be empty
@@ -18,8 +22,10 @@ struct Options {
   bool is_recursive = false;
   std::string kustomization;
   std::vector<std::string> sets;
-  std::string applied_by;  ///< empty: detect the tool
-  std::string previous;    ///< the file with the deployed revision of a chart
+  std::string applied_by;             ///< empty: detect the tool
+  std::vector<std::string> previous;  ///< the files or kustomizations of the base revision
+  bool is_offline = false;
+  std::vector<std::string> accepted;  ///< as NAMESPACE/KIND/NAME=FINDING
   std::string field_manager;
   bool is_server_side = false;
   bool forces_conflicts = false;
@@ -30,7 +36,7 @@ struct Options {
   bool is_json = false;
   std::vector<std::string> connection_flags;  ///< for every kubectl call
   std::vector<std::string> planner_flags;
-  bool all_namespaces = false;     ///< -A was given
+  bool all_namespaces = false;     ///< -A or --offline was given
   std::vector<std::string> nodes;  ///< to drain
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
   cli::PlanFormat format = cli::PlanFormat::Text;
@@ -40,6 +46,7 @@ struct Options {
   bool quiet_if_nothing = false;
   std::string metrics;  ///< the file of --metrics, which is also among planner_flags
 
+  [[nodiscard]] bool compares() const { return !previous.empty(); }
   [[nodiscard]] bool wants_one_cluster() const {
     return (!cluster.empty() && !all_namespaces) || !one_cluster_option.empty();
   }

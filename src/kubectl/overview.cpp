@@ -14,6 +14,7 @@
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/table.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
@@ -21,16 +22,19 @@
 #include "ballast/plan/changed_fields.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/report/summary.hpp"
+#include "comparison.hpp"
 
 namespace ballast::kubectl {
 namespace {
 
 using cli::PlanFormat;
 
+constexpr const char* kNoChanges = "No changes.";
+
 /// In the order of Rank. They include the verdicts of plans and of health reports.
 constexpr auto kRankWords = std::to_array<std::string_view>(
     {"error", "deleted", "may-be-deleted", "blocked", "unsafe", "unhealthy", "caution", "unchecked",
-     "existing-problem", "safe", "unchanged", "healthy"});
+     "existing-problem", "drift", "no-danger", "safe", "unchanged", "healthy"});
 
 std::string word_of(Rank rank) {
   return std::string(kRankWords.at(static_cast<std::size_t>(rank)));
@@ -63,7 +67,7 @@ void judge(Row& row, const plan::Plan& plan) {
 }
 
 bool takes_capacity(const Options& options, const Row& row) {
-  if (!row.plan || row.plan->steps.empty()) return false;
+  if (!row.plan || row.plan->steps.empty() || options.is_offline) return false;
   const auto is_resource = [](const plan::Change& change) {
     constexpr std::array kKeys{"requests", "limits", "resources", "nodeSelector", "affinity"};
     return std::ranges::any_of(
@@ -82,7 +86,7 @@ void flag_shared_capacity(const Options& options, std::vector<Row>& rows) {
       rows, [&](const Row& row) { return takes_capacity(options, row); },
       [](Row& row) { return &row; });
   for (Row* row : growing) {
-    if (growing.size() < 2 || !row->plan) continue;
+    if (growing.size() < 2 || !row->plan || !row->is_touched) continue;
     row->plan->assumptions.push_back(
         {"A-SHARED-CAPACITY", fmt::format("the nodes can also hold the new or larger pods of {}",
                                           counted(growing.size() - 1, "other cluster"))});
@@ -91,33 +95,114 @@ void flag_shared_capacity(const Options& options, std::vector<Row>& rows) {
   }
 }
 
+/// The exit status of a row that no planner has judged.
+int status_of(const Options& options, Rank rank) {
+  const Rank limit = options.fail_on == cli::FailOn::Danger ? Rank::Unhealthy : Rank::Unchecked;
+  if (options.fail_on != cli::FailOn::Nothing && rank <= limit) return cli::kBlocked;
+  return options.detailed_exit_code && rank <= Rank::Caution ? cli::kHasChanges : cli::kDone;
+}
+
+/// What the change does not touch is reported, and cannot fail it.
+void excuse(Row& row) {
+  row.status = cli::kDone;
+  const bool has_steps = row.plan && !row.plan->steps.empty();
+  if (row.rank == Rank::Error) {
+    row.rank = Rank::Unchecked;
+  } else if (row.rank <= Rank::Caution || row.rank == Rank::ExistingProblem) {
+    row.rank = Rank::ExistingProblem;
+  } else if (has_steps || (row.plan && row.plan->result == plan::Outcome::Changes)) {
+    row.rank = Rank::Drift;
+  } else if (row.plan) {
+    // Only a query that failed could hide drift. The other doubts concern an edit, and there is
+    // none.
+    row.needs_attention = contains(row.plan->assumptions, "A-QUERY-FAILED", &plan::CodedText::code);
+    if (!row.needs_attention)
+      std::tie(row.rank, row.summary) = std::pair(Rank::Unchanged, kNoChanges);
+  }
+  if (row.rank != Rank::Unchanged) row.summary.insert(0, "Not part of this change. ");
+}
+
+std::string acceptance_of(const Row& row, std::string_view finding) {
+  return acceptance(row.name_space, row.cluster, finding);
+}
+
+/// Applies --previous and --accept to the verdict and the status of the row.
+void settle(const Options& options, Row& row) {
+  if (!row.is_touched) return excuse(row);
+  const auto is_accepted = [&](Rank rank) {
+    return contains(options.accepted, acceptance_of(row, word_of(rank)));
+  };
+  // The same acceptance must work with and without cluster access.
+  const Rank finding =
+      row.rank == Rank::MayBeDeleted && is_accepted(Rank::Deleted) ? Rank::Deleted : row.rank;
+  if (is_accepted(finding)) {
+    row.accepted.push_back(word_of(finding));
+    row.status = options.detailed_exit_code ? cli::kHasChanges : cli::kDone;
+  }
+  if (options.compares() && options.detailed_exit_code && row.needs_attention &&
+      row.status == cli::kDone)
+    row.status = cli::kHasChanges;
+}
+
+std::string verdict_label(const Row& row) {
+  if (row.accepted.empty()) return word_of(row.rank);
+  return word_of(row.rank) +
+         (row.accepted.back() == kSchemaFinding ? " (schema accepted)" : " (accepted)");
+}
+
+/// What the reader must know about the whole table.
+Words notes_on(const Options& options, const std::vector<Row>& rows) {
+  Words notes;
+  Words failing;
+  Words unused = options.accepted;
+  for (const Row& row : rows) {
+    const auto* premise = row.plan && row.is_touched
+                              ? find_by(row.plan->assumptions, kPremise, &plan::CodedText::code)
+                              : nullptr;
+    if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
+    for (const std::string& finding : row.accepted) std::erase(unused, acceptance_of(row, finding));
+    if (options.compares() && row.status == cli::kBlocked && row.cluster != "-")
+      failing.push_back(acceptance_of(row, word_of(row.rank)));
+  }
+  if (!failing.empty())
+    notes.push_back(fmt::format("If this is intended, accept {}.", listed(failing)));
+  if (!unused.empty()) notes.push_back(fmt::format("Accepted, but not found: {}.", listed(unused)));
+  return notes;
+}
+
 std::string headline_of(const Options& options, const std::vector<Row>& rows) {
   const std::string nodes = listed(options.nodes);
+  if (rows.empty() && options.compares())
+    return "Neither revision has a TiDB or FoundationDB cluster.";
   if (rows.empty()) {
     return fmt::format(
         "No TiDB or FoundationDB pod {}runs on {}.",
         options.reads_all_namespaces() ? "" : "of the namespace " + options.name_space + " ",
         nodes);
   }
-  std::map<Rank, int> counts;
-  for (const Row& row : rows) ++counts[row.rank];
+  std::map<std::pair<Rank, std::string>, int> counts;
+  for (const Row& row : rows) ++counts[{row.rank, verdict_label(row)}];
   const auto count_text = [](const auto& one) {
-    return fmt::format("{} {}", one.second, word_of(one.first));
+    return fmt::format("{} {}", one.second, one.first.second);
   };
-  return fmt::format("{}{}: {}.", counted(rows.size(), "cluster"),
+  const bool are_clusters = std::ranges::all_of(rows, &Row::is_cluster);
+  return fmt::format("{}{}: {}.", counted(rows.size(), are_clusters ? "cluster" : "result"),
                      nodes.empty() ? "" : " on " + nodes, joined(counts, ", ", count_text));
 }
 
 report::Document overview_document(const Options& options, const std::vector<Row>& rows) {
   const bool is_json = options.format == PlanFormat::Json;
   report::DataTable table{"clusters", {"namespace", "cluster", "verdict", "summary"}, {}};
-  if (is_json) append_all(table.columns, Words{"exit_status", "document"});
+  if (is_json) append_all(table.columns, Words{"exit_status", "document", "touched", "accepted"});
   for (const Row& row : rows) {
     ValueList& cells = table.rows.emplace_back(
-        ValueList{row.name_space, row.cluster, word_of(row.rank), row.summary});
+        ValueList{row.name_space, row.cluster, is_json ? word_of(row.rank) : verdict_label(row),
+                  row.summary});
     if (!is_json) continue;
     cells.emplace_back(row.status);
     cells.push_back(row.plan ? parsed(report::plan_to_json(*row.plan)).to_value() : row.report);
+    cells.emplace_back(row.is_touched);
+    cells.push_back(value_list(row.accepted));
   }
   report::Document document;
   document.tool = kTool;
@@ -132,7 +217,7 @@ std::string table_text(const std::vector<Row>& rows) {
   std::vector<Words> lines{{"NAMESPACE", "CLUSTER", "VERDICT", "SUMMARY"}};
   for (const Row& row : rows) {
     lines.push_back({row.name_space.empty() ? "-" : visible(row.name_space), visible(row.cluster),
-                     word_of(row.rank), visible(row.summary)});
+                     verdict_label(row), visible(row.summary)});
   }
   return "\n" + aligned_columns(lines);
 }
@@ -141,8 +226,9 @@ std::string table_text(const std::vector<Row>& rows) {
 std::string plans_text(const Options& options, const std::vector<Row>& rows) {
   std::string text;
   for (const Row& row : rows) {
-    if (!row.plan || (!row.needs_attention && !options.style.verbose)) continue;
-    const std::string title = visible(row.name_space + " " + row.cluster);
+    if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.style.verbose)) continue;
+    std::string title = visible((row.name_space.empty() ? "" : row.name_space + " ") + row.cluster);
+    std::ranges::replace(title, '`', '\'');
     text += options.format == PlanFormat::Markdown ? fmt::format("\n## `{}`\n\n", title)
                                                    : fmt::format("\n=== {} ===\n", title);
     text += cli::display_plan(*row.plan, options.format, options.style);
@@ -152,14 +238,19 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows) {
 
 std::string overview_text(const Options& options, const std::vector<Row>& rows) {
   const std::string headline = headline_of(options, rows);
-  if (options.format == PlanFormat::Brief) return headline + "\n" + table_text(rows);
+  const Words notes = notes_on(options, rows);
+  const std::string table =
+      headline + "\n" +
+      joined(notes, "", [](const std::string& note) { return visible(note) + "\n"; }) +
+      table_text(rows);
+  if (options.format == PlanFormat::Brief) return table;
   std::string plans = options.format == PlanFormat::Json ? "" : plans_text(options, rows);
   if (options.command == "drain" && !plans.empty())
     plans +=
         "\nCordon all nodes first. Run kubectl drain only when every cluster is ready for it.\n";
-  if (options.format == PlanFormat::Text) return headline + "\n" + table_text(rows) + plans;
-  const std::string text =
-      cli::render_document(overview_document(options, rows), {headline, "", {}}, options.format);
+  if (options.format == PlanFormat::Text) return table + plans;
+  const std::string text = cli::render_document(overview_document(options, rows),
+                                                {headline, join(notes, " "), {}}, options.format);
   return options.style.summary && options.format == PlanFormat::Markdown
              ? report::fit_to_comment(text + plans)
              : text + plans;
@@ -184,13 +275,6 @@ Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
   return write_file(file, metrics.text());
 }
 
-/// The exit status of a row that no planner has judged.
-int status_of(const Options& options, Rank rank) {
-  const Rank limit = options.fail_on == cli::FailOn::Danger ? Rank::Unhealthy : Rank::Unchecked;
-  if (options.fail_on != cli::FailOn::Nothing && rank <= limit) return cli::kBlocked;
-  return options.detailed_exit_code && rank <= Rank::Caution ? cli::kHasChanges : cli::kDone;
-}
-
 }  // namespace
 
 Row error_row(const Capture& capture, std::string message) {
@@ -198,29 +282,66 @@ Row error_row(const Capture& capture, std::string message) {
   return {capture.index.name_space, capture.label(), Rank::Error, std::move(message)};
 }
 
-Row dropped_row(const Options& options, const Capture& capture) {
-  const Tool tool = capture.omitted.front().tool;
-  const Rank rank = is_helm(tool) ? Rank::Deleted : Rank::MayBeDeleted;
-  const Words names = mapped(capture.omitted, &Omitted::name);
-  return {capture.index.name_space, capture.label(), rank,
-          fmt::format("The input lacks {}. {} deletes {} with all pods if {}.", listed(names),
-                      title_of(tool), of_count(names.size(), "it", "them"),
-                      is_helm(tool) ? "the input is the whole release" : "pruning is enabled"),
-          status_of(options, rank)};
+Row unplanned_row(const Options& options, const Capture& capture, const Unplanned& result) {
+  return {capture.index.name_space, capture.label(), result.rank, result.summary,
+          status_of(options, result.rank)};
 }
 
-Row unrendered_row(const Options& options, const Capture& capture) {
-  return {capture.index.name_space, capture.label(), Rank::Unchecked,
-          fmt::format("Not planned: the input has {}, but not the manifests that it deploys. "
-                      "Render them, and add them with -f.",
-                      capture.deployer),
-          status_of(options, Rank::Unchecked)};
+Row input_row(std::string message) {
+  Row row{"", "-", Rank::Error, std::move(message)};
+  row.is_cluster = false;
+  return row;
+}
+
+std::vector<Row> input_rows(const Options& options, const Input& input) {
+  std::vector<Row> rows;
+  const auto add = [&](std::string name_space, std::string name, Rank rank,
+                       std::string summary) -> Row& {
+    Row& row = rows.emplace_back(input_row(std::move(summary)));
+    row.name_space = std::move(name_space);
+    if (!name.empty()) row.cluster = std::move(name);
+    row.rank = rank;
+    if (rank != Rank::Error) row.status = status_of(options, rank);
+    return row;
+  };
+  const auto added = new_unreadable(input.head, input.base);
+  for (const Unreadable& one : input.head.unreadable)
+    add(one.name_space, one.name, Rank::Error, to_string(one.error)).is_touched =
+        contains(added, &one);
+  for (const Unreadable* one : new_unreadable(input.base, input.head)) {
+    // An object with a misspelled kind was never deployed.
+    if (!one->name.empty()) continue;
+    add("", "", Rank::Unchecked,
+        "Not compared: the base revision cannot be read at " + to_string(one->error));
+  }
+  // The live objects of all namespaces show which deployers have clusters.
+  if (!options.compares() || (options.all_namespaces && !options.is_offline)) return rows;
+  Words unchanged;
+  for (const auto& [deployer, change] : deployer_changes(input)) {
+    const doc::Tree& object = deployer->object;
+    if (change == Change::None) {
+      unchanged.push_back(qualified_name(object));
+      continue;
+    }
+    add(object_namespace(object), qualified_name(object), Rank::Unchecked,
+        change == Change::Removed
+            ? "Not planned: the change removes this deployer, which may delete the clusters that "
+              "it deploys."
+            : "Not planned: this deployer is new or changed, and is not rendered. If it deploys a "
+              "cluster, add its manifests to both revisions.");
+  }
+  if (unchanged.empty() || !options.is_offline) return rows;
+  Row& rest = add("", "", Rank::Unchecked,
+                  fmt::format("What {} {} is not rendered.", listed(unchanged),
+                              of_count(unchanged.size(), "deploys", "deploy")));
+  rest.is_touched = rest.needs_attention = false;
+  return rows;
 }
 
 Row plan_row(const Capture& capture, const std::string& json, int status, bool is_quiet) {
   auto read = report::plan_from_json(json, "");
   if (!read) return planner_error_row(capture, parsed(json));
-  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, "No changes.", status};
+  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, kNoChanges, status};
   row.needs_attention = false;
   if (!is_quiet) judge(row, read->plan);
   row.plan = std::move(read->plan);
@@ -249,15 +370,31 @@ Row analysis_row(const Options& options, const Capture& capture, const std::stri
   return row;
 }
 
+bool may_lack_nodes(const Capture& capture, const Row& row) {
+  if (row.rank == Rank::Error) return true;
+  // Of the two health reports, only that of hfdb simulates the operator.
+  if (!row.plan) return capture.kind->owner == Operator::Fdb && row.rank == Rank::Unhealthy;
+  const auto is_doubt = [](const plan::CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
+  return std::ranges::any_of(row.plan->assumptions, is_doubt) ||
+         contains(row.plan->warnings, "zones-unchecked", &plan::Warning::code) ||
+         std::ranges::any_of(report::checks_of(*row.plan), [](const report::Check& check) {
+           return check.result == report::CheckResult::Failed && !check.is_preexisting &&
+                  check.code != "settings";
+         });
+}
+
 int present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
   flag_shared_capacity(options, rows);
-  std::ranges::sort(rows, {},
-                    [](const Row& row) { return std::tie(row.rank, row.name_space, row.cluster); });
+  for (Row& row : rows) settle(options, row);
+  std::ranges::stable_sort(
+      rows, {}, [](const Row& row) { return std::tie(row.rank, row.name_space, row.cluster); });
   for (const Row& row : rows) {
     if (row.rank != Rank::Error) continue;
-    streams.err(
-        visible(fmt::format("{}: {} {}: {}", kTool, row.name_space, row.cluster, row.summary)) +
-        "\n");
+    const std::string subject = row.is_cluster
+                                    ? fmt::format("{}{}{}: ", row.name_space,
+                                                  row.name_space.empty() ? "" : " ", row.cluster)
+                                    : "";
+    streams.err(visible(fmt::format("{}: {}{}", kTool, subject, row.summary)) + "\n");
   }
   const auto is_news = [](const Row& row) {
     return row.needs_attention || row.status == cli::kBlocked;

@@ -7,7 +7,6 @@
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
-#include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/access.hpp"
@@ -16,21 +15,22 @@
 #include "ballast/kube/apply.hpp"
 #include "ballast/kube/write.hpp"
 #include "ballast/operators/input/schema.hpp"
+#include "comparison.hpp"
 #include "helm_patch.hpp"
+#include "origins.hpp"
 #include "readers.hpp"
 #include "removed_fields.hpp"
+#include "validation.hpp"
 
 namespace ballast::kubectl {
 namespace {
-
-constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
 
 /// One manifest on its way to the server.
 struct Edit {
   Manifest manifest;      ///< for client-side Helm, the patch
   const doc::Tree* live;  ///< null if the object does not exist yet
   Applier applier;
-  std::string file = manifest.object.place().file;
+  const Manifest* written;  ///< as the user wrote it
 
   [[nodiscard]] bool is_patch() const {
     return applier.method == Method::HelmPatch || applier.method == Method::Replace;
@@ -38,8 +38,7 @@ struct Edit {
 };
 
 std::string resource_and_name(const ClusterKind& kind, const doc::Tree& object) {
-  return fmt::format("{}s.{}/{}", lower_case(text_at(object, {"kind"})), kind.group,
-                     object_name(object));
+  return resource_of(kind, object) + "/" + object_name(object);
 }
 
 class DesiredReader {
@@ -55,7 +54,26 @@ class DesiredReader {
     for (const Manifest& manifest : manifests) {
       const doc::Tree* live =
           find_by(capture_.current, qualified_name(manifest.object), qualified_name);
-      Edit edit{manifest, live, choose_applier(options_, doc::or_null(live), manifest.object)};
+      Edit edit{manifest, live, choose_applier(options_, doc::or_null(live), manifest.sync_options),
+                &manifest};
+      if (live != nullptr && edit.applier.recreates) {
+        capture_.unplanned = {Rank::Deleted,
+                              fmt::format("With the sync options Force=true and Replace=true, Argo "
+                                          "CD deletes {} with all pods, and creates it again.",
+                                          qualified_name(*live))};
+        return {};
+      }
+      if (!manifest.unfollowed.empty()) {
+        capture_.assume(
+            "A-SYNC-OPTION",
+            visible(fmt::format("{} is deployed as it is written, and is not recreated, despite {}",
+                                qualified_name(manifest.object), listed(manifest.unfollowed))));
+      }
+      if (options_.is_offline) {
+        if (Status valid = check_against_crd(edit); !valid) return valid;
+        set_desired(as_written(manifest.object), false);
+        continue;
+      }
       if (live == nullptr && edit.is_patch()) edit.applier = {};
       if (edit.applier.method == Method::HelmPatch) make_helm_patch(edit);
       if (live != nullptr)
@@ -155,7 +173,7 @@ class DesiredReader {
       text += (text.empty() || text.ends_with('\n') ? "---\n" : "\n---\n") + edit.manifest.text;
     if (Status written = write_file(scratch_file_, text); !written) return written;
     const auto stored = dry_run_or_force(arguments);
-    const Place file{edits.front().file};
+    const Place file{edits.front().written->object.place().file};
     if (stored) {
       if (stored->size() != edits.size())
         return fail("the dry run did not return all objects of the manifests");
@@ -165,13 +183,59 @@ class DesiredReader {
                    "namespaces \"{}\" not found", client_.name_space())) != std::string::npos) {
       assume_accepted("the namespace does not exist yet");
     } else {
-      return fail("the dry run failed: " + stored.error().message, file);
+      return fail("the dry run failed: " + stored.error().message,
+                  rejected_place(edits, stored.error().message).value_or(file));
     }
     for (std::size_t i = 0; i < edits.size(); ++i) {
+      if (Status valid = stored ? Status() : check_against_crd(edits[i]); !valid) return valid;
       if (Status done = complete(edits[i], stored ? &(*stored)[i] : nullptr); !done)
         return fail(done.error().message, file);
     }
     return {};
+  }
+
+  /// The API server names a field that it rejects, but not its line.
+  static std::optional<Place> rejected_place(const std::vector<Edit>& edits,
+                                             const std::string& message) {
+    for (const Edit& edit : edits) {
+      const Manifest& manifest = *edit.written;
+      for (const operators::Violation& one : crd_violations(manifest.object)) {
+        if (message.find(one.path) != std::string::npos)
+          return source_place(manifest.object, manifest.source, one.place);
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// Stands in for the dry run. What the base revision or the live object already has may be right
+  /// for a newer CRD, and the planners report wrong types themselves.
+  Status check_against_crd(const Edit& edit) {
+    const Manifest& manifest = *edit.written;
+    auto found = crd_violations(manifest.object);
+    for (const doc::Tree* known : {edit.live, manifest.previous ? &*manifest.previous : nullptr}) {
+      if (known == nullptr) continue;
+      std::erase_if(found, [old = crd_violations(*known)](const operators::Violation& one) {
+        return contains(old, one);
+      });
+    }
+    const bool is_merged = edit.live != nullptr && !options_.is_offline;
+    std::erase_if(found, [&](const operators::Violation& one) {
+      return one.is_wrong_type() || (is_merged && one.kind == operators::Violation::Kind::Missing);
+    });
+    if (found.empty()) return {};
+    const std::string waiver =
+        acceptance(capture_.index.name_space, capture_.label(), kSchemaFinding);
+    if (contains(options_.accepted, waiver)) {
+      append_once(capture_.accepted, std::string(kSchemaFinding));
+      return {};
+    }
+    // A misspelled key is also a missing one, and its own line is the useful one.
+    const operators::Violation& first =
+        *std::ranges::min_element(found, {}, &operators::Violation::kind);
+    return fail(visible(fmt::format(
+                    "{}: {} ({}if your CRD is newer, accept {})", first.path, first.message,
+                    found.size() > 1 ? fmt::format("1 of {} errors; ", found.size()) : "", waiver)),
+                source_place(manifest.object, manifest.source, first.place));
   }
 
   /// Adds what the tool does beyond the dry run. `stored` is null if there was none.
@@ -293,6 +357,7 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   capture.desired = capture.current;
   DesiredReader reader(options, scratch_file, client, capture);
   if (Status applied = reader.apply_manifests(manifests); !applied) return applied;
+  if (capture.unplanned) return {};
   plan_deletions(capture);
   if (client.name_space().empty()) client.set_namespace(object_namespace(capture.desired.front()));
   capture.index.name_space = client.name_space();

@@ -114,6 +114,12 @@ class ResourceReader {
     bool has_own_pods = false;
   };
 
+  /// The clusters of one namespace.
+  struct Readers {
+    std::vector<Cluster*> all;
+    std::map<std::string, std::set<Cluster*>> by_mark;
+  };
+
   struct Resource {
     std::string name;
     const char* code = "";
@@ -135,11 +141,13 @@ class ResourceReader {
 
   Listing read_own(const Resource& resource,
                    const std::function<bool(const Capture&)>& is_needed = nullptr) {
-    std::map<std::string, std::vector<Cluster*>> readers;
+    std::map<std::string, Readers> readers;
     std::set<std::string> namespaces;
     for (Cluster& cluster : clusters_) {
       if (cluster.capture->error || (is_needed && !is_needed(*cluster.capture))) continue;
-      readers[cluster.capture->index.name_space].push_back(&cluster);
+      Readers& own = readers[cluster.capture->index.name_space];
+      own.all.push_back(&cluster);
+      for (const std::string& mark : cluster.members.marks()) own.by_mark[mark].insert(&cluster);
       namespaces.insert(cluster.capture->index.name_space);
     }
     if (namespaces.empty()) return {};
@@ -148,36 +156,43 @@ class ResourceReader {
     };
     Listing listing = client_.list_in(namespaces, {resource.name}, take);
     for (const auto& [name_space, failure] : listing.failures) {
-      for (const Cluster* cluster : readers[name_space])
+      for (const Cluster* cluster : readers[name_space].all)
         record(resource, failure, *cluster->capture);
     }
     return listing;
   }
 
-  void add(const std::string& name_space, const doc::Tree& object,
-           const std::vector<Cluster*>& readers) {
+  void add(const std::string& name_space, const doc::Tree& object, const Readers& readers) {
     const std::string kind = text_at(object, {"kind"});
     const bool is_pod = kind == "Pod";
     const std::string node = text_at(object, {"spec", "nodeName"});
     if (is_pod) {
       out_.node_names.insert(node);
       if (const auto reduced = reduced_operator_pod(object))
-        return out_.objects.push_back({name_space, doc::emit_json(*reduced), true});
+        return out_.add_operator_pod(name_space, *reduced);
     }
-    if (readers.empty()) return is_pod ? out_.add_unrelated_pod(object) : void();
-    for (Cluster* cluster : readers) {
+    if (readers.all.empty()) {
+      const std::string phase = text_at(object, {"status", "phase"});
+      if (is_pod && phase != "Succeeded" && phase != "Failed")
+        out_.add_object(name_space, kube::trimmed_object(object));
+      return;
+    }
+    const std::size_t key = is_pod || kind == "PersistentVolumeClaim"
+                                ? out_.add_object(name_space, scheduling_fields(object))
+                                : out_.add_private_object();
+    std::set<Cluster*> candidates;
+    for (const std::string& mark : marks_of(object))
+      candidates.merge(lookup(readers.by_mark, mark));
+    for (Cluster* cluster : candidates) {
       if (!cluster->members.includes(object)) continue;
       Capture& capture = *cluster->capture;
-      capture.own_objects[out_.objects.size()] = doc::emit_json(object);
+      capture.own_objects[key] = doc::emit_json(object);
       if (!is_pod) continue;
       cluster->has_own_pods = true;
       capture.nodes.insert(node);
       if (capture.ready_pods.size() < 2 && can_report_status(capture, object))
         capture.ready_pods.push_back(object);
     }
-    const bool is_shared = is_pod || kind == "PersistentVolumeClaim";
-    out_.objects.push_back(
-        {name_space, is_shared ? doc::emit_json(scheduling_fields(object)) : "", is_pod});
   }
 
   /// False if the read failed.
@@ -214,8 +229,7 @@ class ResourceReader {
     if (options_.selects_by_node() && options_.nodes.size() > 1 &&
         contains(options_.nodes, object_name(node)))
       doc::map_at(trimmed, "spec").set("unschedulable", doc::Tree::boolean(true));
-    out_.nodes.push_back(std::move(trimmed));
-    out_.node_names.insert(object_name(node));
+    out_.add_node(std::move(trimmed));
   }
 
   /// The other objects here matter only for scheduling, so they are not read without the nodes.
@@ -224,20 +238,19 @@ class ResourceReader {
             {"nodes", "A-NO-NODES", "new and recreated pods can be scheduled"}, {},
             [&](const doc::Tree& node) { add_node(node); }, kUnusedNodeFields))
       return;
-    if (out_.nodes.empty())
+    if (!out_.has_nodes())
       return assume_all("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
     if (!has_all_pods) read_other_pods();
     // The scheduling model names this assumption itself if a rule selects namespaces by label.
-    read_global({"namespaces"}, {}, [&](const doc::Tree& one) {
-      out_.objects.push_back({"", doc::emit_json(kube::trimmed_object(one))});
-    });
+    read_global({"namespaces"}, {},
+                [&](const doc::Tree& one) { out_.add_object("", kube::trimmed_object(one)); });
     if (!read_global(
             {"persistentvolumes", "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
-            [&](const doc::Tree& volume) { out_.volumes.add(kube::trimmed_object(volume)); }))
+            [&](const doc::Tree& volume) { out_.add_volume(kube::trimmed_object(volume)); }))
       return;
     read_global({"storageclasses.storage.k8s.io", "A-NO-STORAGE-CLASSES",
                  "a StorageClass without local volumes provisions in every zone"},
-                {}, [&](const doc::Tree& one) { out_.volumes.add(scheduling_fields(one)); });
+                {}, [&](const doc::Tree& one) { out_.add_storage_class(scheduling_fields(one)); });
   }
 
   const Options& options_;

@@ -13,7 +13,7 @@
 namespace ballast::kubectl {
 
 /// Selects the clusters and reads their custom resources. A cluster, or a kind of cluster, that
-/// cannot be read has a capture with an error. There is at least one capture.
+/// cannot be read has a capture with an error. Only a comparison may have no capture.
 Result<std::vector<Capture>> find_clusters(const Options& options, Input input, Client& client,
                                            cli::Streams& streams);
 
@@ -22,12 +22,24 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
 std::vector<Omitted> find_omitted(const Options& options, const std::vector<Manifest>& manifests,
                                   const std::vector<LiveObject>& live, const Words& unlisted);
 
+/// The objects that the change removes from the base revision, alone or with their Namespace or
+/// CRD.
+std::vector<Omitted> find_removed(const Options& options, const Input& input,
+                                  const std::vector<LiveObject>& live);
+
+/// Whether the omitted objects leave nothing of the cluster that could be planned.
+bool is_dropped(const Capture& capture);
+
+/// The result for a dropped cluster. `created` lists the clusters that the change adds.
+Unplanned deletion_of(const Options& options, const Capture& capture,
+                      const std::vector<ClusterId>& created);
+
 /// Removes the objects that are certain to be deleted from the desired state. The other omitted
 /// objects become an assumption.
 void plan_deletions(Capture& capture);
 
-/// Asks the server what it would store for the manifests and for --set. `scratch_file` is a private
-/// path for the input of kubectl.
+/// Asks the server what it would store for the manifests and for --set, or else checks them against
+/// the CRDs that are built in. `scratch_file` is a private path for the input of kubectl.
 Status read_desired(const Options& options, const std::string& scratch_file, Client& client,
                     Capture& capture);
 

@@ -6,14 +6,20 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "../operators/cli/health_report.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/visible.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/run.hpp"
 #include "ballast/operators/cli/common_settings.hpp"
+#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/report/plan_json.hpp"
 #include "ballast/tidb/cli/run.hpp"
+#include "origins.hpp"
 #include "overview.hpp"
 #include "readers.hpp"
 #include "save.hpp"
@@ -51,6 +57,24 @@ void warn_of_default_namespace(const Options& options, const Capture& capture,
       kTool, capture.index.name));
 }
 
+/// A comparison says once what it assumes about all that it did not read. With cluster access,
+/// --fail-on unchecked asks for each of those checks instead.
+void add_premise(const Options& options, Capture& capture) {
+  if (options.is_offline) {
+    return capture.assume(kPremise,
+                          "each cluster is healthy, runs the base revision, and has enough node "
+                          "capacity and disk space (no cluster was read)");
+  }
+  const auto is_denied = [](const Remark& one) { return one.code.starts_with("A-NO-"); };
+  if (!options.compares() || options.fail_on == cli::FailOn::Unchecked ||
+      std::ranges::none_of(capture.index.assumptions, is_denied))
+    return;
+  std::erase_if(capture.index.assumptions, [](const Remark& one) { return one.code == kNoDryRun; });
+  capture.assume(kPremise,
+                 "what this account did not read is healthy and has enough capacity, and the API "
+                 "server accepts what the CRDs allow");
+}
+
 void add_cluster_files(Capture& capture) {
   const auto add = [&](const Objects& objects, Words& role, const char* name) {
     ListText list;
@@ -86,6 +110,11 @@ Status check_only_one(const Options& options, const std::vector<Capture>& captur
                           fmt::join(labels, ", ")));
 }
 
+struct PlannerErrors {
+  std::vector<operators::Diagnostic> all;
+  bool are_in_current = true;  ///< all of them are in the live objects, or in the base revision
+};
+
 /// Reads the clusters, and runs a planner on each.
 class PluginRun {
  public:
@@ -99,24 +128,46 @@ class PluginRun {
 
   Result<int> run() {
     if (Status read = read_clusters(); !read) return fail(read.error());
-    const bool is_gated_analysis =
-        options_.command == "analyze" && options_.fail_on != cli::FailOn::Nothing;
-    if (captures_.size() == 1 && !options_.all_namespaces && !is_gated_analysis)
-      return present_one(captures_.front());
+    if (!has_table()) return present_one(captures_.front());
     // The table writes the metrics of all clusters to one file.
     if (options_.command == "analyze")
       std::erase_if(planner_flags_,
                     [](const auto& flag) { return flag.starts_with("--metrics="); });
-    if (captures_.empty() && options_.wants_one_cluster())
+    if (captures_.empty() && options_.wants_one_cluster() && options_.selects_by_node())
       return fail("no TiDB or FoundationDB pod runs on " + join(options_.nodes, ", "));
-    return present_overview(options_, mapped(captures_, [&](Capture& one) { return row_of(one); }),
-                            streams_);
+    for (Capture& capture : captures_) {
+      Row& row = rows_.emplace_back(row_of(capture));
+      row.is_touched = capture.is_touched;
+      row.accepted = capture.accepted;
+    }
+    // A script has no table, and must not look like one without steps.
+    if (options_.format == cli::PlanFormat::Shell)
+      return fail(rows_.empty() ? "neither revision has a cluster" : rows_.front().summary);
+    return present_overview(options_, std::move(rows_), streams_);
   }
 
  private:
+  [[nodiscard]] bool has_table() const {
+    if (captures_.size() != 1 || !rows_.empty() || captures_.front().unplanned) return true;
+    if (options_.all_namespaces || !options_.accepted.empty()) return true;
+    if (options_.command == "analyze") return options_.fail_on != cli::FailOn::Nothing;
+    // Programs read the other formats, and expect the document of one plan.
+    return options_.compares() && !options_.wants_one_cluster() &&
+           (options_.format == cli::PlanFormat::Text ||
+            options_.format == cli::PlanFormat::Markdown);
+  }
+
   Status read_clusters() {
     auto manifests = read_manifests(options_, client_);
     if (!manifests) return fail(manifests.error());
+    rows_ = input_rows(options_, *manifests);
+    if (options_.wants_one_cluster()) {
+      for (const Row& row : std::exchange(rows_, {})) {
+        if (row.rank == Rank::Error && row.is_touched) return fail(row.summary);
+        streams_.err(visible(fmt::format("{}: warning: {} {}", kTool, row.cluster, row.summary)) +
+                     "\n");
+      }
+    }
     auto found = find_clusters(options_, std::move(*manifests), client_, streams_);
     if (!found) return fail(found.error());
     captures_ = std::move(*found);
@@ -128,6 +179,7 @@ class PluginRun {
       if (Status read = read_desired(options_, scratch_file_, client_, capture); !read)
         capture.error = read.error();
     }
+    if (options_.is_offline) return {};
     surroundings_ = read_resources(options_, client_, captures_);
     return options_.selects_by_node() ? keep_clusters_on_nodes() : Status();
   }
@@ -147,28 +199,36 @@ class PluginRun {
     return check_only_one(options_, captures_);
   }
 
-  /// Completes the capture and writes it. Its files are large, so they are not kept in memory.
-  Status write_input(Capture& capture) {
+  [[nodiscard]] const std::string& directory() const {
+    return options_.save.empty() ? temporary_ : options_.save;
+  }
+
+  Status complete(Capture& capture) {
     if (capture.error) return fail(*capture.error);
-    warn_of_default_namespace(options_, capture, streams_);
-    read_database_status(options_, client_, capture);
-    assume_same_context(options_, capture);
+    if (!options_.is_offline) {
+      warn_of_default_namespace(options_, capture, streams_);
+      read_database_status(options_, client_, capture);
+      assume_same_context(options_, capture);
+    }
     add_cluster_files(capture);
-    surroundings_.add_files(capture, captures_.size() > 1);
     capture.index.now = operators::system_clock();
+    return {};
+  }
+
+  /// The surroundings are large, so they are added only to a copy that is not kept.
+  Status write_input(Capture capture, Surroundings::Extent extent) const {
+    surroundings_.add_files(capture, extent);
     std::error_code ignored;
     std::filesystem::remove(scratch_file_, ignored);
-    Status written = options_.save.empty() ? write_temporary_capture(capture, temporary_)
-                                           : write_capture(capture, options_.save);
-    capture.files.clear();
-    return written;
+    return options_.save.empty() ? write_temporary_capture(capture, temporary_)
+                                 : write_capture(capture, options_.save);
   }
 
   /// `extra` comes before the user's own arguments for the planner.
   int run_planner(const Capture& capture, const Words& extra, cli::Streams& streams) const {
     const bool is_fdb = capture.kind->owner == Operator::Fdb;
     Words words{options_.command == "analyze" && !is_fdb ? "show" : options_.command,
-                "--current=" + (options_.save.empty() ? temporary_ : options_.save)};
+                "--current=" + directory()};
     for (const std::string& node : options_.nodes) {
       // The planners reject a node that has no pod of the cluster.
       if (!options_.selects_by_node() || !capture.has_pod_list || capture.nodes.contains(node))
@@ -182,33 +242,132 @@ class PluginRun {
     return is_fdb ? fdb::run({kTool, words}, streams) : tidb::run({kTool, words}, streams);
   }
 
+  /// The errors in a planner's output with the user's places. None if they concern no captured
+  /// file.
+  [[nodiscard]] PlannerErrors errors_in(const Capture& capture, const std::string& json) const {
+    PlannerErrors errors;
+    bool is_captured = false;
+    for (const doc::Tree& document : doc::parse_json(json, "").value_or(Objects())) {
+      for (const doc::Tree& one : doc::items_of(document.find("errors"))) {
+        const auto number = [&](const char* key) {
+          return static_cast<std::size_t>(doc::value_at(one, {"place", key}).as_int().value_or(0));
+        };
+        const Place place{text_at(one, {"place", "file"}), number("line"), number("column")};
+        const auto own = user_place(options_, capture, directory(), place);
+        is_captured = is_captured || own;
+        errors.are_in_current = errors.are_in_current && place.file.ends_with("/current.json");
+        errors.all.push_back(
+            {text_at(one, {"code"}), text_at(one, {"path"}),
+             with_user_places(options_, capture, directory(), text_at(one, {"message"})),
+             own.value_or(place)});
+      }
+    }
+    return is_captured ? errors : PlannerErrors();
+  }
+
   Result<int> present_one(Capture& capture) {
-    if (Status written = write_input(capture); !written) return fail(written.error());
-    if (options_.format == cli::PlanFormat::Text) return run_planner(capture, {}, streams_);
-    return run_planner(capture, {fmt::format("--format={}", cli::word_of(options_.format))},
-                       streams_);
+    Status ready = complete(capture);
+    if (ready) ready = write_input(capture, Surroundings::Extent::Whole);
+    if (!ready) return fail(ready.error());
+    Words format;
+    if (options_.format != cli::PlanFormat::Text)
+      format = {fmt::format("--format={}", cli::word_of(options_.format))};
+    streams_.hold();
+    const int status = run_planner(capture, format, streams_);
+    if (status == cli::kFailed) return report_errors(capture);
+    streams_.release();
+    if (capture.is_touched || status == cli::kDone ||
+        (status == cli::kWrongUsage && !options_.detailed_exit_code))
+      return status;
+    streams_.err(fmt::format(
+        "{}: note: the change does not touch {}, so this plan does not affect the exit status\n",
+        kTool, capture.label()));
+    return cli::kDone;
+  }
+
+  /// Replaces the held output of a planner that has failed, if it points into the captured files.
+  Result<int> report_errors(const Capture& capture) {
+    cli::Streams held;
+    held.hold();
+    run_planner(capture, {"--json"}, held);
+    const std::string json = held.take();
+    const auto errors = errors_in(capture, json).all;
+    const bool is_comment =
+        options_.format == cli::PlanFormat::Markdown && options_.command == "plan";
+    if (!errors.empty() || is_comment) streams_.forget();
+    streams_.release();
+    const Words lines = operators::lines_of(errors);
+    if (is_comment)
+      return fail(errors.empty() ? plan_row(capture, json, cli::kFailed, false).summary
+                                 : join(lines, " "));
+    for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", kTool, line));
+    if (options_.is_json && !errors.empty()) {
+      const auto listed = mapped(errors, [](const operators::Diagnostic& one) {
+        return report::ListedError{one.code, one.path, one.message, one.place};
+      });
+      streams_.out(report::errors_to_json(join(lines, "\n"), listed,
+                                          capture.kind->owner == Operator::Fdb ? "hfdb" : "htidb",
+                                          cli::kFailed));
+    }
+    return cli::kFailed;
   }
 
   Row row_of(Capture& capture) {
-    if (capture.is_dropped) return dropped_row(options_, capture);
-    if (!capture.deployer.empty()) return unrendered_row(options_, capture);
-    if (Status written = write_input(capture); !written)
+    if (capture.unplanned) return unplanned_row(options_, capture, *capture.unplanned);
+    if (Status ready = complete(capture); !ready)
+      return error_row(capture, to_string(ready.error()));
+    add_premise(options_, capture);
+    const bool is_sampled = captures_.size() > 1 && surroundings_.can_sample(capture);
+    Row row = planned_row(capture,
+                          is_sampled ? Surroundings::Extent::Sample : Surroundings::Extent::Merged);
+    if (is_sampled && may_lack_nodes(capture, row))
+      row = planned_row(capture, Surroundings::Extent::Merged);
+    capture.files.clear();
+    if (!row.plan) return row;
+    for (plan::Warning& one : row.plan->warnings)
+      one.text = with_user_places(options_, capture, directory(), std::move(one.text));
+    return row;
+  }
+
+  Row planned_row(const Capture& capture, Surroundings::Extent extent) {
+    if (Status written = write_input(capture, extent); !written)
       return error_row(capture, to_string(written.error()));
     // The row repeats what the planner would print on standard error.
     cli::Streams held;
     held.hold();
-    if (options_.command == "analyze") {
-      // With --output, the planner prints a report even if it is told to be quiet.
-      run_planner(capture, {"--json", "--output=" + scratch_file_}, held);
-      return analysis_row(options_, capture, held.take());
-    }
-    // Only the planner knows whether a plan without steps needs attention. If not, it is quiet.
+    const bool is_analysis = options_.command == "analyze";
+    // With --output, the planner prints a report even if it is told to be quiet. Only the planner
+    // knows whether a plan without steps needs attention. If not, it is quiet.
     const int status = run_planner(
-        capture, {"--json", "--quiet-if-nothing", "--save-plan=" + scratch_file_}, held);
+        capture,
+        is_analysis ? Words{"--json", "--output=" + scratch_file_}
+                    : Words{"--json", "--quiet-if-nothing", "--save-plan=" + scratch_file_},
+        held);
     const std::string printed = held.take();
+    if (const auto errors = status == cli::kFailed ? errors_in(capture, printed) : PlannerErrors();
+        !errors.all.empty()) {
+      const std::string text = join(operators::lines_of(errors.all), " ");
+      // The change that repairs an invalid manifest must be able to pass.
+      if (options_.is_offline && errors.are_in_current && capture.is_touched &&
+          !is_invalid_alone(capture))
+        return unplanned_row(
+            options_, capture,
+            {Rank::Unchecked, "Not compared: the base revision is invalid at " + text});
+      return error_row(capture, text);
+    }
+    if (is_analysis) return analysis_row(options_, capture, printed);
     const bool is_quiet = printed.empty() && status == cli::kDone;
     return plan_row(capture, is_quiet ? read_file(scratch_file_).value_or("") : printed, status,
                     is_quiet);
+  }
+
+  /// Whether the planner also rejects the manifests as those of a new cluster.
+  bool is_invalid_alone(Capture capture) {
+    capture.index.current.clear();
+    cli::Streams held;
+    held.hold();
+    return !write_input(capture, Surroundings::Extent::Whole) ||
+           run_planner(capture, {}, held) == cli::kFailed;
   }
 
   const Options& options_;
@@ -218,6 +377,7 @@ class PluginRun {
   Client client_;
   cli::Streams& streams_;
   std::vector<Capture> captures_;
+  std::vector<Row> rows_;
   Surroundings surroundings_;
 };
 
@@ -233,6 +393,9 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   if (!status && options.command == "analyze")
     operators::write_error_metric(
         options.metrics, {{"namespace", options.name_space}, {"cluster", options.cluster}});
+  // A job that posts the output must not leave an outdated comment, or none.
+  if (!status && options.format == cli::PlanFormat::Markdown && options.command == "plan")
+    return present_overview(options, {input_row(to_string(status.error()))}, streams);
   return status ? *status : cli::report_failure(streams, kTool, status.error(), options.is_json);
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/kube/scheduling_state.hpp"
@@ -10,6 +11,47 @@
 
 namespace ballast::kubectl {
 namespace {
+
+constexpr std::string_view kHostKey = "kubernetes.io/hostname";
+/// A sample has at least so many nodes besides those of the cluster.
+constexpr std::size_t kFewestSpareNodes = 8;
+
+/// The pods of a node that affect a cluster only through their requests.
+struct Load {
+  std::string name_space;  ///< of one of them
+  kube::Resources requests;
+  std::int64_t pods = 0;
+};
+
+/// What the custom resources of a cluster say about its surroundings.
+struct Reach {
+  bool counts_all_nodes = false;    ///< it spreads its pods evenly over nodes
+  bool counts_other_nodes = false;  ///< pods on other nodes can attract or repel its pods
+  std::set<std::string> texts;
+
+  explicit Reach(const Capture& capture) {
+    for (const Objects* side : {&capture.current, &capture.desired}) {
+      for (const doc::Tree& object : *side) visit(doc::value_at(object, {"spec"}), "");
+    }
+  }
+
+  /// `list` is the key of the innermost list around `node`.
+  void visit(const doc::Tree& node, std::string_view list) {
+    texts.insert(node.text());
+    for (const doc::Tree& item : node.items()) visit(item, list);
+    for (const auto& [key, value] : node.entries()) {
+      const bool is_host = value.text() == kHostKey;
+      if (key == "topologyKey" && list == "topologySpreadConstraints") {
+        counts_all_nodes = counts_all_nodes || is_host;
+        // Without a selector of the user, the constraint counts only the cluster's own pods.
+        counts_other_nodes = counts_other_nodes || node.entries().size() > 1;
+      } else if (key == "podAffinity" || (key == "topologyKey" && !is_host)) {
+        counts_other_nodes = true;
+      }
+      visit(value, value.is_list() ? key : list);
+    }
+  }
+};
 
 /// Whether an affinity rule of the cluster may look at the labels of pods in other namespaces.
 bool may_select_other_namespaces(const Capture& capture) {
@@ -21,7 +63,7 @@ bool may_select_other_namespaces(const Capture& capture) {
          std::ranges::any_of(capture.own_objects, has_key);
 }
 
-doc::Tree merged_pod(const std::string& node, const Surroundings::Load& load) {
+doc::Tree merged_pod(const std::string& node, const Load& load) {
   doc::Tree container = doc::Tree::map();
   doc::Tree& requests = doc::map_at(doc::map_at(container, "resources"), "requests");
   for (const auto& [name, amount] : load.requests)
@@ -41,47 +83,234 @@ void lower_pod_limit(doc::Tree& node, std::int64_t pods) {
       .set("pods", kube::text(std::to_string(std::max<std::int64_t>(0, limit->value() - pods))));
 }
 
-}  // namespace
-
-void Surroundings::add_unrelated_pod(const doc::Tree& pod) {
-  const std::string phase = text_at(pod, {"status", "phase"});
-  if (phase == "Succeeded" || phase == "Failed") return;
-  const doc::Tree trimmed = kube::trimmed_object(pod);
-  const kube::PodRules rules = kube::read_pod_rules(doc::value_at(trimmed, {"spec"}));
-  const bool is_plain = !rules.node.empty() && rules.anti_affinity.empty() && rules.ports.empty();
-  objects.push_back({object_namespace(pod), doc::emit_json(trimmed), true, is_plain});
-  if (!is_plain) return;
-  Load& load = loads[rules.node];
-  load.name_space = object_namespace(pod);
-  ++load.pods;
-  for (const auto& [name, amount] : rules.requests) load.requests[name] += amount;
+/// The only host that can mount a local volume; empty for other volumes.
+std::string host_of(const doc::Tree& volume) {
+  const auto terms =
+      kube::read_node_terms(volume.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"}));
+  if (terms.size() != 1) return "";
+  for (const kube::Requirement& rule : terms.front().labels) {
+    if (rule.key == kHostKey && rule.op == kube::Requirement::Op::In && rule.values.size() == 1)
+      return rule.values.front();
+  }
+  return "";
 }
 
-void Surroundings::add_files(Capture& capture, bool may_merge) const {
+template <class Map, class Set>
+void insert_listed(const Map& map, const std::string& key, Set& into) {
+  if (const auto found = map.find(key); found != map.end())
+    into.insert(found->second.begin(), found->second.end());
+}
+
+}  // namespace
+
+std::size_t Surroundings::add_private_object() {
+  objects_.emplace_back();
+  return objects_.size() - 1;
+}
+
+std::size_t Surroundings::add_object(const std::string& name_space, const doc::Tree& reduced) {
+  const std::size_t index = objects_.size();
+  Object& object =
+      objects_.emplace_back(Object{name_space, object_name(reduced), doc::emit_json(reduced),
+                                   text_at(reduced, {"kind"}) == "Pod"});
+  if (!object.is_pod) {
+    others_by_namespace_[text_at(reduced, {"kind"}) == "Namespace" ? object.name : name_space]
+        .push_back(index);
+    return index;
+  }
+  kube::PodRules rules = kube::read_pod_rules(doc::value_at(reduced, {"spec"}));
+  const std::string phase = text_at(reduced, {"status", "phase"});
+  object.node = rules.node.empty() ? text_at(reduced, {"status", "nominatedNodeName"}) : rules.node;
+  object.requests = std::move(rules.requests);
+  object.is_load =
+      !rules.node.empty() && rules.ports.empty() && phase != "Succeeded" && phase != "Failed";
+  if (object.node.empty()) return index;
+  for (const kube::PodTerm& term : rules.anti_affinity) {
+    const bool is_own_namespace = term.namespaces.empty() && !term.namespace_selector;
+    object.is_load = object.is_load && is_own_namespace;
+    if (term.topology_key != kHostKey)
+      reaching_nodes_[is_own_namespace ? name_space : ""].insert(object.node);
+  }
+  pods_by_node_[object.node].push_back(index);
+  nodes_by_namespace_[name_space].insert(object.node);
+  return index;
+}
+
+void Surroundings::add_operator_pod(const std::string& name_space, const doc::Tree& reduced) {
+  operator_pods_.push_back(add_object(name_space, reduced));
+  objects_.back().is_load = false;
+}
+
+void Surroundings::add_node(doc::Tree node) {
+  for (const auto& label : doc::entries_of(node.at({"metadata", "labels"})))
+    label_keys_.insert(label.first);
+  node_names.insert(object_name(node));
+  node_indexes_[object_name(node)] = nodes_.size();
+  nodes_.push_back(std::move(node));
+}
+
+void Surroundings::add_volume(const doc::Tree& volume) {
+  const std::size_t index = volumes_.size();
+  volumes_.push_back(doc::emit_json(volume));
+  const doc::Tree& claim = doc::value_at(volume, {"spec", "claimRef"});
+  const std::string host = host_of(volume);
+  // The scheduling model takes a class without any volume for one that provisions them.
+  const bool is_first =
+      volume_classes_
+          .insert(text_at(volume, {"spec", "storageClassName"}) + (host.empty() ? "" : " local"))
+          .second;
+  if (is_first || (claim.is_null() && host.empty())) {
+    common_volumes_.push_back(index);
+  } else if (claim.is_null()) {
+    free_volumes_by_host_[host].push_back(index);
+  } else {
+    volumes_by_claim_[text_at(claim, {"namespace"}) + "/" + text_at(claim, {"name"})].push_back(
+        index);
+  }
+}
+
+void Surroundings::add_storage_class(const doc::Tree& reduced) {
+  common_volumes_.push_back(volumes_.size());
+  volumes_.push_back(doc::emit_json(reduced));
+}
+
+bool Surroundings::can_sample(const Capture& capture) const {
+  // Without nodes, a sample still leaves out the pods of the other clusters.
+  if (nodes_.empty()) return true;
+  return capture.has_pod_list && !may_select_other_namespaces(capture) &&
+         !Reach(capture).counts_all_nodes;
+}
+
+const std::vector<Surroundings::Indexes>& Surroundings::node_types(const Words& keys) const {
+  const auto [known, is_new] = node_types_.try_emplace(keys);
+  if (!is_new) return known->second;
+  std::map<std::string, Indexes> types;
+  std::vector<double> fullness(nodes_.size());
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    const doc::Tree& node = nodes_[i];
+    std::string type = doc::emit_json(doc::value_at(node, {"spec"}));
+    for (const doc::Tree& one : doc::items_of(node.at({"status", "conditions"})))
+      type += text_at(one, {"status"});
+    for (const std::string& key : keys)
+      type += "\n" + doc::emit_json(doc::value_at(node, {"metadata", "labels", key}));
+    types[type].push_back(i);
+    for (const std::string resource : {"cpu", "memory", "pods"}) {
+      const auto limit = kube::parse_quantity(text_at(node, {"status", "allocatable", resource}));
+      const double used = sum_of(lookup(pods_by_node_, object_name(node)), [&](std::size_t pod) {
+        return resource == "pods"
+                   ? 1.0
+                   : static_cast<double>(kube::amount_of(objects_[pod].requests, resource)) /
+                         (resource == "cpu" ? 1000 : 1);
+      });
+      fullness[i] = std::max(fullness[i], used / static_cast<double>(std::max<std::int64_t>(
+                                                     limit ? limit->value() : 0, 1)));
+    }
+  }
+  for (auto& [type, nodes] : types) {
+    std::ranges::stable_sort(nodes, {}, [&](std::size_t node) { return fullness[node]; });
+    known->second.push_back(std::move(nodes));
+  }
+  return known->second;
+}
+
+Surroundings::Selection Surroundings::everything() const {
+  Selection all;
+  for (std::size_t i = 0; i < objects_.size(); ++i) all.objects.insert(all.objects.end(), i);
+  for (std::size_t i = 0; i < nodes_.size(); ++i) all.nodes.insert(all.nodes.end(), i);
+  for (std::size_t i = 0; i < volumes_.size(); ++i) all.volumes.insert(all.volumes.end(), i);
+  return all;
+}
+
+Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
+  const std::string& name_space = capture.index.name_space;
+  const Reach reach(capture);
+  Selection sample{{operator_pods_.begin(), operator_pods_.end()},
+                   {},
+                   {common_volumes_.begin(), common_volumes_.end()}};
+  for (const auto& own : capture.own_objects) sample.objects.insert(own.first);
+  // A PVC that exists before its pod is named after a custom resource, or by one.
+  const Words owners =
+      mapped(capture.desired.empty() ? capture.current : capture.desired, object_name);
+  static const Indexes kNone;
+  const auto others = others_by_namespace_.find(name_space);
+  for (const std::size_t i : others == others_by_namespace_.end() ? kNone : others->second) {
+    const Object& object = objects_[i];
+    const auto is_part = [&](const std::string& owner) {
+      return object.name.find(owner + "-") != std::string::npos;
+    };
+    if (!object.name_space.empty() && !capture.own_objects.contains(i) &&
+        !reach.texts.contains(object.name) && std::ranges::none_of(owners, is_part))
+      continue;
+    sample.objects.insert(i);
+    insert_listed(volumes_by_claim_, name_space + "/" + object.name, sample.volumes);
+  }
+  Names nodes = capture.nodes;
+  insert_listed(reaching_nodes_, "", nodes);
+  insert_listed(reaching_nodes_, name_space, nodes);
+  if (reach.counts_other_nodes) insert_listed(nodes_by_namespace_, name_space, nodes);
+  // Volumes and StorageClasses select nodes by zone, even if the cluster does not.
+  const Words keys = filtered(label_keys_, [&](const std::string& key) {
+    const auto has_key = [&](const auto& file) {
+      return file.second.find(key) != std::string::npos;
+    };
+    return key != kHostKey &&
+           (key.ends_with("zone") || std::ranges::any_of(capture.files, has_key));
+  });
+  const std::vector<Indexes>& types = node_types(keys);
+  for (const Indexes& type : types) {
+    std::size_t wanted =
+        (std::max(kFewestSpareNodes, capture.nodes.size()) + types.size() - 1) / types.size();
+    for (auto node = type.begin(); node != type.end() && wanted > 0; ++node) {
+      if (nodes.insert(object_name(nodes_[*node])).second) --wanted;
+    }
+  }
+  for (const std::string& name : nodes) {
+    const auto node = node_indexes_.find(name);
+    if (node == node_indexes_.end()) continue;
+    sample.nodes.insert(node->second);
+    insert_listed(pods_by_node_, name, sample.objects);
+    insert_listed(free_volumes_by_host_, object_label(nodes_[node->second], kHostKey),
+                  sample.volumes);
+  }
+  return sample;
+}
+
+void Surroundings::add_files(Capture& capture, Extent extent) const {
+  const Selection selected = extent == Extent::Sample ? sample_for(capture) : everything();
   // Without the cluster's own pods, a list of other pods would say that they are missing.
-  const bool needs_pods = capture.has_pod_list && !nodes.empty();
-  const bool merges = may_merge && needs_pods && !may_select_other_namespaces(capture);
+  const bool needs_pods = capture.has_pod_list && !nodes_.empty();
+  const bool merges =
+      extent != Extent::Whole && needs_pods && !may_select_other_namespaces(capture);
   ListText kube;
-  for (std::size_t i = 0; i < objects.size(); ++i) {
-    const Object& object = objects[i];
-    const bool is_needed = object.name_space == capture.index.name_space ||
-                           (object.is_pod ? needs_pods : object.name_space.empty());
+  std::map<std::string, Load> loads;
+  for (const std::size_t i : selected.objects) {
+    const Object& object = objects_[i];
+    const bool is_near = object.name_space == capture.index.name_space;
     if (const auto own = capture.own_objects.find(i); own != capture.own_objects.end()) {
       kube.add_json(own->second);
-    } else if (is_needed && !object.json.empty() && !(merges && object.is_in_load)) {
+    } else if (merges && object.is_load && !is_near) {
+      Load& load = loads[object.node];
+      load.name_space = object.name_space;
+      ++load.pods;
+      for (const auto& [name, amount] : object.requests) load.requests[name] += amount;
+    } else if (!object.json.empty() &&
+               (is_near || (object.is_pod ? needs_pods : object.name_space.empty()))) {
       kube.add_json(object.json);
     }
   }
-  ListText node_list;
-  for (doc::Tree node : nodes) {
-    if (const auto load = loads.find(object_name(node)); merges && load != loads.end()) {
+  ListText nodes;
+  for (const std::size_t i : selected.nodes) {
+    doc::Tree node = nodes_[i];
+    if (const auto load = loads.find(object_name(node)); load != loads.end()) {
       kube.add(merged_pod(load->first, load->second));
       lower_pod_limit(node, load->second.pods - 1);
     }
-    node_list.add(node);
+    nodes.add(node);
   }
+  ListText volumes;
+  for (const std::size_t i : selected.volumes) volumes.add_json(volumes_[i]);
   if (!kube.empty()) capture.add_file(capture.index.kube, "kube.json", kube.text());
-  if (!nodes.empty()) capture.add_file(capture.index.nodes, "nodes.json", node_list.text());
+  if (!nodes.empty()) capture.add_file(capture.index.nodes, "nodes.json", nodes.text());
   if (!volumes.empty()) capture.add_file(capture.index.volumes, "pvs.json", volumes.text());
 }
 

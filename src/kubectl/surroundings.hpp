@@ -2,6 +2,7 @@
 // The Kubernetes objects that are read once for all clusters, reduced to what scheduling needs.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -12,31 +13,75 @@
 
 namespace ballast::kubectl {
 
-struct Surroundings {
-  struct Object {
-    std::string name_space;  ///< empty for a cluster-scoped object
-    std::string json;        ///< empty if only its own cluster needs it
-    bool is_pod = false;
-    bool is_in_load = false;  ///< `loads` counts this pod
-  };
-  /// The pods of a node that affect other namespaces only through their requests.
-  struct Load {
-    std::string name_space;  ///< of one of them
-    kube::Resources requests;
-    std::int64_t pods = 0;
+class Surroundings {
+ public:
+  /// How much a planner gets. If each of many clusters got everything, time would grow
+  /// quadratically.
+  enum class Extent : std::uint8_t {
+    Whole,
+    Merged,  ///< one pod on each node stands for those that matter only through their requests
+    /// Merged, and only the cluster's nodes and the emptiest others of each type. Pods that fit
+    /// there also fit on all nodes, but a failure must be confirmed with all.
+    Sample
   };
 
-  std::vector<Object> objects;
-  std::map<std::string, Load> loads;  ///< by node
-  Objects nodes;
-  ListText volumes;
+  /// Adds a reduced Pod, PVC or Namespace, and returns its key for Capture::own_objects.
+  std::size_t add_object(const std::string& name_space, const doc::Tree& reduced);
+  /// Likewise for an object that only its own cluster needs.
+  std::size_t add_private_object();
+  /// Adds a pod that every planner must see whole.
+  void add_operator_pod(const std::string& name_space, const doc::Tree& reduced);
+  void add_node(doc::Tree node);
+  void add_volume(const doc::Tree& volume);
+  void add_storage_class(const doc::Tree& reduced);
+
+  [[nodiscard]] bool has_nodes() const { return !nodes_.empty(); }
+  /// False if the cluster has a rule that looks at all nodes.
+  [[nodiscard]] bool can_sample(const Capture& capture) const;
+  /// Adds kube.json, nodes.json and pvs.json.
+  void add_files(Capture& capture, Extent extent) const;
+
   std::set<std::string> node_names;  ///< from the nodes and the pods
 
-  /// Adds a pod of a namespace that has none of the clusters.
-  void add_unrelated_pod(const doc::Tree& pod);
-  /// Adds kube.json, nodes.json and pvs.json. With `may_merge`, one pod stands for the Load of each
-  /// node, because reading thousands of pods again for every cluster would take most of the time.
-  void add_files(Capture& capture, bool may_merge) const;
+ private:
+  using Indexes = std::vector<std::size_t>;
+  using Names = std::set<std::string>;
+
+  struct Object {
+    std::string name_space;  ///< empty for a cluster-scoped object
+    std::string name;
+    std::string json;  ///< empty if only its own cluster needs it
+    bool is_pod = false;
+    std::string node{};
+    kube::Resources requests{};
+    bool is_load = false;  ///< it affects other namespaces only through its requests
+  };
+  struct Selection {
+    std::set<std::size_t> objects, nodes, volumes;
+  };
+
+  [[nodiscard]] Selection everything() const;
+  [[nodiscard]] Selection sample_for(const Capture& capture) const;
+  /// The nodes of each type, the emptiest first. Those of a type have equal values for `keys`.
+  [[nodiscard]] const std::vector<Indexes>& node_types(const Words& keys) const;
+
+  std::vector<Object> objects_;
+  Objects nodes_;
+  Words volumes_;  ///< and StorageClasses, as JSON
+
+  Names label_keys_;  ///< of the nodes
+  std::map<std::string, std::size_t> node_indexes_;
+  std::map<std::string, Indexes> pods_by_node_;
+  std::map<std::string, Indexes> others_by_namespace_;  ///< its PVCs, and the Namespace itself
+  std::map<std::string, Names> nodes_by_namespace_;
+  /// The nodes of pods whose rules reach beyond their node; "" has those for all namespaces.
+  std::map<std::string, Names> reaching_nodes_;
+  Indexes operator_pods_;
+  std::map<std::string, Indexes> volumes_by_claim_;  ///< by NAMESPACE/NAME
+  std::map<std::string, Indexes> free_volumes_by_host_;
+  Indexes common_volumes_;
+  Names volume_classes_;
+  mutable std::map<Words, std::vector<Indexes>> node_types_;
 };
 
 }  // namespace ballast::kubectl

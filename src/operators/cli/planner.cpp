@@ -12,12 +12,14 @@
 #include "ballast/operators/input/saved_input.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "health_report.hpp"
-#include "plugin_errors.hpp"
 
 namespace ballast::operators {
 namespace {
 
 using Wish = cli::ParsedLine::Wish;
+
+/// The program name under which the plugin runs a planner.
+constexpr std::string_view kPluginProgram = "kubectl-ballast";
 
 /// A plan of a saved directory repeats its assignments when it is checked, but they must apply
 /// once.
@@ -109,8 +111,10 @@ class Run {
 
   int refuse(std::vector<Diagnostic> diagnostics, int status) {
     const std::string_view tool = settings_.is_plugin ? kPluginProgram : planner_.program.tool;
-    if (settings_.is_plugin)
-      std::ranges::transform(diagnostics, diagnostics.begin(), for_plugin_user);
+    // The plugin's user has not given this option.
+    for (Diagnostic& one : diagnostics) {
+      if (settings_.is_plugin && one.path == "--current") one.path = "-";
+    }
     std::vector<std::string> lines = lines_of(diagnostics);
     const Diagnostic& first = diagnostics.front();
     if (first.fault == Fault::Usage) {

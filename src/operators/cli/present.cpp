@@ -56,7 +56,8 @@ void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan
 bool is_in_doubt(const plan::Plan& plan) {
   return std::ranges::any_of(plan.assumptions, [](const plan::CodedText& one) {
     return one.code == "A-QUERY-FAILED" || one.code == "A-PARTIAL-DATABASE-STATUS" ||
-           one.code == "A-DELETION-NOT-PLANNED" || one.code == "A-OTHER-NAMESPACES";
+           one.code == "A-DELETION-NOT-PLANNED" || one.code == "A-OTHER-NAMESPACES" ||
+           one.code == "A-SYNC-OPTION";
   });
 }
 

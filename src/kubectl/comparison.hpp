@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What a change touches: the differences between the base revision and the input.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "capture.hpp"
+
+namespace ballast::kubectl {
+
+enum class Change : std::uint8_t { None, AddedOrEdited, Removed };
+
+/// The deployers of both revisions. Without a base revision, all of them count as added.
+std::vector<std::pair<const Deployer*, Change>> deployer_changes(const Input& input);
+
+/// The unreadable documents of `revision` that `other` does not have.
+std::vector<const Unreadable*> new_unreadable(const Rendering& revision, const Rendering& other);
+
+/// A manifest without what only an export of the live object has, which a deployment ignores.
+doc::Tree as_written(doc::Tree manifest);
+
+/// Refers to its arguments, which must not change while it exists.
+class Comparison {
+ public:
+  Comparison(const Options& options, const Input& input, const std::vector<LiveObject>& live);
+
+  /// Adds the base revision and the settings of the deployers to a capture that has its manifests.
+  void complete(Capture& capture) const;
+
+  struct Deployed {
+    Unplanned result;
+    bool is_touched = true;
+  };
+  /// The result for a live object whose deployer the input has or has lost; none for others.
+  [[nodiscard]] std::optional<Deployed> deployed_result(const LiveObject& live) const;
+
+ private:
+  using Key = std::pair<std::string, std::string>;  ///< the namespace and KIND/NAME
+
+  /// Returns whether the change edits a deployer whose settings are not followed.
+  bool follow_deployers(Manifest& manifest, const Rendering& revision) const;
+
+  const Options& options_;
+  const Input& input_;
+  std::vector<std::pair<const Deployer*, Change>> deployers_;
+  std::map<Key, const doc::Tree*> live_;
+  std::map<Key, const Manifest*> base_objects_;
+  std::multimap<ClusterId, const Manifest*> base_clusters_;
+};
+
+}  // namespace ballast::kubectl

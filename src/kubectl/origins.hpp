@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// From a position in a rendered or a captured file to the line that the user wrote.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "capture.hpp"
+
+namespace ballast::kubectl {
+
+/// Empty if `directory` is not a kustomization.
+std::filesystem::path kustomization_file(const std::filesystem::path& directory);
+
+/// The line of a kustomization's or a chart's files that has the field at `place` of `object`.
+/// `source` is that of Manifest. Returns `place` if no single line does.
+Place source_place(const doc::Tree& object, const std::string& source, const Place& place);
+
+/// For a position in a file of the capture in `directory`: the same field in the manifests, or else
+/// what the file holds, because the user has never seen it. None for other files.
+std::optional<Place> user_place(const Options& options, const Capture& capture,
+                                const std::string& directory, const Place& place);
+
+/// Replaces each FILE:LINE:COLUMN of the capture in a planner's text.
+std::string with_user_places(const Options& options, const Capture& capture,
+                             const std::string& directory, std::string text);
+
+}  // namespace ballast::kubectl
