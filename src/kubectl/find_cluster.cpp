@@ -85,7 +85,7 @@ class ClusterFinder {
     add_omitted(input);
     add_unread_kinds();
     if (!left_out_.empty()) add_left_out();
-    if (has_rows()) add_unrendered(comparison);
+    if (has_rows()) add_unrendered(comparison, manifests);
     return finish();
   }
 
@@ -253,13 +253,15 @@ class ClusterFinder {
     }
   }
 
-  void add_unrendered(const Comparison& comparison) {
+  void add_unrendered(const Comparison& comparison, const std::vector<Manifest>& manifests) {
+    std::set<ClusterId> described;
+    for (const Manifest& one : manifests) described.insert(cluster_of(one.object, one.name_space));
     for (const LiveObject& live : live_) {
       const Capture* known = find_capture(live.cluster);
       const auto found = comparison.deployed_result(live);
-      if (!found ||
-          (known != nullptr && (known->unplanned || found->result.rank == Rank::Unchecked)))
-        continue;
+      if (!found || (known != nullptr && known->unplanned)) continue;
+      // The manifests say more than their deployer, unless that is removed.
+      if (found->result.rank == Rank::Unchecked && described.contains(live.cluster)) continue;
       Capture& capture = capture_for(live.cluster);
       capture.unplanned = found->result;
       capture.is_touched = found->is_touched;
@@ -379,13 +381,16 @@ class ClusterFinder {
       return options_.compares() && !one.manifests.empty() && one.base.empty();
     };
     const std::vector<ClusterId> created = filtered(captures_, is_new, id_of);
-    const bool has_new_gap = !new_unreadable(input.head, input.base).empty() && options_.compares();
+    const bool has_new_gap = !new_unreadable(input.head, input.base).empty();
     for (Capture& capture : captures_) {
-      if (!is_dropped(capture)) continue;
-      capture.unplanned = has_new_gap ? Unplanned{Rank::Unchecked,
-                                                  "Not planned: the part of the input that could "
-                                                  "be read lacks this cluster."}
-                                      : deletion_of(options_, capture, created);
+      const Omitted* removed = find_by(capture.omitted, true, &Omitted::is_removed);
+      if (has_new_gap && removed != nullptr) {
+        capture.unplanned = {
+            Rank::Unchecked,
+            fmt::format("Not planned: the readable part of the input lacks {}.", removed->name)};
+      } else if (is_dropped(capture)) {
+        capture.unplanned = deletion_of(options_, capture, created);
+      }
     }
   }
 
