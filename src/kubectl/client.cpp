@@ -250,23 +250,23 @@ Reply<Words> Client::resources(const std::string& group) {
   return names;
 }
 
-Failure Client::explain_unknown(const Failure& failure, std::string_view group,
-                                const std::string& resource) {
+Failure Client::explain_unknown(const Failure& failure, const ClusterKind& kind) {
   if (failure.kind != Failure::Kind::UnknownResource) return failure;
-  if (!discovery_) {
-    std::string output;
-    auto end = run({command_line({"api-resources", "--output=name"}),
-                    [&](std::string_view bytes) { output += bytes; }});
-    if (!end) return end.error();
-    discovery_.emplace(std::move(output), std::move(*end));
-  }
-  const auto& [names, end] = *discovery_;
-  const bool has_failed =
-      !end.succeeded && (names.empty() || mentions(end.errors, fmt::format(" {}/", group)));
-  if (!has_failed && !contains(split(names, '\n'), resource)) return failure;
-  return {Failure::Kind::Other,
-          fmt::format("the discovery of the API group {} failed, so its clusters are unknown: {}",
-                      group, has_failed ? one_line(end.errors) : failure.message)};
+  if (const auto known = explained_.find(&kind); known != explained_.end()) return known->second;
+  // With aggregated discovery, kubectl api-resources omits such a group without an error.
+  std::string output;
+  const auto done =
+      call({command_line({"get", fmt::format("--raw=/apis/{}/{}", kind.group, kind.version)}),
+            [&](std::string_view bytes) { output += bytes; }},
+           false);
+  const bool is_missing = done ? !mentions(output, fmt::format("\"{}\"", kind.plural))
+                               : done.error().kind == Failure::Kind::UnknownResource ||
+                                     mentions(done.error().message, "(NotFound)");
+  const Failure unavailable{
+      Failure::Kind::Other,
+      fmt::format("the discovery of the API group {} failed, so its clusters are unknown: {}",
+                  kind.group, done ? failure.message : done.error().message)};
+  return explained_[&kind] = is_missing ? failure : unavailable;
 }
 
 Reply<Objects> Client::dry_run(Words arguments) {

@@ -4,7 +4,6 @@
 
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -16,6 +15,7 @@
 
 #include "ballast/cli/run_main.hpp"
 #include "ballast/doc/tree.hpp"
+#include "cluster_kinds.hpp"
 #include "process.hpp"
 
 namespace ballast::kubectl {
@@ -68,8 +68,7 @@ class Client {
   Reply<Words> resources(const std::string& group);
   /// kubectl reports a resource as unknown both if its CRD is missing and if the discovery of its
   /// API group has failed. This returns the second case as a failure of the kind Other.
-  Failure explain_unknown(const Failure& failure, std::string_view group,
-                          const std::string& resource);
+  Failure explain_unknown(const Failure& failure, const ClusterKind& kind);
   /// The objects as the server would store them. `arguments` start with apply or patch.
   Reply<Objects> dry_run(Words arguments);
   /// Fails unless the command in the container ends with status 0.
@@ -85,7 +84,7 @@ class Client {
 
   Words connection_flags_;
   std::string namespace_;
-  std::optional<std::pair<std::string, ProcessEnd>> discovery_;  ///< the output of api-resources
+  std::map<const ClusterKind*, Failure> explained_;
   cli::Streams& streams_;
 };
 

@@ -283,7 +283,7 @@ class ClusterFinder {
   void read_kind(const ClusterKind& kind, const std::set<std::string>& namespaces,
                  const std::vector<const Manifest*>& manifests) {
     for (const auto& [name_space, reported] : list(kind.resource(), namespaces)) {
-      const Failure failure = client_.explain_unknown(reported, kind.group, kind.resource());
+      const Failure failure = client_.explain_unknown(reported, kind);
       if (failure.kind != Failure::Kind::UnknownResource)
         append_once(unlisted_, std::string(kind.kind));
       Words names;

@@ -9,6 +9,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/merge.hpp"
 #include "ballast/doc/toml/toml.hpp"
+#include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 
 namespace ballast::kubectl {
@@ -65,10 +66,22 @@ void drop_operator_additions(doc::Tree& table, const doc::Tree& mapping) {
   });
 }
 
+/// The operator rewrites configs and quantities, and fills in the items of lists.
+void find_drift(const doc::Tree& written, const doc::Tree& stored, const std::string& path,
+                Words& paths) {
+  for (const auto& [key, value] : written.entries()) {
+    if (key != "config")
+      find_drift(value, doc::value_at(stored, {key}), fmt::format("{}.{}", path, key), paths);
+  }
+  if (written.is_null() || stored.is_null() || written.text() == stored.text()) return;
+  const auto quantity = kube::parse_quantity(written.text());
+  if (!quantity || quantity != kube::parse_quantity(stored.text())) paths.push_back(path);
+}
+
 }  // namespace
 
 HelmPatch helm_patch(const doc::Tree& live, const Manifest& manifest) {
-  HelmPatch result{manifest.object, {}, {}};
+  HelmPatch result{manifest.object, {}, {}, {}};
   const auto guess = [&](const MappedConfig& config, doc::Tree& sent) {
     doc::Tree before = table_of(config.text);
     drop_operator_additions(before, config.mapping);
@@ -95,6 +108,8 @@ HelmPatch helm_patch(const doc::Tree& live, const Manifest& manifest) {
   };
   doc::Tree patched = doc::merged(live, result.patch);
   visit_mapped_configs(live, manifest.object, patched, "", find_lost);
+  find_drift(doc::value_at(manifest.object, {"spec"}), doc::value_at(patched, {"spec"}), "spec",
+             result.drifted);
   return result;
 }
 

@@ -12,6 +12,7 @@ struct HelmPatch {
   doc::Tree patch;
   Words guessed;  ///< the configs whose previous revision is taken to be the live text
   Words lost;     ///< the settings of the manifest that the patched object lacks
+  Words drifted;  ///< the fields that keep a live value, because the chart does not change them
 };
 
 /// Without a previous revision, the patch has all other fields of the manifest and removes none.

@@ -154,7 +154,7 @@ Status read_base(const Options& options, Client& client, Rendering& base) {
     Status added = is_remote || !kustomization_file(path).empty()
                        ? add_kustomization(path, client, base)
                        : add_files(path, is_recursive, base);
-    if (!added) return fail("--previous: " + to_string(added.error()));
+    if (!added) return fail("in the base revision: " + added.error().message, added.error().place);
   }
   return {};
 }

@@ -106,12 +106,18 @@ int status_of(const Options& options, Rank rank) {
 void excuse(Row& row) {
   row.status = cli::kDone;
   const bool has_steps = row.plan && !row.plan->steps.empty();
+  const auto* kept =
+      row.plan ? find_by(row.plan->assumptions, "A-CHART-DRIFT", &plan::CodedText::code) : nullptr;
   if (row.rank == Rank::Error) {
     row.rank = Rank::Unchecked;
   } else if (row.rank <= Rank::Caution || row.rank == Rank::ExistingProblem) {
     row.rank = Rank::ExistingProblem;
   } else if (has_steps || (row.plan && row.plan->result == plan::Outcome::Changes)) {
     row.rank = Rank::Drift;
+  } else if (kept != nullptr) {
+    row.rank = Rank::Drift;
+    row.summary = kept->text + ".";
+    row.needs_attention = true;
   } else if (row.plan) {
     // Only a query that failed could hide drift. The other doubts concern an edit, and there is
     // none.

@@ -130,6 +130,11 @@ class DesiredReader {
                                   "with only the changed keys. Write config as TOML text",
                                   name, visible(listed(helm.lost))));
     }
+    if (!helm.drifted.empty()) {
+      capture_.assume("A-CHART-DRIFT", fmt::format("Helm has deployed the previous revision, so {} "
+                                                   "keeps its differing live values of {}",
+                                                   name, visible(listed(helm.drifted))));
+    }
     if (helm.patch == edit.manifest.object) return;
     edit.manifest.text = doc::emit_json(helm.patch) + "\n";
     edit.manifest.object = std::move(helm.patch);

@@ -19,6 +19,7 @@
 #include "ballast/operators/input/diagnostics.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "ballast/tidb/cli/run.hpp"
+#include "comparison.hpp"
 #include "origins.hpp"
 #include "overview.hpp"
 #include "readers.hpp"
@@ -162,11 +163,11 @@ class PluginRun {
     if (!manifests) return fail(manifests.error());
     rows_ = input_rows(options_, *manifests);
     if (options_.wants_one_cluster()) {
-      for (const Row& row : std::exchange(rows_, {})) {
-        if (row.rank == Rank::Error && row.is_touched) return fail(row.summary);
-        streams_.err(visible(fmt::format("{}: warning: {} {}", kTool, row.cluster, row.summary)) +
+      const auto unreadable = new_unreadable(manifests->head, manifests->base);
+      if (!unreadable.empty()) return fail(unreadable.front()->error);
+      for (const Row& row : std::exchange(rows_, {}))
+        streams_.err(visible(fmt::format("{}: warning: {}: {}", kTool, row.cluster, row.summary)) +
                      "\n");
-      }
     }
     auto found = find_clusters(options_, std::move(*manifests), client_, streams_);
     if (!found) return fail(found.error());

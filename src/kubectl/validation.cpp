@@ -64,8 +64,8 @@ bool is_near_miss(const doc::Tree& object, const MeantType& meant) {
   // A later release of the operator may add groups, which the planner names itself.
   if (cluster_kind(object) != nullptr) return kind != meant.kind && meant.distance <= 1;
   if (is_near_operator_group(version)) {
-    return kind.empty() || meant.distance <= 2 ||
-           (lower_case(kind).ends_with("cluster") && kind != "DMCluster");
+    return kind != "DMCluster" &&
+           (kind.empty() || meant.distance <= 2 || lower_case(kind).ends_with("cluster"));
   }
   return meant.kind != "Cluster" && meant.distance <= (version.empty() ? 2U : 0U) &&
          (!meant.kind.starts_with("Schedul") || version.empty());
