@@ -1,0 +1,257 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""The step of action.yml: renders two revisions, runs kubectl-ballast, and publishes its comment.
+
+Only the standard library is used, so that it runs on a hosted runner as it is.
+"""
+from __future__ import annotations
+
+import hashlib
+import io
+import itertools
+import json
+import os
+import pathlib
+import re
+import secrets
+import subprocess
+import sys
+import tarfile
+import tempfile
+import urllib.error
+import urllib.request
+from typing import Any
+
+Inputs = dict[str, str]
+# The exit statuses of the plugin with --detailed-exit-code.
+UNCHANGED, FAILED, CHANGED, DANGER = 0, 1, 2, 3
+KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+NO_CHANGE = "This pull request changes no database."
+
+
+class GateError(Exception):
+    """The gate has no result. The message goes into the comment."""
+
+
+def lines_of(text: str) -> list[str]:
+    return [line.strip() for line in text.splitlines() if line.strip()]
+
+
+def run(command: list[str], directory: pathlib.Path, what: str) -> str:
+    try:
+        done = subprocess.run(command, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace", check=False)
+    except OSError as error:
+        raise GateError(f"{what} failed: cannot run {command[0]}: {error.strerror}") from error
+    if done.returncode != 0:
+        raise GateError(f"{what} failed with status {done.returncode}:\n{done.stderr}")
+    return done.stdout
+
+
+def git(*words: str) -> str:
+    return run(["git", *words], pathlib.Path.cwd(), f"git {words[0]}").strip()
+
+
+def installed_plugin(inputs: Inputs, temporary: pathlib.Path) -> str:
+    address = inputs["plugin"]
+    if "://" not in address:
+        return address
+    if not inputs["sha256"]:
+        raise GateError("The input sha256 is required if plugin is an address.")
+    try:
+        with urllib.request.urlopen(address, timeout=120) as response:
+            content: bytes = response.read()
+    except OSError as error:
+        raise GateError(f"The download of the plugin failed: {error}") from error
+    if (checksum := hashlib.sha256(content).hexdigest()) != inputs["sha256"].lower():
+        raise GateError(f"The download of the plugin has the checksum {checksum}, which is not the input sha256.")
+    if tarfile.is_tarfile(io.BytesIO(content)):
+        with tarfile.open(fileobj=io.BytesIO(content)) as archive:
+            members = [one for one in archive if one.isfile() and pathlib.PurePath(one.name).name == "kubectl-ballast" and one.mode & 0o100]
+            if not members or (file := archive.extractfile(members[0])) is None:
+                raise GateError("The archive has no program named kubectl-ballast.")
+            content = file.read()
+    program = temporary / "kubectl-ballast"
+    program.write_bytes(content)
+    program.chmod(0o755)
+    return str(program)
+
+
+def base_commit(event: dict[str, Any]) -> str:
+    """The commit that differs from the checkout by exactly the pull request. It is fetched if the clone lacks it."""
+    name = os.environ["GITHUB_EVENT_NAME"]
+    if name not in ("pull_request", "merge_group"):
+        raise GateError(f"The gate runs on pull_request and merge_group, but the event is {name}.")
+    parents = re.findall(r"^parent (\w+)$", git("cat-file", "commit", "HEAD").partition("\n\n")[0], re.MULTILINE)
+    if name == "merge_group":
+        base: str = event["merge_group"]["base_sha"]
+    elif git("rev-parse", "HEAD") == event["pull_request"]["head"]["sha"]:
+        # The branch itself is checked out, and lacks what was merged into its base since it started.
+        target = event["pull_request"]["base"]["sha"]
+        if git("rev-parse", "--is-shallow-repository") == "true":
+            git("fetch", "--quiet", "--unshallow", "origin", target, event["pull_request"]["head"]["sha"])
+        return git("merge-base", fetched(target), "HEAD")
+    elif parents[1:] == [event["pull_request"]["head"]["sha"]]:
+        # GitHub has merged the branch into the tip of its base, which can be newer than the base in the event.
+        base = parents[0]
+    else:
+        raise GateError("The working directory is not a checkout of this pull request. Run actions/checkout first, without a ref.")
+    return fetched(base)
+
+
+def fetched(commit: str) -> str:
+    if subprocess.run(["git", "cat-file", "-e", commit], capture_output=True, check=False).returncode != 0:
+        is_shallow = git("rev-parse", "--is-shallow-repository") == "true"
+        git("fetch", "--quiet", *["--depth=1"] * is_shallow, "origin", commit)
+    return commit
+
+
+def rendered_chart(inputs: Inputs, root: pathlib.Path, chart: str, what: str) -> str:
+    command = ["helm", "template", "--dependency-update"]
+    command += [f"--namespace={inputs['namespace']}"] if inputs["namespace"] else []
+    command += [f"--values={file}" for file in lines_of(inputs["values"]) if (root / file).exists()]
+    text = run([*command, "--", inputs["release"] or pathlib.Path(chart).resolve().name, os.path.join(".", chart)], root, what)
+    # Helm prints its progress before the first document, and starts the path of a template with the chart's name.
+    documents = text[match.start():] if (match := re.search("^---$", text, re.MULTILINE)) else ""
+    return re.sub(r"^# Source: [^/\n]+/", lambda _: f"# Source: {os.path.normpath(chart)}/", documents, flags=re.MULTILINE)
+
+
+def sources_of(inputs: Inputs, root: pathlib.Path, output: pathlib.Path, title: str) -> list[str]:
+    """What the plugin reads for one revision. A path that the revision lacks has no manifests."""
+    paths = [path for path in lines_of(inputs["path"]) if (root / path).exists()]
+    if inputs["command"]:
+        output.write_text(run(["bash", "-euo", "pipefail", "-c", inputs["command"]], root, f"The command for {title}"), encoding="utf-8")
+    elif len(paths) == 1 and (root / paths[0] / "Chart.yaml").is_file():
+        output.write_text(rendered_chart(inputs, root, paths[0], f"helm template for {title}"), encoding="utf-8")
+    else:
+        return [os.path.normpath(root / path) for path in paths] or [os.devnull]
+    return [str(output)]
+
+
+def check_paths(inputs: Inputs, base: pathlib.Path) -> None:
+    if bool(inputs["path"]) == bool(inputs["command"]):
+        raise GateError("Give either the input path or the input command.")
+    for path in lines_of(inputs["path"]) + lines_of(inputs["values"]):
+        # A path outside the repository would be the same file in both revisions, and so would never change.
+        if os.path.isabs(path) or os.path.normpath(path).split(os.sep)[0] == "..":
+            raise GateError(f"The path {path} must be relative to the repository, and inside it.")
+        if not os.path.exists(path) and not (base / path).exists():
+            raise GateError(f"Neither revision has the path {path}.")
+
+
+def compare(inputs: Inputs, event: dict[str, Any], temporary: pathlib.Path) -> tuple[int, str]:
+    """The exit status and the comment of the plugin."""
+    if inputs["cluster"] not in ("true", "false"):
+        raise GateError("The input cluster must be true or false.")
+    command = [installed_plugin(inputs, temporary), "plan", "--output=markdown", "--summary", "--detailed-exit-code", "--recursive"]
+    command += [f"--fail-on={inputs['fail-on']}", "--all-namespaces" if inputs["cluster"] == "true" else "--offline"]
+    command += [f"--namespace={inputs['namespace']}"] if inputs["namespace"] else []
+    command += [f"--accept={finding}" for finding in inputs["accept"].split()] + lines_of(inputs["args"])
+    base = temporary / "base"
+    git("worktree", "add", "--quiet", "--detach", str(base), base_commit(event))
+    try:
+        if os.path.exists(".gitmodules") and any(line[0] != "-" for line in lines_of(git("submodule", "status"))):
+            git("-C", str(base), "submodule", "update", "--quiet", "--init", "--recursive")
+        check_paths(inputs, base)
+        for source in sources_of(inputs, pathlib.Path(), temporary / "pull-request.yaml", "the pull request"):
+            is_kustomization = any(os.path.isfile(os.path.join(source, name)) for name in KUSTOMIZATIONS)
+            command.append(f"--{'kustomize' if is_kustomization else 'filename'}={source}")
+        command += [f"--previous={source}" for source in sources_of(inputs, base, temporary / "base.yaml", "the base revision")]
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace", check=False)
+    except OSError as error:
+        raise GateError(f"Cannot run {command[0]}: {error.strerror}. Install it, or give its address as the input plugin.") from error
+    finally:
+        git("worktree", "remove", "--force", "--force", str(base))
+    if not done.stdout or done.returncode not in (UNCHANGED, FAILED, CHANGED, DANGER):
+        raise GateError(f"The plugin failed with status {done.returncode}:\n{done.stderr}")
+    log(done.stderr)
+    return done.returncode, done.stdout
+
+
+def error_comment(message: str) -> str:
+    """No line of the message can end the code block, so it stays text."""
+    text = message.strip()[:10_000]
+    fence = "`" * max([3, *(len(ticks) + 1 for ticks in re.findall("`+", text))])
+    return f"# The databases were not checked.\n\n{fence}text\n{text}\n{fence}\n"
+
+
+def log(text: str) -> None:
+    """The runner executes commands that it finds in the log, unless they are turned off."""
+    token = secrets.token_hex(16)
+    print(f"::stop-commands::{token}\n{text}\n::{token}::", flush=True)
+
+
+class PullRequest:
+    def __init__(self, number: int, token: str) -> None:
+        self.number, self.token = number, token
+        self.repository = f"/repos/{os.environ['GITHUB_REPOSITORY']}"
+
+    def call(self, method: str, path: str, body: str | None = None) -> Any:
+        content = None if body is None else json.dumps({"body": body}).encode()
+        request = urllib.request.Request(os.environ["GITHUB_API_URL"] + path, content, method=method,
+                                         headers={"Accept": "application/vnd.github+json", "Content-Type": "application/json"})
+        request.add_unredirected_header("Authorization", f"Bearer {self.token}")
+        with urllib.request.urlopen(request, timeout=60) as response:
+            return json.load(response)
+
+    def is_own(self, comment: dict[str, Any]) -> bool:
+        """Anyone can copy the marker. The token of a workflow or an app belongs to a bot, and may not ask who it is."""
+        try:
+            return bool(comment["user"]["login"] == self.call("GET", "/user")["login"])
+        except urllib.error.HTTPError:
+            return bool(comment["user"]["type"] == "Bot")
+
+    def own_comment(self, marker: str) -> dict[str, Any] | None:
+        for page in itertools.count(1):
+            comments: list[dict[str, Any]] = self.call("GET", f"{self.repository}/issues/{self.number}/comments?per_page=100&page={page}")
+            for comment in comments:
+                if comment["body"].startswith(marker) and self.is_own(comment):
+                    return comment
+            if len(comments) < 100:
+                break
+        return None
+
+    def publish(self, marker: str, text: str, commit: str, is_news: bool) -> None:
+        # The run for an earlier push can finish last.
+        if self.call("GET", f"{self.repository}/pulls/{self.number}")["head"]["sha"] != commit:
+            return
+        body = f"{marker}\n{text}\n<sub>Ballast checked commit {commit[:12]}.</sub>\n"
+        if comment := self.own_comment(marker):
+            self.call("PATCH", f"{self.repository}/issues/comments/{comment['id']}", body)
+        elif is_news:
+            self.call("POST", f"{self.repository}/issues/{self.number}/comments", body)
+
+
+def comment_on(pull: dict[str, Any], inputs: Inputs, status: int, text: str) -> None:
+    if not inputs["token"] or (pull["head"].get("repo") or {}).get("full_name") != os.environ["GITHUB_REPOSITORY"]:
+        print("::notice::There is no token that may write a comment, as is usual for a fork. The result is in the job summary.")
+        return
+    # Each environment of a repository keeps a comment of its own.
+    subject = [inputs[key] for key in ("path", "command", "values", "release", "namespace", "cluster", "args")]
+    marker = f"<!-- ballast-gate {hashlib.sha256(json.dumps(subject).encode()).hexdigest()[:12]} -->"
+    try:
+        is_news = status != UNCHANGED
+        PullRequest(pull["number"], inputs["token"]).publish(marker, text if is_news else NO_CHANGE + "\n", pull["head"]["sha"], is_news)
+    except (OSError, ValueError) as error:
+        log(str(error))
+        print("::warning::The comment could not be written. The job needs the permission pull-requests: write. The result is in the job summary.")
+
+
+def main() -> int:
+    # The token is among the inputs, and the programs that render the pull request must not inherit it.
+    names = [name for name in os.environ if name.startswith("INPUT_GATE_")]
+    inputs = {name.removeprefix("INPUT_GATE_").lower().replace("_", "-"): os.environ.pop(name).strip() for name in names}
+    event = json.loads(pathlib.Path(os.environ["GITHUB_EVENT_PATH"]).read_text(encoding="utf-8"))
+    with tempfile.TemporaryDirectory(dir=os.environ.get("RUNNER_TEMP")) as temporary:
+        try:
+            status, text = compare(inputs, event, pathlib.Path(temporary))
+        except GateError as error:
+            status, text = FAILED, error_comment(str(error))
+    log(text)
+    with open(os.environ["GITHUB_STEP_SUMMARY"], "a", encoding="utf-8") as summary:
+        summary.write(f"{NO_CHANGE}\n\n{text}" if status == UNCHANGED else text)
+    if os.environ["GITHUB_EVENT_NAME"] == "pull_request":
+        comment_on(event["pull_request"], inputs, status, text)
+    return UNCHANGED if status == CHANGED else status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
