@@ -229,14 +229,14 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
                    {common_volumes_.begin(), common_volumes_.end()}};
   for (const auto& own : capture.own_objects) sample.objects.insert(own.first);
   // A PVC that exists before its pod is named after a custom resource, or by one.
-  const Words owners =
-      mapped(capture.desired.empty() ? capture.current : capture.desired, object_name);
+  const Words owners = mapped(capture.desired.empty() ? capture.current : capture.desired,
+                              [](const doc::Tree& one) { return object_name(one) + "-"; });
   static const Indexes kNone;
   const auto others = others_by_namespace_.find(name_space);
   for (const std::size_t i : others == others_by_namespace_.end() ? kNone : others->second) {
     const Object& object = objects_[i];
     const auto is_part = [&](const std::string& owner) {
-      return object.name.find(owner + "-") != std::string::npos;
+      return object.name.find(owner) != std::string::npos;
     };
     if (!object.name_space.empty() && !capture.own_objects.contains(i) &&
         !reach.texts.contains(object.name) && std::ranges::none_of(owners, is_part))

@@ -4,8 +4,10 @@
 kubectl is replaced by a script that prints prepared files, so the figures are the plugin's own share. The TiDB cluster has 30 stores.
 EDIT is upgrade (every pod is recreated and 6 stores are added) or blocked (the new stores do not fit, and remedies are tried).
 EDIT may also be a number of clusters, each in its own namespace and with 6 stores, that are all upgraded and get another store.
+A second table compares 20 and 200 clusters on as many nodes, for plan, for analyze and for --offline; the row "growth" selects it.
 There is no other program to compare with; --reference is accepted and not used.
 """
+import contextlib
 import itertools
 import json
 import os
@@ -16,7 +18,7 @@ import textwrap
 
 import measured
 
-ROWS = ["upgrade-200-4000", "blocked-200-4000", "20-200-4000"]
+ROWS = ["upgrade-200-4000", "blocked-200-4000", "20-200-4000", "growth"]
 REPLICAS = {"pd": 3, "tikv": 30, "tidb": 10}
 KUBECTL = """#!/bin/sh
 case "$*" in
@@ -52,10 +54,10 @@ def pod(name, namespace, labels, node, container, cpu):
             "status": {"phase": "Running", "conditions": conditions, "containerStatuses": statuses, "podIP": "192.0.2.1"}}
 
 
-def node(i):
+def node(i, cores):
     labels = {"kubernetes.io/hostname": f"n{i}", "topology.kubernetes.io/zone": f"z{i % 3}"} | {f"example.com/label-{k}": "x" for k in range(15)}
     return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": f"n{i}", "labels": labels},
-            "status": {"allocatable": {"cpu": "32", "memory": "128Gi", "pods": "110"},
+            "status": {"allocatable": {"cpu": str(cores), "memory": "128Gi", "pods": "110"},
                        "images": [{"names": [f"example.com/image-{k}@sha256:" + "d" * 64], "sizeBytes": 10**8} for k in range(50)]}}
 
 
@@ -78,7 +80,7 @@ def write_list(path, items):
         file.write("]}\n")
 
 
-def prepare(folder, edit, nodes, pods):
+def prepare(folder, edit, nodes, pods, cores=32):
     namespaces = [f"db-{i}" for i in range(int(edit))] if edit.isdigit() else ["db"]
     stores, added = (6, 1) if edit.isdigit() else (30, 6)
     places = [(namespace, name, i) for namespace in namespaces for name, count in (REPLICAS | {"tikv": stores}).items() for i in range(count)]
@@ -90,7 +92,7 @@ def prepare(folder, edit, nodes, pods):
     # Several namespaces share one list of all pods.
     write_list(folder / "pods", own if len(namespaces) == 1 else itertools.chain(own, others))
     write_list(folder / "others", others)
-    write_list(folder / "nodes", map(node, range(nodes)))
+    write_list(folder / "nodes", (node(i, cores) for i in range(nodes)))
     write_list(folder / "empty", [])
     write_list(folder / "tidbclusters.pingcap.com", [cluster("v8.5.2", stores, "4", namespace) for namespace in namespaces])
     desired = [cluster("v8.5.3", stores + added, "30" if edit == "blocked" else "4", namespace) for namespace in namespaces]
@@ -101,6 +103,21 @@ def prepare(folder, edit, nodes, pods):
     (folder / "kubectl").chmod(0o755)
 
 
+def growth(program, limit):
+    commands = {"plan -A": ["plan", "-A", "-f", "desired", "--no-exec"], "analyze -A": ["analyze", "-A", "--no-exec"],
+                "plan --offline": ["plan", "-f", "desired", "--previous", "tidbclusters.pingcap.com", "--offline"]}
+    seconds, path = {name: [] for name in commands}, os.environ["PATH"]
+    for clusters in (20, 200):
+        with tempfile.TemporaryDirectory() as name, contextlib.chdir(name):
+            prepare(pathlib.Path(name), str(clusters), clusters, 20 * clusters, cores=128)
+            os.environ.update(FILES=name, PATH=f"{name}{os.pathsep}{path}")
+            for command, words in commands.items():
+                seconds[command].append(measured.least([program, *words], limit))
+    print("\n| command | 20 clusters, CPU s | 200 clusters, CPU s | ratio |\n|---|---|---|---|")
+    for command, (few, many) in seconds.items():
+        print(f"| {command} | " + (f"{few.cpu:.3f} | {many.cpu:.3f} | {many.cpu / few.cpu:.1f} |" if few and many else "- | - | - |"))
+
+
 def main():
     parser = measured.parser(__doc__, 60)
     parser.add_argument("rows", nargs="*")
@@ -108,6 +125,9 @@ def main():
     print("| edit | nodes | pods | kubectl output, MiB | CPU, s | peak, MiB | exit |\n|---|---|---|---|---|---|---|")
     path = os.environ["PATH"]
     for row in args.rows or ROWS:
+        if row == "growth":
+            growth(pathlib.Path(args.bin).resolve() / "kubectl-ballast", args.limit)
+            continue
         edit, nodes, pods = row.split("-")
         with tempfile.TemporaryDirectory() as name:
             folder = pathlib.Path(name)
