@@ -7,7 +7,8 @@ library_packages=(libfmt-dev=header:fmt/format.h libexpected-dev=header:tl/expec
   libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
 build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=command:ninja "${library_packages[@]}")
 deb_packages=(dpkg-dev=command:dpkg-shlibdeps file=command:file)
-test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git)
+test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git
+  curl=command:curl)
 # A test that needs one of these skips with the reason if it is absent.
 optional_test_packages=(ganeti-htools-3.0=file:/usr/lib/ganeti/3.0/usr/bin/htools mandoc=command:mandoc
   python3-jsonschema=python:jsonschema openssl=command:openssl zsh=command:zsh "${deb_packages[@]}")

@@ -135,17 +135,9 @@ exec {shlex.quote(str(tools))}/"${{program##*/}}" "$@" """)
         assert done.returncode == 0 and name.split("/")[1] in done.stdout, done.stderr
 
 
-def test_documented_job(server, directory):
-    """The CI job of docs/automation.md, run by an account with only the documented read-only role."""
-    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/automation.md").read_text(), re.DOTALL)
-    (text,) = [block for block in blocks if "kubectl ballast" in block]
-    assert text.count("\n") <= 15, text
-    (script,) = [step["run"] for step in documents(text)[0]["jobs"]["ballast"]["steps"] if "run" in step]
+def test_read_only_account(server, directory):
+    """A comment without a base revision, by an account with only the documented read-only role."""
     grant(server, [role for role in documented_roles() if role["metadata"]["name"] == "ballast-read"])
-    (config,) = documents((server.directory / "kubeconfig").read_text())
-    (directory / "kubeconfig").write_text(json.dumps(config | {"current-context": "limited"}))
-    write_program(directory / "bin/gh", 'while [ "$1" != --body-file ]; do shift; done; cp "$2" posted.md')
-    environment = {"PATH": os.pathsep.join([str(directory / "bin"), server.environment["PATH"]]), "KUBECONFIG": str(directory / "kubeconfig")}
     overlay = directory / "clusters/prod"
     overlay.mkdir(parents=True)
     (overlay / "kustomization.yaml").write_text(f"namespace: {NAMESPACE}\nresources: [all.yaml]\n")
@@ -153,8 +145,8 @@ def test_documented_job(server, directory):
 
     def run_job(*manifests):
         (overlay / "all.yaml").write_text(SECRET + "---\n".join(manifests))
-        done = server.run("bash", "-e", "-c", script, environment=environment, directory=directory)
-        rows = re.findall(r"^\| db \| (\S+) \| (\S+) \|", (directory / "posted.md").read_text(), re.MULTILINE)
+        done = server.run("kubectl", "ballast", "plan", "-k", overlay, "-A", "--fail-on=danger", "-o", "markdown", "--summary", "--context=limited")
+        rows = re.findall(r"^\| db \| (\S+) \| (\S+) \|", done.stdout, re.MULTILINE)
         return [done.returncode, *map(" ".join, rows)]
 
     shrunk, broken = (json.dumps(one | {"spec": one["spec"] | {"tikv": one["spec"]["tikv"] | {"replicas": count}}}) + "\n"

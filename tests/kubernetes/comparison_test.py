@@ -1,0 +1,243 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""The plugin with a base revision, and with input that it cannot follow."""
+import copy
+import json
+import os
+import random
+import subprocess
+
+from clusters_test import DENIED, FLUX, HELM, pods_of, tidb
+from recorded import PluginTest, example, main
+from server import assumptions, resource
+
+SYNC = "argocd.argoproj.io/sync-options"
+ARGO = {"annotations": {"argocd.argoproj.io/tracking-id": "team_a:pingcap.com/TidbCluster:db/shop"}}
+
+
+def application(*options, kind="Application", name="a"):
+    spec = {"destination": {"namespace": "db"}, "syncPolicy": {"syncOptions": list(options)}}
+    spec = spec if kind == "Application" else {"template": {"metadata": {"name": name}, "spec": spec}}
+    return resource(kind, "a", "team", "argoproj.io/v1alpha1", spec=spec)
+
+
+def edited(item, path, value):
+    item = node = copy.deepcopy(item)
+    *parents, last = path.split(".")
+    for key in parents:
+        node = node.setdefault(key, {})
+    node[last] = value
+    return item
+
+
+class Comparison(PluginTest):
+    def setUp(self):
+        super().setUp()
+        program = self.directory / "bin/kubectl"
+        script = program.read_text().replace("  *--all-namespaces*)", "  *--dry-run*) last=dry-run ;;\n  *--field-selector*)")
+        program.write_text(script.replace("  api-resources*)", "  *--raw=*) last=discovery ;;\n  api-resources*)"))
+        self.respond("dry-run", "", DENIED, 1)
+
+    def write(self, name, documents):
+        (self.directory / name).write_text("".join(f"---\n{one if isinstance(one, str) else json.dumps(one, indent=1)}\n" for one in documents))
+        return name
+
+    def compare(self, base, head, *words):
+        """The exit status, then "CLUSTER VERDICT" for each row. With --offline, there is no kubectl to run."""
+        words = ["plan", "-f", self.write("head.yaml", head), "--fail-on=danger", "--json", *words]
+        words += [] if base is None else ["--previous", self.write("base.yaml", base)]
+        if "--offline" in words:
+            done = subprocess.run([self.binaries / "kubectl-ballast", *words], cwd=self.directory, env={"PATH": os.devnull, "BALLAST_CONFIG": ""},
+                                  capture_output=True, text=True, check=False)
+        else:
+            done = self.run_tool("kubectl-ballast", *words, "-A", "--no-exec", cwd=self.directory)
+        self.output = done.stdout
+        self.assertIn("tables", done.stdout, done.stderr)
+        self.rows = json.loads(done.stdout)["tables"]["clusters"]
+        return [done.returncode, *(f"{row['cluster']} {row['verdict']}" for row in self.rows)]
+
+    def offline(self, base, head, *words):
+        return self.compare(base, head, "--offline", *words)
+
+    def test_every_kind_is_planned_and_deleted(self):
+        (orders,), ledger = example("fdb.yaml"), example("tidb-v2.yaml")
+        base = [tidb("shop"), orders, *ledger]
+        grown = [tidb("shop", tikv=4), edited(orders, "spec.processCounts.storage", 4), *ledger[:3], edited(ledger[3], "spec.replicas", 3)]
+        labels = ["cluster/ledger", "fdb/orders", "tc/shop"]
+        for before, after, status, verdict in ((base, base, 0, "unchanged"), (base, grown, 0, "no-danger"), (base, [], 3, "deleted")):
+            self.assertEqual(self.offline(before, after, "--fail-on=unchecked"), [status, *(f"{label} {verdict}" for label in labels)])
+        self.assertEqual(self.offline(ledger, ledger[1:]), [3, "cluster/ledger deleted"])
+        self.assertEqual(self.offline(ledger, [*ledger[:2], ledger[3]]), [3, "cluster/ledger blocked"])
+        self.assertEqual(self.offline([tidb("shop")], [tidb("shop", "qa")]), [3, "tc/shop deleted", "tc/shop no-danger"])
+        self.assertEqual(self.offline([], []), [0])
+
+    def test_premise_passes_no_check(self):
+        self.offline([tidb("shop")], [edited(tidb("shop"), "spec.version", "v8.5.3")])
+        results = {check["code"]: check["result"] for check in self.rows[0]["document"]["checks"]}
+        self.assertEqual({results[code] for code in ("completion", "quorum", "replicas", "scheduling")}, {"not_checked"})
+        setting = edited(tidb("shop"), "spec.tikv.config.storage.reserve-space", "2GB")
+        self.assertEqual(self.offline([tidb("shop")], [setting], "--fail-on=unchecked"), [3, "tc/shop unchecked"])
+        self.assertEqual(self.offline([tidb("shop")], [tidb("shop", tikv=2)]), [3, "tc/shop blocked"])
+
+    def test_namespace_or_crd_takes_its_clusters_along(self):
+        clusters = [tidb("shop"), *example("fdb.yaml"), tidb("cart", "qa")]
+        for holder, deleted in ((resource("Namespace", "qa"), ["tc/cart"]), (resource("Namespace", "web"), []),
+                                (resource("CustomResourceDefinition", "tidbclusters.pingcap.com"), ["tc/shop", "tc/cart"])):
+            self.offline([holder, *clusters], clusters)
+            self.assertEqual([row["cluster"] for row in self.rows if row["verdict"] == "deleted"], deleted)
+
+    def test_annotation_keeps_a_cluster_only_for_its_tool(self):
+        kept = [tidb("shop", annotations={"helm.sh/resource-policy": "keep"})]
+        for words, expected in (([], [3, "tc/shop deleted"]), (["--applied-by=helm"], [0, "tc/shop caution"]),
+                                (["--applied-by=flux"], [3, "tc/shop may-be-deleted"])):
+            self.assertEqual(self.offline(kept, [], *words), expected)
+
+    def test_acceptance_is_for_one_finding_of_one_cluster(self):
+        base, head = [tidb("shop"), tidb("shop", "qa")], [tidb("shop", "qa", tikv=2)]
+        for accepted, status in ((["db/tc/shop=deleted"], 3), (["db/tc/shop=deleted", "qa/tc/shop=deleted"], 3),
+                                 (["db/tc/shop=deleted", "qa/tc/shop=blocked"], 0)):
+            self.assertEqual(self.offline(base, head, *(f"--accept={one}" for one in accepted))[0], status)
+        self.assertEqual([row["accepted"] for row in self.rows], [["deleted"], ["blocked"]])
+        for wrong in ("shop", "db/tc/shop=error"):
+            self.assertEqual(self.run_tool("kubectl-ballast", "plan", "-f", "-", "--accept", wrong).returncode, 2)
+
+    def test_near_misses(self):
+        for version, kind, is_near in (
+                ("pingcap.com/v1alpha1", "TiDBCluster", True), ("pingcap.io/v1alpha1", "TidbCluster", True), (None, "TidbCluster", True),
+                ("pingcap.com/v1alpha1", None, True), ("pingcap.com/v1", "TidbCluster", True), ("pingcap.com", "TidbCluster", True),
+                ("foundationdb.org/v1beta2", "FoundationDBCluster", True), ("apps.foundationdb.org/v1beta2", "FDBCluster", True),
+                ("pingcap.com/v1alpha1", "TiKVGroup", True), ("core.pingcap.com/v1alpha1", "TikvGroup", True), ("v1", "TidbCluster", True),
+                ("pingcap.com/v1alpha1", "DMCluster", False), ("pingcap.com/v1alpha1", "TidbMonitor", False),
+                ("core.pingcap.com/v1alpha1", "TiKV", False), ("apps.foundationdb.org/v1beta2", "FoundationDBBackup", False),
+                ("rds.services.k8s.aws/v1alpha1", "DBCluster", False), ("postgresql.cnpg.io/v1", "Cluster", False)):
+            other = {key: value for key, value in (tidb("cart") | {"apiVersion": version, "kind": kind}).items() if value}
+            result = self.offline([tidb("shop")], [tidb("shop"), other])
+            self.assertEqual((result[0], len(self.rows), "head.yaml:" in self.rows[0]["summary"]), (is_near, 1 + is_near, is_near), (version, kind))
+
+    def test_unreadable_documents(self):
+        broken = "kind: ConfigMap\ndata: ["
+        self.assertEqual(self.offline([tidb("shop")], [broken, tidb("shop")]), [1, "- error", "tc/shop unchanged"])
+        self.assertRegex(self.rows[0]["summary"], r"^head\.yaml:[34]:")
+        self.assertEqual(self.compare(None, [broken, tidb("shop")])[:2], [1, "- error"])
+        self.assertEqual(self.offline([tidb("shop")], [broken]), [1, "- error", "tc/shop unchecked"])
+        for head in ([broken, tidb("shop")], [tidb("shop")]):
+            self.assertEqual(self.offline([broken, tidb("shop")], head), [0, "- unchecked", "tc/shop unchanged"])
+        self.assertEqual(self.offline([tidb("shop")], [tidb("shop", tikv=2), tidb("shop")]), [1, "tc/shop error"])
+        done = self.run_tool("kubectl-ballast", "plan", "-f", "absent.yaml", "-o", "markdown")
+        self.assertRegex(f"{done.returncode} {done.stdout}", r"(?s)^1 .*\| error \| .*absent\.yaml")
+
+    def test_errors_name_the_line(self):
+        (orders,) = example("fdb.yaml")
+        for cluster, path, value in ((tidb("shop"), "spec.tidb.nodeSelecter", "wrong"), (tidb("shop"), "spec.tikv.replicas", "wrong"),
+                                     (tidb("shop"), "metadata.lables", "wrong"), (orders, "spec.processes.general.customParameters", ["wrong"])):
+            self.serve(tidbclusters=[tidb("shop")], foundationdbclusters=[orders])
+            for words in (["--offline"], []):
+                self.assertEqual(self.compare([cluster], [resource("Secret", "a"), edited(cluster, path, value)], *words)[0], 1)
+                lines = (self.directory / "head.yaml").read_text().splitlines()
+                place = f"head.yaml:{next(i for i, line in enumerate(lines, 1) if 'wrong' in line)}:"
+                self.assertIn(place, self.rows[0]["summary"])
+            self.assertIn(place, self.run_tool("kubectl-ballast", "plan", "-f", "head.yaml", "--no-exec", cwd=self.directory).stderr)
+
+    def test_mistakes_of_the_base_revision(self):
+        newer = edited(tidb("shop"), "spec.tidb.laterField", 1)
+        self.assertEqual(self.offline([newer], [edited(newer, "spec.tikv.replicas", 4)])[0], 0)
+        self.assertEqual(self.offline([tidb("shop")], [newer], "--accept=db/tc/shop=schema"), [0, "tc/shop unchecked"])
+        self.assertEqual((self.rows[0]["accepted"], "desired.json" in self.output), (["schema"], False))
+        self.assertEqual(self.offline([tidb("shop", tikv="many")], [tidb("shop")]), [0, "tc/shop unchecked"])
+        self.assertEqual(self.offline([tidb("shop", tikv="many")], [tidb("shop", tikv="more")]), [1, "tc/shop error"])
+
+    def test_untouched_clusters_do_not_fail(self):
+        self.serve(tidbclusters=[tidb(name, **FLUX) for name in ("cart", "left", "shop", "wiki")],
+                   pods=[one for name in ("cart", "left", "shop", "wiki") for one in pods_of(name)])
+        base = [tidb("cart", tikv=2), tidb("shop"), tidb("wiki", tikv=4)]
+        released = [edited(one, "metadata.labels", {"helm.sh/chart": "db-2.0.0"}) for one in base]
+        self.assertEqual(self.compare(None, base)[0], 3)
+        self.assertEqual(self.compare(base, released, "--fail-on=unchecked", "--detailed-exit-code"),
+                         [0, "tc/cart existing-problem", "tc/left existing-problem", "tc/wiki drift", "tc/shop unchanged"])
+        self.assertEqual(self.compare(base, [tidb("cart", tikv=1), *base[1:]])[:2], [3, "tc/cart blocked"])
+        self.assertEqual(self.compare(base, base[:2])[:2], [3, "tc/wiki may-be-deleted"])
+
+    def test_drift_that_helm_keeps(self):
+        chart = edited(tidb("shop"), "spec.tikv.requests.cpu", "2000m")
+        for stores, verdict in ((3, "unchanged"), (4, "drift")):
+            self.serve(tidbclusters=[tidb("shop", tikv=stores, **HELM)], pods=[])
+            self.assertEqual(self.compare([chart], [chart]), [0, f"tc/shop {verdict}"])
+
+    def test_read_only_account_is_told_no_permission(self):
+        upgraded = [edited(tidb("shop"), "spec.version", "v8.5.3")]
+        self.assertEqual(self.compare([tidb("shop")], upgraded), [0, "tc/shop no-danger"])
+        self.assertEqual(self.compare([tidb("shop")], upgraded, "--fail-on=unchecked"), [3, "tc/shop unchecked"])
+        self.assertNotRegex(self.output, "permission|access to (the status|pd-ctl)")
+
+    def test_failed_discovery(self):
+        self.serve(foundationdbclusters=example("fdb.yaml"))
+        self.respond("tidbclusters", "", "error: the server doesn't have a resource type \"tidbclusters\"\n", 1)
+        for output, error, expected in (("", "ServiceUnavailable", [1, "tc/* error"]), ("", "NotFound", [0]),
+                                        ('{"resources": [{"name": "tidbclusters"}]}', "", [1, "tc/* error"]), ('{"resources": []}', "", [0])):
+            self.respond("discovery", output, error and f"Error from server ({error}): the request failed\n", int(bool(error)))
+            self.assertEqual([one for one in self.compare(None, example("fdb.yaml")) if not str(one).startswith("fdb/")], expected)
+
+    def test_sync_options(self):
+        self.serve(tidbclusters=[tidb("shop", **ARGO)])
+        for words in (["--offline"], []):
+            for options, expected in ((["Force=true", "Replace=true"], [3, "tc/shop deleted"]), (["Force=true"], [0, "tc/shop unchecked"]),
+                                      (["Later=true"], [0, "tc/shop unchecked"]), (["Prune=false"], [0, "tc/shop no-danger"])):
+                annotated = tidb("shop", tikv=4, annotations={SYNC: ", ".join(options)})
+                self.assertEqual(self.compare([tidb("shop")], [annotated], *words), expected)
+                deployer = application(*options)
+                result = self.compare([tidb("shop"), deployer], [tidb("shop", tikv=4), deployer], *words)
+                self.assertEqual([one for one in result if one != "- unchecked"], expected)
+
+    def test_application_replaces_the_object(self):
+        live = edited(tidb("shop", **ARGO), "spec.tikv.limits", {"memory": "8Gi"})
+        live["metadata"]["managedFields"] = [{"manager": "argocd-controller", "operation": "Apply", "fieldsV1": {"f:spec": {"f:version": {}}}},
+                                             {"manager": "edit", "operation": "Update", "fieldsV1": {"f:spec": {"f:tikv": {"f:limits": {}}}}}]
+        self.serve(tidbclusters=[live])
+        for options, restarts in (([], 0), (["Replace=true"], 3)):
+            self.compare(None, [tidb("shop"), application(*options)])
+            self.assertEqual(self.rows[0]["document"]["totals"]["restarted"], restarts)
+
+    def test_deployers(self):
+        flux = resource("Kustomization", "a", "flux", "kustomize.toolkit.fluxcd.io/v1", spec={"path": "a"})
+        moved = edited(flux, "spec.path", "b")
+        for head, label, status in (([flux], "-", 0), ([moved], "Kustomization/a", 3), ([], "Kustomization/a", 3)):
+            self.assertEqual(self.offline([flux], head, "--fail-on=unchecked"), [status, f"{label} unchecked"])
+        self.serve(tidbclusters=[tidb("cart", **FLUX), tidb("shop", **ARGO)])
+        self.assertEqual(self.compare([flux], []), [3, "tc/cart may-be-deleted"])
+        for name, rows in (("a", ["tc/shop unchecked"]), ("{{path.basename}}", ["tc/shop unchecked"]), ("web-{{name}}", [])):
+            self.assertEqual(self.compare([], [application(kind="ApplicationSet", name=name)]), [0, *rows])
+        self.compare(None, [tidb("cart"), edited(flux, "spec.patches", [{"patch": "x"}])])
+        self.assertIn("spec.patches", assumptions(self.rows[0]["document"])["A-SYNC-OPTION"])
+
+    def test_sample_of_nodes_gives_the_result_of_all(self):
+        """A named cluster is planned on all nodes. Few nodes have capacity, a volume, the right pool or a zone without a rival."""
+        verdicts = set()
+        for seed in range(40):
+            rng = random.Random(seed)
+            nodes, others, volumes = [], [], []
+            for i in range(40):
+                labels = {"kubernetes.io/hostname": f"n{i}", "topology.kubernetes.io/zone": f"z{i % 4}", "pool": rng.choice("aaaaab")}
+                nodes.append(resource("Node", f"n{i}", labels=labels, status={"allocatable": {"cpu": "16", "memory": "64Gi", "pods": "110"}}))
+                container = {"resources": {"requests": {"cpu": "15" if rng.random() < 0.7 else "1"}}}
+                others.append(resource("Pod", f"job-{i}", "batch", spec={"nodeName": f"n{i}", "containers": [container]}))
+                term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [f"n{i}"]}]}
+                if i == 0 or rng.random() < 0.3:
+                    volumes.append(resource("PersistentVolume", f"v{i}", spec={
+                        "storageClassName": "local", "capacity": {"storage": "1Ti"}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}))
+            for i in rng.sample(range(36, 40), rng.choice([0, 3, 4])):
+                term = {"topologyKey": "topology.kubernetes.io/zone", "namespaces": ["db"], "labelSelector": {}}
+                others[i]["spec"]["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+            live = tidb("shop")
+            live["spec"]["tikv"] |= rng.choice([{}, {"storageClassName": "local"}, {"nodeSelector": {"pool": "b"}}])
+            self.serve(tidbclusters=[tidb("cart"), live], nodes=nodes, pods=pods_of("cart", first_node=5) + pods_of("shop"), none=others,
+                       persistentvolumes=volumes)
+            self.compare(None, [tidb("cart"), edited(live, "spec.tikv.replicas", 5)])
+            sampled = next(row["document"] for row in self.rows if row["cluster"] == "tc/shop")
+            whole = json.loads(self.run_tool("kubectl-ballast", "plan", "shop", "-f", "head.yaml", "--no-exec", "--json", cwd=self.directory).stdout)
+            self.assertEqual(sampled["checks"], whole["checks"], seed)
+            verdicts.add(whole["verdict"])
+        self.assertEqual(verdicts, {"blocked", "unchecked"})
+
+
+if __name__ == "__main__":
+    main()
