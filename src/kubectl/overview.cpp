@@ -245,7 +245,7 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows) {
 std::string overview_text(const Options& options, const std::vector<Row>& rows) {
   const std::string headline = headline_of(options, rows);
   const Words notes = notes_on(options, rows);
-  const std::string table =
+  std::string table =
       headline + "\n" +
       joined(notes, "", [](const std::string& note) { return visible(note) + "\n"; }) +
       table_text(rows);

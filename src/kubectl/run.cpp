@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <utility>
 
@@ -66,7 +67,10 @@ void add_premise(const Options& options, Capture& capture) {
                           "each cluster is healthy, runs the base revision, and has enough node "
                           "capacity and disk space (no cluster was read)");
   }
-  const auto is_denied = [](const Remark& one) { return one.code.starts_with("A-NO-"); };
+  static constexpr auto kUnread = std::to_array<std::string_view>(
+      {kNoDryRun, "A-NO-DATABASE-STATUS", "A-NO-NODES", "A-NO-OTHER-PODS", "A-NO-PODS",
+       "A-NO-STATEFULSETS", "A-NO-VOLUMES"});
+  const auto is_denied = [](const Remark& one) { return contains(kUnread, one.code); };
   if (!options.compares() || options.fail_on == cli::FailOn::Unchecked ||
       std::ranges::none_of(capture.index.assumptions, is_denied))
     return;
