@@ -13,7 +13,7 @@ namespace ballast::kubectl {
 namespace {
 
 constexpr std::string_view kHostKey = "kubernetes.io/hostname";
-/// A sample has at least so many nodes besides those of the cluster.
+/// Besides those of the cluster, a sample has a third as many nodes, and at least so many.
 constexpr std::size_t kFewestSpareNodes = 8;
 
 /// The pods of a node that affect a cluster only through their requests.
@@ -259,7 +259,7 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
   const std::vector<Indexes>& types = node_types(keys);
   for (const Indexes& type : types) {
     std::size_t wanted =
-        (std::max(kFewestSpareNodes, capture.nodes.size()) + types.size() - 1) / types.size();
+        (std::max(kFewestSpareNodes, capture.nodes.size() / 3) + types.size() - 1) / types.size();
     for (auto node = type.begin(); node != type.end() && wanted > 0; ++node) {
       if (nodes.insert(object_name(nodes_[*node])).second) --wanted;
     }
