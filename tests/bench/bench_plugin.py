@@ -7,7 +7,6 @@ EDIT may also be a number of clusters, each in its own namespace and with 6 stor
 A second table compares 20 and 200 clusters on as many nodes, for plan, for analyze and for --offline; the row "growth" selects it.
 There is no other program to compare with; --reference is accepted and not used.
 """
-import contextlib
 import itertools
 import json
 import os
@@ -15,6 +14,7 @@ import pathlib
 import sys
 import tempfile
 import textwrap
+from concurrent.futures import ThreadPoolExecutor
 
 import measured
 
@@ -104,18 +104,23 @@ def prepare(folder, edit, nodes, pods, cores=32):
 
 
 def growth(program, limit):
+    """One run for 200 clusters shares a core with ten for 20, so that other load slows both sizes alike."""
     commands = {"plan -A": ["plan", "-A", "-f", "desired", "--no-exec"], "analyze -A": ["analyze", "-A", "--no-exec"],
                 "plan --offline": ["plan", "-f", "desired", "--previous", "tidbclusters.pingcap.com", "--offline"]}
-    seconds, path = {name: [] for name in commands}, os.environ["PATH"]
-    for clusters in (20, 200):
-        with tempfile.TemporaryDirectory() as name, contextlib.chdir(name):
-            prepare(pathlib.Path(name), str(clusters), clusters, 20 * clusters, cores=128)
-            os.environ.update(FILES=name, PATH=f"{name}{os.pathsep}{path}")
-            for command, words in commands.items():
-                seconds[command].append(measured.least([program, *words], limit))
+
+    def mean_seconds(folder, words, count):
+        os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+        command = ["env", "-C", folder, f"FILES={folder}", f"PATH={folder}{os.pathsep}{os.environ['PATH']}", program, *words]
+        runs = [measured.run_once(command, limit, (0,)) for _ in range(count)]
+        return all(runs) and sum(run.cpu for run in runs) / count
+
     print("\n| command | 20 clusters, CPU s | 200 clusters, CPU s | ratio |\n|---|---|---|---|")
-    for command, (few, many) in seconds.items():
-        print(f"| {command} | " + (f"{few.cpu:.3f} | {many.cpu:.3f} | {many.cpu / few.cpu:.1f} |" if few and many else "- | - | - |"))
+    with tempfile.TemporaryDirectory() as small, tempfile.TemporaryDirectory() as large, ThreadPoolExecutor(2) as pool:
+        for folder, clusters in ((small, 20), (large, 200)):
+            prepare(pathlib.Path(folder), str(clusters), clusters, 20 * clusters, cores=128)
+        for name, words in commands.items():
+            few, many = pool.map(mean_seconds, (small, large), (words, words), (10, 1))
+            print(f"| {name} | " + (f"{few:.3f} | {many:.3f} | {many / few:.1f} |" if few and many else "- | - | - |"), flush=True)
 
 
 def main():
