@@ -124,8 +124,16 @@ void Comparison::complete(Capture& capture) const {
   for (auto one = first; one != last; ++one)
     follow_deployers(capture.base.emplace_back(*one->second), input_.base);
   for (Manifest& one : capture.manifests) {
-    if (const Manifest* old = lookup(base_objects_, {one.name_space, qualified_name(one.object)}))
+    if (const Manifest* old = lookup(base_objects_, {one.name_space, qualified_name(one.object)})) {
       one.previous = old->object;
+      if (const std::string from = cluster_of(old->object, old->name_space).name;
+          from != capture.index.name) {
+        capture.unplanned = {Rank::Unsafe,
+                             fmt::format("The change moves {} from the cluster {} to {}. Its pods "
+                                         "cannot take their data or membership along.",
+                                         qualified_name(one.object), from, capture.index.name)};
+      }
+    }
     if (follow_deployers(one, input_.head) || !has_equal(capture.base, one))
       capture.is_touched = true;
   }

@@ -151,14 +151,14 @@ Unplanned deletion_of(const Options& options, const Capture& capture,
   if (successor != nullptr) {
     result.summary += fmt::format(
         " A cluster cannot be renamed or moved: {}{} starts without its data.", successor->name,
-        successor->name_space == capture.index.name_space
-            ? ""
-            : " in the namespace " + quoted(successor->name_space));
+        successor->name_space == capture.index.name_space ? ""
+        : successor->name_space.empty()                   ? " without a namespace"
+                                        : " in the namespace " + quoted(successor->name_space));
   }
   return result;
 }
 
-void plan_deletions(Capture& capture) {
+bool plan_deletions(Capture& capture) {
   // The planners cannot delete a whole cluster, and an input without it is often only an excerpt.
   const bool has_cluster = !contains(capture.omitted, root_of(capture), &Omitted::name);
   Words removed;
@@ -178,6 +178,10 @@ void plan_deletions(Capture& capture) {
       unknown[one.tool].push_back(one.name);
     }
   }
+  // htidb deletes what is missing only if the rest has the main object, and with v2 also a group.
+  const bool is_whole = contains(capture.desired, root_of(capture), qualified_name) &&
+                        (capture.kind->owner != Operator::TidbV2 || capture.desired.size() > 1);
+  if (!is_whole && !(removed.empty() && deleted.empty())) return false;
   if (!removed.empty()) {
     capture.assume("A-DELETED", fmt::format("the deployment deletes {}, which the change removes",
                                             listed(removed, removed.size())));
@@ -196,6 +200,7 @@ void plan_deletions(Capture& capture) {
                     is_helm(tool) ? "the input is the whole release"
                                   : "the input is complete and pruning is enabled"));
   }
+  return true;
 }
 
 }  // namespace ballast::kubectl

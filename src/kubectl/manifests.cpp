@@ -103,6 +103,20 @@ void add_documents(std::string_view text, DocumentStart start, Rendering& render
   add_document(document, start, rendering);
 }
 
+bool is_manifest_file(const std::filesystem::path& path) {
+  const auto extension = path.extension();
+  return extension == ".yaml" || extension == ".yml" || extension == ".json";
+}
+
+bool has_manifest_files(const std::filesystem::path& directory) {
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(directory, error), end;
+       !error && entry != end; entry.increment(error)) {
+    if (is_manifest_file(entry->path())) return true;
+  }
+  return false;
+}
+
 Status add_files(const std::filesystem::path& path, bool is_recursive, Rendering& rendering) {
   std::error_code error;
   if (path == "-" || !std::filesystem::is_directory(path, error)) {
@@ -120,11 +134,10 @@ Status add_files(const std::filesystem::path& path, bool is_recursive, Rendering
   if (error) return fail(error.message(), Place{path.string()});
   std::sort(entries.begin(), entries.end());
   for (const auto& entry : entries) {
-    const auto extension = entry.path().extension();
-    const bool is_wanted =
-        entry.is_directory(error)
-            ? is_recursive && !entry.is_symlink(error)
-            : extension == ".yaml" || extension == ".yml" || extension == ".json";
+    if (!is_recursive && entry.is_directory(error) && has_manifest_files(entry.path()))
+      rendering.skipped.push_back(entry.path().string());
+    const bool is_wanted = entry.is_directory(error) ? is_recursive && !entry.is_symlink(error)
+                                                     : is_manifest_file(entry.path());
     if (!is_wanted) continue;
     if (Status added = add_files(entry.path(), is_recursive, rendering); !added) return added;
   }

@@ -39,6 +39,7 @@ struct Rendering {
   std::vector<Deployer> deployers;
   Objects holders;  ///< Namespaces and CRDs, without their specs; clusters are deleted with them
   std::vector<Unreadable> unreadable;
+  Words skipped;  ///< the subdirectories with manifests that were not read without -R
 };
 
 struct Input {

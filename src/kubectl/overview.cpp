@@ -171,7 +171,7 @@ Words notes_on(const Options& options, const std::vector<Row>& rows) {
       failing.push_back(acceptance_of(row, word_of(row.rank)));
   }
   if (!failing.empty())
-    notes.push_back(fmt::format("If this is intended, accept {}.", listed(failing)));
+    notes.push_back(fmt::format("If the change is intended, accept {}.", listed(failing)));
   if (!unused.empty()) notes.push_back(fmt::format("Accepted, but not found: {}.", listed(unused)));
   return notes;
 }
@@ -317,9 +317,34 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
   for (const Unreadable* one : new_unreadable(input.base, input.head)) {
     // An object with a misspelled kind was never deployed.
     if (!one->name.empty()) continue;
+    const auto names = [&](std::string_view word) {
+      return one->text.find(word) != std::string::npos;
+    };
+    const bool is_cluster = std::ranges::any_of(kClusterKinds, [&](const ClusterKind& kind) {
+      return names(kind.owner == Operator::TidbV2 ? kind.group : kind.kind);
+    });
+    const bool is_repaired =
+        !added.empty() || std::ranges::any_of(input.head.manifests, [&](const Manifest& manifest) {
+          return names(object_name(manifest.object)) &&
+                 !contains(input.base.manifests, qualified_name(manifest.object),
+                           [](const Manifest& old) { return qualified_name(old.object); });
+        });
+    if (is_cluster && !is_repaired) {
+      add("", "", Rank::MayBeDeleted,
+          "The change removes a document that may describe a running cluster. Repair it first, in "
+          "a "
+          "change of its own: " +
+              to_string(one->error));
+      continue;
+    }
     add("", "", Rank::Unchecked,
         "Not compared: the base revision cannot be read at " + to_string(one->error));
   }
+  Words skipped = input.head.skipped;
+  append_all(skipped, input.base.skipped);
+  if (options.compares() && !skipped.empty())
+    add("", "", Rank::Unchecked,
+        fmt::format("Not read: {}. Add -R to include subdirectories.", listed(skipped)));
   // The live objects of all namespaces show which deployers have clusters.
   if (!options.compares() || (options.all_namespaces && !options.is_offline)) return rows;
   Words unchanged;

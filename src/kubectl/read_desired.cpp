@@ -352,6 +352,41 @@ class DesiredReader {
   Capture& capture_;
 };
 
+/// A paused operator hides an edit until a later change resumes it, which then shows no edit.
+void follow_pause(const Options& options, Capture& capture) {
+  const std::string_view key = capture.kind->owner == Operator::Fdb ? "skip" : "paused";
+  const auto is_paused = [&](const doc::Tree& object) {
+    return doc::is_true(object.at({"spec", key}));
+  };
+  const auto specs_of = [&](const Objects& objects) {
+    return mapped(objects, [&](doc::Tree object) {
+      doc::map_at(object, "spec").erase(key);
+      return doc::value_at(object, {"spec"});
+    });
+  };
+  const bool was_paused = std::ranges::any_of(capture.current, is_paused);
+  const bool will_pause = std::ranges::any_of(capture.desired, is_paused);
+  if (specs_of(capture.current) != specs_of(capture.desired)) {
+    // htidb itself plans what happens when a cluster is resumed.
+    if (!will_pause || capture.kind->owner != Operator::Fdb) return;
+    for (doc::Tree& object : capture.desired)
+      doc::map_at(object, "spec").set(key, doc::Tree::boolean(false));
+    capture.assume(
+        "A-RESUMED",
+        "spec.skip is cleared later; until then, the operator makes none of these steps");
+  } else if (will_pause && !was_paused) {
+    capture.unplanned = {Rank::Caution,
+                         fmt::format("The change sets spec.{}, so the operator neither applies "
+                                     "edits nor replaces failed pods.",
+                                     key)};
+  } else if (was_paused && !will_pause && options.is_offline) {
+    capture.unplanned = {Rank::Unchecked,
+                         fmt::format("Not planned: the change clears spec.{}, so the operator "
+                                     "applies all edits that were made meanwhile.",
+                                     key)};
+  }
+}
+
 }  // namespace
 
 Status read_desired(const Options& options, const std::string& scratch_file, Client& client,
@@ -363,7 +398,11 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   DesiredReader reader(options, scratch_file, client, capture);
   if (Status applied = reader.apply_manifests(manifests); !applied) return applied;
   if (capture.unplanned) return {};
-  plan_deletions(capture);
+  if (!plan_deletions(capture)) {
+    capture.unplanned = deletion_of(options, capture, {});
+    return {};
+  }
+  if (options.compares() && capture.is_touched) follow_pause(options, capture);
   if (client.name_space().empty()) client.set_namespace(object_namespace(capture.desired.front()));
   capture.index.name_space = client.name_space();
   Status assigned = options.sets.empty() ? Status() : reader.apply_assignments();

@@ -36,7 +36,8 @@ Unplanned deletion_of(const Options& options, const Capture& capture,
 
 /// Removes the objects that are certain to be deleted from the desired state. The other omitted
 /// objects become an assumption.
-void plan_deletions(Capture& capture);
+/// Returns false if the planner cannot be told of a deletion.
+bool plan_deletions(Capture& capture);
 
 /// Asks the server what it would store for the manifests and for --set, or else checks them against
 /// the CRDs that are built in. `scratch_file` is a private path for the input of kubectl.

@@ -206,6 +206,12 @@ class Action(unittest.TestCase):
     def test_helm(self):
         self.check_pull_requests(chart, {"path": "charts/db", "values": "prod.yaml", "namespace": "db"}, "charts/db/templates/shop.yaml")
 
+    def test_chart_asks_for_the_crd(self):
+        template = '{{- if .Capabilities.APIVersions.Has "pingcap.com/v1alpha1/TidbCluster" }}\n' + SHOP + "\n{{- end }}\n"
+        repository = self.repository({"db/Chart.yaml": "{apiVersion: v2, name: db, version: 1.0.0}", "db/templates/shop.yaml": template})
+        repository.commit({"db/templates/shop.yaml": None})
+        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (3, ["tc/shop deleted"]))
+
     def test_plain_files_and_command(self):
         for inputs in ({"path": "db"}, {"command": "cat db/*/*.yaml"}):
             repository = self.repository({"db/eu/shop.yaml": SHOP})

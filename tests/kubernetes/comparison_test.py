@@ -71,6 +71,41 @@ class Comparison(PluginTest):
         self.assertEqual(self.offline([tidb("shop")], [tidb("shop", "qa")]), [3, "tc/shop deleted", "tc/shop no-danger"])
         self.assertEqual(self.offline([], []), [0])
 
+    def test_removed_parts_that_the_planner_would_leave_alone(self):
+        ledger = example("tidb-v2.yaml")
+        self.assertEqual(self.offline(ledger, ledger[:1]), [3, "cluster/ledger deleted"])
+        self.assertEqual(self.offline(ledger[1:], ledger[1:2]), [3, "cluster/ledger deleted"])
+
+    def test_group_cannot_change_its_cluster(self):
+        ledger = example("tidb-v2.yaml")
+        moved = [*ledger[:2], edited(ledger[2], "spec.cluster.name", "legder"), ledger[3]]
+        self.assertEqual(self.offline(ledger, moved)[:2], [3, "cluster/legder unsafe"])
+
+    def test_paused_operator(self):
+        for cluster, key, label in ((example("fdb.yaml")[0], "spec.skip", "fdb/orders"), (tidb("shop"), "spec.paused", "tc/shop")):
+            paused = edited(cluster, key, True)
+            self.assertEqual(self.offline([cluster], [paused]), [0, f"{label} caution"])
+            self.assertEqual(self.offline([paused], [cluster]), [0, f"{label} unchecked"])
+        skipped = edited(example("fdb.yaml")[0], "spec.skip", True)
+        self.assertEqual(self.offline([skipped], [edited(skipped, "spec.databaseConfiguration.redundancy_mode", "single")]), [3, "fdb/orders unsafe"])
+
+    def test_version_is_removed(self):
+        shop = edited(tidb("shop"), "spec.tikv.baseImage", "pingcap/tikv")
+        self.assertEqual(self.offline([shop], [edited(shop, "spec.version", "")]), [0, "tc/shop unchecked"])
+
+    def test_unreadable_cluster_disappears(self):
+        broken = "kind: TidbCluster\nmetadata: {name: shop}\nspec: ["
+        self.assertEqual(self.offline([broken], []), [3, "- may-be-deleted"])
+        self.assertEqual(self.offline([broken], [tidb("shop")])[:2], [0, "- unchecked"])
+
+    def test_subdirectory_is_not_skipped_silently(self):
+        for revision in ("old", "new"):
+            (self.directory / revision / "db").mkdir(parents=True)
+        self.write("old/db/shop.yaml", [tidb("shop")])
+        words = ("kubectl-ballast", "plan", "-f", "new", "--previous", "old", "--offline")
+        self.assertRegex(self.run_tool(*words, cwd=self.directory).stdout, "unchecked .*old/db.*-R")
+        self.assertIn("deleted", self.run_tool(*words, "-R", cwd=self.directory).stdout)
+
     def test_premise_passes_no_check(self):
         self.offline([tidb("shop")], [edited(tidb("shop"), "spec.version", "v8.5.3")])
         results = {check["code"]: check["result"] for check in self.rows[0]["document"]["checks"]}

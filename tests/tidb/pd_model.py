@@ -81,7 +81,7 @@ class Space(unittest.TestCase):
             self.assertEqual(judgement(plan("tikv.replicas=5", zoned("abcabc", gib))), expected, gib)
 
     def test_a_zone_that_has_overflowed_already(self):
-        found = plan("tikv.replicas=5", [store(i, zone, gib) for i, (zone, gib) in enumerate(zip("abcaba", (100, 120, 200, 100, 120, 100)))])
+        found = plan("tikv.replicas=5", [store(i, zone, gib) for i, (zone, gib) in enumerate(zip("abcaba", (100, 120, 200, 100, 120, 100), strict=True))])
         self.assertEqual(forecast(found)["before"]["tolerated_failure"], {"level": "host", "count": 1})
 
     def test_later_removals_copy_again(self):
@@ -147,8 +147,8 @@ class Rules(unittest.TestCase):
 
     def test_a_group_overrides_other_groups(self):
         rules = [rule(), rule("mine/table", keys=TABLE)]
-        for groups, expected in (([{"id": "mine", "index": 5, "override": True}], "passes"), ([{"id": "mine", "index": 5}], "alarm"), (None, "open")):
-            self.assertEqual(judgement(plan("tikv.replicas=5", zoned("abcabc", 50), rules, [groups] if groups else [])), expected, groups)
+        for listed, expected in (([{"id": "mine", "index": 5, "override": True}], "passes"), ([{"id": "mine", "index": 5}], "alarm"), (None, "open")):
+            self.assertEqual(judgement(plan("tikv.replicas=5", zoned("abcabc", 50), rules, [listed] if listed else [])), expected, listed)
 
     def test_an_unknown_share_gives_bounds(self):
         rules = [rule(), rule("TiDB_DDL_1/two", 2, keys=TABLE, index=40, zone="ab"), rule("TiDB_DDL_1/one", 1, keys=TABLE, index=40, zone="d")]

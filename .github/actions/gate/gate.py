@@ -25,6 +25,9 @@ Inputs = dict[str, str]
 # The exit statuses of the plugin with --detailed-exit-code.
 UNCHANGED, FAILED, CHANGED, DANGER = 0, 1, 2, 3
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+# A chart may render a cluster only if its CRD is installed, and helm template knows of no CRD.
+API_KINDS = {"apps.foundationdb.org/v1beta2": ("FoundationDBCluster",), "pingcap.com/v1alpha1": ("TidbCluster",),
+             "core.pingcap.com/v1alpha1": ("Cluster", "PDGroup", "TiKVGroup", "TiDBGroup", "TiFlashGroup", "TiCDCGroup", "TiProxyGroup")}
 NO_CHANGE = "This pull request changes no database."
 
 
@@ -106,6 +109,7 @@ def fetched(commit: str) -> str:
 
 def rendered_chart(inputs: Inputs, root: pathlib.Path, chart: str, what: str) -> str:
     command = ["helm", "template", "--dependency-update"]
+    command += [f"--api-versions={name}" for api, kinds in API_KINDS.items() for name in (api, *(f"{api}/{kind}" for kind in kinds))]
     command += [f"--namespace={inputs['namespace']}"] if inputs["namespace"] else []
     command += [f"--values={file}" for file in lines_of(inputs["values"]) if (root / file).exists()]
     text = run([*command, "--", inputs["release"] or pathlib.Path(chart).resolve().name, os.path.join(".", chart)], root, what)

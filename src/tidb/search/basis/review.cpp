@@ -83,6 +83,8 @@ void check_version_tags(const Input& input, Outcome& outcome) {
     std::string tag = spec.version;
     std::string version = live->spec.version;
     if (parse_version(tag)) std::swap(tag, version);
+    // An image without a tag is the latest one.
+    if (tag.empty() && spec.version.empty() && !spec.image.empty()) tag = "latest";
     if (tag.empty() || parse_version(tag) || !parse_version(version)) continue;
     return add_warning(
         outcome, "W-VERSION-UNKNOWN", live->statefulset,
