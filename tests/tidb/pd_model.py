@@ -63,6 +63,14 @@ class Space(unittest.TestCase):
         self.assertEqual(plan("tikv.replicas=5", reserved)["verdict"], "unsafe")
         self.assertEqual(plan("tikv.replicas=3", [*zoned("ab", 100), store(2, "A", 100), store(3, "c", 150)])["verdict"], "unsafe")
 
+    def test_a_reserved_store_without_placement_rules(self):
+        stores = zoned([None] * 4)
+        stores[2]["labels"]["specialUse"] = "reserved"
+        files = inputs(stores)
+        files["pd"][1]["replication"]["enable-placement-rules"] = "false"
+        del files["pd"][2]
+        self.assertEqual(judgement(Htidb().plan("--set=tikv.replicas=3", **files)), "alarm")
+
     def test_impossible_values_are_not_safe(self):
         for fields in ({"used_mib": 0}, {"available_mib": 900 * 1024}):
             self.assertEqual(judgement(plan("tikv.replicas=5", [*zoned("abcab"), store(5, "c", **fields)])), "open", fields)

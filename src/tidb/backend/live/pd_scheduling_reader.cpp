@@ -95,7 +95,8 @@ void read_limits(const Tree& limits, PdScheduling& into, Diagnostics& errors) {
                  entry.place());
       continue;
     }
-    into.add_peer_limits[*id] = *limit == 0 ? kUnlimited : std::min(*limit, kUnlimited);
+    into.add_peer_limits[*id] =
+        *limit == 0 ? kUnlimited : std::clamp(*limit, 1 / kUnlimited, kUnlimited);
   }
 }
 

@@ -130,14 +130,17 @@ class RemovalCheck {
            std::ranges::any_of(rule.holders, [&](std::size_t i) { return other.matching[i]; });
   }
 
-  /// Whether the rule has enough stores, so that its isolation level is the obstacle.
-  [[nodiscard]] bool is_isolation(const StuckRemoval& stuck) const {
+  [[nodiscard]] bool has_enough_stores(const StuckRemoval& stuck) const {
     std::int64_t stores = 0;
     for (std::size_t i = 0; i < changes_.stores.size(); ++i) {
       stores += stuck.rule->matching[i] && changes_.stores[i].state == StoreState::Up &&
                 !forecast_.by_rules->removals.contains(i);
     }
-    return !stuck.rule->isolation.empty() && stores >= stuck.rule->count;
+    return stores >= stuck.rule->count;
+  }
+
+  [[nodiscard]] bool is_isolation(const StuckRemoval& stuck) const {
+    return !stuck.rule->isolation.empty() && has_enough_stores(stuck);
   }
 
   void add_assumptions() {
@@ -272,8 +275,11 @@ class RemovalCheck {
       }
     }
     for (const StuckRemoval& stuck : by_space.stuck) {
-      if (!contains(by_rules.stuck, stuck.store, &StuckRemoval::store))
-        warn("W-DRAIN-NO-ROOM", pod_of(stuck.store), stuck_text(stuck));
+      const StuckRemoval* same = find_by(by_rules.stuck, stuck.store, &StuckRemoval::store);
+      const bool is_reported =
+          same != nullptr &&
+          (changes_.are_rules_known || is_isolation(*same) || !has_enough_stores(*same));
+      if (!is_reported) warn("W-DRAIN-NO-ROOM", pod_of(stuck.store), stuck_text(stuck));
     }
   }
 

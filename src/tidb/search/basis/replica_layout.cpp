@@ -77,7 +77,7 @@ void spread(const BoundRule& rule, StoreSpan stores, double replicas, std::size_
   };
   double low = 0;
   double high = limit / std::ranges::min(totals);
-  for (int i = 0; i < 100 && high - low > high * 1e-13; ++i) {
+  for (int i = 0; i < 300 && high - low > high * 1e-13; ++i) {
     const double middle = (low + high) / 2;
     (scale_to(middle) < replicas ? low : high) = middle;
   }

@@ -108,7 +108,7 @@ class Mover {
 
   /// Makes a new group of `weight` out of a group.
   std::size_t split(std::size_t group, double weight) {
-    assert(weight < groups_[group].weight);
+    assert(weight <= groups_[group].weight);
     RegionGroup part = groups_[group];
     part.weight = weight;
     groups_[group].weight -= weight;
