@@ -151,7 +151,7 @@ const Scenario* Forecast::possible_harm() const {
   return by_rules ? &*by_rules : find_by(scenarios, true, &Scenario::is_harmful);
 }
 
-Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout) {
+Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout, bool stops_at_harm) {
   assert(layout.set_count() > 0 && layout.stores().size() == changes.stores.size());
   using Premise = Scenario::Premise;
   const bool has_outage = contains(changes.stores, StoreState::Disconnected, &StoreLoad::state);
@@ -169,6 +169,7 @@ Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout) {
                               : layout.set_count() > 1             ? Premise::Division
                                                                    : Premise::None;
       Scenario& last = result.scenarios.emplace_back(trial.run(premise, {ratio, outage}));
+      if (stops_at_harm && last.is_harmful()) return result;
       if (ratio && !last.is_harmful() && last.fullest.share > *ratio - kSpaceMargin)
         close_calls.push_back(trial.run(Premise::Growth, {*ratio - kSpaceMargin, outage, false}));
       if (ratio && last.is_harmful() &&

@@ -67,8 +67,10 @@ struct Forecast {
   [[nodiscard]] const Scenario* possible_harm() const;
 };
 
-/// The result points into `layout`, which must be that of `changes`.
-Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout);
+/// The result points into `layout`, which must be that of `changes`. With `stops_at_harm`, only its
+/// possible_harm() is meaningful.
+Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout,
+                  bool stops_at_harm = false);
 
 /// A rule set whose Regions can lose their majority, or all replicas, if the marked stores fail.
 struct MajorityLoss {

@@ -48,7 +48,7 @@ std::int64_t unevenness(const ZoneCounts& counts) {
 }
 
 bool passes_forecast(const StoreChanges& changes) {
-  return forecast(changes, layout_of(changes)).possible_harm() == nullptr;
+  return forecast(changes, layout_of(changes), true).possible_harm() == nullptr;
 }
 
 struct Slots {
