@@ -77,6 +77,10 @@ class Space(unittest.TestCase):
         for one in (rule(count=0), rule(keys=("75", "74"))):
             self.assertEqual(judgement(plan("tikv.replicas=5", zoned("abcabc"), [one])), "open", one)
 
+    def test_a_negative_count_is_unknown(self):
+        stores = [*zoned([None] * 4), store(4, state="Down", region_mib=-5)]
+        self.assertEqual(plan("tikv.replicas=4", stores)["totals"]["bytes"], 100 << 30)
+
     def test_an_unknown_instance_is_not_safe(self):
         stores = store_list(zoned("abca"))
         for i, one in enumerate(stores["stores"]):

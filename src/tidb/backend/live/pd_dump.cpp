@@ -189,6 +189,10 @@ class PdReader {
     store.leaders = status.number("leader_count");
     store.regions = status.number("region_count");
     store.region_mib = status.number("region_size");
+    // A negative amount would make room for other data.
+    for (auto* amount : {&store.regions, &store.region_mib}) {
+      if (*amount < 0) amount->reset();
+    }
     store.capacity_bytes = pd_size(status.string("capacity"));
     store.available_bytes = pd_size(status.string("available"));
     store.used_bytes = pd_size(status.string("used_size"));
