@@ -42,12 +42,20 @@ constexpr std::array<Query, 5> kPdQueries{
      {"pd-rules.json", "config placement-rules show", "group_id", "A-NO-PLACEMENT-RULES",
       "no placement rule stands in the way of the change"}}};
 
-/// If one of these fails, the planner itself says what it assumes, and only where that matters.
-constexpr std::array<Query, 4> kSchedulingQueries{
-    {{"pd-limits.json", "store limit", "", "", ""},
-     {"pd-schedulers.json", "scheduler show", "", "", ""},
-     {"pd-evictions.json", "scheduler config evict-leader-scheduler", "", "", ""},
-     {"pd-rule-groups.json", "config placement-rules rule-group show", "", "", ""}}};
+/// If such a query fails, the planner itself says what it assumes, and only where that matters.
+struct SchedulingQuery {
+  std::string_view file;
+  std::string_view words;
+  const char* needed_file;       ///< the query is made only if this response was read
+  std::string_view needed_text;  ///< and if it contains this
+};
+
+constexpr std::array<SchedulingQuery, 4> kSchedulingQueries{
+    {{"pd-limits.json", "store limit", "pd-store.json", ""},
+     {"pd-schedulers.json", "scheduler show", "pd-store.json", ""},
+     {"pd-evictions.json", "scheduler config evict-leader-scheduler", "pd-schedulers.json",
+      "evict-leader"},
+     {"pd-rule-groups.json", "config placement-rules rule-group show", "pd-rules.json", ""}}};
 
 bool describes_scheduling(const doc::Tree& document) {
   tidb::PdScheduling scheduling;
@@ -160,13 +168,11 @@ class StatusReader {
     }
     if (!unchecked.empty()) report_failed_query();
     if (files.empty()) return assume_no_status(capture_, first_failure);
-    for (const Query& query : kSchedulingQueries) {
-      const bool is_useful =
-          query.file == "pd-evictions.json"
-              ? lookup(files, "pd-schedulers.json").find("evict-leader") != std::string::npos
-              : files.contains(query.file == "pd-rule-groups.json" ? "pd-rules.json"
-                                                                   : "pd-store.json");
-      if (auto response = is_useful ? ask_any_pod(query) : std::nullopt)
+    for (const SchedulingQuery& query : kSchedulingQueries) {
+      const auto needed = files.find(query.needed_file);
+      if (needed == files.end() || needed->second.find(query.needed_text) == std::string::npos)
+        continue;
+      if (auto response = ask_any_pod({query.file, query.words, "", "", ""}))
         files[std::string(query.file)] = std::move(response->text);
     }
     // The planner would take the members that PD merely lists for healthy ones.

@@ -28,10 +28,15 @@ std::int64_t transfers_of_step(const Plan& plan, const Transfer& transfer) {
   return plan.system == System::Ganeti ? 1 : transfer.parallel;
 }
 
-std::optional<std::int64_t> paced_seconds(const Step& step) {
-  const Value* told = step.system.find("copy_seconds");
+/// A time among the system's own facts of the step; none if the planner does not say.
+std::optional<std::int64_t> seconds_fact(const Step& step, std::string_view key) {
+  const Value* told = step.system.find(key);
   const auto* seconds = told == nullptr ? nullptr : told->get<std::int64_t>();
   return seconds == nullptr ? std::nullopt : std::optional(std::max<std::int64_t>(0, *seconds));
+}
+
+std::optional<std::int64_t> paced_seconds(const Step& step) {
+  return seconds_fact(step, "copy_seconds");
 }
 
 double seconds_waited(const Step& step) {
@@ -137,9 +142,7 @@ std::int64_t parallel_copies(const Plan& plan) {
 }
 
 std::int64_t earliest_seconds(const Step& step) {
-  const Value* told = step.system.find("after_seconds");
-  const auto* seconds = told == nullptr ? nullptr : told->get<std::int64_t>();
-  return seconds == nullptr ? 0 : std::max<std::int64_t>(0, *seconds);
+  return seconds_fact(step, "after_seconds").value_or(0);
 }
 
 bool is_paced(const Plan& plan) {
@@ -180,7 +183,6 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
   total = std::max(total, copy_seconds(plan.totals.bytes, transfer) / parallel);
   if (transfer.rate_mib || total > 0) plan.totals.seconds_at_least = whole(total);
   std::erase_if(plan.assumptions, [](const CodedText& text) { return text.code == kCode; });
-
   if (!plan.steps.empty())
     plan.assumptions.push_back({kCode, assumption(transfer, is_paced(plan))});
 }

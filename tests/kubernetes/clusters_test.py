@@ -33,13 +33,23 @@ def pods_of(name, namespace="db", first_node=0):
     return pods
 
 
-class Clusters(PluginTest):
+class ReadOnlyTest(PluginTest):
+    """The account may list all namespaces, but may not make a dry run."""
+
     def setUp(self):
         super().setUp()
-        program = self.directory / "bin/kubectl"
-        script = program.read_text().replace("  *--all-namespaces*)", "  *--dry-run*) last=dry-run ;;\n  *--field-selector*)")
-        program.write_text(script.replace("for word;", 'echo "$*" >> "$RESPONSES/calls"\nfor word;', 1))
+        self.edit_kubectl("  *--all-namespaces*)", "  *--dry-run*) last=dry-run ;;\n  *--field-selector*)")
         self.respond("dry-run", "", DENIED, 1)
+
+    def edit_kubectl(self, old, new):
+        program = self.directory / "bin/kubectl"
+        program.write_text(program.read_text().replace(old, new, 1))
+
+
+class Clusters(ReadOnlyTest):
+    def setUp(self):
+        super().setUp()
+        self.edit_kubectl("for word;", 'echo "$*" >> "$RESPONSES/calls"\nfor word;')
         self.serve(tidbclusters=[tidb("cart"), tidb("shop")], pods=pods_of("cart") + pods_of("shop"))
 
     def plugin(self, *words, manifests=()):

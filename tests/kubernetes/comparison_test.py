@@ -7,8 +7,8 @@ import os
 import random
 import subprocess
 
-from clusters_test import DENIED, FLUX, HELM, pods_of, tidb
-from recorded import PluginTest, example, main
+from clusters_test import FLUX, HELM, ReadOnlyTest, pods_of, tidb
+from recorded import example, main
 from server import assumptions, resource
 
 SYNC = "argocd.argoproj.io/sync-options"
@@ -30,13 +30,10 @@ def edited(item, path, value):
     return item
 
 
-class Comparison(PluginTest):
+class Comparison(ReadOnlyTest):
     def setUp(self):
         super().setUp()
-        program = self.directory / "bin/kubectl"
-        script = program.read_text().replace("  *--all-namespaces*)", "  *--dry-run*) last=dry-run ;;\n  *--field-selector*)")
-        program.write_text(script.replace("  api-resources*)", "  *--raw=*) last=discovery ;;\n  api-resources*)"))
-        self.respond("dry-run", "", DENIED, 1)
+        self.edit_kubectl("  api-resources*)", "  *--raw=*) last=discovery ;;\n  api-resources*)")
 
     def write(self, name, documents):
         (self.directory / name).write_text("".join(f"---\n{one if isinstance(one, str) else json.dumps(one, indent=1)}\n" for one in documents))

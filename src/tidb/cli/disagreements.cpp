@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "parts.hpp"
 
+#include "../model/pd_scheduling.hpp"
 #include "ballast/core/strings.hpp"
 
 #include <fmt/format.h>
@@ -102,7 +103,7 @@ class Finder {
 
   void health() {
     for (const Store& store : input_.live.stores) {
-      if (store.state == StoreState::Down || store.state == StoreState::Disconnected)
+      if (has_failed(store.state))
         say("store-unhealthy", "store {} ({}) is {}", store.id, store.pod, name_of(store.state));
     }
     for (const Member& member : input_.live.members) {

@@ -116,18 +116,19 @@ class DrainMargins {
       if (store.state != StoreState::Up && store.weight == 0) continue;
       (is_down.back() ? down : up).push_back(store.pod);
     }
-    add_margin("replicas", Component::Tikv, std::ssize(up),
-               fewest_voters(live_, input_.max_replicas));
+    const std::int64_t voters = fewest_voters(live_, input_.max_replicas);
+    add_margin("replicas", Component::Tikv, std::ssize(up), voters);
     assume_elsewhere(Component::Tikv, up);
     if (!live_.stores_known) plan_.assumptions.push_back({"A-STORES", "all stores are Up"});
     if (live_.stores_known && !live_.replication_known)
       plan_.assumptions.push_back(assumed_replication(input_));
-    assume_placement(changes, layout, is_down);
+    const auto loss = majority_loss(layout, is_down);
+    assume_rules(changes, voters);
+    if (!loss) assume_isolation(changes, is_down);
     std::set<std::string> stopping;
     for (const DrainedPod& one : pods_) stopping.insert(one.pod->name);
     if (std::string text = leader_obstacle(input_, stopping); !text.empty())
       warn("W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text));
-    const auto loss = majority_loss(layout, is_down);
     if (!loss) return;
     block("U-REGION-MAJORITY",
           fmt::format(
@@ -140,18 +141,19 @@ class DrainMargins {
               : "first repair the failed stores, add stores, or move one TiKV pod at a time");
   }
 
-  void assume_placement(const StoreChanges& changes, const ReplicaLayout& layout,
-                        const std::vector<bool>& is_down) {
+  void assume_rules(const StoreChanges& changes, std::int64_t voters) {
     if (!changes.rules.guessed_groups.empty())
       plan_.assumptions.push_back(assumed_rule_groups(changes.rules));
     if (!changes.are_rules_known &&
         (live_.placement_rules_enabled || !live_.placement_rules.empty())) {
       plan_.assumptions.push_back(
           {"A-REGION-PLACEMENT",
-           fmt::format("placement rules give every Region at least {}",
-                       counted(fewest_voters(live_, input_.max_replicas), "voter"))});
+           fmt::format("placement rules give every Region at least {}", counted(voters, "voter"))});
     }
-    // No input shows that PD has isolated every single Region.
+  }
+
+  /// No input shows that PD has isolated every single Region.
+  void assume_isolation(const StoreChanges& changes, const std::vector<bool>& is_down) {
     std::vector<RuleSet> unisolated = changes.rules.sets;
     for (RuleSet& set : unisolated) {
       for (RangedRule& rule : set) {
@@ -159,8 +161,7 @@ class DrainMargins {
         rule.isolation.clear();
       }
     }
-    if (!majority_loss(layout, is_down) &&
-        majority_loss(ReplicaLayout(changes.stores, unisolated, {}, false), is_down)) {
+    if (majority_loss(ReplicaLayout(changes.stores, unisolated, {}, false), is_down)) {
       plan_.assumptions.push_back(
           {"A-REGION-PLACEMENT",
            "PD has put the replicas of every Region as far apart as the location labels allow"});

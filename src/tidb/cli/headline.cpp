@@ -127,8 +127,7 @@ class Ailments {
   /// More stores away than the copies of a region survive.
   void lost_copies() {
     const auto away = std::ranges::count_if(input_.live.stores, [&](const Store& store) {
-      return !store.tiflash && !store.peer && store.regions != 0 &&
-             (store.state == StoreState::Down || store.state == StoreState::Disconnected);
+      return !store.tiflash && !store.peer && store.regions != 0 && has_failed(store.state);
     });
     const std::int64_t voters = fewest_voters(input_.live, input_.max_replicas);
     const std::int64_t survived = (voters - 1) / 2;
@@ -225,8 +224,7 @@ std::set<std::string> failed_pods(const Input& input) {
   const std::vector<std::string> members = sick_members(input);
   std::set<std::string> pods(members.begin(), members.end());
   for (const Store& store : input.live.stores) {
-    if (store.state == StoreState::Down || store.state == StoreState::Disconnected)
-      pods.insert(store.pod);
+    if (has_failed(store.state)) pods.insert(store.pod);
   }
   for (const LiveSet& set : all_sets(input.live)) {
     for (const LivePod& pod : set.pods) {

@@ -57,6 +57,11 @@ struct PdScheduling {
   std::map<std::string, std::int64_t> leader_priorities;  ///< by PD's name of the member
 };
 
+/// The replicas on such a store do not vote.
+inline bool has_failed(StoreState state) {
+  return state == StoreState::Down || state == StoreState::Disconnected;
+}
+
 /// Empty values if no output of pd-ctl was given.
 const PdScheduling& pd_scheduling_of(const Live& live);
 

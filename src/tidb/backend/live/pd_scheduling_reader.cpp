@@ -2,11 +2,11 @@
 // Reads what pd-ctl prints about PD's scheduling: rules, store limits, schedulers and settings.
 #include <algorithm>
 #include <array>
-#include <cctype>
 
 #include "../field_reader.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "pd_output.hpp"
 
@@ -46,12 +46,6 @@ bool is_limit_list(const Tree& node) {
   return limits.find("add-peer") != nullptr;
 }
 
-std::string key_of(FieldReader& fields, std::string_view name) {
-  std::string key = fields.string(name);
-  std::ranges::transform(key, key.begin(), [](unsigned char c) { return std::tolower(c); });
-  return key;
-}
-
 void read_rule(const Tree& item, PdScheduling& into, Diagnostics& errors) {
   FieldReader fields(&item, "", errors);
   RangedRule rule;
@@ -70,8 +64,8 @@ void read_rule(const Tree& item, PdScheduling& into, Diagnostics& errors) {
   rule.may_lead = rule.is_voter && fields.string("role") != "follower";
   rule.index = fields.number("index").value_or(0);
   rule.overrides = is_true(fields.find("override"));
-  rule.start_key = key_of(fields, "start_key");
-  rule.end_key = key_of(fields, "end_key");
+  rule.start_key = lower_case(fields.string("start_key"));
+  rule.end_key = lower_case(fields.string("end_key"));
   for (const MapReader& one : fields.children("label_constraints")) {
     if (const auto op = constraint_op(one.string("op"))) {
       rule.constraints.push_back({one.string("key"), *op, label_list(one.value("values"))});

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 #include <cassert>
-#include <cctype>
 #include <cmath>
 #include <map>
 #include <numeric>
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/random.hpp"
+#include "ballast/core/strings.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -25,9 +25,7 @@ Locations locations_of(const std::vector<StoreLoad>& stores,
     return mapped(labels, [&](const std::string& key) {
       const auto next = static_cast<int>(numbers.size());
       // PD ignores the case of the values.
-      std::string value = lookup(store.labels, key);
-      std::ranges::transform(value, value.begin(), [](unsigned char c) { return std::tolower(c); });
-      return numbers.try_emplace(value, next).first->second;
+      return numbers.try_emplace(lower_case(lookup(store.labels, key)), next).first->second;
     });
   });
 }

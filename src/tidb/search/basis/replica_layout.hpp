@@ -118,9 +118,4 @@ class ReplicaLayout {
   bool is_isolated_ = true;
 };
 
-/// The replicas on such a store do not vote.
-inline bool has_failed(StoreState state) {
-  return state == StoreState::Down || state == StoreState::Disconnected;
-}
-
 }  // namespace ballast::tidb

@@ -86,8 +86,7 @@ class ChangeReader {
     if (changes_.are_rules_known && !changes_.rules.sets[0][0].location_labels.empty())
       labels = changes_.rules.sets[0][0].location_labels;
     // Zones fail whether PD knows of them or not.
-    if (std::ranges::none_of(labels, [](const auto& key) { return is_short_for("zone", key); }) &&
-        labels.size() < 2 && (labels.empty() || is_short_for("host", labels[0])))
+    if (labels.empty() || (labels.size() == 1 && is_short_for("host", labels[0])))
       labels.insert(labels.begin(), "zone");
     changes_.labels = std::move(labels);
     for (const std::string& label : changes_.labels) node_keys_[label] = node_keys_of(label);

@@ -2,6 +2,7 @@
 // Operator v2 reconciles all groups concurrently. A group waits for other components only if its
 // version changes.
 #include "ballast/tidb/search/groups/groups.hpp"
+#include "../../model/pd_scheduling.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
@@ -56,8 +57,7 @@ class GroupPlanner {
                     "the cluster is paused. The plan shows what happens when it is resumed");
     warn_not_planned(input_, journal_);
     const auto is_down = [](const Store& store) {
-      return !store.tiflash &&
-             (store.state == StoreState::Down || store.state == StoreState::Disconnected);
+      return !store.tiflash && has_failed(store.state);
     };
     if (!std::ranges::all_of(input_.live.members, &Member::healthy) ||
         std::ranges::any_of(input_.live.stores, is_down)) {

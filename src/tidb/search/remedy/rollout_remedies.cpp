@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "../../model/pd_scheduling.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/search/basis/versions.hpp"
@@ -146,8 +147,7 @@ void in_the_way(Candidates& into, const Input& input, const Line& block) {
              heal_members(changed);
              changed.live.other_phases.clear();
              for (Store& store : changed.live.stores) {
-               if (store.state == StoreState::Down || store.state == StoreState::Disconnected)
-                 store.state = StoreState::Up;
+               if (has_failed(store.state)) store.state = StoreState::Up;
              }
              for (const Component c : kAllComponents) {
                if (!row_of(blocked).depends_on.contains(c)) continue;
