@@ -43,4 +43,14 @@ Part whole_part(const Cluster& cluster) {
   return part;
 }
 
+Cluster with_free_memory_of(Cluster cluster, const State& state) {
+  for (std::size_t i = 0; i < cluster.nodes.size(); ++i) {
+    Node& node = cluster.nodes[i];
+    // A node that is down reports nothing, whatever leaves it.
+    if (node.total_mem <= 0) continue;
+    node.free_mem = recorded_free_mem(node, state.nodes[i]) - state.nodes[i].lost_mem;
+  }
+  return cluster;
+}
+
 }  // namespace ballast::ganeti

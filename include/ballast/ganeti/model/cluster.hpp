@@ -3,6 +3,7 @@
 // steps change).
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,9 @@ struct Group {
   /// The unit that receives the metadata of new DRBD disks (Ganeti's disk parameter drbd:metavg).
   /// If it is none, the metadata is charged to the unit of the data.
   StorageKeyId metadata_unit{};
+  /// The limit of a DRBD copy: the disk parameter resync-rate, or c-max-rate with dynamic-resync.
+  /// It applies to each disk. It is positive, and empty if the source does not say.
+  std::optional<std::int64_t> resync_kib_per_s{};
 };
 
 struct Cluster {
@@ -47,6 +51,13 @@ struct Cluster {
   std::string storage_file{};
   /// Logical volumes take a multiple of this size. It is 1 unless the units are known to be LVM's.
   std::int64_t extent_mib = 1;
+  /// The limit of a live migration: KVM's parameter migration_bandwidth. It is 0 if Ganeti sets no
+  /// limit, as for the other hypervisors, and empty if the source does not say.
+  std::optional<std::int64_t> migration_mib_per_s{};
+  std::string ganeti_version{};  ///< such as "3.1.0~rc2"; empty if the source does not say
+  /// Text snapshots of this cluster need not equal those of htools. They then have the rates, the
+  /// version, Instance::migration, and the free memory that the moves leave.
+  bool is_saved_in_full = false;
 
   [[nodiscard]] const Group& operator[](GroupId id) const { return groups[id.index()]; }
   [[nodiscard]] const Node& operator[](NodeId id) const { return nodes[id.index()]; }
@@ -80,5 +91,9 @@ std::vector<Part> parts_of(const Cluster& cluster, const State& state);
 Part whole_part(const Cluster& cluster);
 /// The part of one group, which may be empty.
 Part part_of(const Cluster& cluster, const State& state, GroupId group);
+
+/// The cluster with the free memory that its nodes would report in `state`, which must come from
+/// the loading pipeline. Memory that the records do not explain stays missing.
+Cluster with_free_memory_of(Cluster cluster, const State& state);
 
 }  // namespace ballast::ganeti

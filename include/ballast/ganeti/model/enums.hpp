@@ -62,6 +62,14 @@ bool status_uses_memory(InstanceStatus status);
 bool status_is_running(InstanceStatus status);
 bool status_is_offline(InstanceStatus status);
 
+/// What Ganeti does when it is asked to migrate a running instance.
+enum class Migration : std::uint8_t {
+  Unknown,  ///< The source does not say.
+  Live,
+  Paused,  ///< migration_mode is non-live, so the instance is paused while its memory is copied.
+  Restart  ///< always_failover is set, so the instance is shut down and started on the other node.
+};
+
 enum class AllocPolicy : std::uint8_t { Preferred, LastResort, Unallocable };
 std::string_view text_of(AllocPolicy policy);
 std::optional<AllocPolicy> parse_alloc_policy(std::string_view text);

@@ -59,6 +59,7 @@ struct Instance {
   bool is_kept = false;             ///< a rule keeps it where it is
   std::int32_t kept_by = -1;        ///< that rule: index into Rules::specs
   bool is_unit_unknown = false;     ///< storage counts and some disk's unit is not known: not moved
+  Migration migration = Migration::Unknown;
 
   [[nodiscard]] bool uses_memory() const { return !is_forthcoming && status_uses_memory(status); }
   /// Memory reserved on the secondary: a down instance still reserves it.
@@ -67,6 +68,15 @@ struct Instance {
   }
   [[nodiscard]] bool counts_cpu() const { return !status_is_offline(status); }
   [[nodiscard]] bool is_running() const { return status_is_running(status); }
+  /// Whether a change of its primary node is known to shut it down; no memory is copied then.
+  /// Ganeti also fails over an instance that runs although it is marked as down.
+  [[nodiscard]] bool is_shut_down_by_move() const {
+    return status == InstanceStatus::ErrorUp || (is_running() && migration == Migration::Restart);
+  }
+  /// Whether a change of its primary node is known to shut it down or to pause it.
+  [[nodiscard]] bool is_interrupted_by_move() const {
+    return is_shut_down_by_move() || (is_running() && migration == Migration::Paused);
+  }
   /// Spindles of the disks on a node with exclusive storage; none where some disk's are unknown.
   [[nodiscard]] std::optional<std::int64_t> disk_spindles() const;
 };
