@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Compares two readings of a configuration.
+#include "settings.hpp"
+
+#include <fmt/format.h>
+
+#include <cassert>
+
+#include "ballast/core/collect.hpp"
+#include "reading.hpp"
+#include "relations.hpp"
+
+namespace ballast::operators {
+namespace server_settings {
+namespace {
+
+/// A wrong unit, such as minutes for seconds, changes a value by a greater factor than this.
+constexpr int kFarFactor = 50;
+
+std::string sensitive_text(const SettingRow& row) {
+  static const std::map<std::string_view, std::string_view> kEffects = {
+      {"storage", "changes where or how data is stored"},
+      {"durability", "affects the durability or consistency of data"},
+      {"identity", "changes the identity or the role of the server"},
+      {"ports", "changes addresses or ports"},
+      {"security", "affects security"},
+      {"behaviour", "changes the results that clients get"},
+      {"testing", "is meant for tests or tools, not for a server in production"}};
+  return fmt::format("this setting {}", kEffects.at(row.role));
+}
+
+std::string default_text(const SettingRow& row) {
+  return row.fallback.empty() ? "the default" : fmt::format("the default of {}", row.fallback);
+}
+
+/// Why a tuning value is unusual; empty if it is not.
+std::string oddity(Server server, const SettingRow& row, const Meaning& meaning) {
+  const double* value = std::get_if<double>(&meaning);
+  const auto fallback = meaning_of(server, row.type, row.fallback);
+  if (value == nullptr || meaning == fallback || row.has("any-number")) return "";
+  const double* usual = fallback ? std::get_if<double>(&*fallback) : nullptr;
+  if (usual != nullptr && *usual <= 0) return "";
+  if (*value <= 0) {
+    if (row.has("zero-is-usual")) return "";
+    return fmt::format("the value is {} instead of {}", *value == 0 ? "zero" : "negative",
+                       default_text(row));
+  }
+  if (usual == nullptr) return "";
+  if (*value > *usual * kFarFactor)
+    return fmt::format("the value is more than {} times {}", kFarFactor, default_text(row));
+  if (*value * kFarFactor < *usual)
+    return fmt::format("the value is less than 1/{} of {}", kFarFactor, default_text(row));
+  return "";
+}
+
+Fault judge_removal(const std::string& name, const Setting& old, const Reading& after) {
+  const Catalogue& catalogue = after.catalogue;
+  const SettingRow* row = old.row == nullptr ? nullptr : catalogue.find(old.row->name);
+  if (old.fault && old.fault->judgement != Judgement::Unknown && !old.meaning)
+    return {Judgement::Default, fmt::format("{} did not use the removed value", catalogue.name())};
+  if (old.row == nullptr) return {Judgement::Unknown, old.fault.value().text};
+  if (row == nullptr || row->role == "none" || row->role == "fatal") {
+    return {Judgement::Default, fmt::format("{} no longer uses this setting{}", catalogue.title(),
+                                            successor_advice(row == nullptr ? *old.row : *row))};
+  }
+  const bool is_moved = row->has("alias") && after.find(row->successor) != nullptr;
+  if (old.meaning && old.meaning == after.effective(is_moved ? row->successor : name))
+    return {Judgement::Default, "the value stays the same without this setting"};
+  if (row->role != "tuning") return {Judgement::Sensitive, sensitive_text(*row)};
+  return {Judgement::Tuning, fmt::format("the value returns to {}", default_text(*row))};
+}
+
+Fault judge_value(const std::string& name, const Setting& setting, const Reading& before,
+                  const Reading& after) {
+  const Server server = after.catalogue.server();
+  const SettingRow& row = *setting.row;
+  const bool was_set = before.source_of(name) != nullptr && before.source_of(name)->meaning;
+  const bool is_default = setting.meaning == meaning_of(server, row.type, row.fallback);
+  if (was_set && setting.meaning == before.effective(name))
+    return {Judgement::Default, "the new value means the same as the old one"};
+  if (!was_set && is_default) {
+    return {
+        Judgement::Default,
+        row.has("zero-is-default") && !contains(std::array{row.fallback}, setting.written.text())
+            ? fmt::format("{} reads this value as {}", after.catalogue.name(), default_text(row))
+            : "the value is the default"};
+  }
+  if (row.role != "tuning") return {Judgement::Sensitive, sensitive_text(row)};
+  if (const std::string why = setting.meaning ? oddity(server, row, *setting.meaning) : "";
+      !why.empty())
+    return {Judgement::Unusual, why};
+  return {Judgement::Tuning,
+          fmt::format("the value is valid, and only tunes {}", after.catalogue.name())};
+}
+
+/// None if the setting is unchanged, and the new release treats it like the old one.
+std::optional<Fault> judge_setting(const std::string& name, const Reading& before,
+                                   const Reading& after) {
+  const Setting* old = before.find(name);
+  const Setting* setting = after.find(name);
+  const std::string& doubt = after.catalogue.doubt();
+  const bool is_unchanged = old != nullptr && setting != nullptr && old->name == setting->name &&
+                            old->written == setting->written;
+  if (!doubt.empty()) {
+    if (is_unchanged && doubt == before.catalogue.doubt()) return std::nullopt;
+    if (setting == nullptr || !setting->fault) return Fault{Judgement::Unknown, doubt};
+    return Fault{Judgement::Unknown, fmt::format("{}, but {}", doubt, setting->fault->text)};
+  }
+  // How a release outside the tables treated the old value is not known.
+  const bool knows_old = before.catalogue.doubt().empty();
+  if (setting == nullptr) {
+    if (!knows_old && old->fault) return Fault{Judgement::Unknown, before.catalogue.doubt()};
+    return judge_removal(name, *old, after);
+  }
+  if (setting->fault) {
+    const bool is_inherited = is_unchanged && knows_old && old->fault &&
+                              old->fault->judgement == setting->fault->judgement;
+    return is_inherited ? std::nullopt : setting->fault;
+  }
+  const bool is_deprecated = setting->row->has("deprecated");
+  if (is_unchanged && !old->fault && (!is_deprecated || old->row->has("deprecated")))
+    return std::nullopt;
+  Fault verdict = judge_value(name, *setting, before, after);
+  if (is_unchanged && !old->fault) verdict = {Judgement::Default, "the setting still works"};
+  if (is_deprecated)
+    verdict.text += ", but the name is deprecated" + successor_advice(*setting->row);
+  return verdict;
+}
+
+}  // namespace
+}  // namespace server_settings
+
+std::vector<SettingFinding> compare_settings(const Configuration& before,
+                                             const Configuration& after) {
+  assert(before.server == after.server);
+  const auto old = server_settings::read_configuration(before);
+  const auto desired = server_settings::read_configuration(after);
+  std::map<std::string, std::string> written_names;
+  for (const auto* reading : {&old, &desired}) {
+    for (const auto& [name, setting] : reading->settings) written_names[name] = setting.name;
+  }
+  std::vector<SettingFinding> findings;
+  for (const auto& [name, written] : written_names) {
+    if (auto verdict = server_settings::judge_setting(name, old, desired))
+      findings.push_back({verdict->judgement, written, std::move(verdict->text)});
+  }
+  if (!desired.catalogue.doubt().empty()) return findings;
+  for (const auto& row : server_settings::relation_rows()) {
+    const auto broken = server_settings::broken_relation(row, desired);
+    if (broken && !server_settings::broken_relation(row, old)) findings.push_back(*broken);
+  }
+  return findings;
+}
+
+std::optional<std::int64_t> size_of(const Configuration& configuration, std::string_view name) {
+  const auto reading = server_settings::read_configuration(configuration);
+  std::string key(name);
+  if (configuration.server == Server::Fdbserver) std::ranges::replace(key, '-', '_');
+  const auto meaning = reading.effective(key);
+  const double* bytes = meaning ? std::get_if<double>(&*meaning) : nullptr;
+  if (bytes == nullptr || *bytes < 0 || *bytes >= 0x1p63) return std::nullopt;
+  return static_cast<std::int64_t>(*bytes);
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "toml_values.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "quantities.hpp"
+
+namespace ballast::operators::server_settings {
+namespace {
+
+using Kind = doc::Tree::Kind;
+
+/// PD's rule for the key of a store label.
+bool is_label_key(std::string_view text) {
+  const auto is_plain = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
+  if (text.starts_with('$')) text.remove_prefix(1);
+  return !text.empty() && is_plain(text.front()) && is_plain(text.back()) &&
+         std::ranges::all_of(
+             text, [&](char c) { return is_plain(c) || contains(std::string_view("-_./"), c); });
+}
+
+bool is_url(std::string_view text) {
+  const std::size_t scheme = text.find("://");
+  return scheme != 0 && scheme != std::string_view::npos && scheme + 3 < text.size();
+}
+
+std::optional<Meaning> integer_meaning(Server server, std::string_view type,
+                                       const doc::Tree& value) {
+  if (!value.as_int()) return std::nullopt;
+  const double number = as_double(*value.as_int());
+  // The TOML decoder of PD and TiDB lets a negative number wrap around.
+  if (type == "u64" && number < 0 && server != Server::Tikv) return number + 0x1p64;
+  return fits_type(type, number) ? std::optional<Meaning>(number) : std::nullopt;
+}
+
+/// None if the server cannot decode the value as `type`.
+std::optional<Meaning> scalar_meaning(Server server, const SettingRow& row, std::string_view type,
+                                      const doc::Tree& value) {
+  const std::string& text = value.text();
+  const bool is_text = value.kind() == Kind::String;
+  const auto text_if = [&](bool is_valid) {
+    return is_valid ? std::optional<Meaning>(text) : std::nullopt;
+  };
+  if (type == "any") return doc::emit_json(value);
+  if (!value.is_scalar()) return std::nullopt;
+  if (const auto word = is_text ? allowed_word(row, text) : std::nullopt) return *word;
+  if (type == "string") return text_if(is_text);
+  if (type == "word") return std::nullopt;
+  if (type == "label") return text_if(is_text && is_label_key(text));
+  if (type == "url") return text_if(is_text && is_url(text));
+  if (type == "bool") return text_if(value.kind() == Kind::Bool);
+  if (type == "float")
+    return value.kind() == Kind::Integer && row.has("needs-point") ? std::nullopt
+                                                                   : value.as_double();
+  // PD and TiDB convert any scalar to text first, whereas TiKV checks its kind.
+  const bool is_readable = is_text || server != Server::Tikv;
+  if (type == "size")
+    return is_readable || value.as_int() >= 0 ? read_size(server, text) : std::nullopt;
+  if (type == "duration") return is_readable ? read_duration(server, text) : std::nullopt;
+  return integer_meaning(server, type, value);
+}
+
+std::string type_words(const SettingRow& row, std::string_view type) {
+  static const std::map<std::string_view, std::string_view> kWords = {
+      {"string", "a string"},
+      {"word", ""},
+      {"label", "a label key of letters, digits and -_./"},
+      {"url", "a URL with its scheme"},
+      {"bool", "true or false"},
+      {"float", "a number"},
+      {"size", "a size such as \"512MiB\""},
+      {"duration", "a duration such as \"1h30m\""},
+      {"i64", "a whole number"},
+      {"u64", "a whole number that is not negative"}};
+  std::string words(lookup(kWords, type, "?"));
+  if (words == "?") {
+    words = fmt::format("a whole number that fits in {} bits{}", type.substr(1),
+                        type.starts_with('u') ? " and is not negative" : "");
+  }
+  if (row.has("needs-point")) words += " with a decimal point";
+  const auto others = allowed_words(row);
+  if (others.empty() || others.front() == "true") return words;
+  const std::string choice = "one of " + join(others, ", ");
+  return words.empty() || type == "string" ? choice : fmt::format("{}, or {}", words, choice);
+}
+
+/// "; write VALUE" if the value is only quoted wrongly, or lacks a decimal point or its brackets.
+std::string spelling_advice(Server server, const SettingRow& row, const doc::Tree& value) {
+  if (!value.is_scalar()) return "";
+  const bool is_list = row.type.starts_with("[]");
+  const std::string& text = value.text();
+  std::vector candidates{doc::Tree::string(text)};
+  if (text == "true" || text == "false") candidates.push_back(doc::Tree::boolean(text == "true"));
+  if (const auto number = parse_number<double>(text); number && std::abs(*number) < 0x1p63) {
+    if (*number == std::floor(*number))
+      candidates.push_back(doc::Tree::integer(static_cast<std::int64_t>(*number)));
+    candidates.push_back(doc::Tree::floating(fmt::format("{:#}", *number)));
+  }
+  for (const doc::Tree& candidate : candidates) {
+    if (scalar_meaning(server, row, row.type.substr(is_list ? 2 : 0), candidate))
+      return "; write " + doc::emit_json(is_list ? doc::Tree::list({candidate}) : candidate);
+  }
+  return "";
+}
+
+}  // namespace
+
+void read_toml_value(const Catalogue& catalogue, Setting& setting) {
+  const SettingRow& row = *setting.row;
+  const doc::Tree& value = setting.written;
+  const Server server = catalogue.server();
+  const bool is_list = row.type.starts_with("[]");
+  const std::string_view type = row.type.substr(is_list ? 2 : 0);
+  // TiKV has one compression method for each level of RocksDB.
+  const bool needs_seven = row.has("seven-items");
+  if (!is_list) {
+    setting.meaning = scalar_meaning(server, row, type, value);
+  } else if (value.is_list() && (!needs_seven || value.items().size() == 7) &&
+             std::ranges::all_of(value.items(), [&](const doc::Tree& item) {
+               return scalar_meaning(server, row, type, item).has_value();
+             })) {
+    setting.meaning = "[" + joined(value.items(), ",", doc::emit_json) + "]";
+  }
+  if (setting.meaning) return apply_row(catalogue, setting);
+  const std::string_view list =
+      needs_seven ? "a list of 7 items, each " : "a list in which each item is ";
+  setting.fault = {
+      Judgement::Rejected,
+      fmt::format("{} takes only {}{}{}", catalogue.name(), is_list ? list : "",
+                  type_words(row, type), needs_seven ? "" : spelling_advice(server, row, value))};
+}
+
+}  // namespace ballast::operators::server_settings
