@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <cassert>
+#include <cmath>
 
 #include "../../core/trimmed.hpp"
 #include "ballast/core/collect.hpp"
@@ -12,7 +13,7 @@
 namespace ballast::operators::server_settings {
 namespace {
 
-/// `set NAME`, or `NAME COMPARISON OPERAND`, optionally followed by `* OPERAND`.
+/// `set NAME`, or `NAME COMPARISON OPERAND`, followed by any number of `* OPERAND`.
 using Clause = std::vector<std::string_view>;
 
 bool is_setting_name(const Reading& reading, std::string_view word) {
@@ -26,11 +27,15 @@ std::optional<Meaning> right_side(const Clause& clause, const Reading& reading) 
                                           : meaning_of(reading.catalogue.server(), type, word);
   };
   if (clause.size() == 3) return operand(clause[2], reading.catalogue.find(clause[0])->type);
-  assert(clause.size() == 5 && clause[3] == "*");
-  const auto first = operand(clause[2], "float");
-  const auto second = operand(clause[4], "float");
-  if (!first || !second) return std::nullopt;
-  return std::get<double>(*first) * std::get<double>(*second);
+  double product = 1;
+  for (std::size_t i = 2; i < clause.size(); i += 2) {
+    assert(i == 2 || clause[i - 1] == "*");
+    const auto factor = operand(clause[i], "float");
+    if (!factor) return std::nullopt;
+    product *= std::get<double>(*factor);
+  }
+  // Durations are whole nanoseconds, so that 5 times 0.1 s is exactly 0.5 s.
+  return std::round(product * 1e9) / 1e9;
 }
 
 /// None if a value is not known.

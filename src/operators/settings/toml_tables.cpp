@@ -66,11 +66,11 @@ class TableReader {
         read_toml_value(catalogue_, setting);
       }
       reading_.settings[path.name] = std::move(setting);
-    } else if (value.is_map()) {
+    } else if (value.is_map() && (!value.entries().empty() || catalogue_.has_table(path.pattern))) {
       read_entries(value, path);
     } else if (catalogue_.has_table(path.pattern)) {
-      // The decoder of PD skips anything but a table where it expects free-form keys.
-      const bool skips = catalogue_.server() == Server::Pd && is_known(below(path.pattern, "*"));
+      // PD and TiDB skip anything but a table where they expect free-form keys.
+      const bool skips = catalogue_.server() != Server::Tikv && is_known(below(path.pattern, "*"));
       add_fault(path.name, path, value,
                 {skips ? Judgement::Ignored : Judgement::Rejected,
                  fmt::format("{} takes only a table of settings here", catalogue_.name())});
@@ -108,6 +108,13 @@ class TableReader {
 
 void read_tables(const doc::Tree& tables, Reading& reading) {
   TableReader(reading).read_entries(tables, {});
+  for (auto& [name, setting] : reading.settings) {
+    if (!setting.meaning || !setting.row->has("alias") || !setting.row->has("deprecated") ||
+        reading.find(setting.row->successor) == nullptr)
+      continue;
+    setting.meaning.reset();
+    setting.fault = {Judgement::Ignored, fmt::format("{} overrides it", setting.row->successor)};
+  }
 }
 
 }  // namespace ballast::operators::server_settings

@@ -40,6 +40,18 @@ std::optional<Meaning> integer_meaning(Server server, std::string_view type,
   return fits_type(type, number) ? std::optional<Meaning>(number) : std::nullopt;
 }
 
+std::optional<double> duration_meaning(Server server, const SettingRow& row,
+                                       const doc::Tree& value) {
+  const std::string& text = value.text();
+  if (value.kind() == Kind::Integer && row.has("bare-ns"))
+    return read_duration(server, text + "ns");
+  if (value.kind() == Kind::Integer && row.has("bare-ms"))
+    return read_duration(server, text + "ms");
+  if (value.kind() != Kind::String && server != Server::Pd) return std::nullopt;
+  const auto seconds = read_duration(server, text);
+  return seconds || !row.has("quoted-seconds") ? seconds : read_duration(server, text + "s");
+}
+
 /// None if the server cannot decode the value as `type`.
 std::optional<Meaning> scalar_meaning(Server server, const SettingRow& row, std::string_view type,
                                       const doc::Tree& value) {
@@ -59,11 +71,12 @@ std::optional<Meaning> scalar_meaning(Server server, const SettingRow& row, std:
   if (type == "float")
     return value.kind() == Kind::Integer && row.has("needs-point") ? std::nullopt
                                                                    : value.as_double();
-  // PD and TiDB convert any scalar to text first, whereas TiKV checks its kind.
-  const bool is_readable = is_text || server != Server::Tikv;
+  if (type == "size" && is_text && row.has("percent") && text.ends_with('%')) return text;
+  // PD converts any scalar to text first, whereas TiKV takes only bytes without quotes.
   if (type == "size")
-    return is_readable || value.as_int() >= 0 ? read_size(server, text) : std::nullopt;
-  if (type == "duration") return is_readable ? read_duration(server, text) : std::nullopt;
+    return is_text || server == Server::Pd || value.as_int() >= 0 ? read_size(server, text)
+                                                                  : std::nullopt;
+  if (type == "duration") return duration_meaning(server, row, value);
   return integer_meaning(server, type, value);
 }
 
