@@ -89,7 +89,7 @@ Reading read_configuration(const Configuration& configuration) {
 }
 
 std::optional<Meaning> meaning_of(Server server, std::string_view type, std::string_view cell) {
-  if (cell.empty()) return std::nullopt;
+  if (cell.empty() || cell.starts_with('~')) return std::nullopt;
   std::optional<double> number;
   if (type == "size") {
     number = read_size(server, cell);

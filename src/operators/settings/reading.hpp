@@ -42,7 +42,7 @@ Reading read_configuration(const Configuration& configuration);
 void read_parameters(const doc::Tree& parameters, Reading& reading);
 void read_tables(const doc::Tree& tables, Reading& reading);
 
-/// The meaning of a default or a bound in the tables. None for an empty cell.
+/// The meaning of a default or a bound in the tables. None if the default is not fixed.
 std::optional<Meaning> meaning_of(Server server, std::string_view type, std::string_view cell);
 
 /// Whether `left OPERATOR right` holds, for one of = != < <= > >=.

@@ -6,6 +6,7 @@
 
 #include <cassert>
 
+#include "../../core/trimmed.hpp"
 #include "ballast/core/collect.hpp"
 #include "reading.hpp"
 #include "relations.hpp"
@@ -30,13 +31,15 @@ std::string sensitive_text(const SettingRow& row) {
 }
 
 std::string default_text(const SettingRow& row) {
+  if (row.fallback.starts_with('~'))
+    return fmt::format("the default, typically {}", row.fallback.substr(1));
   return row.fallback.empty() ? "the default" : fmt::format("the default of {}", row.fallback);
 }
 
 /// Why a tuning value is unusual; empty if it is not.
 std::string oddity(Server server, const SettingRow& row, const Meaning& meaning) {
   const double* value = std::get_if<double>(&meaning);
-  const auto fallback = meaning_of(server, row.type, row.fallback);
+  const auto fallback = meaning_of(server, row.type, trimmed(row.fallback, "~"));
   if (value == nullptr || meaning == fallback || row.has("any-number")) return "";
   const double* usual = fallback ? std::get_if<double>(&*fallback) : nullptr;
   if (usual != nullptr && *usual <= 0) return "";
@@ -79,11 +82,10 @@ Fault judge_value(const std::string& name, const Setting& setting, const Reading
   if (was_set && setting.meaning == before.effective(name))
     return {Judgement::Default, "the new value means the same as the old one"};
   if (!was_set && is_default) {
-    return {
-        Judgement::Default,
-        row.has("zero-is-default") && !contains(std::array{row.fallback}, setting.written.text())
-            ? fmt::format("{} reads this value as {}", after.catalogue.name(), default_text(row))
-            : "the value is the default"};
+    return {Judgement::Default, row.has("zero-is-default") && row.fallback != setting.written.text()
+                                    ? fmt::format("{} reads this value as {}",
+                                                  after.catalogue.name(), default_text(row))
+                                    : "the value is the default"};
   }
   if (row.role != "tuning") return {Judgement::Sensitive, sensitive_text(row)};
   if (const std::string why = setting.meaning ? oddity(server, row, *setting.meaning) : "";

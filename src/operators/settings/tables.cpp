@@ -96,7 +96,7 @@ std::span<const RelationRow> relation_rows() {
 std::span<const SeriesRow> series_rows(Server server) {
   static const std::vector rows = mapped(cells_of(kSeriesTable), [](const Cells& c) {
     assert(c.size() == 4);
-    return SeriesRow{c[0], release_of(c[1]).value(), c[2], c[3]};
+    return SeriesRow{c[0], release_of(c[1]).value(), c[2], release_of(c[3]).value()};
   });
   assert(std::ranges::is_sorted(rows, {}, &SeriesRow::product));
   return {std::ranges::lower_bound(rows, product_name(server), {}, &SeriesRow::product),

@@ -14,7 +14,7 @@ struct SettingRow {
   std::string_view name;
   std::string_view type;
   std::string_view allowed;
-  std::string_view fallback;  ///< The default; empty if it is not fixed.
+  std::string_view fallback;  ///< The column `default`.
   std::string_view releases;
   std::string_view traits;
   std::string_view successor;
@@ -34,7 +34,7 @@ struct SeriesRow {
   std::string_view product;
   Release newest;
   std::string_view from;
-  std::string_view via;
+  Release via;
 };
 
 /// "fdbserver", "PD", "TiKV" or "TiDB".

@@ -42,14 +42,15 @@ std::optional<Meaning> integer_meaning(Server server, std::string_view type,
 
 std::optional<double> duration_meaning(Server server, const SettingRow& row,
                                        const doc::Tree& value) {
-  const std::string& text = value.text();
-  if (value.kind() == Kind::Integer && row.has("bare-ns"))
-    return read_duration(server, text + "ns");
-  if (value.kind() == Kind::Integer && row.has("bare-ms"))
-    return read_duration(server, text + "ms");
-  if (value.kind() != Kind::String && server != Server::Pd) return std::nullopt;
-  const auto seconds = read_duration(server, text);
-  return seconds || !row.has("quoted-seconds") ? seconds : read_duration(server, text + "s");
+  const bool is_text = value.kind() == Kind::String;
+  const bool needs_quotes = row.has("quoted");
+  for (const std::string unit : {"ns", "ms", "s", "h"}) {
+    if (row.has("bare-" + unit) && parse_number<double>(value.text()) &&
+        (needs_quotes ? is_text : value.kind() == Kind::Integer))
+      return read_duration(server, value.text() + unit);
+  }
+  if (!is_text && (needs_quotes || server != Server::Pd)) return std::nullopt;
+  return read_duration(server, value.text());
 }
 
 /// None if the server cannot decode the value as `type`.

@@ -32,16 +32,14 @@ UpgradeAdvice upgrade_path(Server server, std::string_view from, std::string_vie
       fmt::format("upgrade from {} to {}", series_text(*old), series_text(*target));
   if (is_documented)
     return {UpgradePath::Documented, fmt::format("{} documents the {}", product, step)};
-  // The first stop is the latest series on the way that the old release can reach.
-  const auto* stop = series;
-  while (stop != nullptr && !server_settings::is_within(*old, stop->from)) {
+  // Walk back to the first stop that the old release can reach.
+  while (const auto* stop = server_settings::series_of(server, series->via)) {
+    if (server_settings::is_within(*old, stop->from)) break;
     series = stop;
-    stop = server_settings::series_of(
-        server, server_settings::release_of(fmt::format("{}.0", stop->via)).value());
   }
   return {UpgradePath::NeedsIntermediate,
           fmt::format("{} does not document a direct {}; upgrade to {} first", product, step,
-                      series->via)};
+                      series_text(series->via))};
 }
 
 }  // namespace ballast::operators

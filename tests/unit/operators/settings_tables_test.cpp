@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The invariants of data/settings, on which the library relies.
+#include <doctest/doctest.h>
+
+#include <algorithm>
+
+#include "../../../src/core/trimmed.hpp"
+#include "../../../src/operators/settings/reading.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+
+using namespace ballast;
+using namespace ballast::operators;
+using namespace ballast::operators::server_settings;
+
+namespace {
+
+constexpr std::array kServers{Server::Fdbserver, Server::Pd, Server::Tikv, Server::Tidb};
+constexpr std::string_view kNumberTypes = "i32 i64 u8 u16 u32 u64 float size duration";
+
+bool is_one_of(std::string_view word, std::string_view words) {
+  return contains(split(words, ' '), word);
+}
+
+bool is_number(Server server, std::string_view type, std::string_view cell) {
+  const auto meaning = meaning_of(server, type, cell);
+  return meaning && std::holds_alternative<double>(*meaning);
+}
+
+void check_vocabulary(Server server, const SettingRow& row) {
+  const std::string_view type = row.type.substr(row.type.starts_with("[]") ? 2 : 0);
+  CHECK((is_one_of(type, kNumberTypes) ||
+         is_one_of(type, "bool string word label url flag table any")));
+  CHECK(is_one_of(
+      row.role, "tuning storage durability identity ports security behaviour testing none fatal"));
+  for (const std::string_view trait : split(row.traits, ' ')) {
+    CHECK(is_one_of(trait,
+                    "alias any-case any-number bare-h bare-mb bare-mib bare-ms bare-ns bare-s "
+                    "deprecated lenient "
+                    "needs-point percent quoted seven-items zero-is-default zero-is-usual"));
+  }
+  if (row.has("alias")) CHECK(!rows_named(server, row.successor).empty());
+}
+
+void check_values(Server server, const SettingRow& row) {
+  for (const std::string_view term : split(row.allowed, ' ')) {
+    const std::string_view bound = trimmed(term, "<>=!");
+    if (bound != term) CHECK(is_number(server, row.type, bound));
+  }
+  const std::string_view fallback = trimmed(row.fallback, "~");
+  if (fallback.empty() || allowed_word(row, fallback)) return;
+  if (is_one_of(row.type, kNumberTypes)) CHECK(is_number(server, row.type, fallback));
+  if (row.type == "bool") CHECK(is_one_of(fallback, "true false"));
+  if (row.type == "string") CHECK(row.allowed.empty());
+}
+
+void check_clause(Server server, std::string_view text) {
+  const auto words = split(trimmed(text), ' ');
+  const auto rows = rows_named(server, words.at(words.at(0) == "set" ? 1 : 0));
+  REQUIRE(!rows.empty());
+  const std::string_view type = words.size() > 3 ? "float" : rows.front().type;
+  for (std::size_t i = 2; i < words.size(); i += 2) {
+    if (rows_named(server, words[i]).empty() && is_one_of(type, kNumberTypes))
+      CHECK(is_number(server, type, words[i]));
+  }
+}
+
+}  // namespace
+
+TEST_CASE("each row of settings has known words, and values of its own type") {
+  for (const Server server : kServers) {
+    CHECK(std::ranges::is_sorted(setting_rows(server), {}, &SettingRow::name));
+    for (const SettingRow& row : setting_rows(server)) {
+      INFO(std::string(row.name));
+      check_vocabulary(server, row);
+      check_values(server, row);
+    }
+  }
+}
+
+TEST_CASE("a release has at most one row for a name") {
+  for (const Server server : kServers) {
+    for (const SettingRow& row : setting_rows(server)) {
+      INFO(std::string(row.name));
+      for (const std::string_view span : split(row.releases, ' ')) {
+        const Release start = release_of(span.substr(0, span.find(".."))).value_or(Release{});
+        CHECK(std::ranges::count_if(rows_named(server, row.name), [&](const SettingRow& other) {
+                return is_within(start, other.releases);
+              }) == 1);
+      }
+    }
+  }
+}
+
+TEST_CASE("each relation compares settings of its server with values of their type") {
+  for (const RelationRow& row : relation_rows()) {
+    INFO(std::string(row.requirement));
+    const auto* server = std::ranges::find(kServers, row.server,
+                                           [](Server one) { return lower_case(server_name(one)); });
+    REQUIRE(server != kServers.end());
+    check_clause(*server, row.requirement);
+    for (const std::string_view condition : split(row.conditions, ','))
+      check_clause(*server, condition);
+  }
+}
+
+TEST_CASE("each series can be reached from its earlier stop") {
+  for (const Server server : kServers) {
+    CHECK(std::ranges::is_sorted(series_rows(server), {}, &SeriesRow::newest));
+    for (const SeriesRow& row : series_rows(server)) {
+      CHECK(row.via < Release{row.newest[0], row.newest[1], 0});
+      CHECK(is_within(row.via, row.from));
+    }
+  }
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "../../../src/operators/settings/settings.hpp"
+
+#include <doctest/doctest.h>
+
+#include <array>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/doc/toml/toml.hpp"
+
+using namespace ballast;
+using namespace ballast::operators;
+
+namespace {
+
+Configuration configured(Server server, const char* version, std::string_view toml = "") {
+  return {server, version, doc::parse_toml(toml).value()};
+}
+
+/// One line for each finding.
+std::string findings(const Configuration& before, const Configuration& after) {
+  return joined(compare_settings(before, after), "\n", [](const SettingFinding& finding) {
+    constexpr std::array kWords{"default",  "tuning",    "unusual", "ignored",
+                                "rejected", "sensitive", "unknown"};
+    return fmt::format("{} {}: {}", kWords.at(static_cast<std::size_t>(finding.judgement)),
+                       finding.name, finding.text);
+  });
+}
+
+std::string edit(Server server, const char* version, const char* before, const char* after) {
+  return findings(configured(server, version, before), configured(server, version, after));
+}
+
+std::string upgrade(Server server, const char* from, const char* to, const char* toml) {
+  return findings(configured(server, from, toml), configured(server, to, toml));
+}
+
+std::string fdb(const char* toml, const char* version = "7.3.63") {
+  return edit(Server::Fdbserver, version, "", toml);
+}
+std::string pd(const char* toml) { return edit(Server::Pd, "v8.5.1", "", toml); }
+std::string tikv(const char* toml) { return edit(Server::Tikv, "v8.5.1", "", toml); }
+std::string tidb(const char* toml) { return edit(Server::Tidb, "v8.5.1", "", toml); }
+
+/// The judgement of the last finding.
+std::string last_word(const std::string& lines) {
+  const std::string line = lines.substr(lines.rfind('\n') + 1);
+  return line.substr(0, line.find(' '));
+}
+
+}  // namespace
+
+TEST_CASE("fdbserver exits on a size that it cannot parse, and on an unknown option") {
+  CHECK(fdb("cache-memory = '12.5GiB'") ==
+        "rejected cache-memory: fdbserver takes a size only as a whole number with a unit; write "
+        "12800MiB");
+  CHECK(fdb("memory = '8Gi'").ends_with("write 8GiB"));
+  CHECK(fdb("max_outstanding = '9'") ==
+        "rejected max_outstanding: fdbserver 7.3.63 has no such setting, and exits; write "
+        "knob_max_outstanding");
+  CHECK(last_word(fdb("crash = 'true'")) == "rejected");
+}
+
+TEST_CASE("a knob with a wrong name or number does not stop fdbserver") {
+  const char* knob = "knob_fetch_keys_parallelism_bytes = '5e6'";
+  CHECK(fdb(knob).ends_with(": fdbserver ignores the value 5e6; write 5000000"));
+  CHECK(fdb(knob, "7.1.57").ends_with(": fdbserver 7.1 reads 5e6 as 5; write 5000000"));
+  CHECK(last_word(fdb("knob_max_outstanding = '3000000000'")) == "ignored");
+  CHECK(fdb("knob_max_outstandin = '9'").ends_with("the closest name is knob_max_outstanding"));
+  CHECK(last_word(fdb("knob_tlog_timeout = '5e-1'")) == "tuning");
+}
+
+TEST_CASE("fdbserver takes hyphens for underscores from 7.1 on") {
+  CHECK(last_word(edit(Server::Fdbserver, "7.1.57", "knob_max_outstanding = '256'",
+                       "knob-max-outstanding = '256'")) == "default");
+  CHECK(last_word(fdb("cache-memory = '1GiB'", "6.3.25")) == "rejected");
+  CHECK(last_word(fdb("knob_max-outstanding = '256'", "6.3.25")) == "ignored");
+  CHECK(last_word(fdb("locality_disk-id = 'a'", "6.3.25")) == "sensitive");
+}
+
+TEST_CASE("a variable hides a number, but not the role of a setting") {
+  CHECK(last_word(fdb("memory = '$LIMIT'")) == "unknown");
+  CHECK(last_word(fdb("locality_data_hall = '$HALL'")) == "sensitive");
+}
+
+TEST_CASE("the memory of fdbserver must exceed its cache") {
+  CHECK(fdb("cache_memory = '8GiB'")
+            .ends_with("rejected cache_memory: fdbserver needs memory (8GiB by default) to be "
+                       "greater than cache_memory (8GiB)"));
+  CHECK(last_word(fdb("memory = '2GiB'")) == "rejected");
+  CHECK(last_word(fdb("memory = '2GiB'\nknob_page_cache_4k = '1000000000'")) == "tuning");
+  CHECK(last_word(fdb("memory = '0'")) == "unusual");
+}
+
+TEST_CASE("a wrong type is rejected with the right spelling") {
+  CHECK(edit(Server::Pd, "v8.5.1", "lease = 5", "lease = '5'") ==
+        "rejected lease: PD takes only a whole number; write 5");
+  CHECK(pd("schedule.tolerant-size-ratio = 5").ends_with("decimal point; write 5.0"));
+  CHECK(pd("replication.location-labels = 'zone'").ends_with("write [\"zone\"]"));
+  CHECK(last_word(tikv("gc.ratio-threshold = 2")) == "tuning");
+  CHECK(last_word(tikv("storage.block-cache.capacity = '8Gi'")) == "rejected");
+  CHECK(last_word(tikv("rocksdb.defaultcf.compression-per-level = ['no']")) == "rejected");
+  CHECK(last_word(tikv("log = 'info'")) == "rejected");
+  CHECK(last_word(tidb("lease = 45")) == "rejected");
+  CHECK(last_word(tidb("lease = '45'")) == "default");
+  CHECK(last_word(pd("auto-compaction-retention = 'long'")) == "rejected");
+  CHECK(last_word(tikv("pessimistic-txn.wait-for-lock-timeout = 1000")) == "default");
+}
+
+TEST_CASE("bounds, words and combinations follow the server's own validation") {
+  CHECK(tidb("index-limit = 8") == "rejected index-limit: TiDB takes only a value of at least 64");
+  CHECK(last_word(tikv("log.level = 'loud'")) == "rejected");
+  CHECK(last_word(tikv("log.level = 'WARN'")) == "tuning");
+  CHECK(last_word(tikv("raftstore.raft-base-tick-interval = '500ms'")) == "rejected");
+  CHECK(last_word(tikv("storage.api-version = 2")) == "rejected");
+  CHECK(last_word(pd("pd-server.gc-tuner-threshold = 0.95")) == "ignored");
+}
+
+TEST_CASE("an unknown key is ignored, with the likely correction") {
+  CHECK(tikv("reserve-space = '1GB'").ends_with("the closest name is storage.reserve-space"));
+  CHECK(tikv("Log.level = 'warn'").ends_with("write log.level"));
+  CHECK(pd("'log.level' = 'warn'").ends_with("write nested keys"));
+  CHECK(last_word(pd("Log.level = 'warn'")) == "tuning");
+  CHECK(last_word(tikv("server.labels.'example.com/rack' = 'a'")) == "sensitive");
+}
+
+TEST_CASE("an edit without effect is a default") {
+  CHECK(tikv("storage.reserve-space = '5120MB'") ==
+        "default storage.reserve-space: the value is the default");
+  CHECK(last_word(edit(Server::Pd, "v8.5.1", "replication.max-replicas = 3", "")) == "default");
+  CHECK(last_word(edit(Server::Pd, "v8.5.1", "lease = '9'", "")) == "default");
+  CHECK(last_word(pd("schedule.max-store-down-time = '0s'")) == "default");
+  CHECK(findings(configured(Server::Tidb, "v8.5.1", "run-ddl = false"),
+                 configured(Server::Tidb, "v8.5.1", "instance.tidb_enable_ddl = false")) ==
+        "default instance.tidb_enable_ddl: the new value means the same as the old one\n"
+        "default run-ddl: the value stays the same without this setting");
+}
+
+TEST_CASE("a return to the default has an effect") {
+  const char* five = "replication.max-replicas = 5";
+  CHECK(last_word(edit(Server::Pd, "v8.5.1", five, "")) == "sensitive");
+  CHECK(last_word(edit(Server::Pd, "v8.5.1", five, "replication.max-replicas = 3")) == "sensitive");
+  CHECK(edit(Server::Tidb, "v8.5.1", "token-limit = 2000", "") ==
+        "tuning token-limit: the value returns to the default of 1000");
+}
+
+TEST_CASE("zero and distant values are unusual, unless zero has a meaning") {
+  CHECK(last_word(pd("schedule.replica-schedule-limit = 0")) == "unusual");
+  CHECK(last_word(pd("schedule.max-store-down-time = '30s'")) == "unusual");
+  CHECK(last_word(tikv("server.grpc-concurrency = 5000")) == "unusual");
+  CHECK(last_word(tikv("server.grpc-concurrency = 6")) == "tuning");
+  CHECK(last_word(tikv("storage.reserve-space = '0MB'")) == "tuning");
+  CHECK(last_word(tikv("rocksdb.defaultcf.compaction-pri = 0")) == "tuning");
+  CHECK(last_word(fdb("knob_rocksdb_disable_wal_experimental = '1'", "7.1.57")) == "sensitive");
+}
+
+TEST_CASE("a fault that the old configuration has is not reported again") {
+  const char* faults = "lease = '5'\nleas = 5\nschedule.low-space-ratio = 0.5";
+  CHECK(upgrade(Server::Pd, "v8.1.0", "v8.5.1", faults).empty());
+  CHECK(last_word(edit(Server::Pd, "v8.5.1", "leas = 5", "leas = 6")) == "ignored");
+}
+
+TEST_CASE("an upgrade reports the settings that it removes, renames or rejects") {
+  CHECK(upgrade(Server::Tidb, "v5.4.3", "v6.5.0", "mem-quota-query = 1000")
+            .ends_with("use the system variable tidb_mem_quota_query instead"));
+  CHECK(upgrade(Server::Tikv, "v4.0.16", "v5.4.3", "raftstore.sync-log = false") ==
+        "ignored raftstore.sync-log: TiKV 5.4.3 no longer has this setting, and ignores it");
+  CHECK(upgrade(Server::Tidb, "v5.4.3", "v6.5.0", "log.slow-threshold = 500")
+            .ends_with("deprecated; use instance.tidb_slow_log_threshold instead"));
+  CHECK(last_word(upgrade(Server::Pd, "v7.5.0", "v8.5.5", "pd-server.trace-region-flow = true")) ==
+        "rejected");
+  CHECK(upgrade(Server::Tidb, "v6.5.0", "v8.5.1", "token-limit = 2000").empty());
+}
+
+TEST_CASE("a release outside the tables is unknown") {
+  CHECK(last_word(upgrade(Server::Pd, "v8.5.1", "v9.0.0", "lease = 9")) == "unknown");
+  CHECK(last_word(edit(Server::Pd, "nightly", "", "lease = 9")) == "unknown");
+  CHECK(upgrade(Server::Pd, "nightly", "nightly", "lease = 9").empty());
+  CHECK(last_word(edit(Server::Pd, "v8.5.99", "", "lease = 9")) == "tuning");
+  CHECK(last_word(edit(Server::Pd, "v8.5.99", "", "brand-new = 9")) == "unknown");
+}
+
+TEST_CASE("size_of reads a size as its server does") {
+  CHECK(size_of(configured(Server::Fdbserver, "7.3.63"), "memory") == std::int64_t{8} << 30);
+  CHECK(size_of(configured(Server::Fdbserver, "7.3.63", "cache-memory = '3'"), "cache_memory") ==
+        3 << 20);
+  CHECK(size_of(configured(Server::Fdbserver, "7.3.63", "knob_page_cache_4k = '4096'"),
+                "cache_memory") == 4096);
+  CHECK(!size_of(configured(Server::Fdbserver, "7.3.63", "memory = '8Gi'"), "memory"));
+  const char* reserve = "storage.reserve-space";
+  CHECK(size_of(configured(Server::Tikv, "v8.5.1"), reserve) == std::int64_t{5} << 30);
+  CHECK(size_of(configured(Server::Tikv, "latest", "storage.reserve-space = '1KB'"), reserve) ==
+        1024);
+  CHECK(!size_of(configured(Server::Tikv, "latest"), reserve));
+  CHECK(!size_of(configured(Server::Tikv, "v8.5.1"), "storage.block-cache.capacity"));
+}
+
+TEST_CASE("upgrade_path follows the documented paths") {
+  CHECK(upgrade_path(Server::Tidb, "v6.5.3", "v8.5.1").path == UpgradePath::Documented);
+  CHECK(upgrade_path(Server::Tidb, "v5.4.3", "v8.5.1").text ==
+        "TiDB does not document a direct upgrade from 5.4 to 8.5; upgrade to 8.1 first");
+  CHECK(upgrade_path(Server::Tidb, "v8.5.1", "v8.5.0").path == UpgradePath::Downgrade);
+  CHECK(upgrade_path(Server::Tidb, "v8.5.1", "v9.0.0").path == UpgradePath::Unknown);
+  CHECK(upgrade_path(Server::Tidb, "nightly", "latest").path == UpgradePath::Unknown);
+  CHECK(upgrade_path(Server::Fdbserver, "7.1.57", "7.3.63").path == UpgradePath::Documented);
+  CHECK(upgrade_path(Server::Fdbserver, "7.1.63", "7.1.61").path == UpgradePath::Documented);
+  CHECK(upgrade_path(Server::Fdbserver, "7.3.63", "7.1.57").path == UpgradePath::Downgrade);
+  CHECK(upgrade_path(Server::Fdbserver, "6.2.30", "7.4.5").text.ends_with("upgrade to 6.3 first"));
+}
