@@ -49,7 +49,7 @@ ballast_library(operators_settings operators/settings ballast_doc)
 foreach(table fdbserver pd tikv tidb relations series)  # Each becomes a string literal in operators/settings/tables.cpp.
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv")
   file(READ "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv" content)
-  file(CONFIGURE OUTPUT "embedded/settings/${table}.inc" CONTENT "R\"table(@content@)table\"\n" @ONLY)
+  file(CONFIGURE OUTPUT "embedded/${table}_table.inc" CONTENT "R\"table(@content@)table\"\n" @ONLY)
 endforeach()
 target_include_directories(${archive_of_ballast_operators_settings} PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/embedded")
 ballast_library(operators_plan operators/plan ballast_plan)

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
@@ -18,10 +19,10 @@ constexpr std::size_t kLongestName = 120;
 
 std::string_view last_key(std::string_view path) { return path.substr(path.rfind('.') + 1); }
 
-std::string loosely_spelled(std::string_view name) {
-  std::string text = lower_case(name);
-  std::erase_if(text, [](char c) { return c == '-' || c == '_'; });
-  return text;
+/// Whether the names differ only in letter case, and in hyphens for underscores.
+bool is_spelling_of(std::string_view name, std::string_view known) {
+  const auto folded = [](unsigned char c) { return c == '-' ? '_' : std::tolower(c); };
+  return std::ranges::equal(name, known, {}, folded, folded);
 }
 
 }  // namespace
@@ -62,23 +63,32 @@ bool Catalogue::has_table(std::string_view path) const {
 
 std::string Catalogue::correction(std::string_view name) const {
   if (name.size() > kLongestName) return "";
-  const auto names = filtered(
-      setting_rows(server_),
-      [&](const SettingRow& row) {
-        return row.role != "none" && row.role != "fatal" && find(row.name) == &row;
-      },
-      &SettingRow::name);
-  const std::string loose = loosely_spelled(name);
-  const auto* same = find_where(names, [&](std::string_view known) {
-    return contains(std::array{loose, "knob" + loose}, loosely_spelled(known));
+  // The cheap tests come first, because a configuration can have many unknown names.
+  const auto names_where = [&](const auto& is_similar) {
+    return filtered(
+        setting_rows(server_),
+        [&](const SettingRow& row) {
+          return is_similar(row.name) && row.role != "none" && row.role != "fatal" &&
+                 find(row.name) == &row;
+        },
+        &SettingRow::name);
+  };
+  const std::string knob = fmt::format("knob_{}", name);
+  const auto same = names_where([&](std::string_view known) {
+    return is_spelling_of(name, known) || is_spelling_of(knob, known);
   });
-  if (same != nullptr) return fmt::format("; write {}", *same);
-  if (const auto near = nearest(name, names, name.size() < 12 ? 2 : 3))
-    return fmt::format("; the closest name is {}", *near);
+  if (!same.empty()) return fmt::format("; write {}", same.front());
+  const std::size_t changes = name.size() < 12 ? 2 : 3;
+  auto near = nearest(name, names_where([&](std::string_view known) {
+                        return known.size() <= name.size() + changes &&
+                               name.size() <= known.size() + changes;
+                      }),
+                      changes);
   // The key may be in the wrong table.
-  const auto moved =
-      filtered(names, [&](std::string_view known) { return last_key(known) == last_key(name); });
-  const auto near = nearest(name, moved, kLongestName);
+  const auto has_same_key = [&](std::string_view known) {
+    return last_key(known) == last_key(name);
+  };
+  if (!near) near = nearest(name, names_where(has_same_key), kLongestName);
   return near ? fmt::format("; the closest name is {}", *near) : "";
 }
 

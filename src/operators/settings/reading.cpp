@@ -64,11 +64,11 @@ const Setting* Reading::find(std::string_view name) const {
 
 const Setting* Reading::source_of(std::string_view name) const {
   if (const Setting* setting = find(name)) return setting;
-  const auto* older = find_where(settings, [&](const auto& entry) {
-    const Setting& setting = entry.second;
-    return setting.meaning && setting.row->has("alias") && setting.row->successor == name;
-  });
-  return older == nullptr ? nullptr : &older->second;
+  for (const SettingRow& row : setting_rows(catalogue.server())) {
+    const Setting* older = row.successor == name && row.has("alias") ? find(row.name) : nullptr;
+    if (older != nullptr && older->row == &row && older->meaning) return older;
+  }
+  return nullptr;
 }
 
 std::optional<Meaning> Reading::effective(std::string_view name) const {

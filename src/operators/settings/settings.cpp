@@ -100,6 +100,7 @@ std::optional<Fault> judge_setting(const std::string& name, const Reading& befor
                                    const Reading& after) {
   const Setting* old = before.find(name);
   const Setting* setting = after.find(name);
+  assert(old != nullptr || setting != nullptr);
   const std::string& doubt = after.catalogue.doubt();
   const bool is_unchanged = old != nullptr && setting != nullptr && old->name == setting->name &&
                             old->written == setting->written;

@@ -16,22 +16,22 @@ namespace {
 #pragma GCC diagnostic ignored "-Woverlength-strings"
 /// In the order of Server.
 constexpr std::array kSettingTables{
-#include "settings/fdbserver.inc"
+#include "fdbserver_table.inc"
     ,
-#include "settings/pd.inc"
+#include "pd_table.inc"
     ,
-#include "settings/tikv.inc"
+#include "tikv_table.inc"
     ,
-#include "settings/tidb.inc"
+#include "tidb_table.inc"
 };
 #pragma GCC diagnostic pop
 
 constexpr std::string_view kRelationTable =
-#include "settings/relations.inc"
+#include "relations_table.inc"
     ;
 
 constexpr std::string_view kSeriesTable =
-#include "settings/series.inc"
+#include "series_table.inc"
     ;
 
 using Cells = std::vector<std::string_view>;
