@@ -6,9 +6,11 @@
 #include <cmath>
 #include <map>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/shell.hpp"
+#include "ballast/ganeti/model/unit_resolver.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
 #include "checks.hpp"
@@ -48,10 +50,25 @@ void look_at_node(const Patient& patient, NodeId id, Findings& findings) {
   }
 }
 
+/// Ganeti's policy limits the size of a disk without its DRBD metadata, which the sizes in a text
+/// snapshot include. Only a file that does not list the disks may have left it out.
+MaybeRefusal policy_violation(const Cluster& cluster, NodeId node, Instance instance) {
+  const MaybeRefusal as_stated = check_policy(cluster, node, instance);
+  if (!has_secondary(instance.disk_template) || (!as_stated && !instance.disks_told))
+    return as_stated;
+  const bool is_total = sum_of(instance.disks, &Disk::size_mib) == instance.disk_mib;
+  for (Disk& disk : instance.disks) {
+    if ((is_total || instance.disks_told) && !adds_metadata(disk) &&
+        disk.size_mib > kDrbdMetadataMib)
+      disk.size_mib -= kDrbdMetadataMib;
+  }
+  return check_policy(cluster, node, instance);
+}
+
 void look_at_size(const Patient& patient, InstanceId id, Findings& findings) {
   const Cluster& cluster = patient.cluster;
   const Instance& instance = cluster[id];
-  const auto why = check_policy(cluster, patient.state[id].primary, instance);
+  const auto why = policy_violation(cluster, patient.state[id].primary, instance);
   if (!why || why->rule == Rule::PolicyTemplate) return;
   // Text snapshots give every instance one disk.
   const bool has_no_disk = instance.disk_template == DiskTemplate::Diskless ||
