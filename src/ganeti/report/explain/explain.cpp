@@ -14,39 +14,18 @@
 #include "ballast/ganeti/words/refusal_text.hpp"
 #include "blocker_search.hpp"
 #include "change.hpp"
+#include "obstacles.hpp"
 
 namespace ballast::ganeti {
 namespace {
 
 using Obstacles = std::vector<std::string>;
 
-void add_standing_obstacles(const Cluster& cluster, const Placement& placement,
-                            const Instance& instance, Obstacles& list) {
-  const std::string_view disk_template = text_of(instance.disk_template);
-  const bool is_split = !placement.secondary.is_none() &&
-                        cluster[placement.primary].group != cluster[placement.secondary].group;
-  if (!is_movable_by_default(instance.disk_template)) {
-    const bool is_on_one_node = mirroring_of(instance.disk_template) == Mirroring::None;
-    list.push_back(
-        is_on_one_node
-            ? fmt::format("its disks are on one node only (disk template {}), so balancing cannot "
-                          "move it; gnt-instance move can, but stops it",
-                          disk_template)
-            : fmt::format("instances with disk template {} are not moved", disk_template));
-  } else if (is_split) {
-    list.push_back("its nodes belong to different groups");
-  } else if (!instance.is_movable) {
-    list.push_back("it is excluded (--exclude-instances), or not selected (--select-instances)");
-  }
-  if (!instance.auto_balance) list.push_back("auto_balance is off for it");
-}
-
 Obstacles obstacles_of(const Cluster& cluster, const State& state, const BalanceOptions& options,
                        InstanceId id) {
-  Obstacles list;
   const Instance& instance = cluster[id];
   const Placement& placement = state[id];
-  add_standing_obstacles(cluster, placement, instance, list);
+  Obstacles list = standing_obstacles(cluster, placement, instance);
   const bool is_mirrored = has_secondary(instance.disk_template);
   if (options.evacuation && list.empty() && !is_considered(cluster, state, options, id)) {
     list.push_back("none of its nodes is offline (--evac-mode)");
@@ -195,6 +174,29 @@ class Explainer {
 };
 
 }  // namespace
+
+std::vector<std::string> standing_obstacles(const Cluster& cluster, const Placement& placement,
+                                            const Instance& instance) {
+  Obstacles list;
+  const std::string_view disk_template = text_of(instance.disk_template);
+  const bool is_split = !placement.secondary.is_none() &&
+                        cluster[placement.primary].group != cluster[placement.secondary].group;
+  if (!is_movable_by_default(instance.disk_template)) {
+    const bool is_on_one_node = mirroring_of(instance.disk_template) == Mirroring::None;
+    list.push_back(
+        is_on_one_node
+            ? fmt::format("its disks are on one node only (disk template {}), so balancing cannot "
+                          "move it; gnt-instance move can, but stops it",
+                          disk_template)
+            : fmt::format("like htools, balancing does not move {} instances", disk_template));
+  } else if (is_split) {
+    list.push_back("its nodes belong to different groups");
+  } else if (!instance.is_movable) {
+    list.push_back("it is excluded (--exclude-instances), or not selected (--select-instances)");
+  }
+  if (!instance.auto_balance) list.push_back("auto_balance is off for it");
+  return list;
+}
 
 std::vector<ExplainedMove> explained_moves(const Cluster& cluster, const State& state,
                                            const Part& part, const BalanceOptions& options,

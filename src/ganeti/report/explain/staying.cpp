@@ -4,6 +4,7 @@
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/report/explain/explain.hpp"
@@ -12,6 +13,7 @@
 #include "ballast/ganeti/search/planning/blocked_by.hpp"
 #include "ballast/ganeti/search/planning/left_behind.hpp"
 #include "ballast/ganeti/words/names.hpp"
+#include "obstacles.hpp"
 
 #include <fmt/format.h>
 
@@ -88,9 +90,14 @@ class Teller {
       blocked.text += "it has no secondary node";
     } else if (!is_considered(cluster_, state_, options_, id)) {
       blocked.gate = "not_movable";
-      blocked.text += instance.auto_balance
-                          ? "it is excluded or not selected, or its nodes are in different groups"
-                          : "auto_balance is off for it";
+      blocked.text += join(standing_obstacles(cluster_, state_[id], instance), ", and ");
+      if (!is_movable_by_default(instance.disk_template)) {
+        blocked.remedies.push_back({"move it by hand",
+                                    {},
+                                    {fmt::format("gnt-instance {} -n NODE {}",
+                                                 instance.is_running() ? "migrate" : "failover",
+                                                 shell_operand(instance.name))}});
+      }
     } else {
       add_refusal(id, blocked);
     }
