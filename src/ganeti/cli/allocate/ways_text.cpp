@@ -36,7 +36,8 @@ std::string ways_text(const Cluster& cluster, const Instance& wanted, const Ways
   }
   if (ways.less_disk) {
     text +=
-        fmt::format("It would fit now with at most {} MiB of disk.\n", ways.less_disk->disk_mib);
+        fmt::format("It would fit now with at most {} MiB of disk{}.\n", ways.less_disk->disk_mib,
+                    wanted.disks.size() > 1 ? " in total, if all disks shrink proportionally" : "");
   }
   if (ways.smaller) {
     text += fmt::format("Scaled down proportionally, it would fit now with {}.\n",

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "../../search/limits/bisect.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 #include "moves.hpp"
@@ -123,6 +124,8 @@ class Ways {
       disk.size_mib -= less;
       disk.taken_mib = std::max<std::int64_t>(0, disk.taken_mib - less);
       instance.disk_mib -= less;
+      if (scene_.cluster.extent_mib > 1)
+        set_takings(scene_.cluster, instance.disk_template, disk, disk.meta_unit);
     }
     return request;
   }
@@ -135,7 +138,7 @@ class Ways {
 
   [[nodiscard]] static FittingSize size_of(const AllocateRequest& request, std::size_t moves) {
     const Instance& instance = request.wanted.instance;
-    return {instance.memory_mib, instance.disk_mib, instance.vcpus, moves};
+    return {instance.memory_mib, sum_of(instance.disks, &Disk::size_mib), instance.vcpus, moves};
   }
 
   /// The largest step below `whole` at which the answer is yes; 0: none. Policies may forbid the

@@ -40,7 +40,7 @@ struct MadeRoom {
 /// A size up to the one that was asked for. Memory and disk in MiB.
 struct FittingSize {
   std::int64_t memory_mib = 0;
-  std::int64_t disk_mib = 0;  ///< as the request counts it, DRBD's metadata included
+  std::int64_t disk_mib = 0;  ///< the sum of the disk sizes, without DRBD's metadata
   std::int64_t vcpus = 0;
   std::size_t moves = 0;  ///< of existing instances that have to come first
 };
