@@ -9,8 +9,10 @@ build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=comman
 deb_packages=(dpkg-dev=command:dpkg-shlibdeps file=command:file)
 test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git
   curl=command:curl)
+# Debian 12 has ganeti-htools-3.0, and Debian 13 has ganeti-htools-3.1. apt expands the pattern.
+htools_package='ganeti-htools-3.*=file:/usr/lib/ganeti/[0-9]*/usr/bin/htools'
 # A test that needs one of these skips with the reason if it is absent.
-optional_test_packages=(ganeti-htools-3.0=file:/usr/lib/ganeti/3.0/usr/bin/htools mandoc=command:mandoc
+optional_test_packages=("$htools_package" mandoc=command:mandoc
   python3-jsonschema=python:jsonschema openssl=command:openssl zsh=command:zsh "${deb_packages[@]}")
 # These depend on packages with services (D-Bus, the man-db timer), so only CI installs them.
 ci_only_packages=(chromium=command:chromium fish=command:fish man-db=command:man)
@@ -20,7 +22,7 @@ manual_packages=(doxygen=command:doxygen lintian=command:lintian)
 arm64_packages=(g++-aarch64-linux-gnu=command:aarch64-linux-gnu-g++ qemu-user=command:qemu-aarch64)
 drbd_cluster_packages=(qemu-system-x86=command:qemu-system-x86_64 qemu-utils=command:qemu-img debootstrap=file:/usr/sbin/debootstrap
   iproute2=file:/sbin/ip openssh-client=command:ssh e2fsprogs=file:/sbin/mke2fs binutils=command:strip "${deb_packages[@]}")
-bench_packages=(ganeti-htools-3.0=file:/usr/lib/ganeti/3.0/usr/bin/htools hyperfine=command:hyperfine python3=command:python3)
+bench_packages=("$htools_package" hyperfine=command:hyperfine python3=command:python3)
 
 is_present() {
   local probe=${1#*=} directory

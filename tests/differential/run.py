@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Runs seeded random cases through the reference (Debian's ganeti-htools-3.0) and through ours, and compares every byte.
+"""Runs seeded random cases through the reference (the distribution's htools) and through ours, and compares every byte.
 
 Compared: standard output, exit status, written files, standard error (except for usage errors, exit 2). Known differences stand in
 support/known.py, each with its reason. A failing case is made as small as possible and written to tests/golden/TOOL/found-SEED, with
@@ -19,8 +19,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
+sys.path[:0] = [str(HERE), str(HERE.parent / "support")]
 
+import packaged  # noqa: E402
 from support import golden_case, known, runner, shrink  # noqa: E402
 
 
@@ -34,6 +35,8 @@ def judge(case, pair):
     difference = runner.compare(case, reference, ours)
     if not difference:
         return None, None
+    if pair.ghc > known.GHC:
+        return difference, known.find_with_newer_libraries(case, reference, ours)
     return difference, known.find(case, reference, ours)
 
 
@@ -82,7 +85,7 @@ def main():
     parser.add_argument("--seeds", type=int, default=600 if os.environ.get("BALLAST_LONG") else 40)
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--tool", action="append")
-    parser.add_argument("--reference", default="/usr/lib/ganeti/3.0/usr/bin/htools")
+    parser.add_argument("--reference", default=packaged.htools())
     parser.add_argument("--no-write", dest="write", action="store_false")
     parser.add_argument("--show", type=int, default=5, help="failures to make small and print")
     parser.add_argument("--jobs", type=int, default=2)

@@ -17,8 +17,10 @@ import subprocess
 import sys
 import time
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import packaged  # noqa: E402
+
 NETWORK = "192.0.2"
-PACKAGED_HAIL = pathlib.Path("/usr/lib/ganeti/3.0/usr/lib/ganeti/iallocators/hail")
 SETUP = pathlib.Path("/usr/lib/ganeti/tools/vcluster-setup")
 NEEDED = ["ganeti", "openssh-server", "net-tools", "iproute2"]
 LIMITS = ("min:disk-size=0,cpu-count=1,disk-count=0,memory-size=1,nic-count=0,spindle-use=0/"
@@ -117,7 +119,7 @@ class GanetiCluster:
         lines = [shlex.join(["mount", "-n", "--rbind", str(source), str(target)]) for source, target in pairs]
         (self.folder / "enter").write_text("\n".join(["#!/bin/sh -e", *lines, 'exec "$@"\n']))
         (self.folder / "enter").chmod(0o755)
-        self.use_plugin(PACKAGED_HAIL)
+        self.use_plugin(packaged.hail())
 
     def make_network(self, instances):
         hosts = ["127.0.0.1 localhost", f"{NETWORK}.1 cluster"]

@@ -8,7 +8,7 @@ Usage: hail_live.py --bin DIR [--keep]       Exit status: 0 all well, 1 not, 77 
 import json
 import sys
 
-from ganeti_cluster import call, test_on_cluster
+from ganeti_cluster import call, packaged, test_on_cluster
 
 RECORDER = """#!/bin/sh
 # keeps the request and the answer, then answers
@@ -50,7 +50,7 @@ class Live:
         recorded = newest.with_suffix(".answer").read_text()
         dry = call([self.program, newest]).stdout
         self.check(dry == recorded, f"a dry call gives the same answer: {recorded.strip()[:100]}")
-        reference = call(["/usr/lib/ganeti/3.0/usr/bin/htools", newest], env={"HTOOLS": "hail", "LC_ALL": "C.UTF-8"}).stdout
+        reference = call([packaged.htools(), newest], env={"HTOOLS": "hail", "LC_ALL": "C.UTF-8"}).stdout
         self.check(reference == recorded, "and so does the packaged hail")
         return json.loads(recorded)
 

@@ -80,7 +80,7 @@ def predicted(master, text):
 
 
 class Balancing(MasterTest):
-    @unittest.skipUnless(HTOOLS.exists(), "needs Debian's ganeti-htools-3.0")
+    @unittest.skipUnless(HTOOLS.exists(), "needs the distribution's htools")
     def test_same_jobs_and_output_as_htools(self):
         for words in ([], ["--reason", "rack 4", "--priority=low", "-l", "3"], ["--first-job-group", "--priority=high"],
                       ["-O", "n1.example", "-E"]):
@@ -413,7 +413,7 @@ class SavedPlans(MasterTest):
 
 
 class Squeezing(MasterTest):
-    @unittest.skipUnless(HTOOLS.exists(), "needs Debian's ganeti-htools-3.0")
+    @unittest.skipUnless(HTOOLS.exists(), "needs the distribution's htools")
     def test_same_moves_and_result_as_htools(self):
         theirs, ours = idle(), idle()
         wanted = self.succeed("hsqueeze", "-X", master=theirs, htools=True)

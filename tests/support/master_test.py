@@ -8,9 +8,10 @@ import subprocess
 import tempfile
 import unittest
 
+import packaged
 import servers
 
-HTOOLS = pathlib.Path("/usr/lib/ganeti/3.0/usr/bin/htools")
+HTOOLS = packaged.htools()
 
 
 class MasterTest(unittest.TestCase):

@@ -173,3 +173,34 @@ def find(case, reference, ours):
         if difference.applies(case, reference, ours):
             return difference.name
     return None
+
+
+# Ballast repeats the errors of Haskell's libraries as Debian 12 has them. The rest applies only to a reference from a newer compiler.
+GHC = (9, 0)
+REWORDED = [(rb": withFile: ", b": openFile: "), (rb"\(cannot decode byte sequence starting from \d+\)", b"(invalid byte sequence)"),
+            (rb"\(cannot encode character '\\\d+'\)", b"(invalid character)"), (rb"<socket: \d+>", b"<socket: N>")]
+JSON_TOKEN = re.compile(rb'"(?:[^"\\]|\\.)*"|(?<=[:,\[])\s*([-\d][-+.\deE]*)')
+JSON_NUMBER = re.compile(rb"-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?")
+
+
+def reworded(outcome):
+    def plain(text):
+        for pattern, words in REWORDED:
+            text = re.sub(pattern, words, text)
+        return text
+    return dataclasses.replace(outcome, stdout=plain(outcome.stdout), stderr=plain(outcome.stderr))
+
+
+def has_malformed_number(case):
+    documents = [content for content in case.contents().values() if content.lstrip().startswith((b"{", b"["))]
+    return any(number and not JSON_NUMBER.fullmatch(number) for content in documents for number in JSON_TOKEN.findall(content))
+
+
+def find_with_newer_libraries(case, reference, ours):
+    reference, ours = reworded(reference), reworded(ours)
+    if ours == reference:
+        return "a newer Haskell runtime words an I/O error differently"
+    is_rejected = any(b"Unable to parse JSON" in one.stdout + one.stderr for one in (reference, ours))
+    if is_rejected and has_malformed_number(case):
+        return "a newer JSON library accepts other malformed numbers, such as 01 instead of 1."
+    return find(case, reference, ours)

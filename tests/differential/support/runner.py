@@ -5,6 +5,7 @@ import dataclasses
 import difflib
 import os
 import pathlib
+import re
 import shlex
 import shutil
 import subprocess
@@ -86,6 +87,8 @@ class Pair:
         for tool in ("hbal", "hail", "hspace", "hcheck", "hinfo", "hroller", "hsqueeze", "hscan"):
             (self.links / tool).symlink_to(self.reference)
             (self.ours / tool).symlink_to("htools")
+        version = subprocess.run([self.links / "hbal", "--version"], capture_output=True, text=True, check=True, env=environment()).stdout
+        self.ghc = tuple(map(int, re.search(r"ghc (\d+)\.(\d+)", version).groups()))
         return self
 
     def __exit__(self, *_):

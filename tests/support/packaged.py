@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Where the distribution's Ganeti is. Debian puts each release in a directory of its own, such as 3.0 or 3.1."""
+import pathlib
+
+
+def htools():
+    """The program of the newest installed release. If there is none, the path does not exist."""
+    releases = pathlib.Path("/usr/lib/ganeti")
+    return max(releases.glob("[0-9]*/usr/bin/htools"), default=releases / "VERSION/usr/bin/htools")
+
+
+def hail():
+    return htools().parents[1] / "lib/ganeti/iallocators/hail"
