@@ -23,6 +23,7 @@ SCENARIOS = {
     "guide-package": partial(guide.follow, guide.install_package),
     "allocation": allocation.allocate,
     "rebalance": rebalance.compare,
+    "estimate": rebalance.estimate,
 }
 
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Two nodes are full and two are new. htools' hbal -X and hbal --minimize=time -X each balance them from the same start."""
+"""Two nodes are full and two are new. `compare` balances them with htools and with --minimize, and `estimate` times the default plan."""
+import json
 import time
 
 from . import guide
@@ -11,17 +12,28 @@ INSTANCES = 4
 DISK_MIB = (16, 16, 32, 64, 128)
 # Emulation makes every job slow. The copies are throttled so that, as on real machines, they take a good part of the time.
 RESYNC_KIB_PER_S = 1024
+DEFAULT_KIB_PER_S = 61440
+# At this rate, each copy takes at least twice as long as the rest of its command.
+TIMED_DISK_MIB = (64, 96, 128, 160)
 
 
 def create(cluster, programs, sizes):
     cluster.clear()
     guide.prepare(cluster, programs)
-    cluster.must("gnt-cluster modify -D drbd:metavg=xenvg,dynamic-resync=false,resync-rate=61440")
+    # DRBD 8.4 keeps to resync-rate only without its controller.
+    cluster.must(f"gnt-cluster modify -D 'drbd:metavg=xenvg,dynamic-resync=false,resync-rate={DEFAULT_KIB_PER_S},disk-custom=--c-plan-ahead 0'")
     for number, mib in enumerate(sizes):
         nodes = f"{name_of(1 + number % 2)}:{name_of(2 - number % 2)}"
         done = cluster.add_instance(f"instance{number + 1}", f"-t drbd --disk 0:size={mib} -n {nodes}")
         require(done.status == 0, str(done))
     cluster.must(f"gnt-cluster modify -D drbd:resync-rate={RESYNC_KIB_PER_S}")
+    # A new secondary takes its rate from the primary, which learns the new one only when its disks are activated.
+    for name in cluster.placement():
+        cluster.must(f"gnt-instance activate-disks {name}")
+
+
+def restore(cluster):
+    cluster.must(f"gnt-cluster modify -D drbd:resync-rate={DEFAULT_KIB_PER_S},disk-custom=")
 
 
 def balance(cluster, hbal):
@@ -45,4 +57,19 @@ def compare(cluster, programs, random):
             create(cluster, programs, sizes)
             say(f"{hbal} -X: {balance(cluster, hbal):.0f} s")
     finally:
-        cluster.must("gnt-cluster modify -D drbd:resync-rate=61440")
+        restore(cluster)
+
+
+def estimate(cluster, programs, random):
+    """Reports the estimate against the measured time. The ratio depends on the machine's load, so it is not checked."""
+    sizes = random.choices(TIMED_DISK_MIB, k=INSTANCES)
+    try:
+        create(cluster, programs, sizes)
+        say(f"disks of {sizes} MiB, copied at {RESYNC_KIB_PER_S} KiB/s")
+        seconds = balance(cluster, "hbal --save-plan=plan.json")
+        totals = json.loads(cluster.must("cat plan.json"))["totals"]
+        estimated = totals.get("seconds_at_least", 0)
+        require(totals["bytes"] > 0 and estimated > 0, f"the plan has no copy or no estimate: {totals}")
+        say(f"{totals['steps']} steps: estimated {estimated} s, measured {seconds:.0f} s, ratio {estimated / seconds:.2f}")
+    finally:
+        restore(cluster)
