@@ -33,6 +33,7 @@ ballast_script_test(differential/sources differential differential/run.py --bin 
 ballast_script_test(sources/bad-servers sources sources/bad_servers.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/execute sources sources/execute.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/execute-seeded ganeti sources/execute_seeded.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(sources/move-inputs sources sources/move_inputs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/storage-from sources sources/storage_from.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/storage-metadata sources sources/storage_metadata.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/inputs-stay sources sources/inputs_stay.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/downtime.hpp"
 
+#include <algorithm>
 #include <array>
 #include <set>
 #include <string_view>
@@ -9,6 +10,12 @@
 #include "ballast/plan/exposure.hpp"
 
 namespace ballast::plan {
+
+bool is_interrupted_by(const Step& step) {
+  constexpr auto kCodes = std::to_array<std::string_view>({"RESTARTED", "PAUSED", "MARKED_DOWN"});
+  return std::ranges::any_of(step.risks,
+                             [&](const CodedText& risk) { return contains(kCodes, risk.code); });
+}
 
 Downtime downtime_of(const Plan& plan) {
   constexpr auto kStops =
@@ -24,6 +31,7 @@ Downtime downtime_of(const Plan& plan) {
     if (step.action == "stop") halted.insert(step.subject.name);
     if (step.action == "stop" || step.system.find("stopped_bytes") != nullptr)
       add(step.subject.name);
+    if (is_interrupted_by(step)) add(step.subject.name);
     for (const Unprotected& loss : step.unprotected) {
       if (contains(kStops, loss.what)) add(loss.name);
     }

@@ -28,6 +28,7 @@
 #include "ballast/ganeti/rules/placement_rules.hpp"
 #include "ballast/ganeti/shown/shown.hpp"
 #include "ganeti/cli/options/rows.hpp"
+#include "ganeti/cli/sources/source.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hail {
@@ -73,6 +74,7 @@ OrExit<ganeti::Snapshot> choose_cluster(ganeti::IallocatorDocument& document,
     return tl::unexpected(measured.error());
   if (const auto ruled = apply_rules(document.snapshot, settings.limits, output, newcomers); !ruled)
     return tl::unexpected(ruled.error());
+  document.snapshot.cluster.is_saved_in_full = !repeats_htools(settings, document.snapshot.cluster);
   return std::move(document.snapshot);
 }
 
@@ -199,6 +201,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   PlanWish wish;
   auto started = start_tool(frame(), hail_table, invocation, streams, hail_file_table(wish));
   if (!started) return started.error();
+  follow_local_release(started->settings.load);
   const HailSettings& settings = started->settings;
   Output output(streams, "hail", invocation.program, cli::PlanFormat::Text);
   if (started->arguments.empty()) {

@@ -11,35 +11,46 @@ import re
 import socket
 import sys
 
-from ganeti_cluster import NETWORK, call, test_on_cluster
+from ganeti_cluster import NETWORK, call, packaged, test_on_cluster
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import servers  # noqa: E402
 
-REFERENCE = "/usr/lib/ganeti/3.0/usr/bin/htools"
 TRIES = 10
 INSTANCES = 6
 
 
 class Replay:
-    """Between the programs and the master's socket: asks once for each request, then repeats the answer. What the second program asks must
-    be, to the byte, what the first one asked."""
+    """Between the programs and the master's socket, so that both get the same data. The first program's requests reach the master. The second
+    must make the same ones, except that a query may leave out the last fields."""
 
     def __init__(self, path):
-        self.path, self.known, self.is_open = path, {}, True
+        self.path, self.known, self.is_open = path, [], True
 
     def answer(self, message):
-        if message not in self.known:
-            if not self.is_open:
-                return None
-            with socket.socket(socket.AF_UNIX) as master:
-                master.connect(str(self.path))
-                master.sendall(message + servers.END)
-                answer = b""
-                while not answer.endswith(servers.END):
-                    answer += master.recv(1 << 16)
-            self.known[message] = answer
-        return self.known[message]
+        request = json.loads(message)
+        if not self.is_open:
+            return next(filter(None, (self.repeated(request, *known) for known in self.known)), None)
+        with socket.socket(socket.AF_UNIX) as master:
+            master.connect(str(self.path))
+            master.sendall(message + servers.END)
+            answer = b""
+            while not answer.endswith(servers.END):
+                answer += master.recv(1 << 16)
+        self.known.append((request, answer))
+        return answer
+
+    @staticmethod
+    def repeated(request, first, answer):
+        if request == first:
+            return answer
+        if request["method"] != "Query" or first["method"] != "Query":
+            return None
+        count = len(request["args"][1])
+        if request["args"] != [first["args"][0], first["args"][1][:count], first["args"][2]]:
+            return None
+        result = json.loads(answer.removesuffix(servers.END))["result"]
+        return servers.encoded({"success": True, "result": {"fields": result["fields"][:count], "data": [row[:count] for row in result["data"]]}})
 
 
 class Live:
@@ -60,7 +71,8 @@ class Live:
         return call(["ip", "netns", "exec", self.cluster.name, self.folder / tool, *words], cwd=self.work)
 
     def reference(self, tool, *words):
-        return call(["ip", "netns", "exec", self.cluster.name, "env", f"HTOOLS={tool}", "LC_ALL=C.UTF-8", REFERENCE, *words], cwd=self.work)
+        return call(["ip", "netns", "exec", self.cluster.name, "env", f"HTOOLS={tool}", "LC_ALL=C.UTF-8", packaged.htools(), *words],
+                    cwd=self.work)
 
     def fill(self):
         """Shared files, so that instances can move; all on the first two nodes."""
@@ -77,12 +89,12 @@ class Live:
         for tool, words in (("hinfo", ["-p", "--print-instances"]), ("hbal", ["-C"]), ("hroller", ["--force"]), ("hsqueeze", [])):
             replay = Replay(self.socket)
             with servers.luxi(self.work / "replay.sock", replay.answer) as path:
-                wanted = self.reference(tool, f"-L{path}", *words)
+                done = self.ours(tool, f"-L{path}", *words)
                 replay.is_open = False
-                done = self.ours(tool, f"-L{path}", "--ignore-storage", *words)
+                wanted = self.reference(tool, f"-L{path}", *words)
             (self.work / "replay.sock").unlink()
             same = (done.returncode, done.stdout, done.stderr) == (wanted.returncode, wanted.stdout, wanted.stderr)
-            self.check(same, f"{tool} -L: the same requests and the same output as the reference", done.stdout + done.stderr)
+            self.check(same, f"{tool} -L: the same output as the reference", done.stdout + done.stderr)
 
     def compare_rapi(self):
         """Free memory changes from moment to moment: what the reference says twice, ours must say in between."""

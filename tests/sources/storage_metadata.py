@@ -216,14 +216,14 @@ class Snapshots(LvmTest):
         master = LvmMaster(ROOMY)
         master.create("db", "drbd", ["n1", "n2"], [disk(128, "xenvg"), disk(128, "ssd")])
         self.scan(master)
-        self.assertIn("|" + self.MARKED + "\n", self.file.read_text())
+        self.assertIn("|" + self.MARKED + "|migration=live\n", self.file.read_text())
         (self.work / "edited.data").write_text(self.file.read_text().replace(self.MARKED, column).replace(",metavg=xenvg", ""))
         return self.run_tool("hbal", "-t", "edited.data", "-S", "saved")
 
     def test_unmarked_metadata_of_earlier_releases(self):
         self.assertEqual(self.with_disks("256,drbd8,xenvg;128,drbd8,ssd;128,drbd8,xenvg").stderr.count("Warning"), 0)
         saved = (self.work / "saved.original").read_text()
-        self.assertIn("|256,drbd8,xenvg;128,drbd8,ssd;128,drbd8,xenvg,metadata\n", saved)
+        self.assertIn("|256,drbd8,xenvg;128,drbd8,ssd;128,drbd8,xenvg,metadata|migration=live\n", saved)
         self.assertIn("drbd8,ssd,metavg=xenvg", saved)
 
     def test_misplaced_mark(self):

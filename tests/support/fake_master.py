@@ -29,6 +29,11 @@ class FakeMaster:
         for name, groups in volume_groups.items():
             self.add_node(name, groups)
         self.hypervisor, self.instances, self.tags = hypervisor, {}, []
+        self.version = "3.0.2"
+        self.hvparams = {"kvm": {"migration_mode": "live", "migration_bandwidth": 32}, "xen-pvm": {"migration_mode": "live"},
+                         "xen-hvm": {"migration_mode": "non-live"}}
+        self.drbd = {"resync-rate": 61440, "dynamic-resync": False, "c-max-rate": 61440}
+        self.groups = {"uuid-a": {"name": "default", "diskparams": {}}}
         self.sets, self.jobs = [], {}  # the job sets as submitted; [status, results] by job ID
         self.opcodes = {}  # by job ID
         self.on_submit = self.on_poll = self.on_read = lambda: None
@@ -36,12 +41,13 @@ class FakeMaster:
 
     def add_node(self, name, groups):
         self.nodes[name] = {"groups": dict(groups), "offline": False, "drained": False, "tags": [], "powered": True,
-                            "boot_polls": 0, "responds": True}
+                            "boot_polls": 0, "responds": True, "fields": {}}  # fields replace those of a query
 
     def add(self, name, template, nodes, disks=(), memory=2048, forthcoming=False, tags=()):
         """`disks` are (size, volume group). DRBD metadata goes to the default group, as with Ganeti's default disk parameters."""
         self.instances[name] = {"template": template, "nodes": list(nodes), "disks": list(disks), "memory": memory,
-                                "forthcoming": forthcoming, "tags": list(tags), "running": not forthcoming, "mirror": "in sync"}
+                                "forthcoming": forthcoming, "tags": list(tags), "running": not forthcoming, "mirror": "in sync",
+                                "fields": {}}
 
     def places(self):
         return {name: list(instance["nodes"]) for name, instance in self.instances.items()}
@@ -66,7 +72,7 @@ class FakeMaster:
                 "cnos": 1, "dtotal": node["groups"][DEFAULT_GROUP], "dfree": self.free(name, DEFAULT_GROUP)}
         return {"name": name, "offline": node["offline"], "drained": node["drained"], "vm_capable": True, "group.uuid": "uuid-a",
                 "tags": node["tags"], "ndp/spindle_count": 12, "ndp/exclusive_storage": False, "ndp/cpu_speed": 1.0,
-                **(live if node["responds"] and not node["offline"] else {})}
+                **(live if node["responds"] and not node["offline"] else {}), **node["fields"]}
 
     def instance_row(self, name):
         one = self.instances[name]
@@ -74,7 +80,8 @@ class FakeMaster:
                 "admin_state": "up" if one["running"] else "down", "disks_active": one["running"],
                 "status": "running" if one["running"] else "ADMIN_down", "snodes": one["nodes"][1:], "tags": one["tags"],
                 "be/auto_balance": True, "disk_template": one["template"], "be/spindle_use": 1, "forthcoming": one["forthcoming"],
-                "disk.sizes": [size for size, _ in one["disks"]], "disk.spindles": [None] * len(one["disks"])}
+                "disk.sizes": [size for size, _ in one["disks"]], "disk.spindles": [None] * len(one["disks"]),
+                "be/always_failover": False, "hypervisor": self.hypervisor, **one["fields"]}
 
     def job_row(self, number):
         opcodes = self.opcodes[number]
@@ -130,12 +137,14 @@ class FakeMaster:
             self.on_read()
         rows = {"node": map(self.node_row, self.nodes), "instance": map(self.instance_row, self.instances),
                 "job": map(self.job_row, self.jobs),
-                "group": [{"uuid": "uuid-a", "name": "default", "alloc_policy": "preferred", "ipolicy": POLICY, "tags": []}]}[what]
+                "group": [{"uuid": uuid, "alloc_policy": "preferred", "ipolicy": POLICY, "tags": [], **group}
+                          for uuid, group in self.groups.items()]}[what]
         return {"fields": [], "data": [[[0, row[f]] if f in row else [1 if f == "storage" else 2, None] for f in fields] for row in rows]}
 
     def call_QueryClusterInfo(self):
         return {"name": "c", "master": next(iter(self.nodes)), "tags": self.tags, "ipolicy": POLICY, "default_hypervisor": self.hypervisor,
-                "enabled_disk_templates": ["drbd", "plain", "rbd", "ext"]}
+                "enabled_disk_templates": ["drbd", "plain", "rbd", "ext"], "software_version": self.version, "hvparams": self.hvparams,
+                "enabled_hypervisors": [self.hypervisor], "diskparams": {"drbd": self.drbd}}
 
     def call_SubmitJob(self, opcodes):
         return self.run_job(opcodes)

@@ -15,6 +15,9 @@ struct Downtime {
   std::size_t for_reboot = 0;      ///< the others are shut down to be moved or converted
 };
 
+/// Whether the step asks for a migration that Ganeti does not carry out live.
+bool is_interrupted_by(const Step& step);
+
 Downtime downtime_of(const Plan& plan);
 
 }  // namespace ballast::plan

@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "../model/release.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
 #include "steps.hpp"
@@ -149,11 +150,13 @@ Result<std::vector<std::string>> run_pipeline(Snapshot& snapshot, const Pipeline
       if (node.hypervisor == "kvm") node.node_mem = options.static_kvm_memory;
     }
   }
+  const bool corrects_n1 =
+      options.corrected_n1 || (!options.uncorrected_n1 && has_corrected_n1(cluster.ganeti_version));
   std::vector<std::string> messages;
   for (std::size_t i = cluster.nodes.size(); i-- > 0;) {
     auto message = finish_statistics(cluster, cluster.nodes[i], snapshot.state.nodes[i]);
     if (message) messages.push_back(std::move(*message));
-    if (options.corrected_n1) correct_n1(cluster.nodes[i], snapshot.state.nodes[i]);
+    if (corrects_n1) correct_n1(cluster.nodes[i], snapshot.state.nodes[i]);
   }
   return messages;
 }

@@ -61,14 +61,32 @@ void note_master_reboot(Findings& found) {
                   listed(waiting), of_count(waiting.size(), "stays", "stay")));
 }
 
+/// A step records how Ganeti migrates its instance, unless the snapshot did not say.
+bool is_unknown_migration(const plan::Step& step) {
+  constexpr auto kMigrating = std::to_array<std::string_view>(
+      {"migrate", "replace_and_migrate", "migrate_and_replace", "replace_primary"});
+  std::string_view action = step.action;
+  if (action.starts_with("undo_")) action.remove_prefix(std::string_view("undo_").size());
+  return contains(kMigrating, action) && step.system.find("migration") == nullptr &&
+         !plan::is_interrupted_by(step);
+}
+
 void check_downtime(Findings& found) {
   note_master_reboot(found);
   const plan::Downtime downtime = plan::downtime_of(found.plan);
-  const std::size_t all = downtime.names.size();
-  if (all == 0) {
-    found.pass("no instance is shut down");
+  if (downtime.names.empty()) {
+    found.pass(std::ranges::any_of(found.plan.steps, is_unknown_migration)
+                   ? "no instance restarts unless it has always_failover"
+                   : "no instance is shut down");
     return;
   }
+  // The risks of these steps fail the check through the table of codes.
+  std::set<std::string_view> interrupted;
+  for (const plan::Step& step : found.plan.steps) {
+    if (plan::is_interrupted_by(step)) interrupted.insert(step.subject.name);
+  }
+  const std::size_t all = std::max(downtime.names.size() - interrupted.size(), downtime.for_reboot);
+  if (all == 0) return;
   std::string when = fmt::format("({} during a reboot, {} for a disk copy)", downtime.for_reboot,
                                  all - downtime.for_reboot);
   if (downtime.for_reboot == all) when = "during a reboot";

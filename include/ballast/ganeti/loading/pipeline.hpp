@@ -29,6 +29,8 @@ struct PipelineOptions {
   /// Measured loads (MonD): called once all nodes are finished, before the memory statistics. May
   /// be empty.
   std::function<Status(Snapshot&)> measured_loads;
+  /// Keeps the N+1 check of Ganeti 3.0, even if Cluster::ganeti_version has the corrected one.
+  bool uncorrected_n1 = false;
 };
 
 /// Runs the whole pipeline in place. The warnings are the reference's messages about inconsistent

@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <array>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/backend/objects/silent_node.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
@@ -63,19 +65,29 @@ enum Index : std::size_t {
   SpindleUse,
   Sizes,
   Spindles,
-  Forthcoming
+  Forthcoming,
+  AlwaysFailover,  ///< htools does not ask for the fields from here on.
+  Hypervisor
 };
 }
-constexpr std::array<std::string_view, 14> kInstanceFields{
+constexpr std::array<std::string_view, 16> kInstanceFields{
     "name",           "disk_usage", "be/memory",     "be/vcpus",        "status",
     "pnode",          "snodes",     "tags",          "be/auto_balance", "disk_template",
-    "be/spindle_use", "disk.sizes", "disk.spindles", "forthcoming"};
+    "be/spindle_use", "disk.sizes", "disk.spindles", "forthcoming",     "be/always_failover",
+    "hypervisor"};
 
 namespace group_at {
-enum Index : std::size_t { Uuid, Name, Policy, Limits, Tags };
+enum Index : std::size_t { Uuid, Name, Policy, Limits, Tags, DiskParameters };
 }
-constexpr std::array<std::string_view, 5> kGroupFields{"uuid", "name", "alloc_policy", "ipolicy",
-                                                       "tags"};
+constexpr std::array<std::string_view, 6> kGroupFields{"uuid",    "name", "alloc_policy",
+                                                       "ipolicy", "tags", "diskparams"};
+
+template <class Inputs, class Fields>
+constexpr bool are_queried(const Inputs& inputs, const Fields& fields) {
+  return std::ranges::all_of(inputs, [&](const auto& one) { return contains(fields, one.field); });
+}
+static_assert(are_queried(kNodeInputs, kNodeFields) &&
+              are_queried(kInstanceInputs, kInstanceFields));
 
 template <std::size_t N>
 std::string query(std::string_view what, const std::array<std::string_view, N>& fields,
@@ -84,9 +96,10 @@ std::string query(std::string_view what, const std::array<std::string_view, N>& 
                      fmt::join(fields.begin(), fields.begin() + count, "\",\""));
 }
 
-Status check_length(const LuxiRow& row, std::string_view what, std::size_t least,
-                    std::size_t most) {
-  if (row.size() >= least && row.size() <= most) return {};
+/// A recorded response may have only the fields that htools asks for.
+Status check_length(const LuxiRow& row, std::string_view what, std::size_t of_htools,
+                    std::size_t all) {
+  if (row.size() == of_htools || row.size() == all) return {};
   return fail(fmt::format("Invalid {} query result: {}", what, internal(row)));
 }
 
@@ -102,12 +115,17 @@ void read_if_good(Target& target, const LuxiFields& fields, std::size_t index, C
   if (const auto value = fields.bare(index, convert)) target = *value;
 }
 
+/// Missing if the master has no value for the field.
+Value cell_if_good(const LuxiRow& row, std::size_t index) {
+  if (index >= row.size()) return {};
+  return LuxiFields(row, {}, {}).bare(index, to_itself).value_or(Value());
+}
+
 /// The field "storage" in the form that read_node_storage reads; a master that does not know it
 /// tells nothing.
 Status read_storage(Node& node, const LuxiRow& row, Cluster& cluster) {
-  if (row.size() <= node_at::Storage) return {};
-  const auto list = LuxiFields(row, {}, {}).bare(node_at::Storage, to_itself);
-  return list ? read_storage_list(node, *list, cluster) : Status();
+  const Value list = cell_if_good(row, node_at::Storage);
+  return list.is_missing() ? Status() : read_storage_list(node, list, cluster);
 }
 
 }  // namespace
@@ -119,7 +137,8 @@ std::string instance_query() { return query("instance", kInstanceFields); }
 std::string group_query() { return query("group", kGroupFields); }
 
 Status LuxiReader::read_group(const LuxiRow& row) {
-  if (auto status = check_length(row, "group", kGroupFields.size(), kGroupFields.size()); !status)
+  if (auto status = check_length(row, "group", group_at::DiskParameters, kGroupFields.size());
+      !status)
     return status;
   Group group;
   auto name = name_in_row(row, group_at::Name, "group");
@@ -131,6 +150,7 @@ Status LuxiReader::read_group(const LuxiRow& row) {
   if (!e) e = fields.read(group.policy, group_at::Limits, "ipolicy", to_instance_policy);
   if (!e) e = fields.read(group.tags, group_at::Tags, "tags", json::to_strings);
   if (e) return fail(std::move(*e));
+  parameters_.add_group(cell_if_good(row, group_at::DiskParameters));
   builder_.add(std::move(group));
   return {};
 }
@@ -201,7 +221,8 @@ MaybeError LuxiReader::read_live_figures(Node& node, const LuxiFields& fields) {
 }
 
 Status LuxiReader::read_instance(const LuxiRow& row) {
-  if (auto status = check_length(row, "instance", kInstanceFields.size(), kInstanceFields.size());
+  if (auto status =
+          check_length(row, "instance", instance_at::AlwaysFailover, kInstanceFields.size());
       !status)
     return status;
   Instance instance;
@@ -212,6 +233,8 @@ Status LuxiReader::read_instance(const LuxiRow& row) {
   if (auto e = read_instance_into(instance, placement, LuxiFields(row, "Instance", instance.name)))
     return fail(std::move(*e));
   set_usual_takings(instance);
+  parameters_.add_instance(cell_if_good(row, instance_at::AlwaysFailover),
+                           cell_if_good(row, instance_at::Hypervisor));
   builder_.add(std::move(instance), placement);
   return {};
 }
@@ -273,6 +296,7 @@ Status LuxiReader::read_cluster(Value info) {
   if (!e) e = read_into(master, data, "master", json::to_string);
   if (!e) e = read_into(hypervisor, data, "default_hypervisor", to_hypervisor);
   if (e) return fail(std::move(*e));
+  parameters_.apply(info, builder_.cluster());
   return builder_.set_cluster(hypervisor, master);
 }
 

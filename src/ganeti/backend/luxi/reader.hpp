@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "../objects/move_inputs.hpp"
 #include "ballast/ganeti/backend/luxi/reply.hpp"
 #include "ballast/ganeti/backend/objects/object_reader.hpp"
 #include "ballast/ganeti/backend/objects/snapshot_builder.hpp"
@@ -37,6 +38,7 @@ class LuxiReader {
 
   bool ignore_storage_;
   SnapshotBuilder builder_;
+  MoveParameters parameters_;
 };
 
 }  // namespace ballast::ganeti

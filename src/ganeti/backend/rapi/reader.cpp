@@ -23,6 +23,7 @@ Status RapiReader::read_group(Value object) {
   if (!e) e = read_into(group.policy, data, "ipolicy", to_instance_policy);
   if (!e) e = read_into(group.tags, data, "tags", json::to_strings);
   if (e) return fail(std::move(*e));
+  parameters_.add_group(object.member("diskparams"));
   builder_.add(std::move(group));
   return {};
 }
@@ -55,6 +56,8 @@ Status RapiReader::read_instance(Value object) {
       disks.size() == instance.disks.size()) {
     if (auto status = read_disk_units(instance, object, builder_.cluster()); !status) return status;
   }
+  parameters_.add_instance(object.member("beparams").member("always_failover"),
+                           object.member("hypervisor"));
   builder_.add(std::move(instance), placement);
   return {};
 }
@@ -68,6 +71,7 @@ Status RapiReader::read_info(Value object) {
   if (!e) e = read_into(builder_.cluster().policy, data, "ipolicy", to_instance_policy);
   if (!e) e = read_into(hypervisor, data, "default_hypervisor", to_hypervisor);
   if (e) return fail(std::move(*e));
+  parameters_.apply(object, builder_.cluster());
   return builder_.set_cluster(hypervisor, master);
 }
 

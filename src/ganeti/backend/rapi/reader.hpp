@@ -3,6 +3,7 @@
 // first error wins.
 #pragma once
 
+#include "../objects/move_inputs.hpp"
 #include "ballast/ganeti/backend/objects/object_reader.hpp"
 #include "ballast/ganeti/backend/objects/snapshot_builder.hpp"
 
@@ -34,6 +35,7 @@ class RapiReader {
   bool state_of_record_;
   bool has_storage_ = false;
   SnapshotBuilder builder_;
+  MoveParameters parameters_;
 };
 
 }  // namespace ballast::ganeti

@@ -106,6 +106,7 @@ void set_metadata_units(Cluster& cluster, const MetadataGroups& names) {
 
 std::vector<std::string> apply_storage(Snapshot& snapshot, const StorageFacts& facts) {
   Cluster& cluster = snapshot.cluster;
+  cluster.is_saved_in_full = true;
   for (Node& node : cluster.nodes) {
     if (is_queried(node)) set_units(node, cluster, facts);
   }

@@ -6,6 +6,7 @@
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
+#include "parameters.hpp"
 #include "rows.hpp"
 
 namespace ballast::ganeti {
@@ -70,19 +71,15 @@ PolicyReader::PolicyReader(Cluster& cluster) : cluster_(cluster) {
   }
 }
 
-Status PolicyReader::set(const std::string& owner, InstancePolicy policy) {
-  if (owner.empty()) {
-    cluster_.policy = std::move(policy);
-    return {};
-  }
+Result<Group*> PolicyReader::group_of(const std::string& owner) {
+  if (owner.empty()) return nullptr;
   const auto [first, last] = groups_.equal_range(owner);
   if (first == last || std::next(first) != last)
     return fail(fmt::format("Wrong number of elems found with name {}", owner));
-  cluster_.groups[first->second.index()].policy = std::move(policy);
-  return {};
+  return &cluster_.groups[first->second.index()];
 }
 
-Status PolicyReader::read(std::string_view line) {
+Status PolicyReader::read(std::string_view line, Place place) {
   constexpr std::size_t kColumns = 6;
   const Fields fields = split_fields(line, kColumns);
   if (fields.count < kColumns) {
@@ -99,7 +96,11 @@ Status PolicyReader::read(std::string_view line) {
   policy.vcpu_ratio = row.real(owner + "/vcpu_ratio", fields.at[4]);
   policy.spindle_ratio = row.real(owner + "/spindle_ratio", fields.at[5]);
   if (row.failed()) return fail(row.error());
-  return set(owner, std::move(policy));
+  const Result<Group*> group = group_of(owner);
+  if (!group) return fail(group.error());
+  (*group == nullptr ? cluster_.policy : (*group)->policy) = std::move(policy);
+  place.column += line.size() - fields.rest.size();
+  return read_policy_parameters(fields, place, cluster_, *group);
 }
 
 std::string policy_line(std::string_view owner, const InstancePolicy& policy) {

@@ -15,11 +15,12 @@ class PolicyReader {
  public:
   explicit PolicyReader(Cluster& cluster);
 
-  /// One line: sets the cluster's policy (empty owner) or a group's.
-  Status read(std::string_view line);
+  /// One line: sets the cluster's policy (empty owner) or a group's. `place` is its start.
+  Status read(std::string_view line, Place place);
 
  private:
-  Status set(const std::string& owner, InstancePolicy policy);
+  /// Null for the cluster.
+  Result<Group*> group_of(const std::string& owner);
 
   Cluster& cluster_;
   /// Name or UUID -> each group that has it.

@@ -8,6 +8,7 @@
 #include "ballast/core/utf8.hpp"
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "name_index.hpp"
+#include "parameters.hpp"
 #include "policy.hpp"
 #include "rows.hpp"
 #include "storage.hpp"
@@ -108,8 +109,11 @@ class TextReader {
     if (!status) return status;
     cluster.tags.assign(sections_.at[3].begin(), sections_.at[3].end());
     PolicyReader policies(cluster);
-    return read_section(sections_.at[4], kPolicyLine,
-                        std::bind_front(&PolicyReader::read, &policies));
+    status = read_section(sections_.at[4], kPolicyLine, [&](const std::string_view& line) {
+      return policies.read(line, {file_, sections_.line_number(line), 1});
+    });
+    cluster.is_saved_in_full = has_parameters(cluster);
+    return status;
   }
 
   Status read_group(std::string_view line);
@@ -239,7 +243,7 @@ NodeId TextReader::read_node_name(RowReader& row, std::string_view text,
 
 Status TextReader::read_instance(const std::string_view& line) {
   constexpr std::size_t kNeeded = 10;
-  const Fields fields = split_fields(line, kNeeded + 3);
+  Fields fields = split_fields(line, kNeeded + 3);
   if (fields.count < kNeeded)
     return fail(fmt::format("Invalid/incomplete instance data: '{}'", shown_fields(line)));
   const std::string_view name = fields.at[0];
@@ -284,6 +288,11 @@ Status TextReader::read_instance(const std::string_view& line) {
   disk.size_mib = instance.disk_mib;
   disk.taken_mib = instance.disk_mib;
   instance.disks.push_back(std::move(disk));
+  if (fields.has_rest) {
+    if (Status read = read_instance_parameters(fields, place_of(line, fields.rest), instance);
+        !read)
+      return read;
+  }
   if (Status told = read_disks(line, fields, instance); !told) return told;
   snapshot_.cluster.instances.push_back(std::move(instance));
   snapshot_.state.placements.push_back(placement);

@@ -9,6 +9,7 @@
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
+#include "parameters.hpp"
 #include "policy.hpp"
 #include "storage.hpp"
 
@@ -56,6 +57,7 @@ class TextWriter {
                    join(instance.tags, ","), instance.spindle_use,
                    spindles ? std::to_string(*spindles) : "-", flag(instance.is_forthcoming));
     if (needs_disks(instance, placement)) text_ += '|' + disks_column(cluster_, instance);
+    if (cluster_.is_saved_in_full) text_ += instance_parameters(instance);
     text_ += '\n';
   }
 
@@ -70,12 +72,18 @@ class TextWriter {
     text_ += '\n';
     for (const std::string& tag : cluster_.tags) text_ += tag + '\n';
     text_ += '\n';
-    text_ += policy_line("", cluster_.policy) + '\n';
-    for (const Group& each : cluster_.groups) text_ += policy_line(each.name, each.policy) + '\n';
+    policy("", cluster_.policy, nullptr);
+    for (const Group& each : cluster_.groups) policy(each.name, each.policy, &each);
     return std::move(text_);
   }
 
  private:
+  void policy(std::string_view owner, const InstancePolicy& limits, const Group* of_group) {
+    text_ += policy_line(owner, limits);
+    if (cluster_.is_saved_in_full) text_ += policy_parameters(cluster_, of_group);
+    text_ += '\n';
+  }
+
   /// Moves change NodeState::free_disk by disks of every unit, but the column describes only the
   /// default volume group.
   [[nodiscard]] std::int64_t free_disk(const Node& node, const NodeState& state) const {

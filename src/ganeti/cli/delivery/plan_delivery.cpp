@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 
+#include "../../model/release.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
@@ -31,6 +32,9 @@ void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, 
   plan.tool = output.role();
   if (plan.options.is_null()) plan.options = shaping_options(settings);
   if (force) plan.options.set("ignore-soft-errors", true);
+  // The plan may be checked against a snapshot that does not have the version.
+  if (!settings.load.uncorrected_n1 && has_corrected_n1(snapshot.cluster.ganeti_version))
+    plan.options.set("corrected-n1", true);
   plan.tool_version = kVersion;
   plan.fingerprint = fingerprint(snapshot.cluster, snapshot.state);
   for (InputWarning& one : warnings_about(snapshot)) {

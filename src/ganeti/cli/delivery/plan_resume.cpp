@@ -425,12 +425,8 @@ tl::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const plan
   if (!report.problems.empty())
     return tl::unexpected(renamed(std::move(report.problems), rest.numbers));
   Snapshot after = now;
-  after.cluster = state.cluster();
+  after.cluster = with_free_memory_of(state.cluster(), state.state());
   after.state = state.state();
-  // What a node reports as free goes with its instances; what its records do not explain stays.
-  for (std::size_t n = 0; n < after.cluster.nodes.size(); ++n) {
-    after.cluster.nodes[n].free_mem += now.state.nodes[n].inst_mem - after.state.nodes[n].inst_mem;
-  }
   return after;
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "../../backend/objects/move_inputs.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
@@ -52,11 +53,52 @@ std::vector<std::string> layout_differences(const Layout& expected, const Layout
     } else if (nodes_text(guest) != nodes_text(planned)) {
       found.push_back(
           fmt::format("{} is on {} instead of {}", name, nodes_text(guest), nodes_text(planned)));
-    } else if (guest.memory_mib != planned.memory_mib || guest.disk_mib != planned.disk_mib) {
-      found.push_back(name + " was resized");
     }
   }
   return found;
+}
+
+/// `what` is "node" or "instance".
+template <class Inputs>
+Result<InputValues> read_inputs(const LuxiMaster& master, std::string_view what,
+                                const Inputs& inputs) {
+  auto fields = mapped(inputs, &Inputs::value_type::field);
+  fields.emplace_back("name");
+  auto rows = master.rows(what, fields);
+  if (!rows) return fail(rows.error());
+  InputValues values;
+  for (const ValueList& row : *rows) {
+    if (const auto* name = row.back().template get<std::string>()) values[*name] = row;
+  }
+  return values;
+}
+
+/// Replaces the master's values with those that the plan was made with.
+template <class Inputs, class Object>
+void expect_planned(InputValues& values, const Inputs& inputs, const Cluster& cluster,
+                    const std::vector<Object>& objects) {
+  for (const Object& object : objects) {
+    const auto row = values.find(object.name);
+    for (std::size_t i = 0; row != values.end() && i < inputs.size(); ++i) {
+      Value planned = inputs[i].planned == nullptr ? Value() : inputs[i].planned(cluster, object);
+      if (!planned.is_null()) row->second[i] = std::move(planned);
+    }
+  }
+}
+
+/// Adds a line for each input of one of the `names` that has changed.
+template <class Inputs>
+void add_input_changes(std::vector<std::string>& lines, std::string_view prefix,
+                       const Inputs& inputs, const InputValues& expected, const InputValues& now,
+                       const NameSet& names, const NameSet& to_move) {
+  for (const std::string& name : names) {
+    if (!expected.contains(name) || !now.contains(name)) continue;
+    for (std::size_t i = 0; i < inputs.size(); ++i) {
+      const bool matters = !inputs[i].is_for_moves_only || to_move.contains(name);
+      if (matters && expected.at(name)[i] != now.at(name)[i])
+        append_once(lines, fmt::format("{}{} {}", prefix, name, inputs[i].change));
+    }
+  }
 }
 
 tl::unexpected<Error> unreadable(const Error& error) {
@@ -69,8 +111,7 @@ std::string fault_lines(const std::vector<MirrorFault>& faults) {
   return "\n  " + joined(faults, "\n  ", &MirrorFault::text) + "\n" + faults.front().advice;
 }
 
-// The snapshot's sizes and offline flags depend on options such as -O, so those come from the
-// master.
+// The snapshot's offline flags depend on options such as -O, so those come from the master.
 Status ClusterWatch::start(const Snapshot& snapshot) {
   const auto now = master_.layout();
   if (!now) return unreadable(now.error());
@@ -86,6 +127,14 @@ Status ClusterWatch::start(const Snapshot& snapshot) {
     guest.secondary = place.secondary.is_none() ? "" : cluster[place.secondary].name;
     expected_.instances[cluster[id].name] = std::move(guest);
   }
+  auto of_nodes = read_inputs(master_, "node", kNodeInputs);
+  if (!of_nodes) return unreadable(of_nodes.error());
+  auto of_instances = read_inputs(master_, "instance", kInstanceInputs);
+  if (!of_instances) return unreadable(of_instances.error());
+  node_inputs_ = std::move(*of_nodes);
+  instance_inputs_ = std::move(*of_instances);
+  expect_planned(node_inputs_, kNodeInputs, cluster, cluster.nodes);
+  expect_planned(instance_inputs_, kInstanceInputs, cluster, cluster.instances);
   return {};
 }
 
@@ -97,14 +146,23 @@ NameSet ClusterWatch::instances_on(const NameSet& nodes) const {
   return names;
 }
 
-Status ClusterWatch::confirm(const NameSet& nodes, const NameSet& instances) {
-  return wait_for_jobs(nodes, instances).and_then([&] { return compare(nodes); });
+Status ClusterWatch::confirm(const NameSet& nodes, const NameSet& instances, bool will_move) {
+  return wait_for_jobs(nodes, instances).and_then([&] {
+    return compare(nodes, will_move ? instances : NameSet());
+  });
 }
 
-Status ClusterWatch::compare(const NameSet& nodes) const {
+Status ClusterWatch::compare(const NameSet& nodes, const NameSet& to_move) const {
   const auto now = master_.layout();
   if (!now) return unreadable(now.error());
-  const std::vector<std::string> differences = layout_differences(expected_, *now, nodes);
+  const auto of_nodes = read_inputs(master_, "node", kNodeInputs);
+  if (!of_nodes) return unreadable(of_nodes.error());
+  const auto of_instances = read_inputs(master_, "instance", kInstanceInputs);
+  if (!of_instances) return unreadable(of_instances.error());
+  std::vector<std::string> differences = layout_differences(expected_, *now, nodes);
+  add_input_changes(differences, "node ", kNodeInputs, node_inputs_, *of_nodes, nodes, {});
+  add_input_changes(differences, "", kInstanceInputs, instance_inputs_, *of_instances,
+                    instances_on(nodes), to_move);
   if (differences.empty()) return {};
   return fail("the cluster has changed since the plan was made: " + listed(differences));
 }
@@ -157,6 +215,8 @@ Result<std::vector<MirrorFault>> ClusterWatch::wait_for_mirrors(const NameSet& a
 
 Status ClusterWatch::wait_for_jobs(const NameSet& nodes, const NameSet& instances) {
   const auto interferes = [&](const QueuedJob::Operation& operation) {
+    // The summary of this opcode names the group, and not the nodes.
+    if (operation.name == "GROUP_ASSIGN_NODES") return true;
     return operation.changes_layout() &&
            std::ranges::any_of(operation.name.starts_with("NODE_") ? nodes : instances,
                                [&](const std::string& name) { return operation.is_on(name); });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -12,6 +13,8 @@
 namespace ballast::ganeti::cli {
 
 using NameSet = std::set<std::string>;
+/// For each node or instance, the values of its table in move_inputs.hpp.
+using InputValues = std::map<std::string, ValueList>;
 
 /// One indented line for each fault, and the advice for the first.
 std::string fault_lines(const std::vector<MirrorFault>& faults);
@@ -29,10 +32,11 @@ class ClusterWatch {
   /// The instances that are expected on one of the nodes, as primary or secondary.
   [[nodiscard]] NameSet instances_on(const NameSet& nodes) const;
 
-  /// Waits for the jobs of others on the `nodes` and `instances`, and then compares.
-  Status confirm(const NameSet& nodes, const NameSet& instances);
+  /// Waits for the jobs of others on the `nodes` and `instances`, and then compares. `will_move`
+  /// says that the `instances` have yet to move.
+  Status confirm(const NameSet& nodes, const NameSet& instances, bool will_move = false);
   /// Fails if one of the nodes, or an instance on one of them, is not as expected.
-  [[nodiscard]] Status compare(const NameSet& nodes) const;
+  [[nodiscard]] Status compare(const NameSet& nodes, const NameSet& to_move = {}) const;
 
   /// Fails if one of the nodes is down without being marked offline.
   [[nodiscard]] Status ping(const NameSet& nodes) const;
@@ -50,6 +54,8 @@ class ClusterWatch {
   const LuxiMaster& master_;
   JobRunner& runner_;
   Layout expected_;
+  InputValues node_inputs_;
+  InputValues instance_inputs_;
   std::string last_reason_;
 };
 

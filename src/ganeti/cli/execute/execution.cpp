@@ -12,6 +12,8 @@
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/backend/luxi/client.hpp"
+#include "ballast/ganeti/cli/sources/load.hpp"
+#include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/window.hpp"
 #include "opcodes.hpp"
 #include "skipped_steps.hpp"
@@ -91,6 +93,14 @@ Status Execution::begin(std::size_t job_sets) {
   return watch_.start(snapshot_);
 }
 
+// Scripts may compare the output of a run in job sets with that of htools.
+void Execution::tell(const std::string& line) {
+  if (is_by_dependencies_ || !repeats_htools(settings_, snapshot_.cluster))
+    return runner_.progress(line + "\n");
+  output_.hint(line);
+  output_.flush();
+}
+
 bool Execution::starts_set(bool may_stop) {
   const std::string stop = may_stop ? JobRunner::stop_request() : "";
   if (!is_stopped_ && may_stop && output_.has_write_error()) {
@@ -112,6 +122,7 @@ bool Execution::starts_set(bool may_stop) {
 Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_only) {
   if (steps.empty() || is_stopped_) return {};
   const Cluster& cluster = snapshot_.cluster;
+  tell("Checking the cluster before the first job");
   const auto faults = watch_.mirror_faults(touched_by(cluster, steps).instances);
   if (!faults) return fail(faults.error());
   const auto skipped = steps_to_skip(snapshot_, steps, watch_.expected(), *faults,
@@ -120,6 +131,14 @@ Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_onl
     const std::string& name = cluster[steps[index].instance].name;
     output_.note(fmt::format("Warning: skipping move {} ({}): {}\n", index + 1, name, reason));
     problems_.push_back(fmt::format("move {} ({}) was skipped: {}", index + 1, name, reason));
+  }
+  // The output of htools, which is the default, does not show the downtime.
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const BalanceStep& step = steps[i];
+    if (skipped.contains(i) || !cluster[step.instance].is_interrupted_by_move()) continue;
+    for (const plan::CodedText& risk :
+         move_step(cluster, 1, step.instance, step.move, step.before, step.after).risks)
+      output_.note(fmt::format("Warning: move {}: {}\n", i + 1, risk.text));
   }
   for (const MirrorFault& fault : *faults) {
     if (fault.kind == MirrorFault::Kind::Syncing) syncing_.insert(fault.instance);
@@ -203,7 +222,7 @@ Result<std::vector<EndedJob>> Execution::start_moves(std::span<const BalanceStep
   const Touched changing = touched_by(cluster, running);
   for (const std::string& name : changing.nodes) checked.nodes.erase(name);
   for (const std::string& name : changing.instances) checked.instances.erase(name);
-  return watch_.confirm(checked.nodes, checked.instances).and_then([&] {
+  return watch_.confirm(checked.nodes, checked.instances, true).and_then([&] {
     return runner_.submit(
         mapped(set, [&](const BalanceStep& step) { return move_job(cluster, step); }));
   });
@@ -355,7 +374,14 @@ Status Execution::verify() {
 Exit Execution::end(Status status) {
   const std::string& tool = output_.role();
   const bool is_aborted = !status;
+  // A run without jobs stays quiet, for cron.
+  const bool is_told = runner_.has_submitted();
+  if (status && is_told) tell("Checking the final placement and the mirrors");
   if (status) status = verify();
+  if (status && is_told) {
+    tell(is_stopped_ || !problems_.empty() ? "The final check passed for the jobs that ran"
+                                           : "The final check passed");
+  }
   if (!problems_.empty()) {
     output_.note(fmt::format("Error: {}: The plan was not completed:\n  {}\n", tool,
                              fmt::join(problems_, "\n  ")));

@@ -31,6 +31,8 @@ class Execution {
   Exit end(Status status);
 
  private:
+  /// Says what the run is doing while no job runs.
+  void tell(const std::string& line);
   /// Whether the next job set may start. If so, it counts as started.
   bool starts_set(bool may_stop = true);
   /// Checks the cluster, but for the nodes of the `running` steps, and submits the jobs of `set`.

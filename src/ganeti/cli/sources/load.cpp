@@ -116,6 +116,7 @@ PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisati
   options.default_storage = load.default_storage;
   options.ignore_storage = load.ignore_storage;
   options.corrected_n1 = load.corrected_n1;
+  options.uncorrected_n1 = load.uncorrected_n1;
   return options;
 }
 
@@ -270,6 +271,7 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
     if (const auto unique = need_unique_names(*snapshot, output); !unique)
       return tl::unexpected(unique.error());
   }
+  if (!repeats_htools(settings, snapshot->cluster)) snapshot->cluster.is_saved_in_full = true;
   if (const auto ruled = apply_rules(*snapshot, settings.limits, output, newcomers); !ruled)
     return tl::unexpected(ruled.error());
   return std::move(*snapshot);

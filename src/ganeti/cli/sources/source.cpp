@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "source.hpp"
 
+#include "../../model/release.hpp"
+#include "ballast/core/file.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/utf8.hpp"
 #include "ballast/ganeti/backend/json/json.hpp"
@@ -10,6 +12,8 @@
 #include "ballast/ganeti/cli/sources/live_source.hpp"
 
 #include <fmt/format.h>
+
+#include <cstdlib>
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -27,6 +31,16 @@ OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& loa
 }
 
 }  // namespace
+
+std::string below_ganeti_root(std::string_view path) {
+  const char* root = std::getenv("GANETI_ROOTDIR");  // NOLINT(concurrency-mt-unsafe)
+  return fmt::format("{}{}", root == nullptr ? "" : root, path);
+}
+
+void follow_local_release(LoadSettings& load) {
+  const auto version = read_file(below_ganeti_root("/var/lib/ganeti/ssconf_release_version"));
+  if (!load.uncorrected_n1 && version && has_corrected_n1(*version)) load.corrected_n1 = true;
+}
 
 int fail_on_loading(const Error& error, Output& output) {
   if (!error.place.file.empty()) return output.fail_at(error);

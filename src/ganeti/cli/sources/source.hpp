@@ -26,4 +26,10 @@ OrExit<Snapshot> read_source(const Settings& settings, Output& output);
 /// The reference's words for a file that is not UTF-8.
 [[nodiscard]] int fail_on_invalid_bytes(const std::string& path, Output& output);
 
+/// A path of Ganeti on this machine, below $GANETI_ROOTDIR if that is set.
+std::string below_ganeti_root(std::string_view path);
+
+/// An allocator request does not have Ganeti's version, but the master on which hail runs does.
+void follow_local_release(LoadSettings& load);
+
 }  // namespace ballast::ganeti::cli

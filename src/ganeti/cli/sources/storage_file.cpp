@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdlib>
 #include <set>
 
 #include "ballast/core/find.hpp"
@@ -17,6 +16,7 @@
 #include "ballast/ganeti/backend/text/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 #include "ballast/ganeti/model/ids_of.hpp"
+#include "source.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -34,11 +34,6 @@ Result<Snapshot> read_saved_units(const std::string& path, const LoadSettings& l
   if (!saved->cluster.has_storage)
     return fail("it has no storage units; create it with `hscan --storage`");
   return saved;
-}
-
-std::string below_ganeti_root(std::string_view path) {
-  const char* root = std::getenv("GANETI_ROOTDIR");  // NOLINT(concurrency-mt-unsafe)
-  return fmt::format("{}{}", root == nullptr ? "" : root, path);
 }
 
 /// The master's configuration, if it is that of `cluster`. The file is readable only for root and

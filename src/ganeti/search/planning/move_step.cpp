@@ -3,6 +3,7 @@
 #include "ballast/core/bytes.hpp"
 #include "ballast/ganeti/moves/kinds.hpp"
 
+#include "../../model/migration.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/ganeti/search/planning/node_step.hpp"
 #include "ballast/plan/exposure.hpp"
@@ -92,6 +93,34 @@ std::string loss_of(const Instance& instance, MoveKind kind) {
   return row_of(kind).has(Leg::Replace) ? plan::exposure::kSecondary : "";
 }
 
+/// Records how the instance gets to its new primary node, if that is known.
+void describe_migration(const Instance& instance, MoveKind kind, plan::Step& step) {
+  if (is_copied_whole(instance, kind) || ends_of(kind).primary == MoveEnd::Primary) return;
+  if (!instance.is_running() || instance.is_forthcoming) {
+    // Some actions do not say that the instance is down.
+    if (step.action == row_of(kind).action) step.system.set("migration", "stopped");
+    return;
+  }
+  if (instance.migration != Migration::Unknown)
+    step.system.set("migration", word_of(instance.migration));
+  const char* twice = std::ranges::count(row_of(kind).legs, Leg::Swap) > 1 ? " twice" : "";
+  if (instance.status == InstanceStatus::ErrorUp) {
+    step.risks.push_back(
+        {"MARKED_DOWN",
+         instance.name + " runs although it is marked as down, so -X shuts it down"});
+  } else if (instance.migration == Migration::Restart) {
+    step.risks.push_back(
+        {"RESTARTED",
+         fmt::format("{} has always_failover, so Ganeti restarts it{}", instance.name, twice)});
+  } else if (instance.migration == Migration::Paused) {
+    step.risks.push_back(
+        {"PAUSED",
+         fmt::format(
+             "{} is paused{} while its memory is copied, because migration_mode is non-live",
+             instance.name, twice)});
+  }
+}
+
 bool is_action_of_kind(std::string_view action, MoveKind kind, const Instance& instance) {
   return action == action_of(kind, instance, true) || action == action_of(kind, instance, false);
 }
@@ -133,6 +162,7 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
   }
   if (std::string loss = loss_of(instance, move.kind); !loss.empty())
     step.unprotected.push_back({std::move(loss), instance.name, n});
+  describe_migration(instance, move.kind, step);
   return step;
 }
 

@@ -13,6 +13,7 @@
 #include "ballast/ganeti/search/planning/tier_step.hpp"
 #include "ballast/ganeti/words/names.hpp"
 #include "ballast/ganeti/words/refusal_text.hpp"
+#include "ballast/plan/downtime.hpp"
 
 #include <fmt/format.h>
 
@@ -31,6 +32,21 @@ tl::unexpected<Problem> problem(ProblemKind kind, std::string text) {
 Problem refused(const Cluster& cluster, const State& state, InstanceId id, const Refusal& refusal) {
   return {ProblemKind::BrokenRule,
           "is rejected: " + refusal_text(cluster, state, cluster[id], refusal)};
+}
+
+/// A step that was planned without downtime is not valid once Ganeti would cause some.
+std::optional<Problem> changed_migration(const Instance& instance, const plan::Step& step,
+                                         const ResolvedStep& resolved) {
+  const bool is_live =
+      instance.migration == Migration::Unknown || instance.migration == Migration::Live;
+  if (is_live || !instance.is_running() || instance.is_forthcoming ||
+      resolved.from.primary == resolved.to.primary ||
+      is_copied_whole(instance, resolved.move.kind) || plan::is_interrupted_by(step))
+    return std::nullopt;
+  return Problem{
+      ProblemKind::BrokenRule,
+      fmt::format("would {} {}, which the plan does not say",
+                  instance.migration == Migration::Restart ? "restart" : "pause", instance.name)};
 }
 
 void keep_least(std::optional<plan::Margin>& least, plan::Margin margin) {
@@ -174,6 +190,8 @@ std::optional<Problem> PlanState::apply(const plan::Step& step) {
   }
   if (!resolved->node.is_none()) return apply_to_node(step, resolved->node);
   if (resolved->instance.is_none()) return stop_or_start(step, resolved->stays);
+  if (auto changed = changed_migration(cluster_[resolved->instance], step, *resolved))
+    return changed;
   return apply_move(step.subject.name, *resolved);
 }
 
@@ -237,7 +255,13 @@ std::optional<Problem> PlanState::apply_move(const std::string& name, const Reso
   if (step.tier) return apply_tier_change(step);
   const NodeId new_primary = step.to.primary == now.primary ? NodeId() : step.to.primary;
   for (const NodeId target : {new_primary, step.move.target}) {
-    if (target.is_none() || !cluster_[target].is_offline) continue;
+    if (target.is_none()) continue;
+    if (cluster_[target].group != cluster_[now.primary].group && !contains(nodes_, target)) {
+      return Problem{ProblemKind::BrokenRule,
+                     fmt::format("would move {} to {}, which is in the node group {}", name,
+                                 cluster_[target].name, cluster_[cluster_[target].group].name)};
+    }
+    if (!cluster_[target].is_offline) continue;
     return Problem{ProblemKind::BrokenRule,
                    fmt::format("is rejected: {} is offline", cluster_[target].name)};
   }

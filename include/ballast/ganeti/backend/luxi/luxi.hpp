@@ -19,9 +19,9 @@ struct LuxiAnswers {
   std::string groups;
 };
 
-/// Asks nodes, instances, cluster information, groups, in this order. With `ignore_storage` the
-/// requests are the reference's to the byte; otherwise nodes are asked for the field "storage", too
-/// (a master that does not know it says so, and it counts as not told).
+/// Asks nodes, instances, cluster information, groups, in this order. Besides the fields that
+/// htools asks for, the queries have those that Ganeti's move code reads. Without `ignore_storage`,
+/// nodes are also asked for the field "storage", which is unknown if the master does not have it.
 Result<LuxiAnswers> fetch_luxi(LuxiClient& client, bool ignore_storage);
 
 /// Errors in the reference's words; the first of groups, nodes, instances, cluster information,

@@ -78,6 +78,9 @@ class LuxiMaster {
   LuxiMaster(std::string socket, std::chrono::seconds timeout, std::size_t most_bytes)
       : socket_(std::move(socket)), timeout_(timeout), most_bytes_(most_bytes) {}
 
+  /// The rows of a query. A field without a value is null.
+  [[nodiscard]] Result<std::vector<ValueList>> rows(
+      std::string_view what, const std::vector<std::string_view>& fields) const;
   [[nodiscard]] Result<Layout> layout() const;
   /// The nodes that are not marked offline, but do not respond.
   [[nodiscard]] Result<std::vector<std::string>> silent_nodes() const;
@@ -101,9 +104,6 @@ class LuxiMaster {
  private:
   [[nodiscard]] Result<ballast::Value> ask(std::string_view method,
                                            std::string_view arguments) const;
-  /// The rows of a query. A field without a value is null.
-  [[nodiscard]] Result<std::vector<ValueList>> rows(
-      std::string_view what, const std::vector<std::string_view>& fields) const;
 
   std::string socket_;
   std::chrono::seconds timeout_;
