@@ -10,7 +10,7 @@ import re
 import socket
 import sys
 
-from ganeti_cluster import call, test_on_cluster
+from ganeti_cluster import call, packaged, test_on_cluster
 from sources_live import Live as Sources
 from sources_live import servers
 
@@ -52,7 +52,7 @@ class Live(Sources):
         recorder, path = Recorder(self.socket, node_answers), self.work / "recorder.sock"
         path.unlink(missing_ok=True)
         with servers.luxi(path, recorder.answer):
-            return run("hbal", f"-L{path}", "-X", "--reason", "live test", "--priority", "low", *words), recorder.sets
+            return run("hbal", f"-L{path}", "-X", "--reason", "live test", "--priority", "low", *words), packaged.without_version(recorder.sets)
 
     def put_back(self, places):
         for name, node in self.places().items():
@@ -107,6 +107,23 @@ class Live(Sources):
             done.stdout + done.stderr,
         )
 
+    def restart_is_announced(self):
+        """Of two running instances that leave a node, Ganeti must shut down exactly the one that the plan names."""
+        start, running = self.places(), ["instance1", "instance5"]
+        self.put_back({**start, **dict.fromkeys(running, "node2")})
+        self.cluster.gnt("gnt-instance", "modify", "-B", "always_failover=true", "instance5")
+        done = self.ours("hbal", f"-L{self.socket}", "-X", "-O", "node2", "-E", "--json")
+        steps = json.loads(done.stdout)["steps"]
+        announced = [step["subject"]["name"] for step in steps if "RESTARTED" in [risk["code"] for risk in step.get("risks", [])]]
+        logs = [self.cluster.gnt("gnt-job", "info", job) for ids in re.findall(r"Got job IDs (.*)", done.stderr) for job in ids.split(",")]
+        restarted = [re.search(r"instance_name: (\S+)", log)[1] for log in logs if "shutting down instance" in log]
+        self.check(
+            done.returncode == 0 and len(logs) == len(running) and announced == restarted == ["instance5"],
+            f"the plan announces the restart of {announced}, and Ganeti restarts {restarted}",
+            done.stderr,
+        )
+        self.put_back(start)
+
     def offline_nodes(self):
         lines = self.cluster.gnt("gnt-node", "list", "--no-headers", "--separator=:", "-o", "name,offline").splitlines()
         return [line.split(":")[0] for line in lines if line.endswith(":Y")]
@@ -154,6 +171,7 @@ class Live(Sources):
         self.compare_with_htools()
         self.fail_a_job()
         self.drain_with_units_rules_and_search()
+        self.restart_is_announced()
         self.squeeze()
 
 

@@ -10,6 +10,7 @@ import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import packaged
 from fake_master import FakeMaster, JobFailure
 from master_test import HTOOLS, MasterTest, main
 
@@ -60,11 +61,11 @@ def fail_copies(master):
 
 
 def as_htools_submits(sets):
-    """Leaves out the times, and the target of DRBD migrations."""
+    """Leaves out the times, the version, and the target of DRBD migrations."""
     def plain(opcode):
         return {**opcode, "reason": [entry[:2] for entry in opcode["reason"]],
                 **({"target_node": None} if opcode["instance_name"].startswith("db") else {})}
-    return [[list(map(plain, job)) for job in jobs] for jobs in sets]
+    return packaged.without_version([[list(map(plain, job)) for job in jobs] for jobs in sets])
 
 
 def without_ids(text):
