@@ -136,7 +136,7 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
       {"rate", "show resume undo (all)", kPlanOutputHeading, InPlan::No, rate,
        "estimate times, assuming MIB MiB/s for each transfer"},
       {"parallel", "show resume undo (all)", kPlanOutputHeading, InPlan::No, field::integer(output.parallel, "N", {1, std::numeric_limits<int>::max()}),
-       "with --rate: N transfers run at a time (default: as planned, or 1)"},
+       "in estimates, N transfers run at a time (default: as planned, or 1)"},
       {"detailed-exit-code", "all", kPlanOutputHeading, InPlan::No, field::flag(output.detailed_exit_code),
        "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error"},
       {fail_on_option(output.fail_on), "show check resume undo", kPlanOutputHeading, InPlan::No},
@@ -162,10 +162,12 @@ int status_of(const plan::Plan& plan, const PlanOutput& output) {
 }
 
 int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams) {
-  const std::int64_t parallel = output.parallel > 0
-                                    ? output.parallel
-                                    : std::max<std::int64_t>(1, plan::parallel_copies(plan));
-  if (output.rate_mib) plan::estimate_time(plan, {output.rate_mib, parallel});
+  std::int64_t parallel = output.parallel > 0 ? output.parallel : plan::parallel_copies(plan);
+  if (parallel == 0) parallel = plan.tool == "hbal" ? plan::kAllTransfers : 1;
+  // The moves of a Ganeti plan carry their times, so a resumed plan needs no rate.
+  const bool is_outdated = output.parallel > 0 || !plan.totals.seconds_at_least;
+  if (output.rate_mib || (is_outdated && !has_operator(plan.system) && plan::is_paced(plan)))
+    plan::estimate_time(plan, {output.rate_mib, parallel});
   const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary};
   const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
   return status == kDone ? status_of(plan, output) : status;

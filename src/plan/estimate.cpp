@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/estimate.hpp"
 #include "ballast/core/bytes.hpp"
+#include "ballast/core/words.hpp"
 
 #include <fmt/format.h>
 
@@ -28,15 +29,24 @@ std::int64_t transfers_of_step(const Plan& plan, const Transfer& transfer) {
   return plan.system == System::Ganeti ? 1 : transfer.parallel;
 }
 
-/// A time among the system's own facts of the step; none if the planner does not say.
-std::optional<std::int64_t> seconds_fact(const Step& step, std::string_view key) {
+/// A number among the system's own facts of the step; none if the planner does not say.
+std::optional<std::int64_t> number_fact(const Step& step, std::string_view key) {
   const Value* told = step.system.find(key);
-  const auto* seconds = told == nullptr ? nullptr : told->get<std::int64_t>();
-  return seconds == nullptr ? std::nullopt : std::optional(std::max<std::int64_t>(0, *seconds));
+  const auto* number = told == nullptr ? nullptr : told->get<std::int64_t>();
+  return number == nullptr ? std::nullopt : std::optional(std::max<std::int64_t>(0, *number));
 }
 
 std::optional<std::int64_t> paced_seconds(const Step& step) {
-  return seconds_fact(step, "copy_seconds");
+  return number_fact(step, "copy_seconds");
+}
+
+/// What a Ganeti move takes besides its copy: its commands and its migrations.
+std::optional<std::int64_t> other_seconds(const Step& step) {
+  return number_fact(step, "other_seconds");
+}
+
+bool is_transfer(const Step& step) {
+  return step.cost.bytes > 0 || number_fact(step, "migrated_bytes") > 0;
 }
 
 double seconds_waited(const Step& step) {
@@ -50,6 +60,16 @@ std::int64_t whole(double seconds) {
   return static_cast<std::int64_t>(std::ceil(std::min(kLongest, seconds)));
 }
 
+/// A rate replaces the limit of a Ganeti cluster, but cannot lift that of a database.
+double seconds_of_work(const Plan& plan, const Step& step, const Transfer& transfer) {
+  const double copy = copy_seconds(step.cost.bytes, transfer) /
+                      static_cast<double>(transfers_of_step(plan, transfer));
+  const auto paced = static_cast<double>(paced_seconds(step).value_or(0));
+  const auto other = other_seconds(step);
+  if (!other) return std::max(copy, paced);
+  return (transfer.rate_mib ? std::ceil(copy) : paced) + static_cast<double>(*other);
+}
+
 /// What is copied while an instance has to be down.
 void tell_downtime(Step& step, const Transfer& transfer) {
   const Value* told = step.system.find("stopped_bytes");
@@ -60,8 +80,16 @@ void tell_downtime(Step& step, const Transfer& transfer) {
   step.detail = fmt::format("down for at least {} s", seconds);
 }
 
-std::string assumption(const Transfer& transfer, bool has_limits) {
-  if (!transfer.rate_mib && has_limits)
+std::string assumption(const Plan& plan, const Transfer& transfer) {
+  if (std::ranges::any_of(plan.steps, [](const Step& s) { return other_seconds(s).has_value(); })) {
+    return fmt::format(
+        "times include a fixed time for each command, live migrations, and disk copies at {}, "
+        "with {} at a time; slow disks or networks make them longer",
+        transfer.rate_mib ? fmt::format("{} MiB/s", *transfer.rate_mib) : "the resync rate",
+        transfer.parallel >= kAllTransfers ? "all that can run"
+                                           : counted(transfer.parallel, "transfer"));
+  }
+  if (!transfer.rate_mib && is_paced(plan))
     return "times are estimates from the cluster's rate limits, plus mandatory waits; slow disks "
            "or networks make them longer";
   if (!transfer.rate_mib)
@@ -126,7 +154,7 @@ double schedule(std::vector<Task>& tasks, std::int64_t parallel) {
 std::vector<Task> tasks_of(const Plan& plan, const std::function<double(const Step&)>& seconds_of) {
   std::vector<Task> tasks;
   for (const Step& step : plan.steps) {
-    Task& task = tasks.emplace_back(Task{seconds_of(step), step.cost.bytes > 0});
+    Task& task = tasks.emplace_back(Task{seconds_of(step), is_transfer(step)});
     for (const Wait& wait : step.waits_for) {
       if (const int n = wait.step.value_or(0); n > 0 && std::cmp_less(n, tasks.size()))
         task.predecessors.push_back(static_cast<std::size_t>(n) - 1);
@@ -142,7 +170,7 @@ std::int64_t parallel_copies(const Plan& plan) {
 }
 
 std::int64_t earliest_seconds(const Step& step) {
-  return seconds_fact(step, "after_seconds").value_or(0);
+  return number_fact(step, "after_seconds").value_or(0);
 }
 
 bool is_paced(const Plan& plan) {
@@ -152,7 +180,6 @@ bool is_paced(const Plan& plan) {
 
 void estimate_time(Plan& plan, const Transfer& transfer) {
   const auto parallel = static_cast<double>(transfer.parallel);
-  const auto of_step = static_cast<double>(transfers_of_step(plan, transfer));
   const double end = told_end(plan);
   double total = 0;
   for (std::size_t first = 0; first < plan.steps.size();) {
@@ -161,21 +188,19 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
     std::size_t i = first;
     for (; i < plan.steps.size() && plan.steps[i].phase == plan.steps[first].phase; ++i) {
       Step& step = plan.steps[i];
-      const double copy = copy_seconds(step.cost.bytes, transfer);
-      const auto paced = paced_seconds(step);
-      const double copying = std::max(copy / of_step, static_cast<double>(paced.value_or(0)));
-      if (paced || (transfer.rate_mib && step.cost.bytes))
-        step.cost.seconds_at_least = whole(copying);
+      const double work = seconds_of_work(plan, step, transfer);
+      if (paced_seconds(step) || (transfer.rate_mib && step.cost.bytes))
+        step.cost.seconds_at_least = whole(work);
       tell_downtime(step, transfer);
-      longest = std::max(longest, seconds_waited(step) + copying);
-      copies += copy;
+      longest = std::max(longest, seconds_waited(step) + work);
+      if (is_transfer(step))
+        copies += other_seconds(step) ? work : copy_seconds(step.cost.bytes, transfer);
     }
     total += std::max({longest, copies / parallel, pause_after(plan, first, i, end)});
     first = i;
   }
   if (parallel_copies(plan) > 0) {
-    auto tasks =
-        tasks_of(plan, [&](const Step& s) { return copy_seconds(s.cost.bytes, transfer); });
+    auto tasks = tasks_of(plan, [&](const Step& s) { return seconds_of_work(plan, s, transfer); });
     total = schedule(tasks, transfer.parallel);
     plan.options.set("parallel", transfer.parallel);
   }
@@ -183,8 +208,7 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
   total = std::max(total, copy_seconds(plan.totals.bytes, transfer) / parallel);
   if (transfer.rate_mib || total > 0) plan.totals.seconds_at_least = whole(total);
   std::erase_if(plan.assumptions, [](const CodedText& text) { return text.code == kCode; });
-  if (!plan.steps.empty())
-    plan.assumptions.push_back({kCode, assumption(transfer, is_paced(plan))});
+  if (!plan.steps.empty()) plan.assumptions.push_back({kCode, assumption(plan, transfer)});
 }
 
 void count_traffic(Plan& plan) {

@@ -58,6 +58,11 @@ std::string rebalancing_text(const plan::Plan& plan) {
 
 }  // namespace
 
+bool is_estimated_in_full(const plan::Plan& plan) {
+  return !has_operator(plan.system) && plan::is_paced(plan) &&
+         !contains(plan.assumptions, "REBOOT", &plan::CodedText::code);
+}
+
 bool has_uncounted_bytes(const plan::Plan& plan) {
   // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
   // moves to new stores in the background.
@@ -84,7 +89,9 @@ std::string effort_of(const plan::Plan& plan) {
     return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
   });
   const bool omits_copying = is_unknown || (has_bytes && !has_rate);
-  const bool is_estimate = !omits_copying && plan::is_paced(plan);
+  const bool is_estimate =
+      !omits_copying &&
+      (has_operator(plan.system) ? plan::is_paced(plan) : is_estimated_in_full(plan));
   const std::string work = join(parts, ", ");
   if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
     return fmt::format("{}. {} {}{}.", work, is_estimate ? "About" : "At least",

@@ -286,7 +286,8 @@ std::string totals_text(const plan::Plan& plan) {
   if (totals.phases > 0) text += " in " + counted(totals.phases, phase_word(plan.system));
   append_part(text, bytes_text(plan));
   if (totals.seconds_at_least)
-    append_part(text, "at least " + duration_text(*totals.seconds_at_least));
+    append_part(text, (is_estimated_in_full(plan) ? "about " : "at least ") +
+                          duration_text(*totals.seconds_at_least));
   const auto counts = std::to_array<std::pair<std::optional<std::int64_t>, const char*>>(
       {{totals.added, "added"},
        {totals.removed, "removed"},

@@ -12,14 +12,13 @@
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/cli/sources/saving.hpp"
 #include "ballast/ganeti/cli/tables/listing.hpp"
+#include "ballast/plan/estimate.hpp"
 
 #include "ballast/ganeti/cli/balance/settings.hpp"
 #include "ganeti/cli/options/rows.hpp"
 #include "tools/ganeti_tools.hpp"
 
 #include <fmt/format.h>
-
-#include <utility>
 
 namespace ballast::tools::hbal {
 namespace {
@@ -207,8 +206,11 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   auto started = start_tool(frame(), hbal_table, invocation, streams, hbal_search_table(wish));
   if (!started) return started.error();
   if (wish.is_wanted || wish.has_other_aim()) started->settings.load.counts_once = true;
-  if (wish.minimized && !std::exchange(started->settings.tool.by_dependencies, true))
-    started->settings.output.parallel = kDefaultParallelCopies;
+  if (!started->settings.tool.by_dependencies) {
+    started->settings.tool.by_dependencies = wish.minimized.has_value();
+    started->settings.output.parallel =
+        wish.minimized ? kDefaultParallelCopies : plan::kAllTransfers;
+  }
   const HbalSettings& settings = started->settings;
   Output& output = started->output;
   if (settings.execute && !settings.limits.added_nodes.empty())

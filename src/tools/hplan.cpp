@@ -118,7 +118,7 @@ class Run {
       if (!seal_holds_) report::mark_as_edited(read->plan);
       // A plan of another release would otherwise gain or lose keys, and get another checksum.
       const cli::PlanOutput& output = wishes_.output;
-      if (seal_holds_ && output.is_json() && !output.rate_mib) {
+      if (seal_holds_ && output.is_json() && !output.rate_mib && output.parallel == 0) {
         const int status = cli::write_output(*text, output, "hplan", streams_);
         return status == cli::kDone ? cli::status_of(read->plan, output) : status;
       }

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Compares hbal --minimize with the greedy plan, and prints Markdown tables.
 
-The first table is --minimize=time on 24 clusters of 12 to 160 nodes, with and without new nodes, loads and storage units. A step takes
-30 s plus its copying at 100 MiB/s, and occupies every node that the instance is on before or after it. The greedy plan runs by job sets,
-as htools runs it. The other plan runs by its dependencies, with no limit on parallel copies. No order of its steps can be faster than
-the total of its busiest node.
+The first table is --minimize=time on 24 clusters of 12 to 160 nodes, with and without new nodes, loads and storage units. The times are
+hbal's estimates at Ganeti's default rates. A step occupies every node that the instance is on before or after it. The greedy plan runs by
+job sets, as htools runs it. The other plan runs by its dependencies, with no limit on parallel transfers. No order of its steps can be
+faster than the total of its busiest node. As a check that does not rest on hbal's model, "by disks alone" times the same plans with 30 s
+for each step and copies at 100 MiB/s.
 
 The second table compares --minimize=data with the optimum on small clusters. It needs the SCIP solver (pip install pyscipopt).
 """
@@ -27,17 +28,21 @@ NODES = (12, 40, 100, 20, 60, 160)
 
 
 def seconds_of(step):
+    return step["cost"]["seconds_at_least"]
+
+
+def disk_seconds_of(step):
     return 30 + step["cost"]["bytes"] / (100 * 2**20)
 
 
-def by_job_sets(plan):
-    return sum(max(map(seconds_of, steps)) for _, steps in itertools.groupby(plan["steps"], lambda step: step["phase"]))
+def by_job_sets(plan, seconds=seconds_of):
+    return sum(max(map(seconds, steps)) for _, steps in itertools.groupby(plan["steps"], lambda step: step["phase"]))
 
 
-def by_dependencies(plan):
+def by_dependencies(plan, seconds=seconds_of):
     ends = {}
     for step in plan["steps"]:
-        ends[step["n"]] = max((ends[wait["step"]] for wait in step.get("waits_for", [])), default=0) + seconds_of(step)
+        ends[step["n"]] = max((ends[wait["step"]] for wait in step.get("waits_for", [])), default=0) + seconds(step)
     return max(ends.values(), default=0)
 
 
@@ -77,9 +82,9 @@ def plan_of(hbal, *words):
 
 
 def compare_times(hbal, folder, first_seed, count):
-    print("| cluster | greedy score | score | greedy GiB | GiB | greedy hours | hours | times faster | time / busiest node | CPU s |")
-    print("|---" * 10 + "|")
-    speedups, slacks = [], []
+    print("| cluster | greedy score | score | greedy GiB | GiB | greedy hours | hours | times faster | by disks alone | time / busiest node | CPU s |")
+    print("|---" * 11 + "|")
+    speedups, disk_speedups, slacks = [], [], []
     for index in range(count):
         nodes = NODES[index % len(NODES)]
         has_new, has_loads, has_units = (index // 3 >> bit & 1 for bit in range(3))
@@ -91,12 +96,14 @@ def compare_times(hbal, folder, first_seed, count):
         assert plan["score"]["after"] <= greedy["score"]["after"] + 1e-8
         assert all(share <= fullest(greedy)[name] + 0.02 + 1e-9 for name, share in fullest(plan).items())
         speedups.append(by_job_sets(greedy) / by_dependencies(plan))
+        disk_speedups.append(by_job_sets(greedy, disk_seconds_of) / by_dependencies(plan, disk_seconds_of))
         slacks.append(by_dependencies(plan) / busiest_node(plan))
         name = ", ".join([f"{nodes} nodes", *["new nodes"] * has_new, *["loads"] * has_loads, *["units"] * has_units])
         print(f"| {name} | {greedy['score']['after']:.2f} | {plan['score']['after']:.2f} | {greedy['totals']['bytes'] / 2**30:,.0f} "
               f"| {plan['totals']['bytes'] / 2**30:,.0f} | {by_job_sets(greedy) / 3600:.1f} | {by_dependencies(plan) / 3600:.2f} "
-              f"| {speedups[-1]:.1f} | {slacks[-1]:.2f} | {cpu:.1f} |", flush=True)
+              f"| {speedups[-1]:.1f} | {disk_speedups[-1]:.1f} | {slacks[-1]:.2f} | {cpu:.1f} |", flush=True)
     print(f"\nTimes faster: median {statistics.median(speedups):.1f}, worst {min(speedups):.1f}. "
+          f"By disks alone: median {statistics.median(disk_speedups):.1f}. "
           f"Time / busiest node: median {statistics.median(slacks):.2f}.\n")
 
 

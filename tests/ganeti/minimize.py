@@ -27,6 +27,11 @@ KINDS = ["drbd", "new", "mixed", "drained", "skewed", "paired", "drained"]
 FAULTS = ("n1_cnt", "offline_all_cnt", "offline_pri_cnt", "pri_tags_score", "location_score", "location_exclusion_score")
 
 
+def keeps_n_plus_one(plan):
+    return all(step["ganeti"].get("soft_limit") != "n_plus_one" for step in plan["steps"]) and \
+        all(warning["code"] != "N_PLUS_ONE_DEEPER" for warning in plan.get("warnings", []))
+
+
 def broken_promises(plan, greedy):
     if plan["score"]["after"] > greedy["score"]["after"] + 1e-8:
         yield "the score is higher"
@@ -75,7 +80,9 @@ def check(binaries, folder, seed):
     faults = [*broken_promises(plan, greedy), first_fault(text, rules, plan, seed)]
     if plan["steps"] != plan_of(*search, "--threads=2")["steps"]:
         faults.append("the plan depends on the number of threads")
-    if plan["totals"]["bytes"] > greedy["totals"]["bytes"] if goal == "data" else by_dependencies(plan) > by_job_sets(greedy):
+    is_dearer = plan["totals"]["bytes"] > greedy["totals"]["bytes"] if goal == "data" else by_dependencies(plan) > by_job_sets(greedy)
+    # The way around an N+1 failure may cost more than the way through it. harm.py checks that it is taken.
+    if is_dearer and keeps_n_plus_one(greedy):
         faults.append(f"the greedy plan takes less {goal}")
     for _ in range(5):
         other = reordered(plan, rng)

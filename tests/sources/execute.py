@@ -303,6 +303,14 @@ class ByDependencies(MasterTest):
         self.succeed("hbal", *self.DRAIN, "--parallel=1", "--no-instance-moves", master=master)
         self.assertEqual([len(jobs) for jobs in master.sets], [1] * 4)
 
+    def test_limit_on_live_migrations(self):
+        for parallel, sizes in ((1, [1, 1]), (2, [2])):
+            master = FakeMaster({f"{half}{i}": {"xenvg": 400000} for half in "ab" for i in (1, 2)})
+            for half in "ab":
+                master.add(f"{half}-db", "drbd", [f"{half}2", f"{half}1"], [(10240, "xenvg")])
+            self.succeed("hbal", *self.DRAIN, f"--parallel={parallel}", "--no-disk-moves", master=master)
+            self.assertEqual([len(jobs) for jobs in master.sets], sizes)
+
     def test_first_job_group(self):
         by_sets, master = lopsided(), lopsided()
         self.succeed("hbal", "-X", "--first-job-group", master=by_sets)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// How long a plan takes at least.
+// How long a plan takes.
 #pragma once
 
 #include "ballast/plan/plan.hpp"
@@ -15,10 +15,13 @@ struct Transfer {
   std::int64_t parallel = 1;       ///< transfers at a time; precondition: > 0
 };
 
+/// A value of Transfer::parallel that is no limit. hbal -X starts all jobs of a job set at once.
+inline constexpr std::int64_t kAllTransfers = 1'000'000;
+
 /// A step in a schedule by dependencies, which estimates, timelines and hbal -X share.
 struct Task {
   double seconds = 0;
-  bool is_copy = false;
+  bool is_copy = false;  ///< it sends disks or memory, and counts against the limit
   std::vector<std::size_t> predecessors{};  ///< indices, all below its own
   enum class State : std::uint8_t { Waiting, Running, Done } state = State::Waiting;
   double start = 0;
@@ -46,8 +49,9 @@ bool is_paced(const Plan& plan);
 /// Fills Cost::seconds_at_least of each step that copies, the total, and the assumption "TIME" that
 /// says what was counted. A bound from below: phases follow each other; within one, a step takes
 /// its rule waits and its copy, and all copies share the transfers. A step of Ganeti is one
-/// transfer; what a step of a database moves is spread over all of them. A plan that runs by
-/// dependencies follows that schedule instead, and records the new number of transfers.
+/// transfer, and a move also takes the "other_seconds" among its facts; what a step of a database
+/// moves is spread over all of them. A plan that runs by dependencies follows that schedule
+/// instead, and records the new number of transfers.
 void estimate_time(Plan& plan, const Transfer& transfer);
 
 /// Fills Totals::per_node from the links of the steps of a Ganeti plan.

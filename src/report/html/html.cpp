@@ -3,6 +3,7 @@
 #include "ballast/core/words.hpp"
 #include "ballast/report/render.hpp"
 
+#include "../effort.hpp"
 #include "../review.hpp"
 #include "../sentences.hpp"
 #include "ballast/core/units.hpp"
@@ -84,7 +85,9 @@ class HtmlPrinter {
            grouped(totals.phases));
     }
     if (totals.bytes.value_or(0) > 0) card("to copy", size_text(*totals.bytes));
-    if (totals.seconds_at_least) card("at least", duration_text(*totals.seconds_at_least));
+    if (totals.seconds_at_least)
+      card(is_estimated_in_full(plan_) ? "estimated time" : "at least",
+           duration_text(*totals.seconds_at_least));
     count_card("added", totals.added);
     count_card("removed", totals.removed);
     count_card("replaced", totals.replaced);

@@ -137,7 +137,7 @@ void check_n_plus_one(Findings& found) {
   const std::vector<std::string> before = nodes_failing_n_plus_one(plan.before);
   std::size_t known = 0;
   for (const std::string& node : nodes_failing_n_plus_one(plan.after)) {
-    if (contains(before, node)) ++known;
+    if (contains(before, node) && !lasting.contains(node)) ++known;
     if (!contains(before, node)) lasting.insert(node);
   }
   if (!temporary.empty()) found.fail(nodes_fail(temporary.size(), "temporarily ") + " N+1");
@@ -149,7 +149,12 @@ void check_n_plus_one(Findings& found) {
         true;
   if (!plan.after.is_map()) return;
   if (!before.empty()) return found.cure("all nodes pass N+1 afterwards");
-  found.pass("all nodes keep passing N+1");
+  // A node can fail N+1 in the middle of a step, which the check of the soft limits reports.
+  const bool is_interrupted = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
+    const Value* rule = step.system.find("soft_limit");
+    return rule != nullptr && value_text(*rule) == "n_plus_one";
+  });
+  found.pass(is_interrupted ? "all nodes pass N+1 afterwards" : "all nodes keep passing N+1");
 }
 
 void check_soft_limits(Findings& found) {

@@ -230,7 +230,9 @@ class ScriptPrinter {
 
   void add_estimate(const plan::Step& step) {
     more_seconds_ += step.cost.bytes.value_or(0) > 0 ? *step.cost.bytes / kSlowBytesPerSecond : 0;
-    std::int64_t waits = step.cost.seconds_at_least.value_or(0);
+    // The commands of a Ganeti move return only when it is done.
+    const bool is_move = step.system.find("other_seconds") != nullptr;
+    std::int64_t waits = is_move ? 0 : step.cost.seconds_at_least.value_or(0);
     for (const plan::Wait& wait : step.waits_for)
       waits = std::max(waits, wait.seconds_at_least.value_or(0));
     // Other work shares the rate limits of a database, so it gets twice the longest estimate.

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/balance/better_plan.hpp"
 
-#include "ballast/core/bytes.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/decimal.hpp"
-#include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/ganeti/cli/balance/mending.hpp"
 #include "ballast/ganeti/report/explain/bound.hpp"
@@ -18,6 +16,7 @@
 #include "closed_output.hpp"
 #include "early_steps.hpp"
 #include "held.hpp"
+#include "minimized_plan.hpp"
 #include "progress.hpp"
 #include "room_plan.hpp"
 
@@ -122,15 +121,10 @@ Clock started_clock(Cancelled is_cancelled) {
   };
 }
 
-Window window_of(const HbalSettings& settings, const SearchWish& wish) {
-  return {wish.max_seconds, settings.output.rate_mib, settings.output.parallel,
-          wish.max_per_node_mib, settings.tool.by_dependencies};
-}
-
 std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& steps,
                         const Window& window) {
   if (!window.seconds) return "";
-  return fmt::format("Estimated time: at least {} s of the {} s allowed\n",
+  return fmt::format("Estimated time: about {} s of the {} s allowed\n",
                      seconds_of(cluster, steps, window), *window.seconds);
 }
 
@@ -145,51 +139,15 @@ bool is_too_large_to_search(const Part& part, const SearchWish& wish) {
          part.instances.size() > kMostSearchedForNodeLimit;
 }
 
-/// Without `parallel`, the plan runs as in htools: a job set takes as long as its longest step.
-std::string effort_text(const Cluster& cluster, std::vector<BalanceStep> steps,
-                        const BalanceResult& rest, double rate_mib, std::int64_t parallel) {
-  steps.insert(steps.end(), rest.steps.begin(), rest.steps.end());
-  auto tasks = step_tasks(cluster, steps, rate_mib, kStepSeconds);
-  double seconds = 0;
-  for (const auto& set : job_sets(cluster, steps))
-    seconds +=
-        tasks[std::ranges::max(set, {}, [&](std::size_t i) { return tasks[i].seconds; })].seconds;
-  if (parallel > 0) seconds = plan::schedule(tasks, parallel);
-  return fmt::format("about {}, {}, score {}", duration_text(std::llround(seconds)),
-                     size_text(total_copied_mib(cluster, steps) * kBytesPerMib),
-                     fixed(rest.score_after, 2));
-}
-
-/// The steps that follow `fixes`, which fix broken rules. The comparison counts those too.
-FoundPlan minimized_plan(const Cluster& cluster, const BalanceResult& fixes, const Part& part,
-                         const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
-                         Output& output) {
-  const BalanceOptions& options = settings.balance;
-  const State& start = fixes.state;
-  const MinimizeOptions goal{wish.minimized.value_or(Minimized::Time),
-                             settings.output.rate_mib.value_or(kDefaultRateMib),
-                             settings.output.parallel};
-  Progress progress(output, most_steps(part, options));
-  ImproveOptions search = wish.improve;
-  const BalanceResult greedy = balance_until(
-      cluster, start, part, options,
-      [&](const BalanceStep& step, std::size_t) { progress.step(step.score); },
-      when_output_closes(settings));
-  search.seconds = 0;
-  search.seen = [&](double score, std::int64_t trials) { progress.search(score, trials, search); };
-  FoundPlan found{minimize(cluster, start, part, options, greedy, goal, search, clock), ""};
-  std::string text = fmt::format(
-      "This plan, with --parallel={}: {}. Greedy plan, by job sets: {}. Times assume {} MiB/s and "
-      "{} s per step.",
-      goal.parallel, effort_text(cluster, fixes.steps, found.result, goal.rate_mib, goal.parallel),
-      effort_text(cluster, fixes.steps, greedy, goal.rate_mib, 0), goal.rate_mib, kStepSeconds);
-  if (options.min_score > BalanceOptions{}.min_score &&
-      found.result.score_after > greedy.lower_bound + options.min_score + 1e-8)
-    text += " No plan that reaches --min-score was found.";
-  if (found.result.steps.empty()) return found;
-  found.notes.push_back({"MINIMIZED", text});
-  found.remark = text + "\n";
-  return found;
+/// The search limits data, not time. The first greedy steps show how much is copied in a second if
+/// commands, migrations and overlapping steps are counted.
+std::int64_t mib_within(const Cluster& cluster, const State& start, const Part& part,
+                        BalanceOptions options, const Window& window) {
+  options.max_length = 100;
+  const std::vector<BalanceStep> steps = balance(cluster, start, part, options).steps;
+  const double rate = static_cast<double>(total_copied_mib(cluster, steps)) /
+                      static_cast<double>(1 + seconds_of(cluster, steps, window));
+  return Window{window.seconds, rate, 1, {}}.most_mib().value_or(0);
 }
 
 FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
@@ -200,8 +158,10 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
   const bool is_too_large = is_too_large_to_search(part, wish);
   if (wish.is_wanted && !is_too_large) {
     ImproveOptions options = wish.improve;
-    if (const auto most = window.most_mib())
-      options.max_data_mib = std::min(options.max_data_mib.value_or(*most), *most);
+    if (window.seconds) {
+      const std::int64_t most = mib_within(snapshot.cluster, start, part, settings.balance, window);
+      options.max_data_mib = std::min(options.max_data_mib.value_or(most), most);
+    }
     options.stop_at_percent = wish.stop_at_percent;
     options.seen = [&](double score, std::int64_t trials) {
       progress.search(score, trials, wish.improve);
@@ -286,13 +246,14 @@ FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const S
   }
 }
 
-/// Rules that are broken are mended first, whatever is held; the time for it is no longer there.
+/// Broken rules are fixed first, whatever is held, and that counts against the limits. With
+/// --minimize, the instances that are down start even before that.
 FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
                  const HbalSettings& settings, const SearchWish& wish_as_given, Output& output) {
   const Clock clock = started_clock(when_output_closes(settings));
   SearchWish wish = wish_as_given;
   const auto mend = [&](const HbalSettings& how) {
-    return FoundPlan{mended_rules(snapshot, part, how), ""};
+    return FoundPlan{(wish.minimized ? urgent_steps : mended_rules)(snapshot, part, how), ""};
   };
   const BalanceResult mended = within_limits(snapshot, settings, wish, mend).result;
   HbalSettings rest = settings;
@@ -309,9 +270,9 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
     most = std::max<std::int64_t>(0, *most - used);
   }
   const Window window = window_of(settings, wish_as_given);
-  FoundPlan found = wish.minimized
-                        ? minimized_plan(held.cluster, mended, part, rest, wish, clock, output)
-                        : search_on(held, mended.state, part, rest, wish, clock, output);
+  FoundPlan found = wish.minimized ? minimized_plan(snapshot, held.cluster, mended, part, rest,
+                                                    wish, clock, output)
+                                   : search_on(held, mended.state, part, rest, wish, clock, output);
   if (count > 0) {
     found.result.score_before = mended.score_before;
     found.result.steps.insert(found.result.steps.begin(), mended.steps.begin(), mended.steps.end());
@@ -401,6 +362,11 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
     found->notes.push_back(
         {"TRY_MINIMIZE", "--minimize=time usually reaches this score much sooner"});
     if (output.is_text()) output.hint(found->notes.back().text);
+  }
+  if (found && output.is_text()) {
+    if (const auto outage = outage_warning(snapshot.cluster, found->result.steps, settings,
+                                           wish.minimized.has_value()))
+      output.hint(outage->text);
   }
   if (!found || is_aloud) return found;
   const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/cli/balance/report.hpp"
 
+#include "../../search/planning/harm.hpp"
 #include "../options/rows.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/file.hpp"
@@ -14,6 +15,8 @@
 #include "ballast/ganeti/report/explain/staying.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/left_behind.hpp"
+#include "ballast/ganeti/search/planning/move_step.hpp"
+#include "minimized_plan.hpp"
 
 #include <fmt/format.h>
 
@@ -93,7 +96,13 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
   const bool first_only = settings_.tool.first_job_group;
   auto sets = job_sets_;
   if (first_only && sets.size() > 1) sets.resize(1);
-  const std::vector<std::string> lines = command_lines(snapshot_.cluster, result_.steps, sets);
+  const Cluster& cluster = snapshot_.cluster;
+  const auto lines = job_set_lines(result_.steps, sets, [&](const BalanceStep& step) {
+    // The commands of htools would restart an instance that an earlier step has started.
+    if (settings_.tool.by_dependencies && is_recovered(cluster, step.instance, step.before))
+      return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
+    return commands_of(cluster, step.instance, step.move, step.after);
+  });
   if (file.empty() || file == "-") {
     const std::string_view heading =
         first_only ? "First set of jobs:" : "Commands to run to reach the above solution:";
@@ -111,6 +120,9 @@ plan::Plan BalanceReport::plan() const {
   plan::Plan plan = balance_plan(snapshot_.cluster, snapshot_.state, part_, result_, job_sets_,
                                  settings_.balance.ignore_soft_errors);
   add_health_warnings(snapshot_, part_, settings_, plan);
+  const bool is_minimized = more_options_.find("minimize") != nullptr;
+  if (auto outage = outage_warning(snapshot_.cluster, result_.steps, settings_, is_minimized))
+    plan.warnings.insert(plan.warnings.begin(), std::move(*outage));
   add_load_assumption(settings_, plan);
   const auto stays = [&](InstanceId id) {
     return is_left_behind(snapshot_.cluster, result_.state, id);

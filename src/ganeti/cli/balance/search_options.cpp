@@ -113,8 +113,8 @@ OptionTable aim_table(SearchWish& w) {
        field::parsed(w.stop_at_percent, "PERCENT", "float", set_share), "stop at this percentage of the full gain (default 100)"},
       {"only-storage", "hbal", kTaskHeading, InPlan::Recorded,
        field::parsed(w.only_storage, "TYPE/KEY", "string", set_unit), "balance only this storage unit, regardless of the score"},
-      TableRow{"max-time", "hbal", kLimitHeading, InPlan::Recorded,
-       field::parsed(w.max_seconds, "TIME", "string", set_time).then(limit), "limit the copying time (2h, 90m or seconds); needs --rate"}.needing("rate"),
+      {"max-time", "hbal", kLimitHeading, InPlan::Recorded,
+       field::parsed(w.max_seconds, "TIME", "string", set_time).then(limit), "limit the estimated time (2h, 90m or seconds)"},
       {"max-per-node", "hbal", kLimitHeading, InPlan::Recorded,
        field::parsed(w.max_per_node_mib, "SIZE", "string", set_size).then(limit), "limit the data that each node sends, and that it receives"},
       {"since", "hbal", kLimitHeading, InPlan::Recorded,
@@ -143,7 +143,7 @@ OptionTable improvement_table(SearchWish& w) {
        field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}}).then(search),
        "balance as well as the greedy plan, in the least time or with the least data"}
           // Each of these would trade the score for something else, or make the plan depend on the clock.
-          .excluding({"search", "explain-bound", "move-price", "data-price", "max-steps", "max-data", "max-time", "max-per-node", "never-worse", "stop-at"}),
+          .excluding({"search", "explain-bound", "move-price", "data-price", "max-steps", "max-data", "max-per-node", "never-worse", "stop-at"}),
       {"search", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::custom("SECONDS", "float", [&improve](MaybeText v) { return v ? set_amount(improve.seconds, v) : Status(); })
            .with_optional_value().then(search).recorded_as(seconds),

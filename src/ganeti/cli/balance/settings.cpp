@@ -2,6 +2,7 @@
 #include "ballast/ganeti/cli/balance/settings.hpp"
 
 #include "../options/rows.hpp"
+#include "ballast/plan/estimate.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -14,9 +15,9 @@ OptionTable hbal_table(HbalSettings& s) {
        any_text(s.tool.explained_instance, "NAME", "oneinstance").then([&s] { s.load.speaks_by_name = true; }),
        "explain whether an instance can move, whether a node (or node=NAME) can be drained, or what prevents a better balance (group)"},
       {"parallel", "hbal", kOutputHeading, InPlan::Recorded,
-       field::integer(s.output.parallel, "N", {1, 1'000'000}).then([&s] { s.tool.by_dependencies = true; })
+       field::integer(s.output.parallel, "N", {1, plan::kAllTransfers}).then([&s] { s.tool.by_dependencies = true; })
            .recorded_as([&s] { return s.tool.by_dependencies ? Value(s.output.parallel) : Value(); }),
-       "run steps by dependencies, not job sets, with N copies at a time (with --minimize: 4)"},
+       "run steps by dependencies, not job sets, with N copies or live migrations at a time (with --minimize: 4)"},
   };
 }
 // clang-format on

@@ -2,6 +2,7 @@
 #include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
 
 #include "../../model/release.hpp"
+#include "../../search/planning/move_time.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
@@ -43,6 +44,8 @@ void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, 
   }
   plan::count_traffic(plan);
   plan::estimate_time(plan, {settings.output.rate_mib, settings.output.parallel});
+  std::string rates = assumed_rates(snapshot.cluster, plan, settings.output.rate_mib.has_value());
+  if (!rates.empty()) plan.assumptions.push_back({"RATES", std::move(rates)});
 }
 
 OrExit<void> replay_fresh(const plan::Plan& plan, const Snapshot& snapshot, const Part& part,

@@ -57,8 +57,9 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
     return is_resolved(blocked, state.cluster(), state.state());
   });
   plan.result = plan::outcome_of(plan);
-  std::erase_if(plan.warnings,
-                [](const plan::Warning& old) { return old.code == "LEFT_ON_OFFLINE"; });
+  std::erase_if(plan.warnings, [](const plan::Warning& old) {
+    return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE";
+  });
   if (plan.blocked.empty()) warn_of_staying(state.cluster(), state.state(), scene.part, plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);

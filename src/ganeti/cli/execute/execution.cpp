@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "../../search/planning/move_time.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/units.hpp"
@@ -14,7 +15,6 @@
 #include "ballast/ganeti/backend/luxi/client.hpp"
 #include "ballast/ganeti/cli/sources/load.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
-#include "ballast/ganeti/search/planning/window.hpp"
 #include "opcodes.hpp"
 #include "skipped_steps.hpp"
 
@@ -163,8 +163,7 @@ Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_onl
 // After an error nothing more starts, but the running jobs are followed, because they may fail too.
 Status Execution::run_by_dependencies(const std::vector<BalanceStep>& steps) {
   const std::int64_t parallel = settings_.output.parallel;
-  auto tasks = step_tasks(snapshot_.cluster, steps,
-                          settings_.output.rate_mib.value_or(kDefaultRateMib), kStepSeconds);
+  auto tasks = move_tasks(snapshot_.cluster, steps, settings_.output.rate_mib);
   const Backoff timer;
   const auto now = [&] { return std::chrono::duration<double>(timer.elapsed()).count(); };
   std::vector<EndedJob> running;

@@ -90,9 +90,9 @@ OptionTable printing_table(Settings& s) {
       {"report@document", "hcheck hspace", kOutputHeading, InPlan::No,
        any_text(out.report_file, "FILE", "file"), "write the result as an HTML page to FILE"},
       {"rate", "hail hbal hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
-       field::parsed(out.rate_mib, "MIB", "float", set_transfer_rate), "estimate times, assuming MIB MiB/s for each transfer"},
+       field::parsed(out.rate_mib, "MIB", "float", set_transfer_rate), "in estimates, each disk copy runs at MIB MiB/s"},
       {"parallel", "hail hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
-       field::integer(out.parallel, "N", {1, 1'000'000}), "with --rate: N transfers run at a time (default 1)"},
+       field::integer(out.parallel, "N", {1, 1'000'000}), "in estimates, N copies or live migrations run at a time (default 1)"},
   };
 }
 

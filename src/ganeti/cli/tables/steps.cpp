@@ -55,6 +55,14 @@ std::string StepLines::line(const BalanceStep& step, std::size_t number) const {
 std::vector<std::string> command_lines(const Cluster& cluster,
                                        const std::vector<BalanceStep>& steps,
                                        const std::vector<std::vector<std::size_t>>& job_sets) {
+  return job_set_lines(steps, job_sets, [&](const BalanceStep& step) {
+    return commands_of(cluster, step.instance, step.move, step.after);
+  });
+}
+
+std::vector<std::string> job_set_lines(const std::vector<BalanceStep>& steps,
+                                       const std::vector<std::vector<std::size_t>>& job_sets,
+                                       const StepCommands& commands) {
   std::vector<std::string> lines;
   for (std::size_t set = 0; set < job_sets.size(); ++set) {
     lines.emplace_back();
@@ -63,10 +71,8 @@ std::vector<std::string> command_lines(const Cluster& cluster,
       const BalanceStep& step = steps[job_sets[set][job]];
       lines.push_back(fmt::format("  echo job {}/{}", set + 1, job + 1));
       lines.emplace_back(kCheckLine);
-      for (const std::string& command :
-           commands_of(cluster, step.instance, step.move, step.after)) {
+      for (const std::string& command : commands(step))
         lines.push_back("  gnt-instance " + command);
-      }
     }
   }
   return lines;

@@ -184,7 +184,8 @@ void EndState::settle(std::size_t node) {
     on.counted = weight_of(MetricId::FailingN1) * on.residents;
     on.wall = (hardness_ - 1) * on.residents +
               kFailingShare * std::max(0.0, reserved - on.unallocated) * on.inverse_mem;
-    if (most_faults_) on.wall = on.may_fail ? 0 : on.wall + kBeyond;
+    if (most_faults_)
+      on.wall = std::max(0.0, reserved - on.unallocated) <= on.may_lack ? 0 : on.wall + kBeyond;
   }
   const double* left = left_.data() + node * rooms_;
   double least = 0;

@@ -229,11 +229,18 @@ void EndState::match(const State& reference, const std::vector<InstanceId>& held
   // The reference must pass, also where no instance draws on a volume group under this name.
   for (std::size_t at = 0; at < lack_.size(); ++at)
     lack_[at] = std::max(-left_[at], left_[at] >= 0 ? std::min(lack_[at], 0.0) : lack_[at]);
+  for (std::size_t t = 0; t < target_count(); ++t) {
+    Figures& on = figures_[t];
+    if (reference[nodes_[t]].fails_n1) on.may_lack = std::max(0.0, on.reserved - on.unallocated);
+  }
   adopt(start_.placements);
-  for (std::size_t t = 0; t < target_count(); ++t)
-    figures_[t].may_fail = reference[nodes_[t]].fails_n1;
   for (Movable& movable : movable_) movable.is_held = contains(held, movable.id);
   set_hardness(1);
+}
+
+void EndState::weigh(const std::function<Weights(InstanceId)>& weights_of) {
+  assert(total_.steps == 0);
+  for (Movable& movable : movable_) movable.weights = weights_of(movable.id);
 }
 
 void EndState::read_nodes(const fast::Arrays& arrays) {
@@ -349,7 +356,7 @@ void EndState::read_movable(const Part& part, const BalanceOptions& options) {
       movable.away = reach_.shared(is_primary_online, false);
       movable.carried_locations = placement.location_score;
     }
-    movable.copy_mib = copied_mib(cluster_, id, {MoveKind::ReplaceSecondary, {}});
+    movable.weights.copy = copied_mib(cluster_, id, {MoveKind::ReplaceSecondary, {}});
     movable.amounts = static_cast<std::size_t>(layout_.class_of[id.index()]);
     movable.presence = instance.is_forthcoming ? 0 : 1;
     movable.reserved = instance.is_forthcoming ? 0 : layout_.classes[movable.amounts].reserved;

@@ -13,11 +13,16 @@ Cost EndState::cost(std::size_t i, const Spot& spot) const {
   const Movable& movable = movable_[i];
   const Spot& home = movable.home;
   if (spot == home) return {};
-  if (movable.ways == nullptr) return {movable.away.steps, 0};
+  // A new primary beside the old secondary is reached by way of that secondary.
+  const bool passes_through = spot.secondary >= 0 && spot.secondary == home.secondary;
+  const int migrations = spot.primary == home.primary ? 0 : 1 + int{passes_through};
+  if (migrations > movable.weights.most_migrations) return {ganeti::Way::kNone, 0};
+  const std::int64_t migrated = migrations * movable.weights.migration;
+  if (movable.ways == nullptr) return {movable.away.steps, migrated};
   const auto ends = ends_of(home.primary, home.secondary, spot.primary, spot.secondary);
   const ganeti::Way& way =
       (*movable.ways)[static_cast<std::size_t>(ends[0])][static_cast<std::size_t>(ends[1])];
-  return {way.steps, way.copies * movable.copy_mib};
+  return {way.steps, way.copies * movable.weights.copy + migrated};
 }
 
 // A new primary beside the old secondary: on the way the instance runs on that, which must have
@@ -29,8 +34,9 @@ bool EndState::can_pass(std::size_t i, const Spot& spot) const {
       spot.primary == home.primary)
     return true;
   const Figures& on = figures_[static_cast<std::size_t>(home.secondary)];
-  if (on.failed || !on.is_online || !figures_[static_cast<std::size_t>(home.primary)].is_online)
-    return true;
+  // The model lets such steps deepen an N+1 shortfall, but `match` does not.
+  const bool is_relaxed = on.failed || !figures_[static_cast<std::size_t>(home.primary)].is_online;
+  if (!on.is_online || (is_relaxed && !most_faults_)) return true;
   const Spot& now = spots_[i];
   double others = 0;
   for (const auto& [primary, memory] : peers_[static_cast<std::size_t>(home.secondary)]) {

@@ -2,8 +2,10 @@
 #include "plan.hpp"
 
 #include <algorithm>
+#include <cassert>
 
 #include "ballast/ganeti/rules/prices.hpp"
+#include "ballast/ganeti/search/balance/work_state.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 
 namespace ballast::ganeti {
@@ -70,6 +72,20 @@ void cut(const Cluster& cluster, const State& start, const Part& part,
           *evaluate(cluster, plan.state, step.instance, step.move, options.ignore_soft_errors));
   }
   plan.score_after = full_score(cluster, plan.state, part.nodes);
+}
+
+BalanceResult plan_of_steps(const OrderTask& task, std::vector<BalanceStep> steps) {
+  WorkState work(task.cluster, task.start, task.part, task.options);
+  const double before = work.score();
+  for (BalanceStep& step : steps) {
+    step.before = work.state()[step.instance];
+    [[maybe_unused]] const bool is_made = work.make(step.instance, step.move);
+    assert(is_made);
+    work.keep();
+    step.after = work.state()[step.instance];
+    step.score = work.score();
+  }
+  return {std::move(steps), work.state(), before, work.score()};
 }
 
 void limit_data(const Cluster& cluster, const State& start, const Part& part,

@@ -2,6 +2,7 @@
 // What plans are compared by, and how a plan is cut.
 #pragma once
 
+#include "../planning/move_time.hpp"
 #include "ballast/ganeti/search/improve/improve.hpp"
 #include "ballast/ganeti/search/order/order.hpp"
 
@@ -29,9 +30,21 @@ void cut(const Cluster& cluster, const State& start, const Part& part,
 void limit_data(const Cluster& cluster, const State& start, const Part& part,
                 const BalanceOptions& options, std::int64_t most_mib, BalanceResult& plan);
 
-/// Reorders the steps for an early end if they run by dependencies. Joined moves must stay
-/// adjacent, so a plan that has any is left as it is.
-void order_for_time(const OrderTask& task, double rate_mib, BalanceResult& plan);
+/// What the step does in this state; none if it is not valid there, or the task does not allow it.
+std::optional<MoveEffect> effect_of_step(const OrderTask& task, const State& state,
+                                         const BalanceStep& step);
+
+/// The same steps as consecutive groups: those that start instances which are down, that restore
+/// mirrors, that repair N+1, that drain nodes, and the rest. Their scores are outdated.
+std::vector<std::vector<BalanceStep>> split_by_harm(const OrderTask& task,
+                                                    std::optional<double> rate_mib,
+                                                    const std::vector<BalanceStep>& steps);
+
+/// The plan of these steps, which must be valid, with its scores and its final state.
+BalanceResult plan_of_steps(const OrderTask& task, std::vector<BalanceStep> steps);
+
+/// Orders the steps by harm, and each group for an early end if it runs by dependencies.
+void order_for_time(const OrderTask& task, std::optional<double> rate_mib, BalanceResult& plan);
 
 /// Primaries and secondaries.
 std::size_t left_on_offline_nodes(const Cluster& cluster, const Part& part, const State& state);

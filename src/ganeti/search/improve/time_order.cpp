@@ -5,8 +5,7 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/moves/ends.hpp"
-#include "ballast/ganeti/search/planning/window.hpp"
+#include "ballast/core/collect.hpp"
 #include "plan.hpp"
 
 namespace ballast::ganeti {
@@ -30,11 +29,8 @@ std::vector<BalanceStep> list_schedule(const OrderTask& task, std::vector<Item>&
   for (std::set<double> events{0}; !events.empty(); events.erase(events.begin())) {
     const auto is_busy = [&](std::size_t resource) { return free_at[resource] > *events.begin(); };
     for (auto& [step, resources, seconds, urgency, end] : items) {
-      if (end > 0 || std::ranges::any_of(resources, is_busy) ||
-          !is_same_place(state[step.instance], step.before))
-        continue;
-      auto effect =
-          evaluate(task.cluster, state, step.instance, step.move, task.options.ignore_soft_errors);
+      if (end > 0 || std::ranges::any_of(resources, is_busy)) continue;
+      auto effect = effect_of_step(task, state, step);
       if (!effect) continue;
       apply(state, step.instance, std::move(*effect));
       order.push_back(step);
@@ -45,16 +41,14 @@ std::vector<BalanceStep> list_schedule(const OrderTask& task, std::vector<Item>&
   return order;
 }
 
-}  // namespace
-
-void order_for_time(const OrderTask& task, double rate_mib, BalanceResult& plan) {
-  const auto is_joined = [](const BalanceStep& step) { return step.move.joined > 0; };
-  if (plan.steps.empty() || std::ranges::any_of(plan.steps, is_joined)) return;
-  std::vector<plan::Task> tasks = step_tasks(task.cluster, plan.steps, rate_mib, kStepSeconds);
+/// None of the steps may be joined.
+std::vector<BalanceStep> fastest_order(const OrderTask& task, std::optional<double> rate_mib,
+                                       const std::vector<BalanceStep>& steps) {
+  std::vector<plan::Task> tasks = move_tasks(task.cluster, steps, rate_mib);
   double least = plan::schedule(tasks, std::ssize(tasks));
   std::vector<Item> items;
   std::map<std::size_t, double> loads;
-  for (const BalanceStep& step : plan.steps) {
+  for (const BalanceStep& step : steps) {
     items.push_back({step, resources_of(task.cluster, step), tasks[items.size()].seconds});
     for (const std::size_t resource : items.back().resources)
       loads[resource] += items.back().seconds;
@@ -63,7 +57,7 @@ void order_for_time(const OrderTask& task, double rate_mib, BalanceResult& plan)
     for (const std::size_t resource : item.resources)
       item.urgency = std::max(item.urgency, item.seconds + loads[resource]);
   }
-  BalanceResult best = plan;
+  BalanceResult best{steps, {}};
   // The work of an attempt grows with the square of the steps.
   const std::size_t attempts =
       std::clamp<std::size_t>(3'000'000 / items.size() / items.size(), 3, 60);
@@ -79,7 +73,32 @@ void order_for_time(const OrderTask& task, double rate_mib, BalanceResult& plan)
     best.steps = std::move(order);
   }
   // This keeps the order on each node, and gives scripts few job sets.
-  if (try_gather_job_sets(task, best)) plan = std::move(best);
+  gather_job_sets(task, best);
+  return std::move(best.steps);
+}
+
+}  // namespace
+
+void order_for_time(const OrderTask& task, std::optional<double> rate_mib, BalanceResult& plan) {
+  std::vector<BalanceStep> order;
+  State state = task.start;
+  const OrderTask rest{task.cluster, state, task.part, task.options, false,
+                       {},           {},    {},        task.may_make};
+  const auto take = [&](const auto& steps) {
+    for (const BalanceStep& step : steps)
+      apply(state, step.instance,
+            *evaluate_unchecked(task.cluster, state, step.instance, step.move));
+    append_all(order, steps);
+  };
+  for (const std::vector<BalanceStep>& group : split_by_harm(task, rate_mib, plan.steps)) {
+    // Joined moves must stay adjacent, so the order is kept up to the last of them.
+    const auto free = std::find_if(group.rbegin(), group.rend(), [](const BalanceStep& step) {
+                        return step.move.joined > 0;
+                      }).base();
+    take(std::span(group.begin(), free));
+    if (free != group.end()) take(fastest_order(rest, rate_mib, {free, group.end()}));
+  }
+  plan = plan_of_steps(task, std::move(order));
 }
 
 }  // namespace ballast::ganeti

@@ -120,7 +120,7 @@ class Orderer {
       const ganeti::Way rest = reach_.way(task_.cluster, id, after(from, move), to);
       if (!rest.exists() || rest.steps >= now) return;
       const auto score = work_.score_below(best ? best->score : limit, id, move);
-      if (score) best = Rated{move, *score};
+      if (score && task_.allows(work_.state(), id, move)) best = Rated{move, *score};
     };
     for_each_move(work_.kinds(id), from, std::array{to.primary, to.secondary}, try_move);
     return best;
@@ -171,7 +171,9 @@ class Orderer {
     double best_score = kUnknown;
     std::optional<Move> best;
     const auto try_stop = [&](Move move) {
-      if (!work_.allows(id, move) || !work_.make(id, move)) return;
+      if (!work_.allows(id, move) || !task_.allows(work_.state(), id, move) ||
+          !work_.make(id, move))
+        return;
       const auto second = best_step(id, work_.state()[id], best_score);
       const bool leads_on = second && left_from(id, after(work_.state()[id], second->move)) < now;
       if (leads_on && copied_ + copied_mib(task_.cluster, id, move) +

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/core/bytes.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/words.hpp"
 
 #include "ballast/core/decimal.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
 #include "ballast/ganeti/search/planning/states.hpp"
+#include "harm.hpp"
 
 #include <fmt/format.h>
 
@@ -23,6 +25,7 @@ struct Scene {
   std::vector<int> set_of;  ///< step index -> job set, from 1
   std::vector<int> job_of;  ///< step index -> job within its set, from 1
   std::vector<StepReason> reasons;
+  std::map<NodeId, std::size_t> recoveries = first_recoveries(cluster, steps);
 };
 
 plan::Step step_of(const Scene& scene, std::size_t index, NodeUse& use) {
@@ -41,7 +44,14 @@ plan::Step step_of(const Scene& scene, std::size_t index, NodeUse& use) {
   }
   out.reason.metric = metric_name(cluster, reason.metric);
   out.reason.gain = reason.gain;
-  out.waits_for = use.touch(n, touched_nodes(step.before, step.after), step.instance);
+  const std::vector<NodeId> nodes = touched_nodes(step.before, step.after);
+  out.waits_for = use.touch(n, nodes, step.instance);
+  for (const auto& [node, last] : scene.recoveries) {
+    if (out.cost.bytes == 0 || contains(nodes, node)) continue;
+    plan::Wait& wait = out.waits_for.emplace_back();
+    wait.step = static_cast<int>(last) + 1;
+    wait.text = fmt::format("the instances of {} start before any copy", cluster[node].name);
+  }
   out.system.set("move", moves_text(cluster, step.move, step.after));
   out.system.set("score_after", step.score);
   out.system.set("job_set", scene.set_of[index]);

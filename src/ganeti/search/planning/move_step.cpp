@@ -9,6 +9,8 @@
 #include "ballast/plan/exposure.hpp"
 #include "copied_units.hpp"
 #include "gnt_commands.hpp"
+#include "harm.hpp"
+#include "move_time.hpp"
 
 #include <fmt/format.h>
 
@@ -21,6 +23,10 @@ namespace {
 std::string_view action_of(MoveKind kind, const Instance& instance, bool is_running) {
   if (is_copied_whole(instance, kind)) return "move";
   return is_running ? row_of(kind).action : row_of(kind).stopped_action;
+}
+
+bool runs_at(const Cluster& cluster, InstanceId id, const Placement& at) {
+  return is_recovered(cluster, id, at) || (cluster[id].is_running() && !is_down(cluster, id, at));
 }
 
 plan::Cost move_cost(const Cluster& cluster, InstanceId instance, Move move,
@@ -61,22 +67,6 @@ std::string is_past(const Cluster& cluster, InstanceId id, Move move, const Plac
   return test;
 }
 
-/// Names the target of a DRBD migration too. Ganeti then rejects the command if somebody has
-/// migrated the instance meanwhile, instead of moving it back.
-std::vector<std::string> guarded_commands(const Cluster& cluster, InstanceId id, Move move,
-                                          const Placement& before, const Placement& after) {
-  std::vector<std::string> commands = commands_of(cluster, id, move, after);
-  const MoveKindRow& row = row_of(move.kind);
-  for (std::size_t i = 0; i < commands.size(); ++i) {
-    if (row.legs[i] != Leg::Swap) continue;
-    const NodeId target = node_at(ends_after_legs(row, i + 1).primary, move, before);
-    if (target.is_none()) continue;
-    commands[i] = fmt::format("{} -f -n {} {}", cluster[id].is_running() ? "migrate" : "failover",
-                              shell_word(cluster[target].alias), shell_operand(cluster[id].alias));
-  }
-  return commands;
-}
-
 /// Ganeti records a new secondary node before it copies the disks, so the placement is not enough.
 /// After a failover from a node that is down, there is no mirror to wait for.
 plan::Gate mirror_gate(const Cluster& cluster, InstanceId id, NodeId secondary) {
@@ -94,9 +84,10 @@ std::string loss_of(const Instance& instance, MoveKind kind) {
 }
 
 /// Records how the instance gets to its new primary node, if that is known.
-void describe_migration(const Instance& instance, MoveKind kind, plan::Step& step) {
+void describe_migration(const Instance& instance, bool is_running, MoveKind kind,
+                        plan::Step& step) {
   if (is_copied_whole(instance, kind) || ends_of(kind).primary == MoveEnd::Primary) return;
-  if (!instance.is_running() || instance.is_forthcoming) {
+  if (!is_running || instance.is_forthcoming) {
     // Some actions do not say that the instance is down.
     if (step.action == row_of(kind).action) step.system.set("migration", "stopped");
     return;
@@ -127,6 +118,24 @@ bool is_action_of_kind(std::string_view action, MoveKind kind, const Instance& i
 
 }  // namespace
 
+std::vector<std::string> guarded_commands(const Cluster& cluster, InstanceId id, Move move,
+                                          const Placement& before, const Placement& after) {
+  std::vector<std::string> commands = commands_of(cluster, id, move, after);
+  const MoveKindRow& row = row_of(move.kind);
+  // The snapshot does not say whether an instance on a crashed node was meant to run.
+  const std::string_view verb = is_recovered(cluster, id, before) ? "migrate --allow-failover"
+                                : runs_at(cluster, id, before)    ? "migrate"
+                                                                  : "failover";
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    if (row.legs[i] == Leg::Replace || is_copied_whole(cluster[id], move.kind)) continue;
+    const NodeId target = node_at(ends_after_legs(row, i + 1).primary, move, before);
+    if (target.is_none()) continue;
+    commands[i] = fmt::format("{} -f -n {} {}", verb, shell_word(cluster[target].alias),
+                              shell_operand(cluster[id].alias));
+  }
+  return commands;
+}
+
 bool is_action_of(std::string_view action, Move move, const Instance& instance) {
   if (!action.starts_with(kUndo)) return is_action_of_kind(action, move.kind, instance);
   action.remove_prefix(kUndo.size());
@@ -140,7 +149,7 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
   const Instance& instance = cluster[id];
   plan::Step step;
   step.n = n;
-  step.action = action_of(move.kind, instance, instance.is_running());
+  step.action = action_of(move.kind, instance, runs_at(cluster, id, before));
   step.subject = {"instance", instance.name, ""};
   step.from = placement_value(cluster, before);
   step.to = placement_value(cluster, after);
@@ -155,6 +164,10 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
   if (!after.secondary.is_none() && !instance.is_forthcoming)
     step.done_when.push_back(mirror_gate(cluster, id, after.secondary));
   step.cost = move_cost(cluster, id, move, before);
+  const MoveTime time = move_time(cluster, id, move, before, std::nullopt);
+  step.system.set("migrated_bytes", time.migrated_mib * kBytesPerMib);
+  step.system.set("copy_seconds", time.copy_seconds);
+  step.system.set("other_seconds", time.other_seconds);
   for (const Disk& disk : instance.disks) {
     if (step.cost.bytes == 0) break;
     add_copy(cluster, disk.unit, disk.taken_mib, step);
@@ -162,7 +175,7 @@ plan::Step move_step(const Cluster& cluster, int n, InstanceId id, Move move,
   }
   if (std::string loss = loss_of(instance, move.kind); !loss.empty())
     step.unprotected.push_back({std::move(loss), instance.name, n});
-  describe_migration(instance, move.kind, step);
+  describe_migration(instance, runs_at(cluster, id, before), move.kind, step);
   return step;
 }
 

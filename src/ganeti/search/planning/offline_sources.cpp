@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/words.hpp"
+#include "harm.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -68,7 +69,7 @@ void check_offline_sources(const Cluster& cluster, plan::Plan& plan) {
     const Affected copied = affected_by(plan, [&](const plan::Step& step) {
       return contains(step.cost.links, node.name, &plan::Link::from);
     });
-    if (node.total_mem <= 0) {
+    if (is_down(node)) {
       warn_of_failovers(node, plan);
       warn_of_copies(node, copied, plan);
     } else if (!copied.steps.empty()) {

@@ -41,7 +41,9 @@ std::optional<SoftViolation> soft_violation(const Cluster& cluster, const State&
                                             const ResolvedStep& resolved) {
   if (resolved.instance.is_none() || resolved.tier) return std::nullopt;
   const auto refusal = soft_refusal(cluster, state, resolved.instance, resolved.move);
-  if (!refusal) return std::nullopt;
+  // A failover leaves the offline node as the secondary, which adds nothing to that node.
+  if (!refusal || (!refusal->node.is_none() && cluster[refusal->node].is_offline))
+    return std::nullopt;
   std::string reason = refusal_text(cluster, state, cluster[resolved.instance], *refusal);
   // To replace the primary, Ganeti first fails the instance over to its secondary.
   const bool passes_through = resolved.to.primary != resolved.from.primary &&

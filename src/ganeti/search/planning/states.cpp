@@ -2,13 +2,17 @@
 #include "ballast/ganeti/search/planning/states.hpp"
 #include "ballast/core/bytes.hpp"
 
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/model/units_of.hpp"
 #include "ballast/ganeti/moves/node_ops.hpp"
 #include "ballast/ganeti/search/planning/builder.hpp"
 #include "ballast/ganeti/search/planning/replay.hpp"
 #include "ballast/plan/exposure.hpp"
+#include "harm.hpp"
 #include "offline_sources.hpp"
 #include "soft_limits.hpp"
+
+#include <fmt/format.h>
 
 #include <map>
 #include <set>
@@ -30,6 +34,7 @@ class WatchedState final : public plan::ReplayState {
     Value before = resolved ? touched_figures(*resolved) : Value();
     auto violation = resolved ? soft_violation(state_.cluster(), state_.state(), step.n, *resolved)
                               : std::nullopt;
+    if (resolved) look_for_deeper_failures(step.n, *resolved);
     auto problem = state_.apply(step);
     if (problem) return problem;
     if (violation) violations_.push_back(std::move(*violation));
@@ -49,6 +54,16 @@ class WatchedState final : public plan::ReplayState {
       plan.warnings.push_back(warning_of(state_.cluster(), violation));
       record(violation, steps[static_cast<std::size_t>(violation.step) - 1]);
     }
+    for (const auto& [node, deeper] : deeper_) {
+      const std::string& name = state_.cluster()[node].name;
+      plan.warnings.push_back(
+          {"N_PLUS_ONE_DEEPER",
+           plan::Severity::Warning,
+           fmt::format("{} already fails N+1, and the memory that it lacks grows to {} MiB", name,
+                       deeper.most_mib),
+           deeper.steps,
+           {"node", name, ""}});
+    }
     for (plan::Step& step : steps) {
       const auto known = figures_.find(step.n);
       if (known == figures_.end()) continue;
@@ -64,6 +79,22 @@ class WatchedState final : public plan::ReplayState {
     int step;
     plan::Unprotected unprotected;
   };
+
+  struct Deeper {
+    std::vector<int> steps;
+    std::int64_t most_mib = 0;
+  };
+
+  /// A node that starts to fail is a gap or a soft violation instead.
+  void look_for_deeper_failures(int n, const ResolvedStep& step) {
+    if (failing_at_start_.empty() || step.instance.is_none() || step.tier) return;
+    for (const auto& [node, mib] :
+         deepened_shortfalls(state_.cluster(), state_.state(), step.instance, step.move)) {
+      if (!failing_at_start_.contains(node)) continue;
+      append_once(deeper_[node].steps, n);
+      deeper_[node].most_mib = std::max(deeper_[node].most_mib, mib - 1);
+    }
+  }
 
   [[nodiscard]] bool lacks_n1(NodeId id) const {
     return !state_.cluster()[id].is_offline && state_.state()[id].fails_n1;
@@ -113,6 +144,7 @@ class WatchedState final : public plan::ReplayState {
   std::set<NodeId> failing_at_start_;
   std::map<NodeId, std::size_t> open_;
   std::vector<Gap> gaps_;
+  std::map<NodeId, Deeper> deeper_;
   std::vector<SoftViolation> violations_;
 };
 

@@ -1,33 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/search/planning/window.hpp"
 
-#include "ballast/core/bytes.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 #include "ballast/ganeti/moves/kinds.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/search/planning/move_step.hpp"
+#include "harm.hpp"
+#include "move_time.hpp"
 
 #include <algorithm>
 #include <cmath>
 
 namespace ballast::ganeti {
 namespace {
-
-/// The steps with their copied bytes and phases, and nothing else.
-plan::Plan skeleton(const Cluster& cluster, const std::vector<BalanceStep>& steps) {
-  plan::Plan plan;
-  plan.system = plan::System::Ganeti;
-  plan.steps.resize(steps.size());
-  const auto sets = job_sets(cluster, steps);
-  for (std::size_t s = 0; s < sets.size(); ++s) {
-    for (const std::size_t i : sets[s]) {
-      plan.steps[i].phase = static_cast<int>(s) + 1;
-      plan.steps[i].cost.bytes =
-          copied_mib(cluster, steps[i].instance, steps[i].move) * kBytesPerMib;
-    }
-  }
-  return plan;
-}
 
 bool keeps_traffic(const Cluster& cluster, const std::vector<BalanceStep>& steps,
                    std::int64_t most_mib) {
@@ -84,9 +69,13 @@ std::vector<plan::Task> step_tasks(const Cluster& cluster, const std::vector<Bal
   std::vector<plan::Task> tasks;
   std::vector<std::size_t> last_users(cluster.nodes.size() + cluster.rules.list.size(),
                                       steps.size());
+  const auto recoveries = first_recoveries(cluster, steps);
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const auto mib = static_cast<double>(copied_mib(cluster, steps[i].instance, steps[i].move));
     tasks.push_back({step_seconds + std::min(1e12, mib / rate_mib), mib > 0});
+    for (const auto& [node, last] : recoveries) {
+      if (mib > 0) tasks[i].predecessors.push_back(last);
+    }
     for (std::size_t k = i; k == i || (k < steps.size() && steps[k - 1].move.joined > 1); ++k) {
       for (const std::size_t resource : resources_of(cluster, steps[k])) {
         if (last_users[resource] < i) tasks[i].predecessors.push_back(last_users[resource]);
@@ -99,13 +88,10 @@ std::vector<plan::Task> step_tasks(const Cluster& cluster, const std::vector<Bal
 
 std::int64_t seconds_of(const Cluster& cluster, const std::vector<BalanceStep>& steps,
                         const Window& window) {
-  if (window.by_dependencies && window.rate_mib) {
-    auto tasks = step_tasks(cluster, steps, *window.rate_mib, 0);
-    return std::llround(std::ceil(plan::schedule(tasks, window.parallel)));
-  }
-  plan::Plan plan = skeleton(cluster, steps);
-  plan::estimate_time(plan, {window.rate_mib, window.parallel});
-  return plan.totals.seconds_at_least.value_or(0);
+  double end = 0;
+  for (const plan::Task& task : scheduled_tasks(cluster, steps, window))
+    end = std::max(end, task.start + task.seconds);
+  return std::llround(end);
 }
 
 bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
@@ -117,6 +103,12 @@ bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
 void fit_into(const Cluster& cluster, const State& start, const Part& part,
               const BalanceOptions& options, const Window& window, BalanceResult& plan,
               std::size_t settled) {
+  fit_allowed_steps(cluster, start, part, options, window, {}, plan, settled);
+}
+
+void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& part,
+                       const BalanceOptions& options, const Window& window,
+                       const MoveFilter& may_make, BalanceResult& plan, std::size_t settled) {
   if (window.is_open() || is_within(cluster, plan.steps, window)) return;
   State state = start;
   std::vector<BalanceStep> kept;
@@ -135,7 +127,8 @@ void fit_into(const Cluster& cluster, const State& start, const Part& part,
     bool is_possible = true;
     for (std::size_t i = first; i < last && is_possible; ++i) {
       trial.push_back(plan.steps[i]);
-      is_possible = make(cluster, part, options, trial.back(), after);
+      is_possible = (!may_make || may_make(after, trial.back().instance, trial.back().move)) &&
+                    make(cluster, part, options, trial.back(), after);
     }
     first = last;
     if (!is_possible || !is_within(cluster, trial, window)) continue;

@@ -88,7 +88,7 @@ void Walk::return_to_limits(const Clock& clock) {
 
 void Walk::occupy(std::size_t i, const Spot& spot, double sign) {
   const Spot& home = ends_.home(i);
-  if (options_.node_seconds.per_step == 0 || spot == home) return;
+  if (options_.node_seconds.of({1, 1}) == 0 || spot == home) return;
   const double seconds = sign * options_.node_seconds.of(ends_.cost(i, spot));
   const auto if_new = [&](std::int32_t node) {
     return node == home.primary || node == home.secondary ? -1 : node;

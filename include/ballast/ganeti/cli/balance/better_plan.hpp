@@ -25,7 +25,7 @@ struct SearchWish {
   double stop_at_percent = 100;                  ///< of the default plan too
   std::optional<RoomSpec> room;                  ///< --make-room: nothing else is searched
   std::optional<StorageKey> only_storage;        ///< --only-storage: nothing else is searched
-  std::optional<std::int64_t> max_seconds;       ///< --max-time, with --rate
+  std::optional<std::int64_t> max_seconds;       ///< --max-time
   std::optional<std::int64_t> max_per_node_mib;  ///< --max-per-node
   std::vector<std::string> earlier_plans;        ///< --since
   std::optional<std::int64_t> keep_seconds;      ///< --keep

@@ -25,6 +25,11 @@ class StepLines {
   std::size_t node_width_ = 0;
 };
 
+using StepCommands = std::function<std::vector<std::string>(const BalanceStep&)>;
+/// command_lines() with other commands than those of htools.
+std::vector<std::string> job_set_lines(const std::vector<BalanceStep>& steps,
+                                       const std::vector<std::vector<std::size_t>>& job_sets,
+                                       const StepCommands& commands);
 /// The lines "echo jobset 1, ..." with their empty lines, `check` lines included.
 std::vector<std::string> command_lines(const Cluster& cluster,
                                        const std::vector<BalanceStep>& steps,

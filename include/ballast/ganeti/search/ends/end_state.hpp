@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -42,7 +43,7 @@ class EndState {
   /// Steps are Way::kNone or more where the instance cannot get there.
   [[nodiscard]] Cost cost(std::size_t i, const Spot& spot) const;
   [[nodiscard]] const Cost& cost(std::size_t i) const { return costs_[i]; }  ///< where it is
-  [[nodiscard]] std::int64_t copy_mib(std::size_t i) const { return movable_[i].copy_mib; }
+  [[nodiscard]] std::int64_t copy_mib(std::size_t i) const { return movable_[i].weights.copy; }
   /// Different nodes, reachable, and no migration tag in the way; the spot's nodes are targets or
   /// the instance's own.
   [[nodiscard]] bool may_be(std::size_t i, const Spot& spot) const;
@@ -112,10 +113,19 @@ class EndState {
   /// search passes.
   void set_hardness(double hardness);
 
-  /// From now on, it is a wall to have a fault that `reference` does not have, or a node that is
-  /// more than two points fuller than its fullest. Placements that a rule forbids at the
-  /// start are not allowed, nor any change of the `held` instances. All must be at home.
+  /// From now on, it is a wall to have a fault or an N+1 shortfall that `reference` does not have,
+  /// or a node that is more than two points fuller than its fullest. Placements that a rule forbids
+  /// at the start are not allowed, nor any change of the `held` instances. All must be at home.
   void match(const State& reference, const std::vector<InstanceId>& held);
+
+  /// What each copy and each change of the primary node adds to Cost::mib, in any unit.
+  struct Weights {
+    std::int64_t copy = 0;
+    std::int64_t migration = 0;
+    int most_migrations = 2;  ///< A placement that needs more cannot be reached.
+  };
+  /// Replaces the default, which counts the copied MiB. All must be at home.
+  void weigh(const std::function<Weights(InstanceId)>& weights_of);
 
   void place(std::size_t i, const Spot& spot);
   void keep();
@@ -135,7 +145,7 @@ class EndState {
     Spot home;
     const WayTable* ways;  ///< nullptr: not mirrored
     ganeti::Way away;      ///< not mirrored: to any other node
-    std::int64_t copy_mib;
+    Weights weights;
     std::size_t amounts;             ///< class
     double presence;                 ///< 0: forthcoming, only in the shadow figures
     double reserved;                 ///< MiB on its secondary
@@ -158,7 +168,7 @@ class EndState {
     bool is_online = false;
     bool is_exclusive = false;  ///< counts disk in spindles
     bool failed = false;        ///< at the start, as the snapshot's figures have it
-    bool may_fail = false;      ///< it fails N+1 in the reference of `match`
+    double may_lack = -1;       ///< MiB for N+1, as in the reference of `match`; -1: it must pass
   };
   /// What a unit can show as free ends at its total.
   struct Cap {

@@ -83,12 +83,13 @@ enum class Minimized : std::uint8_t { Time, Data };
 struct MinimizeOptions {
   Minimized what;
   double rate_mib;        ///< MiB/s of one copy
-  std::int64_t parallel;  ///< copies at a time
+  std::int64_t parallel;  ///< copies and live migrations at a time
 };
 
 /// The cheapest plan found that reaches the score of `greedy`, or if possible that of
-/// BalanceOptions::min_score, and that matches its end state as EndState::match describes. Of
-/// `search`, only `trials`, `seed` and `seen` apply. The clock serves only to cancel.
+/// BalanceOptions::min_score, and that matches its end state as EndState::match describes. No step
+/// does avoidable harm, even if the score is then higher, and a plan that gains less than 5 % only
+/// repairs. Of `search`, only `trials`, `seed` and `seen` apply. The clock serves only to cancel.
 BalanceResult minimize(const Cluster& cluster, const State& state, const Part& part,
                        const BalanceOptions& options, const BalanceResult& greedy,
                        const MinimizeOptions& goal, const ImproveOptions& search,

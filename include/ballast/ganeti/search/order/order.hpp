@@ -22,8 +22,13 @@ struct OrderTask {
   /// Share of the time that has passed; empty: there is no limit. Late, no detours are made, and
   /// later still no steps.
   std::function<double()> time_used = {};
+  /// Which moves may be made in a state, besides the checks of the model; empty: all.
+  std::function<bool(const State&, InstanceId, Move)> may_make = {};
 
   [[nodiscard]] bool is_past(double share) const { return time_used && time_used() >= share; }
+  [[nodiscard]] bool allows(const State& state, InstanceId id, Move move) const {
+    return !may_make || may_make(state, id, move);
+  }
 };
 
 struct OrderedPlan {

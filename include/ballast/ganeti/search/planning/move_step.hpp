@@ -19,6 +19,12 @@ namespace ballast::ganeti {
 plan::Step move_step(const Cluster& cluster, int n, InstanceId instance, Move move,
                      const Placement& before, const Placement& after);
 
+/// commands_of(), but a DRBD migration names its target too. Ganeti then rejects the command if
+/// somebody has migrated the instance meanwhile, instead of moving it back. An instance that an
+/// earlier step has started migrates live.
+std::vector<std::string> guarded_commands(const Cluster& cluster, InstanceId id, Move move,
+                                          const Placement& before, const Placement& after);
+
 /// The action of a step that takes back a move, before that of the move.
 inline constexpr std::string_view kUndo = "undo_";
 

@@ -11,19 +11,20 @@
 namespace ballast::ganeti {
 
 struct Window {
-  std::optional<std::int64_t> seconds;       ///< needs the rate
-  std::optional<double> rate_mib;            ///< MiB/s of one transfer
+  std::optional<std::int64_t> seconds;
+  std::optional<double> rate_mib;            ///< MiB/s of one copy; none: the cluster's limit
   std::int64_t parallel = 1;                 ///< transfers at a time
   std::optional<std::int64_t> per_node_mib;  ///< most that a node receives, and most that it sends
   bool by_dependencies = false;              ///< instead of job sets
 
   [[nodiscard]] bool is_open() const { return !seconds && !per_node_mib; }
-  /// MiB that can be copied within the time at most; none: no limit.
+  /// MiB that can be copied within the time at most; none: no limit, or no rate.
   [[nodiscard]] std::optional<std::int64_t> most_mib() const;
 };
 
-/// The cost model of --minimize: a step takes this long, plus its copying, by default at this rate.
+/// What each command of a step takes besides its transfer.
 inline constexpr double kStepSeconds = 30;
+/// A rate for callers of step_tasks() that know none.
 inline constexpr double kDefaultRateMib = 100;
 
 /// What a step has to itself, as in NodeUse: its nodes by index, and after all nodes the rules that
@@ -32,6 +33,7 @@ std::vector<std::size_t> resources_of(const Cluster& cluster, const BalanceStep&
 
 /// Each step depends on the last earlier user of each of its resources. Joined moves take their
 /// resources together, so that once the first has started, the others wait for no further step.
+/// Copies also wait for the steps before the first copy that start instances which are down.
 std::vector<plan::Task> step_tasks(const Cluster& cluster, const std::vector<BalanceStep>& steps,
                                    double rate_mib, double step_seconds);
 
@@ -44,7 +46,7 @@ void fit_into(const Cluster& cluster, const State& start, const Part& part,
               const BalanceOptions& options, const Window& window, BalanceResult& plan,
               std::size_t settled = 0);
 
-/// The least time that the steps take, as plans tell it.
+/// The estimated time of the steps.
 std::int64_t seconds_of(const Cluster& cluster, const std::vector<BalanceStep>& steps,
                         const Window& window);
 

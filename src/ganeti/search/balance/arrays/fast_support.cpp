@@ -16,12 +16,12 @@ namespace {
 constexpr double kLargestInteger = 1e12;  // sums of a million of them stay exact in a double
 constexpr double kLargestValue = 1e9;
 
-bool is_within(double value, double low, double high) {
+bool is_in_range(double value, double low, double high) {
   return value >= low && value <= high;
 }  // false for NaN
 
-bool is_within(std::int64_t value) {
-  return is_within(static_cast<double>(value), 0, kLargestInteger);
+bool is_in_range(std::int64_t value) {
+  return is_in_range(static_cast<double>(value), 0, kLargestInteger);
 }
 
 bool is_ordinary_node(const Cluster& cluster, NodeId id, const NodeState& state) {
@@ -30,32 +30,32 @@ bool is_ordinary_node(const Cluster& cluster, NodeId id, const NodeState& state)
        {state.inst_mem, state.lost_mem, state.free_disk, state.used_cpu, state.reserved_mem,
         state.forth_free_mem, state.forth_free_disk, state.forth_used_cpu, node.node_mem,
         state.free_spindles, state.forth_free_spindles, node.total_spindles}) {
-    if (!is_within(static_cast<double>(figure), -kLargestInteger, kLargestInteger)) return false;
+    if (!is_in_range(static_cast<double>(figure), -kLargestInteger, kLargestInteger)) return false;
   }
   if (node.is_offline) return true;
-  if (!is_within(node.total_mem, 1e-3, kLargestInteger) ||
-      !is_within(node.total_cpu, 1e-3, kLargestInteger) ||
-      !is_within(node.cpu_speed, 1e-3, kLargestInteger) ||
-      !is_within(node.high_spindles, 1e-3, kLargestInteger) ||
-      !is_within(node.total_disk, 0, kLargestInteger) || std::isnan(node.vcpu_ratio)) {
+  if (!is_in_range(node.total_mem, 1e-3, kLargestInteger) ||
+      !is_in_range(node.total_cpu, 1e-3, kLargestInteger) ||
+      !is_in_range(node.cpu_speed, 1e-3, kLargestInteger) ||
+      !is_in_range(node.high_spindles, 1e-3, kLargestInteger) ||
+      !is_in_range(node.total_disk, 0, kLargestInteger) || std::isnan(node.vcpu_ratio)) {
     return false;
   }
   if (node.total_disk > 0 && node.total_disk < 1e-3) return false;
   const auto values = node_values(node, state);
   return std::all_of(values.begin(), values.end(),
-                     [](double v) { return is_within(v, -kLargestValue, kLargestValue); });
+                     [](double v) { return is_in_range(v, -kLargestValue, kLargestValue); });
 }
 
 bool is_ordinary_instance(const Instance& instance) {
   const Load& load = instance.load;
   for (const double figure : {load.cpu, load.mem, load.disk, load.net}) {
-    if (!is_within(figure, 0, kLargestValue)) return false;
+    if (!is_in_range(figure, 0, kLargestValue)) return false;
   }
   for (const Disk& disk : instance.disks) {
-    if (!is_within(disk.taken_mib) || !is_within(disk.spindles.value_or(0))) return false;
+    if (!is_in_range(disk.taken_mib) || !is_in_range(disk.spindles.value_or(0))) return false;
   }
-  return is_within(instance.memory_mib) && is_within(instance.disk_mib) &&
-         is_within(instance.vcpus) && is_within(instance.spindle_use);
+  return is_in_range(instance.memory_mib) && is_in_range(instance.disk_mib) &&
+         is_in_range(instance.vcpus) && is_in_range(instance.spindle_use);
 }
 
 }  // namespace
@@ -84,7 +84,7 @@ std::optional<std::string> first_unsupported(const Cluster& cluster, const State
       return fmt::format("instance {} has no separate secondary node", instance.name);
   }
   for (const PlacementRule& rule : cluster.rules.list) {
-    if (rule.price && !is_within(*rule.price, 0, kLargestInteger))
+    if (rule.price && !is_in_range(*rule.price, 0, kLargestInteger))
       return fmt::format("{} has a negative or huge penalty", rule.name);
   }
   return std::nullopt;
