@@ -16,7 +16,7 @@ from ganeti_cluster import NETWORK, call, packaged, test_on_cluster
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import servers  # noqa: E402
 
-TRIES = 10
+TRIES = 50
 INSTANCES = 6
 
 
@@ -97,20 +97,15 @@ class Live:
             self.check(same, f"{tool} -L: the same output as the reference", done.stdout + done.stderr)
 
     def compare_rapi(self):
-        """Free memory changes from moment to moment: what the reference says twice, ours must say in between."""
+        """The nodes report this machine's free memory, which changes all the time. So one of several pairs of runs must agree."""
         address = f"{NETWORK}.10"
         for tool in ("hinfo", "hbal"):
             for _ in range(TRIES):
-                before = self.reference(tool, "-m", address)
-                done = self.ours(tool, "-m", address)
-                after = self.reference(tool, "-m", address)
-                if (before.stdout, before.stderr) == (after.stdout, after.stderr):
+                wanted, done = self.reference(tool, "-m", address), self.ours(tool, "-m", address)
+                same = (done.returncode, done.stdout, done.stderr) == (wanted.returncode, wanted.stdout, wanted.stderr)
+                if same:
                     break
-            else:
-                print(f"skipped: {tool} -m: the cluster's figures did not stand still for a moment")
-                continue
-            self.check((done.returncode, done.stdout, done.stderr) == (after.returncode, after.stdout, after.stderr),
-                       f"{tool} -m: the same output as the reference", done.stdout + done.stderr)
+            self.check(same, f"{tool} -m: the same output as the reference", done.stdout + done.stderr + wanted.stdout + wanted.stderr)
 
     def snapshot(self, name):
         """Lines of nodes and instances as columns; free memory and disk change, and are left out."""

@@ -178,7 +178,8 @@ def find(case, reference, ours):
 # Ballast repeats the errors of Haskell's libraries as Debian 12 has them. The rest applies only to a reference from a newer compiler.
 GHC = (9, 0)
 REWORDED = [(rb": withFile: ", b": openFile: "), (rb"\(cannot decode byte sequence starting from \d+\)", b"(invalid byte sequence)"),
-            (rb"\(cannot encode character '\\\d+'\)", b"(invalid character)"), (rb"<socket: \d+>", b"<socket: N>")]
+            (rb"\(cannot encode character '\\\d+'\)", b"(invalid character)"), (rb"<socket: \d+>", b"<socket: N>"),
+            (rb"(?<=: empty list\n)CallStack \(from HasCallStack\):\n(  .*\n)+", b"")]
 JSON_TOKEN = re.compile(rb'"(?:[^"\\]|\\.)*"|(?<=[:,\[])\s*([-\d][-+.\deE]*)')
 JSON_NUMBER = re.compile(rb"-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?")
 
@@ -199,7 +200,7 @@ def has_malformed_number(case):
 def find_with_newer_libraries(case, reference, ours):
     reference, ours = reworded(reference), reworded(ours)
     if ours == reference:
-        return "a newer Haskell runtime words an I/O error differently"
+        return "a newer Haskell runtime words an error differently"
     is_rejected = any(b"Unable to parse JSON" in one.stdout + one.stderr for one in (reference, ours))
     if is_rejected and has_malformed_number(case):
         return "a newer JSON library accepts other malformed numbers, such as 01 instead of 1."
