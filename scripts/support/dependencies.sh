@@ -53,14 +53,17 @@ as_root() {
   if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi
 }
 
-# services_in PACKAGE...: prints the downloaded packages that ship a systemd unit or an init script.
+# services_in PACKAGE...: prints the downloaded packages that ship a systemd unit or an init script, and can enable it.
 # cmake depends on procps, whose script only applies /etc/sysctl.conf at boot.
 services_in() {
-  local package archive
+  local package archive enabling
   for package in "$@"; do
     [ "$package" != procps ] || continue
     for archive in "$archives/${package}"_*.deb; do
-      if dpkg-deb -c "$archive" | grep -E '/systemd/system/[^/]+\.(service|socket|timer)$|/etc/init\.d/.' >/dev/null; then echo "$package"; fi
+      # Without a maintainer script, as in QEMU on Debian 13, only a link in the package enables a unit.
+      enabling='/systemd/system/[^/]+\.wants/.'
+      ! dpkg-deb -I "$archive" postinst >/dev/null 2>&1 || enabling+='|/systemd/system/[^/]+\.(service|socket|timer)$|/etc/init\.d/.'
+      if dpkg-deb -c "$archive" | grep -E "$enabling" >/dev/null; then echo "$package"; fi
     done
   done
 }

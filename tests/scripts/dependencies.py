@@ -10,10 +10,14 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 UTILITIES = ("awk", "chmod", "dirname", "env", "grep", "mktemp", "rm")
-# The package "daemon" depends on "daemon-common", which ships a systemd unit.
+# The package "daemon" depends on "daemon-common", which ships a systemd unit. "helper-common" has one too, but no script to enable it.
 FAKES = {
     "id": "echo 0",
-    "dpkg-deb": 'case $2 in */daemon-common_*) echo ./lib/systemd/system/daemon.service ;; *) echo ./usr/bin/tool ;; esac',
+    "dpkg-deb": """case "$1 $2" in
+  -I*/helper-common_*) exit 1 ;;
+  */daemon-common_* | */helper-common_*) echo ./lib/systemd/system/daemon.service ;;
+  *) echo ./usr/bin/tool ;;
+esac""",
     "apt-get": """for last; do :; done
 case "$*" in
   update* | *--download-only*) echo "prepared" >>"$CALLS" ;;
@@ -62,6 +66,9 @@ class Dependencies(unittest.TestCase):
             self.assertEqual(status, expected_status)
             self.assertIn("would add a service: daemon-common\n", messages)
             self.assertNotIn("installed", calls)
+
+    def test_a_unit_that_nothing_enables_is_no_service(self):
+        self.assertIn("installed helper", run("need helper=command:absent")[2])
 
     def test_every_script_names_its_dependencies_with_a_probe(self):
         for script in (ROOT / ".ci/run", *(path for path in (ROOT / "scripts").iterdir() if path.is_file())):
