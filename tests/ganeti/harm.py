@@ -133,7 +133,8 @@ def harm_of(cluster, plan, may_make_room):
 
 
 def faults_of(plan):
-    return [metric["after"] - metric["before"] for metric in plan["score"]["metrics"] if metric["name"].endswith(("n1_cnt", "offline_all_cnt", "offline_pri_cnt"))]
+    names = ("n1_cnt", "offline_all_cnt", "offline_pri_cnt")
+    return [metric["after"] - metric["before"] for metric in plan["score"]["metrics"] if metric["name"] in names]
 
 
 def check(hbal, seed):

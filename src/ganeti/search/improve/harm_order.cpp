@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cassert>
+#include <set>
 
 #include "../planning/harm.hpp"
 #include "ballast/core/collect.hpp"
@@ -62,13 +63,14 @@ struct HarmSorter {
 
   /// The gain after none, one, two and so on of the blocks, as far as they are valid.
   std::vector<std::int64_t> gains_of(std::span<const StepBlock> blocks) {
+    const TrialState::Mark start = trial.mark();
     std::vector<std::int64_t> gains{0};
     for (const StepBlock block : blocks) {
       const auto gain = make(block);
       if (!gain) break;
       gains.push_back(gains.back() + *gain);
     }
-    trial.back_to(0);
+    trial.back_to(start);
     return gains;
   }
 
@@ -121,20 +123,44 @@ struct HarmSorter {
       blocks = std::move(sorted);
       gains = std::move(sorted_gains);
     }
-    auto count = static_cast<std::size_t>(
+    const auto count = static_cast<std::size_t>(
         std::ranges::find_if(gains, [&](std::int64_t gain) { return gain >= goal; }) -
         gains.begin());
     assert(count <= blocks.size());
-    // A block that gains nothing is postponed, unless a later one needs it.
+    return postpone_needless(std::span(blocks).first(count), gains);
+  }
+
+  /// Moves each block that gains nothing to the end, unless a later one needs it. Returns the
+  /// number of the others. `gains` are those of gains_of().
+  std::size_t postpone_needless(std::span<StepBlock> blocks,
+                                const std::vector<std::int64_t>& gains) {
+    const auto marks = mapped(blocks, [&](StepBlock block) {
+      const TrialState::Mark mark = trial.mark();
+      make(block);
+      return mark;
+    });
+    const std::int64_t goal = gains[blocks.size()];
+    std::set<std::size_t> needed;  // the resources of the blocks that stay
+    std::size_t count = blocks.size();
     for (std::size_t i = count; i-- > 0;) {
-      if (gains[i + 1] > gains[i]) continue;
-      std::vector<StepBlock> front(blocks.begin(), blocks.begin() + std::ptrdiff_t(count));
-      std::rotate(front.begin() + std::ptrdiff_t(i), front.begin() + std::ptrdiff_t(i) + 1,
-                  front.end());
-      const std::vector<std::int64_t> without = gains_of(front);
-      if (without.size() <= count || without[count - 1] < goal) continue;
-      std::ranges::copy(front, blocks.begin());
-      --count;
+      trial.back_to(marks[i]);
+      std::vector<std::size_t> resources;
+      for (const BalanceStep& step : blocks[i])
+        append_all(resources, resources_of(task.cluster, step));
+      const std::span<StepBlock> tail = blocks.subspan(i, count - i);
+      std::rotate(tail.begin(), tail.begin() + 1, tail.end());
+      bool may_wait = gains[i + 1] <= gains[i];
+      if (may_wait &&
+          std::ranges::any_of(resources, [&](std::size_t one) { return needed.contains(one); })) {
+        const std::vector<std::int64_t> without = gains_of(tail);
+        may_wait = without.size() > tail.size() && gains[i] + without[tail.size() - 1] >= goal;
+      }
+      if (may_wait) {
+        --count;
+        continue;
+      }
+      std::rotate(tail.begin(), tail.end() - 1, tail.end());
+      needed.insert(resources.begin(), resources.end());
     }
     return count;
   }
