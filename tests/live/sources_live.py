@@ -16,7 +16,8 @@ from ganeti_cluster import NETWORK, call, packaged, test_on_cluster
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import servers  # noqa: E402
 
-TRIES = 50
+# The test cluster signs its own certificate.
+DOWNLOAD = "import ssl, sys, urllib.request as r; print(r.urlopen(sys.argv[1], context=ssl._create_unverified_context()).read().decode())"
 INSTANCES = 6
 
 
@@ -97,15 +98,18 @@ class Live:
             self.check(same, f"{tool} -L: the same output as the reference", done.stdout + done.stderr)
 
     def compare_rapi(self):
-        """The nodes report this machine's free memory, which changes all the time. So one of several pairs of runs must agree."""
+        """The nodes report this machine's free memory, which changes all the time. So both programs read the same saved responses."""
         address = f"{NETWORK}.10"
+        for name in ("groups", "nodes", "instances", "info"):
+            body = self.cluster.inside([sys.executable, "-c", DOWNLOAD, f"https://{address}:5080/2/{name}?bulk=1"])
+            (self.work / f"{name}.json").write_text(body)
         for tool in ("hinfo", "hbal"):
-            for _ in range(TRIES):
-                wanted, done = self.reference(tool, "-m", address), self.ours(tool, "-m", address)
-                same = (done.returncode, done.stdout, done.stderr) == (wanted.returncode, wanted.stdout, wanted.stderr)
-                if same:
-                    break
-            self.check(same, f"{tool} -m: the same output as the reference", done.stdout + done.stderr + wanted.stdout + wanted.stderr)
+            wanted, done = self.reference(tool, "-m", "file://."), self.ours(tool, "-m", "file://.")
+            self.check((done.returncode, done.stdout, done.stderr) == (0, wanted.stdout, wanted.stderr),
+                       f"{tool} -m: the same output as the reference", done.stdout + done.stderr + wanted.stdout + wanted.stderr)
+            live = self.ours(tool, "-m", address)
+            self.check(live.returncode == 0 and live.stdout.splitlines()[:2] == done.stdout.splitlines()[:2],
+                       f"{tool} -m reads the same cluster from the server", live.stdout + live.stderr)
 
     def snapshot(self, name):
         """Lines of nodes and instances as columns; free memory and disk change, and are left out."""

@@ -4,7 +4,7 @@ import json
 import time
 
 from . import guide
-from .cluster import name_of, number_of, require, say, snapshot_rows
+from .cluster import PATIENCE_S, name_of, number_of, require, say, snapshot_rows
 from .drain import is_in_sync
 
 HTOOLS_HBAL = "/usr/bin/hbal"
@@ -20,16 +20,16 @@ TIMED_DISK_MIB = (64, 96, 128, 160)
 def create(cluster, programs, sizes):
     cluster.clear()
     guide.prepare(cluster, programs)
-    # DRBD 8.4 keeps to resync-rate only without its controller.
-    cluster.must(f"gnt-cluster modify -D 'drbd:metavg=xenvg,dynamic-resync=false,resync-rate={DEFAULT_KIB_PER_S},disk-custom=--c-plan-ahead 0'")
+    # DRBD 8.4 keeps to resync-rate only without its controller, and existing devices would keep their old rate.
+    cluster.must(f"gnt-cluster modify -D 'drbd:metavg=xenvg,dynamic-resync=false,resync-rate={RESYNC_KIB_PER_S},disk-custom=--c-plan-ahead 0'")
     for number, mib in enumerate(sizes):
         nodes = f"{name_of(1 + number % 2)}:{name_of(2 - number % 2)}"
-        done = cluster.add_instance(f"instance{number + 1}", f"-t drbd --disk 0:size={mib} -n {nodes}")
+        done = cluster.add_instance(f"instance{number + 1}", f"--no-wait-for-sync -t drbd --disk 0:size={mib} -n {nodes}")
         require(done.status == 0, str(done))
-    cluster.must(f"gnt-cluster modify -D drbd:resync-rate={RESYNC_KIB_PER_S}")
-    # A new secondary takes its rate from the primary, which learns the new one only when its disks are activated.
-    for name in cluster.placement():
-        cluster.must(f"gnt-instance activate-disks {name}")
+    placement, limit = cluster.placement(), time.monotonic() + PATIENCE_S
+    while not is_in_sync(cluster, placement):
+        require(time.monotonic() < limit, f"the new mirrors are {cluster.mirrors()}")
+        time.sleep(5)
 
 
 def restore(cluster):
