@@ -25,9 +25,9 @@ ballast_unit(COLD ganeti_explain ganeti_embedding ganeti_tables ganeti_options g
 ballast_unit(HOT ganeti_capacity)
 ballast_unit(COLD ganeti_reboot ganeti_squeeze ganeti_doctor ganeti_answer_allocate ganeti_answer_capacity ganeti_answer_health
   ganeti_answer_maintenance)
-ballast_unit(COLD doc_toml kube operators_input operators_settings operators_plan operators_cli)
+ballast_unit(COLD doc_toml kube operators_input operators_settings operators_plan operators_diff operators_cli)
 ballast_unit(COLD fdb_model fdb_backend fdb_step fdb_spread fdb_moments fdb_world fdb_check fdb_pass fdb_simulate fdb_warn fdb_remedy
   fdb_plan fdb_ask fdb_cli)
 ballast_unit(COLD tidb_model tidb_backend tidb_basis tidb_placement tidb_simulation tidb_components tidb_engine tidb_groups tidb_steps
-  tidb_remedy tidb_answer tidb_replay tidb_cli)
+  tidb_remedy tidb_answer tidb_replay tidb_rules tidb_cli)
 ballast_unit(COLD kubectl)

@@ -3,9 +3,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <optional>
 #include <unordered_map>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
@@ -23,23 +26,13 @@ std::optional<std::string> fdb_field(const std::string& path) {
   return "fdbserver " + path.substr(option);
 }
 
-/// The end of a path, long enough to be recognised: "requests.cpu", "storageClassName".
-std::string short_path(const std::string& path) {
-  constexpr std::size_t kTelling = 12;
-  constexpr std::size_t kWhole = 28;
-  std::string bare = path.starts_with("spec.") ? path.substr(5) : path;
-  if (bare.size() <= kWhole) return bare;
-  std::size_t dot = bare.rfind('.', bare.size() - kTelling);
-  // The end of a key's domain is no help, as in "com/restartedAt".
-  if (const std::size_t next = bare.find_first_of("./", dot + 1);
-      next != std::string::npos && bare[next] == '/' && dot != std::string::npos)
-    dot = next;
-  return dot == std::string::npos ? bare : bare.substr(dot + 1);
-}
-
 std::optional<std::string> short_value(const Value& value) {
   constexpr std::size_t kLongest = 30;
   if (const auto* number = value.get<std::int64_t>()) return std::to_string(*number);
+  if (const auto* number = value.get<double>()) return fmt::format("{}", *number);
+  if (const auto* list = value.get<ValueList>())
+    return list->size() == 1 ? short_value(list->front()) : std::nullopt;
+  if (const auto* flag = value.get<bool>()) return *flag ? "true" : "false";
   const auto* text = value.get<std::string>();
   if (text == nullptr || text->empty() || text->size() > kLongest) return std::nullopt;
   return *text;
@@ -51,13 +44,12 @@ std::string change_in_short(const Change& change) {
   const auto to = short_value(change.to);
   if (change.to.is_null()) return name + " removed";
   if (!to) return name;
+  if (from == to) return name + " gets another type";
   return from ? fmt::format("{} {} -> {}", name, *from, *to)
               : fmt::format("{} set to {}", name, *to);
 }
 
-}  // namespace
-
-std::vector<Change> changed_fields(const Plan& plan) {
+std::vector<Change> changes_of_steps(const Plan& plan) {
   std::vector<Change> fields;
   std::unordered_map<std::string, std::vector<Change>> by_path;
   for (const Step& step : plan.steps) {
@@ -80,6 +72,64 @@ std::vector<Change> changed_fields(const Plan& plan) {
     }
   }
   return fields;
+}
+
+/// The steps of every planner cover a field below one of these keys.
+constexpr auto kPlannedKeys = std::to_array<std::string_view>(
+    {"affinity", "annotations", "cpu", "dataSubDir", "databaseConfiguration", "labels", "limits",
+     "logServersPerPod", "memory", "nodeSelector", "priorityClassName", "replicas", "requests",
+     "resources", "storageServersPerPod", "terminationGracePeriodSeconds", "tolerations",
+     "topologySpreadConstraints", "version"});
+
+/// Without the planner's own claims, as in a stored plan, only the path tells what was checked.
+Coverage coverage_by_path(const Change& change) {
+  const auto keys = mapped(split(change.path, '.'),
+                           [](std::string_view key) { return key.substr(0, key.find('[')); });
+  const auto repository = [](const Value& image) {
+    const auto* text = image.get<std::string>();
+    return text == nullptr ? "" : text->substr(0, text->find(':', text->rfind('/') + 1));
+  };
+  // A prefixed label or annotation is read by a controller, such as a service mesh.
+  const bool is_opaque = contains(keys, "config") || contains(keys, "customParameters") ||
+                         (change.path.find('/', change.path.find('.')) != std::string::npos &&
+                          (contains(keys, "annotations") || contains(keys, "labels")));
+  const bool is_new_tag = change.path.ends_with(".image") &&
+                          change.path.find("ontainers[") == std::string::npos &&
+                          repository(change.from) == repository(change.to);
+  const bool is_planned =
+      is_new_tag || change.path.ends_with(" PVC size") ||
+      (!is_opaque && std::ranges::find_first_of(keys, kPlannedKeys) != keys.end());
+  return is_planned ? Coverage::Planned : Coverage::Unchecked;
+}
+
+}  // namespace
+
+std::vector<Difference> differences_of(const Plan& plan) {
+  if (plan.differences) return *plan.differences;
+  return mapped(changes_of_steps(plan), [](const Change& change) {
+    return Difference{change, coverage_by_path(change)};
+  });
+}
+
+std::vector<Change> changed_fields(const Plan& plan) {
+  const auto has_effect = [](const Difference& one) { return one.coverage != Coverage::NoEffect; };
+  return filtered(differences_of(plan), has_effect, &Difference::change);
+}
+
+std::string short_path(const std::string& path) {
+  constexpr std::size_t kTelling = 12;
+  constexpr std::size_t kWhole = 28;
+  std::string bare = path.starts_with("spec.") ? path.substr(5) : path;
+  if (bare.size() <= kWhole) return bare;
+  constexpr std::string_view kParameters = ".customParameters.";
+  if (const std::size_t at = bare.find(kParameters); at != std::string::npos)
+    return bare.substr(at + kParameters.size());
+  std::size_t dot = bare.rfind('.', bare.size() - kTelling);
+  // The end of a key's domain is no help, as in "com/restartedAt".
+  if (const std::size_t next = bare.find_first_of("./", dot + 1);
+      next != std::string::npos && bare[next] == '/' && dot != std::string::npos)
+    dot = next;
+  return dot == std::string::npos ? bare : bare.substr(dot + 1);
 }
 
 std::string changes_in_short(std::span<const Change> changes) {

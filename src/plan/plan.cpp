@@ -2,6 +2,8 @@
 #include "ballast/plan/plan.hpp"
 #include "ballast/plan/outcome.hpp"
 
+#include <array>
+
 namespace ballast::plan {
 
 bool has_operator(System system) { return system != System::Ganeti; }
@@ -65,6 +67,12 @@ std::string_view to_string(CommandUse use) {
       return "undo";
   }
   return "";
+}
+
+std::string_view coverage_word(Coverage coverage) {
+  return std::to_array<std::string_view>(
+             {"unchecked", "planned", "tuning", "reported", "no-effect"})
+      .at(static_cast<std::size_t>(coverage));
 }
 
 }  // namespace ballast::plan

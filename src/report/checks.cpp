@@ -35,9 +35,20 @@ bool is_failure(Effect effect) {
 }
 
 /// A danger always fails a check, even if no table knows it.
-CodeRow code_row_of(std::string_view code, plan::Severity severity, const SystemTable& table) {
+CodeRow code_row_of(std::string_view code, plan::Severity severity, const plan::Plan& plan) {
+  const SystemTable& table = table_of(plan.system);
   const CodeRow* known = code_row(code);
   CodeRow row = known == nullptr ? CodeRow{} : *known;
+  if (row.effect == Effect::FailsIfDanger) {
+    if (severity == plan::Severity::Danger) {
+      row.effect = Effect::Fails;
+    } else {
+      // Without the differences, the plan does not show whether the edit touches the field.
+      row = plan.differences
+                ? CodeRow{}
+                : CodeRow{Effect::Unchecked, row.checks, split(row.clause, '|').front(), ""};
+    }
+  }
   if (severity == plan::Severity::Danger && !is_failure(row.effect))
     row = {Effect::Fails, "other", "", ""};
   const auto has_check = [&](std::string_view check) {
@@ -58,8 +69,7 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
       return block.code == code && block.text == text;
     };
     if (!seen.emplace(code, severity, has_steps).second) return;
-    mentions.push_back({code, text.empty() ? code : text,
-                        code_row_of(code, severity, table_of(plan.system)),
+    mentions.push_back({code, text.empty() ? code : text, code_row_of(code, severity, plan),
                         severity == plan::Severity::Danger,
                         std::ranges::any_of(plan.blocked, is_same), has_steps});
   };

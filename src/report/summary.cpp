@@ -40,18 +40,20 @@ std::string with_code(const plan::Plan& plan, const std::string& text, const std
   return shows_code ? fmt::format("{} [{}]", text, code) : text.empty() ? code : text;
 }
 
-/// No step lists a number of pods as a changed field. A blocked plan may stop at any number.
-std::vector<plan::Change> pod_count_changes(const plan::Plan& plan) {
-  std::vector<plan::Change> changes;
+/// For a plan without differences, because no step lists a number of pods as a changed field. A
+/// blocked plan may stop at any number.
+std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
+  std::vector<plan::Difference> changes;
   const auto* before = plan.before.get<ValueMap>();
-  if (before == nullptr || !plan.blocked.empty()) return changes;
+  if (plan.differences || before == nullptr || !plan.blocked.empty()) return changes;
   const std::string_view key = table_of(plan.system).count_key;
   for (const auto& [set, values] : *before) {
     const Value* after = plan.after.find(set);
     const Value* from = values.find(key);
     const Value* to = after == nullptr ? nullptr : after->find(key);
     if (from == nullptr || to == nullptr || *from == *to) continue;
-    changes.push_back({set.substr(0, set.rfind("/default")) + " pods", *from, *to});
+    changes.push_back(
+        {{set.substr(0, set.rfind("/default")) + " pods", *from, *to}, plan::Coverage::Planned});
   }
   return changes;
 }
@@ -246,12 +248,20 @@ class Summariser {
   void add_changes() {
     constexpr std::size_t kMostChanges = 8;
     if (!has_operator(plan_.system)) return;
-    std::vector<plan::Change> fields = pod_count_changes(plan_);
-    append_all(fields, plan::changed_fields(plan_));
+    std::vector<plan::Difference> fields = pod_count_changes(plan_);
+    append_all(fields, plan::differences_of(plan_));
     // The headline of an upgrade has both versions.
-    if (fields.size() == 1 && fields.front().path == "spec.version") return;
+    if (fields.size() == 1 && fields.front().change.path == "spec.version") return;
     const std::size_t shown = fields.size() > kMostChanges ? kMostChanges - 1 : fields.size();
-    for (std::size_t i = 0; i < shown; ++i) out_.changes.push_back(change_text(fields[i]));
+    // A list that is cut keeps the fields that the reader must judge, and then the short ones.
+    const auto rank = [](const plan::Difference& one) {
+      const bool is_open =
+          one.coverage == plan::Coverage::Unchecked || one.coverage == plan::Coverage::Reported;
+      return std::tuple(!is_open, one.coverage == plan::Coverage::NoEffect,
+                        std::ranges::count(one.change.path, '[') > 1);
+    };
+    if (shown < fields.size()) std::ranges::stable_sort(fields, {}, rank);
+    for (std::size_t i = 0; i < shown; ++i) out_.changes.push_back(difference_text(fields[i]));
     if (shown < fields.size())
       out_.changes.push_back(fmt::format("... and {} more.", fields.size() - shown));
   }

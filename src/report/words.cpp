@@ -155,12 +155,28 @@ std::string placement_text(const plan::Step& step) {
 }
 
 std::string change_text(const plan::Change& change) {
-  const auto side = [](const Value& value) {
+  const auto spelled = [](const Value& value) {
+    const auto* flag = value.get<bool>();
+    return flag == nullptr ? value_text(value) : *flag ? "true" : "false";
+  };
+  const bool only_type_differs = spelled(change.from) == spelled(change.to);
+  const auto side = [&](const Value& value) {
     if (value.is_null()) return std::string("not set");
-    const std::string text = value_text(value);
+    const std::string text = spelled(value);
+    if (only_type_differs && value.is_string()) return quoted(text);
     return text.empty() ? std::string("empty") : text;
   };
   return fmt::format("{}: {} -> {}", change.path, side(change.from), side(change.to));
+}
+
+std::string difference_text(const plan::Difference& difference) {
+  std::string remark = difference.reason;
+  if (difference.coverage == plan::Coverage::Tuning) remark = "tuning";
+  if (difference.coverage == plan::Coverage::Reported) remark = "see above";
+  if (difference.coverage == plan::Coverage::NoEffect) remark.insert(0, "no effect: ");
+  if (difference.coverage == plan::Coverage::Unchecked)
+    remark.insert(0, remark.empty() ? "not checked" : "not checked: ");
+  return change_text(difference.change) + (remark.empty() ? "" : " (" + remark + ")");
 }
 
 std::string cost_text(const plan::Cost& cost) {

@@ -11,4 +11,6 @@ CORRECTED = {
         "On KVM, hscan wrote a node memory that counted the guests twice.",
     "*-99d9cd7a: htidb plan * --json: lost: code .checks[[]].result = passed":
         "That release passed the completion check without the inputs that can show a block.",
+    "*-99d9cd7a: hfdb plan *knob_x=1* --json: lost: code .checks[[]].result = not_checked":
+        "That release did not know that fdbserver ignores an unknown knob. The check now fails.",
 }

@@ -107,7 +107,7 @@ class Comparison(ReadOnlyTest):
         self.offline([tidb("shop")], [edited(tidb("shop"), "spec.version", "v8.5.3")])
         results = {check["code"]: check["result"] for check in self.rows[0]["document"]["checks"]}
         self.assertEqual({results[code] for code in ("completion", "quorum", "replicas", "scheduling")}, {"not_checked"})
-        setting = edited(tidb("shop"), "spec.tikv.config.storage.reserve-space", "2GB")
+        setting = edited(tidb("shop"), "spec.tikv.env", [{"name": "MALLOC_CONF", "value": "prof:true"}])
         self.assertEqual(self.offline([tidb("shop")], [setting], "--fail-on=unchecked"), [3, "tc/shop unchecked"])
         self.assertEqual(self.offline([tidb("shop")], [tidb("shop", tikv=2)]), [3, "tc/shop blocked"])
 

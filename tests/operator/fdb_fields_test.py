@@ -6,6 +6,7 @@
 fdb_fields.json has a row for each scalar field of the spec: the value that it was set to, and what operator 2.33 then did with the unified
 and with the split image. hfdb must plan the same kinds of actions, report the field as not modelled, or reject a value that the operator rejects.
 Fields inside a pod or PVC spec were not reconciled one by one. Their rows say whether the operator's hash of the pod or PVC changed.
+The plan must also list the field among its differences.
 If both images behave alike, a field is tested with only one of them, unless BALLAST_LONG is set.
 
 --crd instead checks that the rows cover the real CRD. It needs $BALLAST_SHARED."""
@@ -16,6 +17,7 @@ import gzip
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -95,6 +97,16 @@ def classify(plan, recorded):
     return "planned" if is_same_end and actions == words & COMPARED else None
 
 
+def is_listed(plan, path):
+    """Whether the differences have the field, or the value that it is part of. One without an effect must say why."""
+    keys = [key.removesuffix("[]") for key in path.split(".") if key != "*"]
+    for one in plan["differences"]:
+        listed = re.sub(r"\[[^]]*\]", "", one["path"]).removeprefix("spec.").replace("processes.general", "processes").split(".")
+        if listed[:len(keys)] == keys[:len(listed)] and (one["coverage"] != "no-effect" or one["reason"]):
+            return True
+    return False
+
+
 def check_coverage(rows):
     crd = pathlib.Path(os.environ.get("BALLAST_SHARED", "")) / "samples/kubernetes/crds/fdb-v2.33.0.yaml.gz"
     if not crd.is_file():
@@ -133,6 +145,9 @@ def main():
                     found = "rejected by the database" if [block["code"] for block in plan["blocked"]] == ["configure-refused"] else None
                 else:
                     found = classify(plan, recorded)
+                if plan is not None and not is_listed(plan, path):
+                    counts["wrong"] += 1
+                    print(f"{path} = {json.dumps(value)} ({image}): not among {[one['path'] for one in plan['differences']]}", flush=True)
                 counts[found or "wrong"] += 1
                 if not found:
                     ours = "rejected" if plan is None else sorted({step["action"] for step in plan["steps"]} & COMPARED) + [plan["result"]]

@@ -38,6 +38,14 @@ class PlanGenerator {
     some([&] { plan.blocked.push_back(blocked(count)); });
     plan.deferred = texts();
     plan.start_commands = words();
+    if (random_.chance(50)) {
+      plan.differences.emplace();
+      some([&] {
+        plan.differences->push_back({{word(), maybe_value(), maybe_value()},
+                                     static_cast<plan::Coverage>(random_.below(5)),
+                                     maybe_word()});
+      });
+    }
     if (random_.chance(10)) plan.assumptions.push_back({"reported-unhealthy", word()});
     plan.later = texts();
     some([&] {

@@ -3,6 +3,7 @@
 """Checks htidb against the real CRDs and the public manifests of TiDB Operator (under BALLAST_SHARED; exits 77 without them).
 
 - Every field of the CRDs has a known effect, and only the fields listed in INERT and DEPENDENT give "No changes".
+- The plan lists each changed field, or says why it has no effect.
 - Every public manifest gives "No changes" against the object that the API server and the operator make of it.
 - What `convert` writes has no field that the CRDs lack, and every field that they require.
 - With --mutations N: N random combinations of edits give no internal error, and their written state can be read back.
@@ -15,6 +16,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import shutil
 import sys
 import tomllib
@@ -100,6 +102,15 @@ def is_inert(path):
     return path[-1] in INERT or is_unused_class or ".".join(map(str, path[2:])) in DEPENDENT
 
 
+def is_listed(plan, path):
+    """Whether the differences, or a warning or block about a whole object, name the field. One without an effect must say why."""
+    # Another name is another set, whose pods are listed.
+    key = "replicas" if path[2:] == ["pdms", 0, "name"] else path[-1]
+    listed = [one["path"] for one in plan["differences"] if one["coverage"] != "no-effect" or one["reason"]]
+    subjects = [one.get("subject", {}).get("name", "") for one in plan["warnings"] + plan["blocked"]]
+    return any(key in re.split(r"[.\[]", one) for one in listed + subjects) or any(one.startswith("SchedulerGroup/") for one in subjects)
+
+
 def check_fields(htidb, schemas):
     count = 0
     for objects, path, value in field_edits(schemas):
@@ -112,6 +123,8 @@ def check_fields(htidb, schemas):
             yield f"{name}: not classified"
         elif json.loads(done.stdout)["headline"].startswith("No changes") and not is_inert(path):
             yield f"{name}: gives No changes"
+        elif not is_listed(json.loads(done.stdout), path):
+            yield f"{name}: not among the differences"
     print(f"{count} fields")
 
 
@@ -175,9 +188,11 @@ def check_public(htidb, schemas):
         count += 1
         live = [with_defaults(one, schemas[one["kind"]]) for one in documents if one["kind"] in schemas]
         live = [edited(written_back(one), "metadata.resourceVersion", "1") for one in live]
-        done = htidb.run("plan", "--detailed-exit-code", current=live, desired=documents)
+        done = htidb.run("plan", "--detailed-exit-code", "--json", current=live, desired=documents)
         if done.returncode != 0:
-            yield f"{name}: {done.stderr}{done.stdout[:300]}"
+            yield f"{name}: {done.stderr}{json.loads(done.stdout or '{}').get('headline')}"
+        elif differences := json.loads(done.stdout)["differences"]:
+            yield f"{name}: {differences}"
     print(f"{count} public manifests")
 
 

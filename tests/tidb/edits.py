@@ -26,11 +26,11 @@ class Case(unittest.TestCase):
 
 
 class NoChangeIsHidden(Case):
-    def test_an_unknown_field_makes_the_plan_incomplete(self):
+    def test_a_new_unknown_field_is_a_change(self):
         files = {"current": tidb_cluster(), "desired": tidb_cluster(newFeature=True)}
         plan = self.plan(**files)
         self.assertEqual(plan["result"], "changes")
-        self.assertRegex(plan["headline"], r"^Incomplete plan.*spec\.newFeature")
+        self.assertRegex(plan["headline"], r"adds spec\.newFeature, which the CRD does not have")
         done = self.htidb.run("plan", "--quiet-if-nothing", "--detailed-exit-code", **files)
         self.assertEqual(done.returncode, 2)
         self.assertIn("spec.newFeature", done.stdout.splitlines()[0])
@@ -206,7 +206,8 @@ class EditsThatPodsMayNotSurvive(Case):
         return {one["code"] for one in self.plan(*assignments)["assumptions"]}
 
     def test_settings_that_cannot_change(self):
-        for assignment, expected in [("tikv.config.rocksdb.wal-dir=/wal", {"U-CONFIG-SETTING"}), ("tikv.config.storage.api-version=2", {"U-CONFIG-SETTING"}),
+        for assignment, expected in [("tikv.config.rocksdb.wal-dir=/wal", {"U-CONFIG-SETTING"}),
+                                     ("tikv.config.storage.api-version=2", {"U-CONFIG-SETTING", "U-SETTING-REJECTED"}),
                                      ("tikv.config.storage.api-version=1", set()), ("tikv.config.storage.engine=partitioned-raft-kv", {"W-FIELD-IGNORED"}),
                                      ("tidb.config.mem-quota-query=1024", {"W-FIELD-IGNORED"}), ("pd.config.data-dir=/pd", {"W-FIELD-IGNORED"})]:
             with self.subTest(assignment):
@@ -231,7 +232,7 @@ class EditsThatPodsMayNotSurvive(Case):
         for code, doubtful, harmless in [("A-RELEASE-NOTES", "version=v9.0.0", "version=v8.5.2"),
                                          ("A-REFERENCE", "tidb.priorityClassName=high", "tidb.labels.priority=high"),
                                          ("A-STORE-CAPACITY", "tikv.limits.storage=10Gi", "tikv.limits.cpu=8"),
-                                         ("A-NEW-SETTINGS", "+big.tikv.config.log.level=warn", "+big.tikv.replicas=3")]:
+                                         ("A-NEW-SETTINGS", "+big.tikv.baseImage=mirror/tikv", "+big.tikv.replicas=3")]:
             with self.subTest(code):
                 self.assertIn(code, self.assumed(doubtful))
                 self.assertNotIn(code, self.assumed(harmless))

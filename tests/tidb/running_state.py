@@ -38,6 +38,11 @@ def text(*assignments, **files):
 
 
 def resumed(path, value, kube, *assignments):
+    """The operator stores a config as TOML text, and would drop newer settings from a mapping."""
+    component, is_setting, setting = path.partition(".config.")
+    if is_setting:
+        table, _, key = setting.rpartition(".")
+        path, value = f"{component}.config", (f"[{table}]\n" if table else "") + f"{key} = {json.dumps(value)}\n"
     return plan("paused=false", *assignments, current=edited(tidb_cluster(paused=True), f"spec.{path}", value), kube=kube)
 
 

@@ -218,8 +218,8 @@ class Settings(Case):
             ("tidb.annotations.tidb.pingcap.com/restartedAt=now", True),
         ]:
             with self.subTest(edit):
-                self.assertEqual("the new value of" not in self.text("plan", f"--set={edit}", current=current), is_checked)
-        self.assertIn("whether clients still reach", self.text("plan", "--set=tidb.service.annotations.scheme=internal", current=current))
+                self.assertEqual("the change to" not in self.text("plan", f"--set={edit}", current=current), is_checked)
+        self.assertIn("the change to annotations.scheme", self.text("plan", "--set=tidb.service.annotations.scheme=internal", current=current))
 
     def test_changefeeds_are_not_checked(self):
         current = tidb_cluster(ticdc={"replicas": 2})

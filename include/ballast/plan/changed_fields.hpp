@@ -10,9 +10,15 @@
 
 namespace ballast::plan {
 
-/// The distinct changes of all steps, in order. Fields that an operator derives from the spec
-/// (status, generated files, images of a version) are left out.
+/// Plan::differences. If the plan has none, they are the distinct changes of all steps, without the
+/// fields that an operator derives from the spec (status, generated files, images of a version).
+std::vector<Difference> differences_of(const Plan& plan);
+
+/// The changes of differences_of() that have an effect.
 std::vector<Change> changed_fields(const Plan& plan);
+
+/// The end of a path, long enough to be recognized: "requests.cpu", "storageClassName".
+std::string short_path(const std::string& path);
 
 /// For a headline: "requests.cpu 1 -> 2, knob_x set to 1 and 3 more settings". Empty if there are
 /// no changes.

@@ -107,6 +107,23 @@ struct Change {
   friend bool operator==(const Change&, const Change&) = default;
 };
 
+/// Which rule of the planner accounts for a difference.
+enum class Coverage {
+  Unchecked,  ///< none, so the verdict names the field as not checked
+  Planned,    ///< the steps and the other checks cover its effect
+  Tuning,     ///< a valid value of a setting that only affects performance or logging
+  Reported,   ///< a warning or a block of the plan reports it
+  NoEffect,   ///< the running cluster stays as it is
+};
+
+/// A field whose effective value differs between the running and the desired state.
+struct Difference {
+  Change change;
+  Coverage coverage = Coverage::Unchecked;
+  std::string reason{};  ///< a clause that explains the claim; required for NoEffect
+  friend bool operator==(const Difference&, const Difference&) = default;
+};
+
 struct Step {
   int n = 0;      ///< from 1, in order
   int phase = 0;  ///< from 1; steps of one phase may run at the same time where no wait ties them
@@ -265,6 +282,8 @@ struct Plan {
   std::vector<Weakest> weakest;  ///< one for each thing that may run short; empty: not computed
   /// Shell lines with which the user starts a plan that no edit of a manifest starts.
   std::vector<std::string> start_commands{};
+  /// None if the planner did not compare two specs, as in the plans of releases before 0.4.0.
+  std::optional<std::vector<Difference>> differences{};
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 
@@ -276,5 +295,6 @@ std::string_view to_string(System system);
 std::string_view to_string(Outcome outcome);
 std::string_view to_string(Severity severity);
 std::string_view to_string(CommandUse use);
+std::string_view coverage_word(Coverage coverage);
 
 }  // namespace ballast::plan

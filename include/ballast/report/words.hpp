@@ -26,6 +26,8 @@ std::string_view phase_word(plan::System system);
 std::string placement_text(const plan::Step& step);
 /// "spec.version: 7.1.26 -> 7.3.63"; a side that is not set says so.
 std::string change_text(const plan::Change& change);
+/// The same, followed by what the planner knows about it: "(tuning)", "(not checked)".
+std::string difference_text(const plan::Difference& difference);
 /// "MiB copied over which nodes, how long at least"; empty where nothing is known.
 std::string cost_text(const plan::Cost& cost);
 std::string wait_text(const plan::Wait& wait);

@@ -7,11 +7,13 @@
 #include <utility>
 
 #include "../../operators/input/object_evidence.hpp"
+#include "../../operators/input/pruning.hpp"
 #include "../model/operator_release.hpp"
 #include "assume_running.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/edit.hpp"
@@ -46,6 +48,7 @@ LoadRequest with_saved_input(LoadRequest request, const operators::SavedInput& s
   const bool exists = !saved.current.empty();
   request.current = exists ? saved.current.back() : request.desired.value_or(saved.desired.back());
   if (!request.desired) {
+    request.is_accepted = true;
     if (!saved.desired.empty()) request.desired = saved.desired.back();
     request.sets.insert(request.sets.begin(), saved.sets.begin(), saved.sets.end());
   }
@@ -118,6 +121,7 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     read_desired(*object);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
+    sort_unknown_fields(*object);
     if (is_bare_manifest(*object)) settle_bare_manifest();
     settle_missing_pods(expects_pods);
     settle_missing_status(*object);
@@ -165,6 +169,15 @@ class Loader {
     if (!text) return tl::unexpected(text.error());
     const std::string name = file == "-" ? "standard input" : file;
     return kube::parse_documents(*text, name, &result_.snapshot.assumptions);
+  }
+
+  /// The file is read only once, because it may be a pipe.
+  const std::vector<Tree>& desired_objects() {
+    if (!desired_objects_) {
+      const std::string& file = request_.desired.value();
+      desired_objects_ = kube::flatten_lists(documents_from(read_desired_file(file), file));
+    }
+    return *desired_objects_;
   }
 
   std::vector<Tree> documents_from(Result<std::vector<Tree>> read, const std::string& file) {
@@ -341,14 +354,91 @@ class Loader {
     operators_ = find_operator_versions(request_, object, objects, cluster);
     if (stores_split_image() && object.find("status") == nullptr)
       store_split_image(*object.find("spec"));
+    if (request_.desired) accept_corrections(object);
     cluster.spec = read_own_spec(*object.find("spec"), context, operators_.running);
-    for (const UnknownKey& key : unknown_) append_once(cluster.unknown_fields, key.path);
     read_status(object.find("status"), cluster, context_);
     // The readers have better messages for the fields that they know, so they go first.
     if (errors_.empty()) check_stored_types(object, object, errors_);
     result_.current_spec = *object.find("spec");
     result_.desired_spec = result_.current_spec;
     result_.desired_generation = cluster.generation;
+  }
+
+  /// An invalid current spec must not keep the edit that corrects it from being planned.
+  void accept_corrections(Tree& object) {
+    Diagnostics found;
+    const ReadContext quiet{&found, nullptr, nullptr, kReadCodes};
+    read_own_spec(*object.find("spec"), quiet, operators_.running);
+    check_types(object, object, found);
+    if (found.empty()) return;
+    const std::vector<Diagnostic> errors = found.sorted();
+    for (Tree manifest : desired_objects()) {
+      if (text_at(manifest, {"kind"}) != "FoundationDBCluster" || !is_own(manifest)) continue;
+      resolve_aliases(manifest, quiet);
+      append_all(
+          result_.snapshot.assumptions,
+          operators::take_corrections(*object.find("spec"), value_at(manifest, {"spec"}), errors));
+    }
+  }
+
+  /// Whether the API server has a CRD with exactly the fields of operator 2.33 at this path.
+  [[nodiscard]] bool knows_crd_at(const std::string& path) const {
+    const Version& release = operators_.planned;
+    if (request_.is_accepted || request_.is_seed || release >= since::kUnknown) return false;
+    const bool is_old = is_desired_v1beta1_.value_or(result_.snapshot.is_v1beta1) ||
+                        (release.is_known() && release < since::kNewDefaults);
+    // The fields of Kubernetes' own types are the same in every release of the operator.
+    return !is_old || path.find("Template.") != std::string::npos;
+  }
+
+  /// The API server does not translate the names of older operators, so a manifest that adds one
+  /// gets no steps for it. Those of the design documents stay plannable.
+  void reject_old_names(Tree& manifest) {
+    const auto is_proposed = [](const operators::UnknownField& field) {
+      const std::string key = lower_case(field.keys.back());
+      return key.ends_with("perdisk") || key.starts_with("distribution");
+    };
+    Tree old_spec = value_at(live_, {"spec"});
+    const auto known = operators::prune(old_spec, spec_schema(), "spec");
+    Tree spec = *manifest.find("spec");
+    for (const auto& field : operators::prune(spec, spec_schema(), "spec", is_proposed)) {
+      if (field.keys.size() > 1 || same_field(known, field) != nullptr || !knows_crd_at(field.path))
+        continue;
+      const std::string today = current_path(field.keys.front());
+      result_.snapshot.rejected_fields[field.path] =
+          today == field.keys.front() ? field.advice : "; did you mean " + quoted(today) + "?";
+      manifest.find("spec")->erase(field.keys.front());
+    }
+  }
+
+  /// The API server rejects a field that the edit adds. Removing one changes nothing, unless the
+  /// API server has stored it, which shows that its CRD is newer.
+  void sort_unknown_fields(const Tree& object) {
+    Cluster& cluster = result_.snapshot;
+    const auto unknown_in = [](Tree spec) {
+      return operators::prune(spec, operators::schema_named("ProposedFoundationDBCluster"), "spec");
+    };
+    const bool is_new_cluster = is_bare_manifest(object) && !request_.desired;
+    const bool is_stored = object.at({"metadata", "resourceVersion"}) != nullptr;
+    const auto before = unknown_in(is_new_cluster ? Tree() : result_.current_spec);
+    const auto after = unknown_in(result_.desired_spec);
+    std::erase_if(cluster.notes, [](const Remark& note) { return note.code == "unknown-field"; });
+    for (const operators::UnknownField& field : after) {
+      const operators::UnknownField* old = same_field(before, field);
+      const bool is_rejected = old == nullptr && knows_crd_at(field.path);
+      const bool may_act = !is_rejected && (old == nullptr || old->value != field.value);
+      (may_act ? cluster.unknown_fields : cluster.dropped_fields).push_back(field.path);
+      if (is_rejected) cluster.rejected_fields[field.path] = field.advice;
+      if (!is_rejected || is_new_cluster) {
+        cluster.notes.push_back(
+            {"unknown-field",
+             field.path + " is unknown and has no effect on the plan" + field.advice});
+      }
+    }
+    for (const operators::UnknownField& field : before) {
+      const bool may_act = is_stored && same_field(after, field) == nullptr;
+      (may_act ? cluster.unknown_fields : cluster.dropped_fields).push_back(field.path);
+    }
   }
 
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
@@ -465,7 +555,6 @@ class Loader {
     for (const Diagnostic& error : found.sorted()) blame(error);
     for (const UnknownKey& key : unknown) {
       if (!contains(unknown_, key.path, &UnknownKey::path)) refuse_path(key);
-      append_once(cluster.unknown_fields, key.path);
     }
     if (errors_.empty()) check_template_paths();
     for (Remark& note : notes) {
@@ -574,7 +663,8 @@ class Loader {
 
   void refuse_path(const UnknownKey& key) {
     const std::string* assignment = set_behind(key.path);
-    if (assignment == nullptr) return;
+    // check_template_paths() reports the keys inside Kubernetes' own types.
+    if (assignment == nullptr || key.path.find("Template.spec.") != std::string::npos) return;
     errors_.add(
         "F018", "",
         fmt::format("--set {}: the spec has no such field{}", quoted(*assignment),
@@ -582,9 +672,8 @@ class Loader {
   }
 
   std::optional<Tree> read_wish(const Tree& current, const std::string& file) {
-    auto all = documents_from(read_desired_file(file), file);
+    std::vector<Tree> objects = desired_objects();
     if (!errors_.empty()) return std::nullopt;
-    auto objects = kube::flatten_lists(std::move(all));
     if (std::ranges::any_of(objects, [](const Tree& o) { return o.find("kind") != nullptr; })) {
       if (request_.has_peers && std::ranges::none_of(objects, [&](const Tree& o) {
             return text_at(o, {"kind"}) == "FoundationDBCluster" && is_own(o);
@@ -593,6 +682,8 @@ class Loader {
       auto object = select(std::move(objects), file);
       if (!object) return std::nullopt;
       has_desired_manifest_ = true;
+      is_desired_v1beta1_ = text_at(*object, {"apiVersion"}).ends_with("v1beta1");
+      reject_old_names(*object);
       auto applied = kube::apply_manifest(live_, *object);
       if (!applied) {
         errors_.add("F004", "metadata.annotations", applied.error().message, applied.error().place);
@@ -672,6 +763,8 @@ class Loader {
   std::string own_name_space_;  ///< empty if neither the object nor --namespace names one
   Tree live_;                   ///< metadata and spec of --current, before aliases are resolved
   bool has_desired_manifest_ = false;
+  std::optional<bool> is_desired_v1beta1_;  ///< none unless --desired is a manifest
+  std::optional<std::vector<Tree>> desired_objects_;
   OperatorVersions operators_;
   std::vector<UnknownKey> unknown_;     ///< of the snapshot's spec
   std::vector<std::string> set_paths_;  ///< of the assignments, under the names of today

@@ -57,6 +57,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   if (planned && is_rollback) {
     if (planned->plan.steps.empty()) return nothing_to_take_back(std::move(planned->plan));
     Cluster end = end_of(loaded->snapshot, planned->simulation.world);
+    end.rejected_fields.clear();
     // The status is simulated too, so it is not stale.
     if (end.database.timestamp) end.database.timestamp = end.now;
     planned = checked_plan(end, loaded->snapshot.spec, settings.plan, loaded->desired_generation);

@@ -7,6 +7,7 @@
 
 #include "../../report/review.hpp"
 #include "../../report/text/plan_text.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/core/visible.hpp"
@@ -52,13 +53,18 @@ void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan
   }
 }
 
-/// With one of these assumptions of the kubectl plugin, "nothing to do" may be wrong.
+/// With one of these, "nothing to do" may be wrong, or not what the edit was meant to do.
 bool is_in_doubt(const plan::Plan& plan) {
-  return std::ranges::any_of(plan.assumptions, [](const plan::CodedText& one) {
-    return one.code == "A-QUERY-FAILED" || one.code == "A-PARTIAL-DATABASE-STATUS" ||
-           one.code == "A-DELETION-NOT-PLANNED" || one.code == "A-OTHER-NAMESPACES" ||
-           one.code == "A-SYNC-OPTION";
-  });
+  constexpr auto kAssumptions = std::to_array<std::string_view>(
+      {"A-DELETION-NOT-PLANNED", "A-INVALID-CURRENT", "A-OTHER-NAMESPACES",
+       "A-PARTIAL-DATABASE-STATUS", "A-QUERY-FAILED", "A-SYNC-OPTION"});
+  const auto is_open = [](const plan::Difference& one) {
+    return one.coverage == plan::Coverage::Unchecked || one.coverage == plan::Coverage::Reported;
+  };
+  return std::ranges::any_of(plan.assumptions,
+                             [&](const auto& one) { return contains(kAssumptions, one.code); }) ||
+         contains(plan.warnings, "W-SETTING-IGNORED", &plan::Warning::code) ||
+         (plan.differences && std::ranges::any_of(*plan.differences, is_open));
 }
 
 std::string rendered(const CommonSettings& settings, const plan::Plan& plan, const OwnForms& own) {

@@ -298,14 +298,18 @@ TiProxyInstance:(+SchedulerInstance preStop:SleepPreStop probes:GroupProbes
 TiProxyGroup:(+Group template!:(metadata:TemplateMetadata spec!:TiProxyInstance))
 )schema";
 
-/// The inputs of htidb that have no CRD: a TidbCluster with several sets of a component, and the
-/// values of the tidb-cluster Helm chart. The chart has many more keys.
+/// The inputs that have no CRD: a TidbCluster with several sets of a component, a
+/// FoundationDBCluster with logical fault domains, and the values of the tidb-cluster Helm chart.
+/// The chart has many more keys.
 inline constexpr std::string_view kOtherSchemas = R"schema(
 PdSet:(+Pd name)
 TikvSet:(+Tikv name)
 TidbSet:(+Tidb name)
 ProposedTidbCluster:(+TidbCluster pd:*(+PdSet extra:[PdSet) pds:[PdSet
   tikv:*(+TikvSet extra:[TikvSet) tikvs:[TikvSet tidb:*(+TidbSet extra:[TidbSet) tidbs:[TidbSet)
+
+ProposedFoundationDBCluster:(+FoundationDBCluster faultDomain:(distribution:any key value valueFrom
+  zoneCount:long zoneIndex:long))
 
 ChartSet:(affinity:Affinity annotations:{string image imagePullPolicy maxFailoverCount:count name
   nodeSelector:{string privileged:bool replicas:count resources:Resources separateSlowLog:bool
@@ -314,6 +318,142 @@ ChartComponent:(+ChartSet extra:[ChartSet)
 ChartValues:(clusterName enableConfigMapRollout:bool enableTLSClient:bool enableTLSCluster:bool
   extraLabels:{string nodeSelector:{string pd:ChartComponent tidb:ChartComponent
   tikv:ChartComponent tolerations:[Toleration)
+)schema";
+
+/// If the `config` of PD, TiKV or TiDB is a mapping instead of TOML text, operator v1 decodes it
+/// into Go types that have only these settings.
+inline constexpr std::string_view kMappingSchemas = R"schema(
+ColumnFamily:(block-based-bloom-filter:bool block-cache-size block-size
+  bloom-filter-bits-per-key:long cache-index-and-filter-blocks:bool compaction-pri:long
+  compaction-style:long compression-per-level:[string disable-auto-compactions:bool
+  disable-block-cache:bool dynamic-level-bytes:bool enable-doubly-skiplist:bool
+  force-consistency-checks:bool hard-pending-compaction-bytes-limit
+  level0-file-num-compaction-trigger:long level0-slowdown-writes-trigger:long
+  level0-stop-writes-trigger:long max-bytes-for-level-base max-bytes-for-level-multiplier:long
+  max-compaction-bytes max-write-buffer-number:long min-write-buffer-number-to-merge:long
+  num-levels:long optimize-filters-for-hits:bool pin-l0-filter-and-index-blocks:bool
+  prop-keys-index-distance:long prop-size-index-distance:long read-amp-bytes-per-bit:long
+  soft-pending-compaction-bytes-limit target-file-size-base titan:(blob-cache-size
+  blob-file-compression blob-run-mode discardable-ratio:number gc-merge-rewrite:bool
+  level_merge:bool max-gc-batch-size merge-small-file-threshold min-blob-size min-gc-batch-size
+  sample-ratio:number) use-bloom-filter:bool whole-key-filtering:bool write-buffer-size)
+LogFile:(filename log-rotate:bool max-backups:long max-days:long max-size:long)
+MasterKey:(access-key endpoint key-id method path region secret-access-key type)
+PdMapping:(auto-compaction-mode auto-compaction-retention-v2 cluster-version
+  dashboard:(disable-telemetry:bool enable-experimental:bool enable-telemetry:bool
+  internal-proxy:bool public-path-prefix tidb-cacert-path tidb-cert-path tidb-key-path)
+  election-interval enable-grpc-gateway:bool enable-prevote:bool force-new-cluster:bool
+  initial-cluster-token label-property:{[(key value) lease:long log:(development:bool
+  disable-caller:bool disable-error-verbose:bool disable-stacktrace:bool disable-timestamp:bool
+  file:LogFile format level) log-file log-level metric:(address interval job)
+  namespace:{(hot-region-schedule-limit:long leader-schedule-limit:long max-replicas:long
+  merge-schedule-limit:long region-schedule-limit:long replica-schedule-limit:long)
+  namespace-classifier pd-server:(metric-storage use-region-storage:bool) quota-backend-bytes
+  replication:(enable-placement-rules:bool location-labels:[string max-replicas:long
+  strictly-match-label:bool) schedule:(disable-location-replacement:bool
+  disable-make-up-replica:bool disable-namespace-relocation:bool disable-raft-learner:bool
+  disable-remove-down-replica:bool disable-remove-extra-replica:bool
+  disable-replace-offline-replica:bool enable-cross-table-merge:bool enable-one-way-merge:bool
+  high-space-ratio:number hot-region-cache-hits-threshold:long hot-region-schedule-limit:long
+  leader-schedule-limit:long low-space-ratio:number max-merge-region-keys:long
+  max-merge-region-size:long max-pending-peer-count:long max-snapshot-count:long max-store-down-time
+  merge-schedule-limit:long patrol-region-interval region-schedule-limit:long
+  replica-schedule-limit:long schedulers-payload:{string schedulers-v2:[(args:[string disable:bool
+  type) split-merge-interval tolerant-size-ratio:number) security:(cacert-path
+  cert-allowed-cn:[string cert-path key-path) tikv-interval tso-save-interval)
+TikvMapping:(backup:(num-threads:long) coprocessor:(batch-split-limit:long region-max-keys:long
+  region-max-size region-split-keys:long region-split-size split-region-on-table:bool)
+  gc:(batch-keys:long compaction-filter-skip-version-check:bool enable-compaction-filter:bool
+  max-write-bytes-per-sec) import:(import-dir max-open-engines:long max-prepare-duration
+  num-import-jobs:long num-import-sst-jobs:long num-threads:long region-split-size
+  stream-channel-window:long upload-speed-limit) log-file log-format log-level log-rotation-size
+  log-rotation-timespan panic-when-unexpected-key-or-data:bool pd:(endpoints:[string retry-interval
+  retry-log-every:long retry-max-count:long) pessimistic-txn:(enabled:bool pipelined:bool
+  wait-for-lock-timeout wake-up-delay-duration) raftdb:(allow-concurrent-memtable-write:bool
+  bytes-per-sync compaction-readahead-size create-if-missing:bool defaultcf:ColumnFamily
+  enable-pipelined-write:bool enable-statistics:bool info-log-dir info-log-keep-log-file-num:long
+  info-log-max-size info-log-roll-time max-background-jobs:long max-manifest-file-size
+  max-open-files:long max-sub-compactions:long max-total-wal-size stats-dump-period
+  use-direct-io-for-flush-and-compaction:bool wal-bytes-per-sync wal-dir wal-recovery-mode
+  wal-size-limit wal-ttl-seconds:long writable-file-max-buffer-size)
+  raftstore:(abnormal-leader-missing-duration allow-remove-leader:bool apply-early:bool
+  apply-max-batch-size:long apply-pool-size:long apply-yield-duration clean-stale-peer-delay
+  cleanup-import-sst-interval consistency-check-interval dev-assert:bool hibernate-regions:bool
+  leader-transfer-max-log-lag:long lock-cf-compact-bytes-threshold lock-cf-compact-interval
+  max-leader-missing-duration max-peer-down-duration merge-check-tick-interval
+  merge-max-log-gap:long messages-per-tick:long notify-capacity:long pd-heartbeat-tick-interval
+  pd-store-heartbeat-tick-interval peer-stale-state-check-interval perf-level:long prevote:bool
+  raft-base-tick-interval raft-election-timeout-ticks:long raft-entry-cache-life-time
+  raft-entry-max-size raft-heartbeat-ticks:long raft-log-gc-count-limit:long raft-log-gc-size-limit
+  raft-log-gc-threshold:long raft-log-gc-tick-interval raft-max-inflight-msgs:long
+  raft-max-size-per-msg raft-reject-transfer-leader-duration raft-store-max-leader-lease
+  region-compact-check-interval region-compact-check-step:long region-compact-min-tombstones:long
+  region-compact-tombstones-percent:long region-split-check-diff report-region-flow-interval
+  right-derive-when-split:bool snap-apply-batch-size snap-gc-timeout snap-mgr-gc-tick-interval
+  split-region-check-tick-interval store-max-batch-size:long store-pool-size:long
+  store-reschedule-duration sync-log:bool use-delete-range:bool)
+  readpool:(coprocessor:(high-concurrency:long low-concurrency:long max-tasks-per-worker-high:long
+  max-tasks-per-worker-low:long max-tasks-per-worker-normal:long normal-concurrency:long stack-size
+  use-unified-pool:bool) storage:(high-concurrency:long low-concurrency:long
+  max-tasks-per-worker-high:long max-tasks-per-worker-low:long max-tasks-per-worker-normal:long
+  normal-concurrency:long stack-size use-unified-pool:bool) unified:(max-tasks-per-worker:long
+  max-thread-count:long min-thread-count:long stack-size)) refresh-config-interval
+  rocksdb:(auto-tuned:bool bytes-per-sync compaction-readahead-size create-if-missing:bool
+  defaultcf:ColumnFamily enable-pipelined-write:bool enable-statistics:bool info-log-dir
+  info-log-keep-log-file-num:long info-log-max-size info-log-roll-time lockcf:ColumnFamily
+  max-background-jobs:long max-manifest-file-size max-open-files:long max-sub-compactions:long
+  max-total-wal-size raftcf:ColumnFamily rate-bytes-per-sec rate-limiter-mode:long stats-dump-period
+  titan:(dirname disable-gc:bool enabled:bool max-background-gc:long purge-obsolete-files-period)
+  use-direct-io-for-flush-and-compaction:bool wal-bytes-per-sync wal-recovery-mode:long
+  wal-size-limit wal-ttl-seconds:long writable-file-max-buffer-size writecf:ColumnFamily)
+  security:(ca-path cert-allowed-cn:[string cert-path cipher-file encryption:(data-encryption-method
+  data-key-rotation-period master-key:(access-key endpoint key-id method path region
+  secret-access-key type) previous-master-key:(access-key endpoint key-id method path region
+  secret-access-key type)) key-path override-ssl-target) server:(concurrent-recv-snap-limit:long
+  concurrent-send-snap-limit:long enable-request-batch:bool end-point-batch-row-limit:long
+  end-point-enable-batch-if-possible:long end-point-recursion-limit:long
+  end-point-request-max-handle-duration end-point-stream-batch-row-limit:long
+  end-point-stream-channel-size:long grpc-compression-type grpc-concurrency:long
+  grpc-concurrent-stream:long grpc-keepalive-time grpc-keepalive-timeout grpc-memory-pool-quota
+  grpc-raft-conn-num:long grpc-stream-initial-window-size heavy-load-threshold:long
+  heavy-load-wait-duration labels:{string max-grpc-send-msg-len:long
+  request-batch-enable-cross-command:bool request-batch-wait-duration snap-max-total-size
+  snap-max-write-bytes-per-sec stats-concurrency:long status-thread-pool-size) slow-log-file
+  slow-log-threshold storage:(block-cache:(capacity high-pri-pool-ratio:number memory-allocator
+  num-shard-bits:long shared:bool strict-capacity-limit:bool) max-key-size:long reserve-space
+  scheduler-concurrency:long scheduler-notify-capacity:long scheduler-pending-write-threshold
+  scheduler-worker-pool-size:long))
+TidbMapping:(alter-primary-key:bool binlog:(binlog-socket enable:bool ignore-error:bool strategy
+  write-timeout) check-mb4-value-in-utf8:bool compatible-kill-query:bool cors
+  delay-clean-table-lock:long enable-batch-dml:bool enable-dynamic-config:bool enable-streaming:bool
+  enable-table-lock:bool enable-telemetry:bool experimental:(allow-auto-random:bool
+  allow-expression-index:bool) isolation-read:(engines:[string) labels:{string lease
+  log:(disable-timestamp:bool enable-error-stack:bool enable-slow-log:bool enable-timestamp:bool
+  expensive-threshold:long file:LogFile format level query-log-max-len:long
+  record-plan-in-slow-log:long slow-query-file slow-threshold:long) lower-case-table-names:long
+  max-index-length:long max-server-connections:long mem-quota-query:long
+  new_collations_enabled_on_first_bootstrap:bool oom-action oom-use-tmp-storage:bool
+  opentracing:(enable:bool reporter:(buffer-flush-interval:long local-agent-host-port log-spans:bool
+  queue-size:long) rpc-metrics:bool sampler:(max-operations:long param:number
+  sampling-refresh-interval:long sampling-server-url type)) performance:(agg-push-down-join:bool
+  bind-info-lease committer-concurrency:long cross-join:bool feedback-probability:number
+  force-priority max-memory:long max-procs:long max-txn-ttl:long pseudo-estimate-ratio:number
+  query-feedback-limit:long run-auto-analyze:bool stats-lease stmt-count-limit:long
+  tcp-keep-alive:bool txn-entry-count-limit:long txn-total-size-limit:long)
+  pessimistic-txn:(enable:bool max-retry-count:long) plugin:(dir load)
+  prepared-plan-cache:(capacity:long enabled:bool memory-guard-ratio:number)
+  proxy-protocol:(header-timeout:long networks) repair-mode:bool repair-table-list:[string
+  run-ddl:bool security:(cluster-ssl-ca cluster-ssl-cert cluster-ssl-key cluster-verify-cn:[string
+  skip-grant-table:bool ssl-ca ssl-cert ssl-key) skip-register-to-dashboard:bool socket
+  split-region-max-num:long split-table:bool status:(metrics-addr metrics-interval:long
+  record-db-qps:bool report-status:bool) stmt-summary:(enable:bool enable-internal-query:bool
+  history-size:long max-sql-length:long max-stmt-count:long refresh-interval:long)
+  tikv-client:(batch-wait-size:long commit-timeout copr-cache:(admission-max-result-mb:number
+  admission-min-process-ms:long capacity-mb:number enable:bool) grpc-connection-count:long
+  grpc-keepalive-time:long grpc-keepalive-timeout:long max-batch-size:long max-batch-wait-time:long
+  max-txn-time-use:long overload-threshold:long region-cache-ttl:long store-limit:long
+  store-liveness-timeout) tmp-storage-path tmp-storage-quota:long token-limit:long
+  treat-old-version-utf8-as-utf8mb4:bool txn-local-latches:(capacity:long enabled:bool))
 )schema";
 
 }  // namespace ballast::operators

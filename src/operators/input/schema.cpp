@@ -25,6 +25,7 @@ class SchemaTable {
     named_ = {{"any", keep({Type::Any})},
               {"string", &string_},
               {"bool", keep({Type::Boolean})},
+              {"number", keep({Type::Number})},
               {"scalar", keep({Type::IntOrString})},
               {"quantity", keep({Type::Quantity})},
               {"int", keep({Type::Integer, Int::min(), Int::max()})},
@@ -32,7 +33,7 @@ class SchemaTable {
               {"count", keep({Type::Integer, 0, Int::max()})},
               {"positive", keep({Type::Integer, 1, Int::max()})},
               {"port", keep({Type::Integer, 1, 65535})}};
-    for (const std::string_view text : {kCrdSchemas, kOtherSchemas}) {
+    for (const std::string_view text : {kCrdSchemas, kOtherSchemas, kMappingSchemas}) {
       for (rest_ = text; skip_spaces();) {
         const Schema::Field type = read_field();
         named_.emplace(type.name, type.schema);

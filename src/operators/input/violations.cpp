@@ -32,6 +32,8 @@ std::string_view expected_type(const doc::Tree& value, const Schema& schema) {
       return is_integer || is_string ? "" : "a whole number or a string";
     case Schema::Type::Quantity:
       return is_string || value.as_double() ? "" : "a quantity";
+    case Schema::Type::Number:
+      return value.as_double() ? "" : "a number";
     case Schema::Type::List:
       return value.is_list() ? "" : "a list";
     case Schema::Type::Map:

@@ -19,15 +19,21 @@ UpgradeAdvice upgrade_path(Server server, std::string_view from, std::string_vie
             fmt::format("{} does not support a downgrade from {} to {}", product, from, to)};
   }
   const auto* series = server_settings::series_of(server, *target);
-  if (series == nullptr) {
+  // A series that is older than the tables gets no new releases.
+  const bool is_outdated = *target < server_settings::series_rows(server).front().newest;
+  if (series == nullptr && !(is_patch && is_outdated)) {
     return {UpgradePath::Unknown,
             fmt::format("the upgrade path to {} {} is unknown", product, series_text(*target))};
+  }
+  const bool is_documented = is_patch || server_settings::is_within(*old, series->from);
+  if (is_documented && series != nullptr && series->newest < *target) {
+    return {UpgradePath::Unknown, fmt::format("the tables end at {} {}", product,
+                                              server_settings::release_text(series->newest))};
   }
   if (is_patch) {
     return {UpgradePath::Documented,
             fmt::format("{} stays in the release series {}", product, series_text(*target))};
   }
-  const bool is_documented = server_settings::is_within(*old, series->from);
   const std::string step =
       fmt::format("upgrade from {} to {}", series_text(*old), series_text(*target));
   if (is_documented)

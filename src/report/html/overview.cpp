@@ -36,16 +36,12 @@ std::string reboot_groups_table(const PageView& page) {
 }
 
 std::string settings_list(const plan::Plan& plan) {
-  constexpr std::size_t kMostSettings = 12;
   if (!plan::has_operator(plan.system)) return "";
-  const std::vector<plan::Change> fields = plan::changed_fields(plan);
+  const std::vector<plan::Difference> fields = plan::differences_of(plan);
   std::string items;
-  for (std::size_t i = 0; i < fields.size() && i < kMostSettings; ++i)
+  for (std::size_t i = 0; i < fields.size(); ++i)
     items += fmt::format("<li><code>{}</code></li>\n",
-                         html_text(with_arrows(report::change_text(fields[i]))));
-  if (fields.size() > kMostSettings)
-    items +=
-        fmt::format("<li>and {} more, listed with the steps</li>\n", fields.size() - kMostSettings);
+                         html_text(with_arrows(difference_text(fields[i]))));
   return items.empty() ? "" : "<ul class=\"changes\">\n" + items + "</ul>\n";
 }
 

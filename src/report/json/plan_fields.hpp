@@ -18,6 +18,16 @@ namespace ballast::report {
 inline constexpr std::string_view kPlanFormat = "ballast-plan";
 inline constexpr int kPlanVersion = 1;
 
+/// The word for an enumerator.
+template <class T>
+std::string_view json_word(T value) {
+  if constexpr (std::is_same_v<T, plan::Coverage>) {
+    return plan::coverage_word(value);
+  } else {
+    return plan::to_string(value);
+  }
+}
+
 template <class Archive, class T>
 using Field = std::conditional_t<Archive::kReads, T, const T>&;
 
@@ -94,6 +104,13 @@ void describe(Archive& a, Field<Archive, plan::Change> change) {
   a.required("path", change.path);
   a.optional("from", change.from);
   a.optional("to", change.to);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::Difference> difference) {
+  describe(a, difference.change);
+  a.required("coverage", difference.coverage);
+  a.optional("reason", difference.reason);
 }
 
 template <class Archive>
@@ -236,6 +253,7 @@ void describe(Archive& a, Field<Archive, plan::Plan> plan) {
   a.required("assumptions", plan.assumptions);
   a.required("notes", plan.notes);
   a.optional("start_commands", plan.start_commands);
+  a.optional("differences", plan.differences);
   a.required("steps", plan.steps);
   a.required("blocked", plan.blocked);
   a.required("deferred", plan.deferred);

@@ -40,6 +40,8 @@ template <>
 constexpr std::size_t kWords<plan::Severity> = 3;
 template <>
 constexpr std::size_t kWords<plan::CommandUse> = 5;
+template <>
+constexpr std::size_t kWords<plan::Coverage> = 5;
 
 /// Reads one map; the first error wins and stops everything after it.
 class Reader {
@@ -171,7 +173,7 @@ class Reader {
     const auto* text = value.get<std::string>();
     std::vector<std::string> words;
     for (std::size_t i = 0; i < kWords<T>; ++i) {
-      words.emplace_back(to_string(static_cast<T>(i)));
+      words.emplace_back(json_word(static_cast<T>(i)));
       if (text != nullptr && *text == words.back()) {
         field = static_cast<T>(i);
         return;

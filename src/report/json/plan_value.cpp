@@ -54,7 +54,7 @@ class Writer {
   static Value written(const Value& value) { return value; }
   template <class T>
   requires std::is_enum_v<T>
-  static Value written(T word) { return {plan::to_string(word)}; }
+  static Value written(T word) { return {json_word(word)}; }
   template <class T>
   Value written(const std::optional<T>& field) {
     return field ? written(*field) : Value();

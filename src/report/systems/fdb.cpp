@@ -88,6 +88,7 @@ constexpr auto kFdbChecks = std::to_array<CheckRow>({
     {"quorum", "the coordinators", check_coordinators},
     {"data", "the safety of the data"},
     {"free-space", "free space", check_storage_space},
+    {"version", "the new version"},
     {"clients", "the versions of the clients", check_clients},
     {"scheduling", "scheduling", check_scheduling},
     {"settings", "the new settings", check_settings},

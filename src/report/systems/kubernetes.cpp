@@ -16,35 +16,6 @@
 namespace ballast::report {
 namespace {
 
-/// The planners model what a field below one of these keys does. Any other field is passed on to
-/// the database or its pods, where a wrong value can keep a process from starting.
-constexpr auto kModelledKeys = std::to_array<std::string_view>(
-    {"affinity", "annotations", "cpu", "dataSubDir", "databaseConfiguration", "labels", "limits",
-     "logServersPerPod", "memory", "nodeSelector", "priorityClassName", "replicas", "requests",
-     "resources", "storageServersPerPod", "terminationGracePeriodSeconds", "tolerations",
-     "topologySpreadConstraints", "version"});
-
-/// The keys below which the database's own settings may have any name.
-constexpr auto kOpaqueKeys = std::to_array<std::string_view>({"config", "customParameters"});
-
-std::string image_repository(const Value& image) {
-  const std::string text = value_text(image);
-  const std::size_t colon = text.rfind(':');
-  return text.find('/', colon) == std::string::npos ? text.substr(0, colon) : text;
-}
-
-bool is_modelled(const plan::Change& change) {
-  const auto keys = split(change.path, '.');
-  const auto has_any = [&](std::span<const std::string_view> wanted) {
-    return std::ranges::any_of(
-        keys, [&](std::string_view key) { return contains(wanted, key.substr(0, key.find('['))); });
-  };
-  // The version check covers a new tag of a component's own image, but not that of a sidecar.
-  if (change.path.ends_with(".image") && change.path.find("ontainers[") == std::string::npos)
-    return image_repository(change.from) == image_repository(change.to);
-  return has_any(kModelledKeys) && !has_any(kOpaqueKeys);
-}
-
 /// Whether every set of the component ends with 0 replicas.
 bool ends_without(const plan::Plan& plan, const std::string& component) {
   const auto* sets = plan.after.get<ValueMap>();
@@ -144,18 +115,25 @@ void check_service(Findings& found) {
 }
 
 void check_settings(Findings& found) {
-  std::vector<std::string> unknown;
-  for (const plan::Change& change : plan::changed_fields(found.plan)) {
-    if (!is_modelled(change) && !change.path.ends_with(" PVC size")) unknown.push_back(change.path);
-  }
-  // The fields that an operator applies in place have no steps.
-  if (found.plan.steps.empty() && found.plan.result == plan::Outcome::Changes &&
-      plan::unplanned_names(found.plan).empty())
-    found.unknown("");
-  if (unknown.empty()) return;
-  found.unknown("", unknown.size() == 1
-                        ? "the new value of " + unknown.front()
-                        : fmt::format("the new values of {} settings", unknown.size()));
+  const std::vector<plan::Difference> differences = plan::differences_of(found.plan);
+  const auto names_with = [&](plan::Coverage coverage) {
+    std::vector<std::string> names;
+    for (const plan::Difference& one : differences) {
+      if (one.coverage == coverage) append_once(names, plan::short_path(one.change.path));
+    }
+    return names;
+  };
+  if (const auto names = names_with(plan::Coverage::Unchecked); !names.empty())
+    found.unknown("", "the change to " + listed(names, 3));
+  if (const auto names = names_with(plan::Coverage::Tuning); !names.empty())
+    found.pass(fmt::format("the tuning of {} is valid", listed(names, 3)));
+  // Without its differences, a plan does not show the fields that an operator applies in place.
+  const bool may_hide_fields =
+      (found.plan.steps.empty() && found.plan.result == plan::Outcome::Changes &&
+       plan::unplanned_names(found.plan).empty()) ||
+      (found.plan.system == plan::System::Tidb &&
+       contains(found.plan.steps, "update-service", &plan::Step::action));
+  if (!found.plan.differences && may_hide_fields) found.unknown("");
 }
 
 SystemTable kubernetes_table() {

@@ -25,7 +25,7 @@ constexpr std::string_view kEvidenceRows =
 /// In the order of Effect.
 constexpr auto kEffectWords = std::to_array<std::string_view>(
     {"", "routine", "fails", "existing", "unchecked", "assumes", "denied", "confirms", "worsens",
-     "cures", "doubts", "lacks", "premise"});
+     "cures", "doubts", "lacks", "premise", "fails-if-danger"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 4>& system_tables() {
@@ -42,6 +42,9 @@ std::map<std::string_view, CodeRow> read_code_rows() {
     assert(word != kEffectWords.end());
     rows[cells.at(0)] = {static_cast<Effect>(word - kEffectWords.begin()), cells.at(2), cells.at(3),
                          cells.at(4)};
+    for (const plan::Severity severity : {plan::Severity::Note, plan::Severity::Danger}) {
+      if (cells.size() > 5 && cells[5] == to_string(severity)) rows[cells[0]].severity = severity;
+    }
   }
   return rows;
 }
@@ -82,6 +85,11 @@ const CodeRow* code_row(std::string_view code) {
   static const std::map<std::string_view, CodeRow> rows = read_code_rows();
   const auto found = rows.find(code);
   return found == rows.end() ? nullptr : &found->second;
+}
+
+plan::Severity severity_in_table(std::string_view code) {
+  const CodeRow* row = code_row(code);
+  return row == nullptr ? plan::Severity::Warning : row->severity;
 }
 
 bool affects(const CodeRow& row, plan::System system, std::string_view check) {

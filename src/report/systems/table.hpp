@@ -68,7 +68,8 @@ enum class Effect : std::uint8_t {
   Cures,
   Doubts,
   Lacks,
-  Premise
+  Premise,
+  FailsIfDanger
 };
 
 struct CodeRow {
@@ -76,10 +77,14 @@ struct CodeRow {
   std::string_view checks;  ///< separated by spaces; for Assumes, Denied and Lacks, evidence
   std::string_view clause;
   std::string_view needs;
+  plan::Severity severity =
+      plan::Severity::Warning;  ///< of a warning, unless its rule overrides it
 };
 
 /// Null for a code that no table has.
 const CodeRow* code_row(std::string_view code);
+/// The column `severity` of the code.
+plan::Severity severity_in_table(std::string_view code);
 /// Whether the code names the check, or evidence that the check needs.
 bool affects(const CodeRow& row, plan::System system, std::string_view check);
 /// Whether a summary leaves this code out.

@@ -6,7 +6,6 @@
 #include "../sentences.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
-#include "ballast/plan/changed_fields.hpp"
 #include "findings.hpp"
 
 namespace ballast::report {
@@ -81,28 +80,6 @@ void check_version(Findings& found) {
   }
 }
 
-/// Whether the field is for a program that the planner does not model. By Kubernetes' convention,
-/// a label or annotation with a prefix is read by a controller, such as a service mesh.
-bool is_for_another_program(const plan::Change& change) {
-  const auto has = [&](std::string_view part) {
-    return change.path.find(part) != std::string::npos;
-  };
-  if (std::ranges::any_of(std::array{"ontainers[", "Tailer.", ".server."}, has)) return true;
-  return (has(".annotations.") || has(".labels.")) && has("/") && !has("/restartedAt") &&
-         !has("prometheus.io/");
-}
-
-void check_tidb_settings(Findings& found) {
-  check_settings(found);
-  const auto changes = plan::changed_fields(found.plan);
-  const auto* change = find_where(changes, is_for_another_program);
-  if (change != nullptr && found.results.empty())
-    found.unknown("", "the new value of " + change->path);
-  // A cloud controller can replace the load balancer, and with it the address of the database.
-  if (contains(found.plan.steps, "update-service", &plan::Step::action))
-    found.unknown("", "whether clients still reach the changed Service");
-}
-
 constexpr auto kTidbChecks = std::to_array<CheckRow>({
     {kCompletion, "whether the operator finishes", check_completion},
     {"quorum", "PD's quorum", check_pd_quorum},
@@ -114,7 +91,7 @@ constexpr auto kTidbChecks = std::to_array<CheckRow>({
     {"version", "the new version", check_version},
     {"scheduling", "scheduling", check_scheduling},
     {"volumes", "the volumes of the new pods", check_new_volumes},
-    {"settings", "the new settings", check_tidb_settings},
+    {"settings", "the new settings", check_settings},
     {"operator", "the operator's steps", check_modelled},
 });
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/load.hpp"
 
+#include "../../operators/input/pruning.hpp"
 #include "../model/release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
@@ -25,8 +26,10 @@ namespace {
 
 class Loader {
  public:
-  Loader(const LoadRequest& request, bool is_way_back)
+  /// `invalid` are the errors of an earlier attempt, which the desired side may correct.
+  Loader(const LoadRequest& request, bool is_way_back, std::vector<Diagnostic> invalid = {})
       : request_(request),
+        invalid_(std::move(invalid)),
         is_way_back_(is_way_back),
         evidence_("W-INPUTS-DISAGREE", request.is_one_capture) {}
 
@@ -48,6 +51,7 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     result_.live.operator_version = operator_version_;
     if (result_.current) find_edits();
+    append_all(result_.desired.edits, pruned_edits_);
     if (result_.profile == Profile::V16) validate();
     max_replicas();
     return std::move(result_);
@@ -149,6 +153,7 @@ class Loader {
                   current.patch->place());
       return;
     }
+    if (!invalid_.empty()) accept_corrections(current, desired);
     apply_manifests(current, desired, errors_);
     desired = with_patch(current, desired, errors_);
     if (desired.kind == Documents::Kind::None) return;
@@ -187,6 +192,33 @@ class Loader {
     }
     // The readers have better messages for the fields that they know, so they go first.
     if (errors_.empty()) check_schemas(unset);
+    if (errors_.empty()) prune();
+  }
+
+  /// The readers have seen the unknown keys by now, because a misspelled key explains a missing
+  /// one.
+  void prune() {
+    const auto release = parse_release(operator_version_);
+    const Release newest = result_.profile == Profile::V2 ? Release{2, 0, 0} : Release{1, 6, 6};
+    const bool knows_crd = !request_.is_accepted && (!release || *release <= newest);
+    // The way back is not an edit that somebody wrote.
+    PrunedFields pruned = prune_fields(current_, desired_, result_.current_documents,
+                                       result_.desired_documents, knows_crd && !is_way_back_);
+    if (!pruned.has_pruned) return;
+    pruned_edits_ = std::move(pruned.edits);
+    result_.desired = read_spec(desired_, options_, errors_);
+    append_all(result_.desired.remarks, pruned.remarks);
+    if (result_.current) result_.current = read_spec(current_, options_, errors_);
+  }
+
+  void accept_corrections(Documents& current, const Documents& desired) {
+    for (doc::Tree& object : current.objects) {
+      const doc::Tree* corrected = counterpart(desired, object);
+      if (corrected == nullptr) continue;
+      append_all(result_.assumptions,
+                 operators::take_corrections(*object.find("spec"), value_at(*corrected, {"spec"}),
+                                             invalid_));
+    }
   }
 
   void check_schemas(const Documents& unset) {
@@ -204,7 +236,7 @@ class Loader {
         rejected.add(error.code, error.path, error.message, error.place);
     }
     report_with_causes(rejected, unset, check);
-    result_.assumptions = stored.assumptions();
+    append_all(result_.assumptions, stored.assumptions());
   }
 
   void check_same_cluster(const ClusterSpec& current, const ClusterSpec& desired) {
@@ -289,26 +321,6 @@ class Loader {
     }
   }
 
-  /// Operator v1 reads a mapping through Go types that lack the newer settings.
-  void flag_config_mappings() {
-    if (is_proposal(desired_) || current_.kind != Documents::Kind::Cluster) return;
-    for (const doc::Tree& object : result_.desired_documents.objects) {
-      for (const std::string_view key : {"pd", "tikv", "tidb"}) {
-        const auto config = [&](const Documents& side) -> const doc::Tree& {
-          return value_at(or_null(counterpart(side, object)), {"spec", key, "config"});
-        };
-        if (!config(result_.desired_documents).is_map() || config(current_).is_null() ||
-            !adds_config_key(config(current_), config(desired_)))
-          continue;
-        result_.desired.remarks.push_back(
-            {"A-CONFIG-MAPPING", std::string(key),
-             fmt::format("the operator knows the new keys of {}.config. It drops unknown keys "
-                         "from a mapping, but not from TOML text",
-                         key)});
-      }
-    }
-  }
-
   void find_edits() {
     const bool is_groups = desired_.kind == Documents::Kind::Groups;
     std::vector<Edit> edits = is_groups ? group_edits(current_, desired_)
@@ -316,7 +328,6 @@ class Loader {
     keep_dropped_components(edits);
     flag_partial_suspension(edits);
     flag_empty_components(edits);
-    flag_config_mappings();
     edits.insert(edits.begin(), undone_edits_.begin(), undone_edits_.end());
     result_.desired.edits = std::move(edits);
     result_.desired.edits_known = true;
@@ -465,6 +476,7 @@ class Loader {
   }
 
   const LoadRequest& request_;
+  std::vector<Diagnostic> invalid_;
   bool is_way_back_;
   operators::InputEvidence evidence_;
   Diagnostics errors_;
@@ -473,6 +485,7 @@ class Loader {
   SpecOptions options_;
   std::string operator_version_;
   std::vector<Edit> undone_edits_;
+  std::vector<Edit> pruned_edits_;
   // The normalized copies of the two sides, from which the specifications are read.
   Documents current_;
   Documents desired_;
@@ -485,7 +498,11 @@ SpecOptions selection_of(const LoadRequest& request) {
 }
 
 tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
-  return Loader(request, false).load();
+  auto loaded = Loader(request, false).load();
+  if (loaded || request.current.empty() || request.desired.empty()) return loaded;
+  // An invalid current spec must not keep the edit that corrects it from being planned.
+  auto corrected = Loader(request, false, loaded.error()).load();
+  return corrected ? std::move(corrected) : std::move(loaded);
 }
 
 tl::expected<Loaded, std::vector<Diagnostic>> load_way_back(const LoadRequest& request) {

@@ -67,16 +67,6 @@ std::vector<std::string> size_changes(const Input& input, const Outcome& outcome
   return parts;
 }
 
-/// A blocked plan has no steps that would show these changes.
-std::vector<plan::Change> spec_changes(const Input& input) {
-  std::vector<plan::Change> changes;
-  for (const LiveSet& set : all_sets(input.live)) {
-    if (const SetSpec* desired = input.desired.find(set.component, set.name))
-      append_all(changes, template_changes(set.spec, *desired, input.desired.form));
-  }
-  return changes;
-}
-
 bool has_warning_code(const Outcome& outcome, std::string_view code) {
   return contains(outcome.warnings, code, &plan::Warning::code);
 }
@@ -91,11 +81,6 @@ std::string first_reason(const Outcome& outcome) {
 }
 
 }  // namespace
-
-std::string version_in(const SetSpec& spec) {
-  const std::string tag = image_tag(spec.image.substr(0, spec.image.find('@'))).value_or("");
-  return tag.empty() ? spec.version : tag;
-}
 
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
   constexpr std::size_t kMostSets = 4;
@@ -115,10 +100,13 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
     const plan::Subject& subject = plan.blocked.front().subject;
     if (subject.kind == "field" && moves.empty() && sizes.empty())
       return fmt::format("Change {} of {}.", subject.name, cluster);
-    fields = spec_changes(input);
   }
   std::erase_if(fields, [&](const plan::Change& change) {
-    return !moves.empty() && (change.path.ends_with("image") || change.path.ends_with("version"));
+    const bool is_tag = change.path.ends_with("version") ||
+                        (change.path.ends_with("image") && !change.path.ends_with("helper.image"));
+    return (change.path.ends_with(".replicas") &&
+            change.path.find("config") == std::string::npos) ||
+           (!moves.empty() && is_tag);
   });
   for (plan::Change& change : fields) {
     // One line of a file means little without the others, so only the file is named.
@@ -135,9 +123,12 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
     const auto parts = mapped(moves, [](const VersionMove& move) {
       return fmt::format("from {} to {} ({})", move.from, move.to, join(move.components, ", "));
     });
-    return fmt::format("{} {} {}.{}",
-                       has_warning_code(outcome, "W-DOWNGRADE") ? "Downgrade" : "Upgrade", cluster,
-                       listed(parts, 2), changes.empty() ? "" : " Also: " + changes + ".");
+    const char* verb = has_warning_code(outcome, "W-DOWNGRADE") ? "Downgrade"
+                       : contains(plan.warnings, "W-VERSION-UNKNOWN", &plan::Warning::code)
+                           ? "Switch"
+                           : "Upgrade";
+    return fmt::format("{} {} {}.{}", verb, cluster, listed(parts, 2),
+                       changes.empty() ? "" : " Also: " + changes + ".");
   }
   if (!changes.empty()) return fmt::format("Change {}: {}.", cluster, changes);
   const std::string reason = first_reason(outcome);

@@ -26,6 +26,7 @@ std::optional<Error> expand_saved_input(Settings& settings) {
   settings.current = saved->current;
   settings.load.is_one_capture = true;
   if (settings.desired.empty()) {
+    settings.load.is_accepted = true;
     settings.desired = saved->desired;
     settings.sets.insert(settings.sets.begin(), saved->sets.begin(), saved->sets.end());
   }

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "../rules/rules.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/result.hpp"
 #include "ballast/core/value.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/tidb/backend/load.hpp"
@@ -41,8 +41,6 @@ std::vector<std::string> never_reached(const Outcome& outcome);
 
 /// The first line of a plan: what changes, and what is unhealthy now.
 std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan);
-/// The tag of the image, or else the version of the spec.
-std::string version_in(const SetSpec& spec);
 /// Whether the cluster is healthy and in its desired state.
 bool is_settled(const Input& input, const Outcome& outcome);
 /// " Unhealthy now: ...", or nothing.
@@ -121,18 +119,5 @@ void add_input_remarks(const Live& live, plan::Plan& plan);
 std::vector<Remark> stuck_causes(const Input& input);
 /// The other signs that the cluster is not what its spec describes. A rollout also causes some.
 std::vector<std::string> symptoms(const Input& input);
-/// A setting of a running set that can keep its pods from starting; empty if none is known.
-std::string failing_setting(const Input& input, const SetSpec& running);
-/// Warns about the settings that conflict after the edit, but not before it.
-void check_setting_rules(const Input& input, plan::Plan& plan);
-
-/// Adds the warning, unless the plan has it.
-void add_plan_warning(plan::Plan& plan, const Remark& warning);
-/// `kind` is "limits" or "requests". Each input format has its own paths for them.
-std::optional<kube::Quantity> resource_amount(const SetSpec& spec, std::string_view kind,
-                                              std::string_view resource);
-
-/// Adds the warnings and assumptions about new placement rules and resource limits.
-void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan& plan);
 
 }  // namespace ballast::tidb

@@ -217,6 +217,10 @@ void flag_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
       plan.result = plan::Outcome::Changes;
   }
   plan::flag_unplanned_changes(plan);
+  operators::flag_rejected_fields(plan);
+  // A plan without steps keeps its first words, which htidb(1) promises.
+  if (!plan.steps.empty() && contains(plan.notes, "N-PROPOSAL", &plan::CodedText::code))
+    plan.headline.insert(0, "Proposal (no released operator accepts this format): ");
 }
 
 }  // namespace
@@ -248,6 +252,8 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.later = outcome.later;
   add_events(input, outcome, plan);
   add_input_remarks(input.live, plan);
+  review_differences(input, plan);
+  check_versions(input, plan);
   check_template_edits(input, outcome, plan);
   check_setting_rules(input, plan);
   for (const Remark& cause : stuck_causes(input)) {

@@ -35,6 +35,7 @@ struct LoadRequest {
   std::optional<std::size_t> pod_files;
   Version operator_version{};  ///< carries out the plan; if unknown, the running one does
   Version running_operator{};  ///< if unknown, it is inferred from the objects
+  bool is_accepted = false;    ///< the kubectl plugin has checked the desired manifest with the CRD
 };
 
 struct Loaded {

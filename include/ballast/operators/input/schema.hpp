@@ -14,7 +14,18 @@ namespace ballast::operators {
 
 /// The type of a value. Schemas are static, so pointers to them stay valid.
 struct Schema {
-  enum class Type { Any, String, Boolean, Integer, IntOrString, Quantity, List, Map, Object };
+  enum class Type {
+    Any,
+    String,
+    Boolean,
+    Integer,
+    IntOrString,
+    Quantity,
+    List,
+    Map,
+    Object,
+    Number
+  };
   struct Field {
     std::string_view name;
     const Schema* schema = nullptr;

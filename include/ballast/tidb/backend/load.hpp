@@ -38,6 +38,7 @@ struct LoadRequest {
   std::optional<std::int64_t> max_replicas;
   std::string operator_version{};  ///< empty: as the pods show it
   bool is_one_capture = false;     ///< the kubectl plugin read all inputs in one run
+  bool is_accepted = false;        ///< the plugin has checked the desired manifests with the CRD
 };
 
 /// The options of `request` that select the cluster.

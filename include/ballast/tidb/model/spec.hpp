@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include "ballast/doc/tree.hpp"
 #include "ballast/kube/pod_rules.hpp"
 
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -125,6 +127,8 @@ struct SetSpec {
   /// name, which the operator does not write.
   bool manages_config = true;
   bool has_config_digest = false;  // v1: the name of the mounted ConfigMap ends in a digest
+  /// The normalized mapping of the component, or the spec of the group. Null if there is none.
+  std::shared_ptr<const doc::Tree> block{};
 };
 
 /// A warning, note or assumption that the reading of the files gave rise to.
@@ -141,7 +145,8 @@ struct Edit {
     InPlace,    ///< Applied without a restart.
     Ignored,    ///< The operator does not apply it.
     Unsafe,     ///< It breaks the cluster.
-    Rejected    ///< The API server does not accept it.
+    Rejected,   ///< The API server does not accept it.
+    Pruned      ///< The CRD lacks the field. The text is advice on its real name.
   };
   Kind kind = Kind::Unplanned;
   std::string code;
@@ -203,6 +208,8 @@ struct ClusterSpec {
   PerOptionalComponent<std::int64_t> optional_min_ready_s{};
 
   bool awaits_restore = false;  // recoveryMode is on, and the restore has not prepared the volumes
+  /// The fields that belong to no set, by the path of each object's spec. Null if there are none.
+  std::shared_ptr<const doc::Tree> shared_fields{};
 
   const std::vector<SetSpec>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<SetSpec>& of(Component c) { return element_for(c, sets, optional_sets); }

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <vector>
 
+#include "../../../operators/diff/diff.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/listed.hpp"
@@ -89,36 +90,6 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
   return text;
 }
 
-Value value_of(const SpecField& field) {
-  return field.json.starts_with('"') ? field.json.substr(1, field.json.size() - 2) : field.json;
-}
-
-/// The edited fields. Those in lists and pod templates are left to the steps, which name them by
-/// key instead of position.
-std::vector<plan::Change> edited_fields(const std::vector<FieldChange>& edits,
-                                        const plan::Plan& plan) {
-  const std::vector<plan::Change> of_steps = plan::changed_fields(plan);
-  std::vector<plan::Change> fields;
-  bool needs_steps = edits.empty();
-  for (const FieldChange& edit : edits) {
-    if (is_within(edit.path, "spec.processCounts")) continue;
-    // A step also knows the default value. Its path may lack the prefix.
-    const auto known = std::ranges::find_if(of_steps, [&](const plan::Change& change) {
-      return edit.path == change.path || edit.path == "spec." + change.path;
-    });
-    if (is_within(edit.path, "spec.processes") || edit.path.find('[') != std::string::npos) {
-      needs_steps = true;
-    } else if (known != of_steps.end()) {
-      fields.push_back(*known);
-    } else {
-      fields.push_back({edit.path, edit.before ? value_of(*edit.before) : Value(),
-                        edit.after ? value_of(*edit.after) : "default"});
-    }
-  }
-  if (needs_steps) append_all(fields, of_steps);
-  return fields;
-}
-
 /// What the user edited besides the version, followed by its effects. Empty if nothing changes.
 std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
                          const plan::Plan& plan) {
@@ -142,9 +113,12 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
     (contains(edits, path, &FieldChange::path) ? parts : effects)
         .push_back(fmt::format("{} pods {} -> {}", name(class_at(i)), now[i], wanted[i]));
   }
-  std::vector<plan::Change> fields = edited_fields(edits, plan);
+  std::vector<plan::Change> fields = plan::changed_fields(plan);
   std::erase_if(fields, [&](const plan::Change& change) {
-    return change.path == "spec.version" || (has_density && change.path.ends_with("ServersPerPod"));
+    // The other parts of the headline have these.
+    return change.path == "spec.version" || change.path.starts_with("spec.processGroupsToRemove") ||
+           is_within(change.path, "spec.processCounts") ||
+           (has_density && change.path.ends_with("ServersPerPod"));
   });
   if (!fields.empty()) parts.push_back(plan::changes_in_short(fields));
   return join(parts, "; ") + (parts.empty() || effects.empty() ? "" : ". Result: ") +
@@ -234,6 +208,7 @@ void set_headline(const Cluster& snapshot, const ClusterSpec& desired, const Sim
                         : "Change the operator " + releases + " " + plan.headline;
   }
   plan::flag_unplanned_changes(plan);
+  operators::flag_rejected_fields(plan);
   if (desired.uses_distribution())
     plan.headline.insert(0, "Proposal (operator 2.33 has no faultDomain.distribution): ");
 }

@@ -67,13 +67,6 @@ plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
 /// A note that says why total and steps differ, where they do; needs the totals.
 void add_byte_notes(const Cluster& snapshot, const ClusterSpec& desired,
                     const Simulation& simulation, plan::Plan& plan);
-/// Marks the plan as incomplete if the edit changes a field that the simulation ignores although
-/// the operator does not.
-void flag_unmodelled(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan);
-
-/// Says so if the plan relies on a field that the released CRD lacks.
-void flag_proposal(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan);
-
 void add_queues(const ClusterSpec& desired, const Simulation& simulation, plan::Plan& plan);
 
 /// Pods and processes per class, coordinators, densities, addresses, versions and configuration,

@@ -9,6 +9,7 @@
 #include <map>
 #include <utility>
 
+#include "../warn/differences.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/operators/plan/event.hpp"
@@ -135,8 +136,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   plan.weakest = weakest_moments(snapshot, copies, simulation.steps);
   plan.result =
       simulation.ending == Ending::Skipped ? plan::Outcome::Skipped : plan::outcome_of(plan);
-  flag_unmodelled(snapshot, desired, plan);
-  flag_proposal(snapshot, desired, plan);
+  review_differences(snapshot, desired, plan);
   set_headline(snapshot, desired, simulation, "", plan);
   return plan;
 }

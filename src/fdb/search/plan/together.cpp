@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "../../../operators/diff/diff.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/words.hpp"
@@ -51,10 +52,12 @@ class Merger {
       take_step(place);
     }
     for (std::size_t i = 0; i < plans_.size(); ++i) take_rest(i);
+    merged_.differences = std::move(differences_);
     merged_.totals.steps = static_cast<std::int64_t>(merged_.steps.size());
     merged_.result = plan::outcome_of(merged_);
     merged_.headline = joint_headline();
     plan::flag_unplanned_changes(merged_);
+    operators::flag_rejected_fields(merged_);
     return std::move(merged_);
   }
 
@@ -158,6 +161,7 @@ class Merger {
     for (plan::Warning& warning : own.warnings) take_warning(std::move(warning), i);
     for (const plan::CodedText& text : own.assumptions) append_once(merged_.assumptions, text);
     take_notes(i);
+    for (const plan::Difference& one : plan::differences_of(own)) append_once(differences_, one);
     for (const plan::CodedText& text : own.deferred) append_once(merged_.deferred, text);
     for (const plan::CodedText& text : own.later) append_once(merged_.later, text);
     for (plan::Queue& queue : own.queues) {
@@ -178,6 +182,7 @@ class Merger {
   std::vector<plan::Plan> plans_;
   std::vector<std::map<int, int>> numbers_;  ///< of each plan: old number -> new number
   std::vector<std::string> names_;
+  std::vector<plan::Difference> differences_;
   plan::Plan merged_;
 };
 

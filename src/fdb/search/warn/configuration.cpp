@@ -32,6 +32,28 @@ void tell_buggified(WarningList& list) {
   tell(list.desired.buggify.crash_loop, "crashLoop", "the pods crash repeatedly");
 }
 
+/// With gradual migration, every new storage server gets the wiggle's engine, and the wiggle
+/// replaces all others (FoundationDB's DDTeamCollection, initializeStorage).
+void warn_of_wiggle_engine(WarningList& list, const DatabaseConfiguration& live,
+                           const DatabaseConfiguration& wanted) {
+  const auto engine_of = [&](const DatabaseConfiguration& next) {
+    const auto knob = [&](const char* key, const char* fallback) {
+      return lookup(next.knobs, key, lookup(live.knobs, key, fallback));
+    };
+    const std::string engine = knob("perpetual_storage_wiggle_engine", "none");
+    const bool migrates = engine != "none" && migration_type(live, next) == "gradual" &&
+                          knob("perpetual_storage_wiggle", "0") != "0";
+    return migrates ? engine : wanted.storage_engine;
+  };
+  const std::string engine = engine_of(wanted);
+  if (is_same_engine(engine_of(live), engine)) return;
+  list.warn(
+      "wiggle-engine",
+      fmt::format("The perpetual storage wiggle rewrites the data with the engine {}, one "
+                  "server at a time, long after the plan has ended.{}",
+                  engine, engine.starts_with("memory") ? " It must then fit in memory." : ""));
+}
+
 }  // namespace
 
 void warn_of_configuration(WarningList& list) {
@@ -39,48 +61,50 @@ void warn_of_configuration(WarningList& list) {
   const DatabaseConfiguration wanted = normalised_configuration(list.desired);
   if (const std::string reported = reported_engine(wanted.storage_engine, list.desired.version);
       wanted.storage_engine.starts_with("memory") && reported != wanted.storage_engine) {
-    list.add("engine-name", plan::Severity::Warning,
-             fmt::format(
-                 "FoundationDB {} reports the storage engine as {}, but the operator expects {}. "
-                 "The database works, but the operator may never report the cluster as reconciled.",
-                 to_string(list.desired.version), reported, wanted.storage_engine));
+    list.warn(
+        "engine-name",
+        fmt::format(
+            "FoundationDB {} reports the storage engine as {}, but the operator expects {}. "
+            "The database works, but the operator may never report the cluster as reconciled.",
+            to_string(list.desired.version), reported, wanted.storage_engine));
   }
   if (live && !is_same_engine(live->storage_engine, wanted.storage_engine)) {
     const std::string type = migration_type(*live, wanted);
-    list.add("engine-change", plan::Severity::Warning,
-             type == "gradual"
-                 ? "The storage engine changes. The perpetual storage wiggle converts the servers "
-                   "one at a time, long after the plan has ended."
-                 : "The storage engine changes, so all data is rewritten.");
+    list.warn("engine-change",
+              type == "gradual"
+                  ? "The storage engine changes. The perpetual storage wiggle converts the servers "
+                    "one at a time, long after the plan has ended."
+                  : "The storage engine changes, so all data is rewritten.");
     const std::string wiggle = "perpetual_storage_wiggle";
     const bool wiggles = lookup(wanted.knobs, wiggle, lookup(live->knobs, wiggle, "0")) != "0";
     if (type == "gradual" && !wiggles) {
-      list.add("engine-stays", plan::Severity::Warning,
-               "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
+      list.warn("engine-stays",
+                "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
     }
   }
+  if (live) warn_of_wiggle_engine(list, *live, wanted);
   for (const TraceStep& step : list.simulation.steps) {
     if (step.unserved.empty() || step.action != Action::ConfigureDatabase) continue;
-    list.add("redundancy-unserved", plan::Severity::Danger,
-             step.unserved +
-                 ". The database becomes unavailable. First add the zones or data halls (dataHall, "
-                 "or locality_data_hall in customParameters) and wait until all processes report "
-                 "them. Then change redundancy_mode in a second edit.",
-             {list.number_of(step)});
+    list.warn(
+        "redundancy-unserved",
+        step.unserved +
+            ". The database becomes unavailable. First add the zones or data halls (dataHall, "
+            "or locality_data_hall in customParameters) and wait until all processes report "
+            "them. Then change redundancy_mode in a second edit.",
+        {list.number_of(step)});
   }
   if (!list.desired.automation.configure_database || !list.desired.automation.kill_processes) {
-    list.add("config-disabled", plan::Severity::Warning,
-             "configureDatabase or killProcesses is false, so the operator skips those steps.");
+    list.warn("config-disabled",
+              "configureDatabase or killProcesses is false, so the operator skips those steps.");
   }
   if (list.desired.automation.replacements.is_default) {
-    list.add("auto-replace-default", plan::Severity::Note,
-             "automationOptions.replacements.enabled is not set, so the operator replaces "
-             "failed process groups.");
+    list.warn("auto-replace-default",
+              "automationOptions.replacements.enabled is not set, so the operator replaces "
+              "failed process groups.");
   }
   if (!list.desired.buggify.block_removal.empty())
-    list.add("block-removal", plan::Severity::Warning,
-             fmt::format("buggify.blockRemoval prevents the removal of {}",
-                         fmt::join(list.desired.buggify.block_removal, ", ")));
+    list.warn("block-removal", fmt::format("buggify.blockRemoval prevents the removal of {}",
+                                           fmt::join(list.desired.buggify.block_removal, ", ")));
   if (const auto& ignored = list.desired.buggify.ignore_during_restart; !ignored.empty()) {
     list.add_for(
         list.steps_of(Action::KillProcesses), "buggify", plan::Severity::Warning,
@@ -90,18 +114,17 @@ void warn_of_configuration(WarningList& list) {
   const Version& running = list.snapshot.status.running_version;
   if (list.desired.ignore_upgradability && list.desired.version < running && running.is_known() &&
       !is_protocol_compatible(list.desired.version, running)) {
-    list.add("downgrade", plan::Severity::Danger,
-             fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
-                         "version may be unable to read the files of the newer one.",
-                         to_string(running), to_string(list.desired.version)));
+    list.warn("downgrade",
+              fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
+                          "version may be unable to read the files of the newer one.",
+                          to_string(running), to_string(list.desired.version)));
   }
   tell_buggified(list);
   for (const TraceStep& step : list.simulation.steps) {
     if (is_block(step, "client-versions") || is_block(step, "downgrade"))
       list.add(step.gate, plan::Severity::Danger, step.observed);
     if (is_block(step, "isolated"))
-      list.add("isolated", plan::Severity::Warning,
-               fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed));
+      list.warn("isolated", fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed));
   }
 }
 

@@ -88,14 +88,14 @@ void warn_of_churn(WarningList& list, const std::vector<int>& changes) {
   const auto churned = churned_groups(list);
   if (churned.empty()) return;
   const auto better = better_selection(list, changes.size());
-  list.add("coordinator-churn", plan::Severity::Warning,
-           fmt::format("The coordinators change {} times, because {} become coordinators and are "
-                       "replaced or recreated later. To avoid that, prefer a class that is not "
-                       "being replaced until the change is done: {}",
-                       changes.size(), fmt::join(churned, ", "),
-                       better.value_or(
-                           "coordinatorSelection (but none of the existing classes would help)")),
-           changes);
+  list.warn("coordinator-churn",
+            fmt::format("The coordinators change {} times, because {} become coordinators and are "
+                        "replaced or recreated later. To avoid that, prefer a class that is not "
+                        "being replaced until the change is done: {}",
+                        changes.size(), fmt::join(churned, ", "),
+                        better.value_or(
+                            "coordinatorSelection (but none of the existing classes would help)")),
+            changes);
 }
 
 void warn_of_move(WarningList& list, const std::vector<int>& changes) {
@@ -107,10 +107,10 @@ void warn_of_move(WarningList& list, const std::vector<int>& changes) {
     if (now != nullptr && now->is_coordinator()) return;
   }
   if (!had_any) return;
-  list.add("coordinator-move", plan::Severity::Warning,
-           "All coordinators change. Clients that cannot update their cluster file need the new "
-           "connection string before the old coordinators are removed.",
-           changes);
+  list.warn("coordinator-move",
+            "All coordinators change. Clients that cannot update their cluster file need the new "
+            "connection string before the old coordinators are removed.",
+            changes);
 }
 
 void warn_of_spare(WarningList& list, const std::vector<int>& changes) {
@@ -136,8 +136,8 @@ void warn_of_quorum(WarningList& list) {
   });
   if (lost == moments.end()) return;
   const int step = list.numbers()[static_cast<std::size_t>(lost->step - 1)];
-  list.add(
-      "coordinators-lost", plan::Severity::Danger,
+  list.warn(
+      "coordinators-lost",
       fmt::format("Afterwards, {} of {} coordinators are reachable, and the old addresses "
                   "never return. The database is down until you set a new connection string (see "
                   "hfdb fix-addresses). To avoid this, set routing.useDNSInClusterFile first.",
@@ -157,12 +157,12 @@ void warn_of_buggified_quorum(WarningList& list) {
       std::ranges::find(moments, step - steps.begin() + 1, &ReachableCoordinators::step);
   if (lost == moments.end() || lost->reachable > lost->all / 2 || lost->reachable == lost->before)
     return;
-  list.add("coordinators-lost", plan::Severity::Danger,
-           fmt::format(
-               "The operator deletes pods for buggify without any check, which leaves {} of {} "
-               "coordinators reachable. The database is down until a majority of them runs again.",
-               lost->reachable, lost->all),
-           {list.numbers()[static_cast<std::size_t>(lost->step - 1)]});
+  list.warn("coordinators-lost",
+            fmt::format(
+                "The operator deletes pods for buggify without any check, which leaves {} of {} "
+                "coordinators reachable. The database is down until a majority of them runs again.",
+                lost->reachable, lost->all),
+            {list.numbers()[static_cast<std::size_t>(lost->step - 1)]});
 }
 
 }  // namespace

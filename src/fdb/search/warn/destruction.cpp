@@ -87,8 +87,7 @@ void warn_of_fewer_copies(WarningList& list) {
   const std::set<std::string> kept = region_ids(wanted);
   for (const std::string& id : region_ids(*live)) {
     if (kept.contains(id)) continue;
-    list.add("region-dropped", plan::Severity::Danger,
-             fmt::format("Region {} is dropped with all its data.", id), steps);
+    list.warn("region-dropped", fmt::format("Region {} is dropped with all its data.", id), steps);
   }
 }
 
@@ -106,11 +105,11 @@ void warn_of_lost_data(WarningList& list) {
   }
   const int tolerance = list.desired.redundancy().fault_tolerance;
   if (static_cast<int>(zones.size()) <= tolerance) return;
-  list.add("data-loss", plan::Severity::Danger,
-           fmt::format("{} in {} are deleted before their data has moved, but the fault tolerance "
-                       "is {}. Data that has no replica elsewhere is lost.",
-                       fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance),
-           list.steps_of(Action::DeleteResources));
+  list.warn("data-loss",
+            fmt::format("{} in {} are deleted before their data has moved, but the fault tolerance "
+                        "is {}. Data that has no replica elsewhere is lost.",
+                        fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance),
+            list.steps_of(Action::DeleteResources));
 }
 
 /// A block may come before the deletions. They follow as soon as it is resolved.
@@ -128,8 +127,8 @@ void warn_of_blocked_loss(WarningList& list) {
   }
   const int tolerance = list.desired.redundancy().fault_tolerance;
   if (static_cast<int>(zones.size()) <= tolerance) return;
-  list.add(
-      "data-loss", plan::Severity::Danger,
+  list.warn(
+      "data-loss",
       fmt::format("The spec removes {} in {} without exclusion, but the fault tolerance is {}. "
                   "Once the block is resolved, data that has no replica elsewhere is lost.",
                   fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance));
@@ -138,14 +137,14 @@ void warn_of_blocked_loss(WarningList& list) {
 void warn_of_stopped_servers(WarningList& list) {
   const Buggify& buggify = list.desired.buggify;
   if (buggify.empty_monitor_conf) {
-    list.add("servers-stop", plan::Severity::Danger,
-             "With buggify.emptyMonitorConf, no pod starts a process, so the database stops. The "
-             "plan treats the processes as running.");
+    list.warn("servers-stop",
+              "With buggify.emptyMonitorConf, no pod starts a process, so the database stops. The "
+              "plan treats the processes as running.");
   }
   if (contains(buggify.crash_loop, "*")) {
-    list.add("servers-stop", plan::Severity::Danger,
-             "buggify.crashLoop names all pods, so every recreated pod crashes. The plan treats "
-             "them as running.");
+    list.warn("servers-stop",
+              "buggify.crashLoop names all pods, so every recreated pod crashes. The plan treats "
+              "them as running.");
   }
 }
 

@@ -29,12 +29,11 @@ void warn_of_modes(WarningList& list) {
   }
   const auto is_mode_none = [](const TraceStep& step) { return is_block(step, "mode-none"); };
   if (std::ranges::any_of(list.simulation.steps, is_mode_none))
-    list.add("mode-none", plan::Severity::Warning,
-             "removalMode or deletionMode is None, so the change never finishes.");
+    list.warn("mode-none", "removalMode or deletionMode is None, so the change never finishes.");
   if (is_single) {
-    list.add_for(recreates, "single-replica", plan::Severity::Warning,
-                 "Redundancy mode single keeps only one replica of the data, so the database is "
-                 "unavailable while a pod restarts.");
+    list.warn_for(recreates, "single-replica",
+                  "Redundancy mode single keeps only one replica of the data, so the database is "
+                  "unavailable while a pod restarts.");
   } else if (list.desired.redundancy().fault_tolerance == 0 &&
              !(removes.empty() && recreates.empty())) {
     list.add("low-tolerance", plan::Severity::Danger,
@@ -45,13 +44,12 @@ void warn_of_modes(WarningList& list) {
       list.add("low-tolerance", plan::Severity::Warning, step.observed + ", so removals wait");
     }
     if (is_block(step, "no-address")) {
-      list.add("no-address", plan::Severity::Danger,
-               fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed), {},
-               step.targets.front());
+      list.warn("no-address", fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed),
+                {}, step.targets.front());
     }
   }
-  list.add_for(list.steps_of(Action::MarkForRemoval), "mark-is-permanent", plan::Severity::Warning,
-               "Reverting the spec does not bring back groups that are marked for removal.");
+  list.warn_for(list.steps_of(Action::MarkForRemoval), "mark-is-permanent",
+                "Reverting the spec does not bring back groups that are marked for removal.");
 }
 
 }  // namespace ballast::fdb

@@ -90,18 +90,17 @@ std::string missing_prefix(const ClusterSpec& spec, ProcessClass /*c*/) {
 
 struct ManualRule {
   const char* code;
-  plan::Severity severity;
   std::string (*violation)(const ClusterSpec&, ProcessClass);  ///< empty if there is none
 };
 
 constexpr auto kManualRules = std::to_array<ManualRule>({
-    {"tls-certificate", plan::Severity::Danger, missing_certificate},
-    {"zone-source", plan::Severity::Danger, invalid_zone_source},
-    {"custom-identity", plan::Severity::Danger, own_identity},
-    {"zone-shortage", plan::Severity::Danger, one_zone},
-    {"custom-address", plan::Severity::Warning, own_port},
-    {"fake-zones", plan::Severity::Warning, fake_zones},
-    {"prefix-missing", plan::Severity::Warning, missing_prefix},
+    {"tls-certificate", missing_certificate},
+    {"zone-source", invalid_zone_source},
+    {"custom-identity", own_identity},
+    {"zone-shortage", one_zone},
+    {"custom-address", own_port},
+    {"fake-zones", fake_zones},
+    {"prefix-missing", missing_prefix},
 });
 
 /// A running cluster shows that it survives the violations that it already has.
@@ -111,7 +110,7 @@ void warn_of_rule(WarningList& list, const ManualRule& rule) {
     const std::string text = rule.violation(list.desired, class_at(i));
     const bool is_new =
         list.snapshot.groups.empty() || text != rule.violation(list.snapshot.spec, class_at(i));
-    if (!text.empty() && is_new) return list.add(rule.code, rule.severity, text);
+    if (!text.empty() && is_new) return list.warn(rule.code, text);
   }
 }
 
@@ -147,12 +146,12 @@ void warn_of_zone_variable(WarningList& list) {
       domain.value_from == "$FDB_ZONE_ID" || domain.key.starts_with("foundationdb.org/") ||
       may_define(spec, ProcessClass::Storage, container, "FDB_ZONE_ID"))
     return;
-  list.add("operator-ignores-zones", plan::Severity::Danger,
-           fmt::format("Before 2.27, the operator groups pods by FDB_ZONE_ID instead of {}, so it "
-                       "deletes the pods of all zones at once. Set automationOptions.deletionMode "
-                       "to ProcessGroup.",
-                       domain.value_from),
-           steps);
+  list.warn("operator-ignores-zones",
+            fmt::format("Before 2.27, the operator groups pods by FDB_ZONE_ID instead of {}, so it "
+                        "deletes the pods of all zones at once. Set automationOptions.deletionMode "
+                        "to ProcessGroup.",
+                        domain.value_from),
+            steps);
 }
 
 /// The operator's check of the fault tolerance does not prevent this, because the database counts
@@ -169,11 +168,11 @@ void warn_of_zone_overlap(WarningList& list) {
     if (step.pass == recreated_in) early.push_back(list.number_of(step));
     recreated_in = step.pass + 1;
   }
-  list.add_for(early, "operator-overlaps-zones", plan::Severity::Warning,
-               "Before 2.2, the operator deletes the next pods without waiting for the recreated "
-               "ones to start, so several zones can be down at once. To avoid this, set "
-               "automationOptions.maintenanceModeOptions.UseMaintenanceModeChecker, and keep the "
-               "default deletionMode and podUpdateStrategy.");
+  list.warn_for(early, "operator-overlaps-zones",
+                "Before 2.2, the operator deletes the next pods without waiting for the recreated "
+                "ones to start, so several zones can be down at once. To avoid this, set "
+                "automationOptions.maintenanceModeOptions.UseMaintenanceModeChecker, and keep the "
+                "default deletionMode and podUpdateStrategy.");
 }
 
 bool is_custom_name(const std::string& path) {
@@ -194,17 +193,17 @@ void warn_of_release_fields(WarningList& list) {
     if (is_custom_name(path) && predates(old, since::kFixedNames) &&
         !predates(spec, since::kFixedNames) && field.json != R"("data")" &&
         field.json != R"("config")") {
-      list.add("operator-drops-names", plan::Severity::Danger,
-               fmt::format("Operator 2.x ignores {}. Remove it and let 1.x finish first. Otherwise "
-                           "pods are recreated, and with another PVC name they start empty.",
-                           path));
+      list.warn(
+          "operator-drops-names",
+          fmt::format("Operator 2.x ignores {}. Remove it and let 1.x finish first. Otherwise "
+                      "pods are recreated, and with another PVC name they start empty.",
+                      path));
     } else if (contains(edits, path, &FieldChange::path) &&
                ((is_custom_name(path) && predates(spec, since::kFixedNames)) ||
                 (is_migration && predates(spec, since::kMigrationFields)) ||
                 (path == "spec.imageType" && predates(spec, since::kImageType)))) {
-      list.add("operator-version", plan::Severity::Warning,
-               fmt::format("The effect of {} in operator {} is not modelled.", path,
-                           to_string(spec.operator_version)));
+      list.warn("operator-version", fmt::format("The effect of {} in operator {} is not modelled.",
+                                                path, to_string(spec.operator_version)));
     }
   }
 }
@@ -215,9 +214,10 @@ void warn_of_release_fields(WarningList& list) {
 void warn_of_zone_order(WarningList& list) {
   if (list.options.profile == Profile::Today && (list.steps_with(recreates_pods).size() > 1 ||
                                                  list.steps_of(Action::DeleteResources).size() > 1))
-    list.add("random-order", plan::Severity::Note,
-             "The operator may take the zones in another order, because it picks among equal zones "
-             "at random.");
+    list.warn(
+        "random-order",
+        "The operator may take the zones in another order, because it picks among equal zones "
+        "at random.");
 }
 
 void warn_of_operator_rules(WarningList& list) {
@@ -232,10 +232,10 @@ void warn_of_operator_rules(WarningList& list) {
   };
   if (predates(list.desired, since::kNewest) && !list.simulation.steps.empty() &&
       std::ranges::any_of(list.snapshot.groups, is_unsettled)) {
-    list.add("operator-version", plan::Severity::Warning,
-             fmt::format("Some process groups are unhealthy or being removed. The plan handles "
-                         "them as operator 2.33 does, but {} may differ.",
-                         to_string(list.desired.operator_version)));
+    list.warn("operator-version",
+              fmt::format("Some process groups are unhealthy or being removed. The plan handles "
+                          "them as operator 2.33 does, but {} may differ.",
+                          to_string(list.desired.operator_version)));
   }
 }
 

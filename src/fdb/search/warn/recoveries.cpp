@@ -22,17 +22,17 @@ bool causes_recovery(const TraceStep& step) {
 }
 
 void warn_of_pauses(WarningList& list) {
-  list.add_for(list.steps_of(Action::KillProcesses), "bounce-all", plan::Severity::Warning,
-               "All affected processes restart at once.");
+  list.warn_for(list.steps_of(Action::KillProcesses), "bounce-all",
+                "All affected processes restart at once.");
   const auto recoveries = list.steps_with(causes_recovery);
-  list.add_for(recoveries, "recovery", plan::Severity::Note,
-               fmt::format("{} step{} a recovery, which pauses writes for a few seconds{}",
-                           recoveries.size(), recoveries.size() == 1 ? " causes" : "s cause",
-                           recoveries.size() == 1 ? "" : " each time"));
+  list.warn_for(recoveries, "recovery",
+                fmt::format("{} step{} a recovery, which pauses writes for a few seconds{}",
+                            recoveries.size(), recoveries.size() == 1 ? " causes" : "s cause",
+                            recoveries.size() == 1 ? "" : " each time"));
   const std::int64_t total = list.simulation.world.now - list.snapshot.now;
   if (total > kLongWait) {
-    list.add("long-wait", plan::Severity::Note,
-             fmt::format("The operator's own waits take at least {}.", duration_text(total)));
+    list.warn("long-wait",
+              fmt::format("The operator's own waits take at least {}.", duration_text(total)));
   }
 }
 
@@ -42,15 +42,16 @@ void warn_of_exclusions(WarningList& list) {
     if (!step.stopped_by.empty()) stops.insert(step.stopped_by);
     return !step.stopped_by.empty();
   });
-  list.add_for(stopped, "transaction-class-blocks", plan::Severity::Note,
-               fmt::format("While class {} has too few healthy processes, the operator excludes "
-                           "nothing, not even storage processes.",
-                           fmt::join(stops, ", ")));
+  list.warn_for(stopped, "transaction-class-blocks",
+                fmt::format("While class {} has too few healthy processes, the operator excludes "
+                            "nothing, not even storage processes.",
+                            fmt::join(stops, ", ")));
   const auto early = list.steps_with([](const TraceStep& step) { return step.uses_slack; });
-  list.add_for(early, "early-exclusion", plan::Severity::Note,
-               fmt::format("Exclusions can start while up to {} of the desired process groups (the "
-                           "fault tolerance) do not report yet.",
-                           list.desired.redundancy().fault_tolerance));
+  list.warn_for(
+      early, "early-exclusion",
+      fmt::format("Exclusions can start while up to {} of the desired process groups (the "
+                  "fault tolerance) do not report yet.",
+                  list.desired.redundancy().fault_tolerance));
 }
 
 void warn_of_tls(WarningList& list) {
@@ -58,8 +59,8 @@ void warn_of_tls(WarningList& list) {
   const bool wished = list.desired.enable_tls;
   if (now == wished) return;
   if (contains(changed_pod_shapes(list.snapshot.spec, list.desired), true)) {
-    list.add(
-        "tls-and-pods", plan::Severity::Danger,
+    list.warn(
+        "tls-and-pods",
         predates(list.desired, since::kTlsAlone)
             ? "TLS and the pod templates change in one edit. Before 2.11, the operator does not "
               "restart processes in outdated pods, so the TLS conversion can get stuck. Change the "
@@ -68,9 +69,9 @@ void warn_of_tls(WarningList& list) {
               "TLS conversion, but the processes need the certificates before it. Roll out the "
               "certificates first.");
   } else if (wished) {
-    list.add("tls-unchecked", plan::Severity::Warning,
-             "The pods, the operator and every client need a valid certificate before the switch "
-             "to TLS.");
+    list.warn("tls-unchecked",
+              "The pods, the operator and every client need a valid certificate before the switch "
+              "to TLS.");
   }
 }
 

@@ -47,7 +47,7 @@ void warn_without_exclusion(WarningList& list, const std::string& id, int step) 
       !list.desired.automation.use_localities) {
     text += ". With automationOptions.useLocalitiesForExclusion=true, it would be excluded first";
   }
-  list.add("removal-without-exclusion", plan::Severity::Danger, text, {step}, id);
+  list.warn("removal-without-exclusion", text, {step}, id);
 }
 
 /// It is a tester, which holds nothing, or the snapshot has its exclusion and the operator waits
@@ -71,10 +71,10 @@ void unseen_exclusions(WarningList& list) {
     for (const std::string& id : step.targets) {
       const ProcessGroup* group = list.snapshot.find(id);
       if (group == nullptr || !group->processes.empty()) continue;
-      list.add("exclusion-unverified", plan::Severity::Note,
-               id + " does not report to the database, so the operator cannot see that its "
-                    "exclusion is complete and repeats it before the removal",
-               {list.number_of(step)}, id);
+      list.warn("exclusion-unverified",
+                id + " does not report to the database, so the operator cannot see that its "
+                     "exclusion is complete and repeats it before the removal",
+                {list.number_of(step)}, id);
     }
   }
 }

@@ -44,11 +44,11 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
   for (const Wave& wave : waves_of(list.simulation)) raise(more, wave.peak);
   for (const auto sum : kFootprintSums) more.*sum -= now.*sum;
   if (more.pods <= 0) return;
-  list.add("unbounded-replacement", plan::Severity::Warning,
-           fmt::format("maxConcurrentReplacements is not set, so all replacements run at "
-                       "once. This needs capacity for up to {} more pods: {}",
-                       more.pods, room_text(more)),
-           misfits.steps);
+  list.warn("unbounded-replacement",
+            fmt::format("maxConcurrentReplacements is not set, so all replacements run at "
+                        "once. This needs capacity for up to {} more pods: {}",
+                        more.pods, room_text(more)),
+            misfits.steps);
 }
 
 void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
@@ -61,10 +61,10 @@ void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
     if (by_volume || by_pod) hit.insert(name(group->process_class));
   }
   if (hit.size() <= 1) return;
-  list.add("general-scope", plan::Severity::Warning,
-           fmt::format("The setting is in processes.general, so it affects the classes {}.",
-                       fmt::join(hit, ", ")),
-           misfits.steps);
+  list.warn("general-scope",
+            fmt::format("The setting is in processes.general, so it affects the classes {}.",
+                        fmt::join(hit, ", ")),
+            misfits.steps);
 }
 
 void warn_of_named(WarningList& list) {
@@ -72,18 +72,17 @@ void warn_of_named(WarningList& list) {
     const ProcessGroup* group = list.snapshot.find(id);
     if (group != nullptr && group->pod &&
         group->pod->servers != list.desired.density(group->process_class)) {
-      list.add("data-loss-density", plan::Severity::Danger,
-               id + " has a different number of servers per pod and is listed for removal without "
-                    "exclusion",
-               {}, id);
+      list.warn("data-loss-density",
+                id + " has a different number of servers per pod and is listed for removal without "
+                     "exclusion",
+                {}, id);
     }
   }
   for (const auto* named :
        {&list.desired.groups_to_remove, &list.desired.groups_to_remove_without_exclusion}) {
     for (const std::string& id : *named) {
       if (list.snapshot.find(id) == nullptr)
-        list.add("unknown-group", plan::Severity::Warning,
-                 id + " is listed for removal but does not exist", {}, id);
+        list.warn("unknown-group", id + " is listed for removal but does not exist", {}, id);
     }
   }
 }
@@ -99,8 +98,8 @@ void warn_of_claims(WarningList& list) {
       odd.push_back(group.id);
   }
   if (odd.empty()) return;
-  list.add(
-      "pvc-hash", plan::Severity::Warning,
+  list.warn(
+      "pvc-hash",
       fmt::format(
           "{}: the PVC's annotation foundationdb.org/last-applied-spec is missing or matches no "
           "given spec. The operator treats this as MissingPVC and replaces the process groups",
@@ -119,10 +118,10 @@ void warn_of_pod_and_knob(WarningList& list) {
       both.insert(name(group.process_class));
   }
   if (both.empty()) return;
-  list.add("pod-and-knob", plan::Severity::Note,
-           fmt::format("customParameters and the pod template of {} change together. The restart "
-                       "waits for the pods, and the pods wait for full fault tolerance.",
-                       fmt::join(both, ", ")));
+  list.warn("pod-and-knob",
+            fmt::format("customParameters and the pod template of {} change together. The restart "
+                        "waits for the pods, and the pods wait for full fault tolerance.",
+                        fmt::join(both, ", ")));
 }
 
 /// Groups that are replaced because their pods find no node: their replacements need one as well.
@@ -138,8 +137,9 @@ void warn_of_lacking_nodes(WarningList& list) {
       append_once(steps, list.number_of(step));
     }
   }
-  list.add_for(steps, "replacement-unschedulable", plan::Severity::Warning,
-               "these pods cannot be scheduled, and their replacements may not be either: " + text);
+  list.warn_for(
+      steps, "replacement-unschedulable",
+      "these pods cannot be scheduled, and their replacements may not be either: " + text);
 }
 
 }  // namespace
@@ -149,12 +149,12 @@ void warn_of_replacements(WarningList& list) {
   warn_of_extra_room(list, misfits);
   warn_of_general_scope(list, misfits);
   if (misfits.for_volumes) {
-    list.add("pvc-immutable", plan::Severity::Note,
-             "The operator never resizes a PVC, so a volume change replaces the process groups.",
-             misfits.steps);
+    list.warn("pvc-immutable",
+              "The operator never resizes a PVC, so a volume change replaces the process groups.",
+              misfits.steps);
   }
-  list.add_for(
-      list.steps_of(Action::AddProcessGroup), "random-ids", plan::Severity::Note,
+  list.warn_for(
+      list.steps_of(Action::AddProcessGroup), "random-ids",
       "The IDs of new process groups are placeholders, because the operator picks random numbers.");
   warn_of_named(list);
   warn_of_claims(list);

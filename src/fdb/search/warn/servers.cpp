@@ -5,9 +5,12 @@
 #include <algorithm>
 
 #include "ballast/core/listed.hpp"
+#include "ballast/core/units.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "differences.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -28,9 +31,9 @@ void warn_of_locality(WarningList& list, ProcessClass c) {
   const std::string missing = missing_locality(list.desired, c);
   const bool is_new = list.snapshot.groups.empty();
   if (missing.empty() || (!is_new && missing == missing_locality(list.snapshot.spec, c))) return;
-  list.add("locality-missing", plan::Severity::Danger,
-           fmt::format("The {} processes have {}. FoundationDB cannot place replicas on them.",
-                       name(c), missing));
+  list.warn("locality-missing",
+            fmt::format("The {} processes have {}. FoundationDB cannot place replicas on them.",
+                        name(c), missing));
 }
 
 /// The operator drops processes with another dcid from the status before it compares command lines.
@@ -42,12 +45,13 @@ void warn_of_data_center(WarningList& list) {
     return std::ranges::any_of(group.processes, is_elsewhere);
   });
   if (lost == 0) return;
-  list.add("data-center-change", plan::Severity::Danger,
-           fmt::format("The operator ignores processes whose dcid is not {0}, so it does not "
-                       "restart the {1} running process groups as the steps show. Once one of them "
-                       "restarts, the others count as missing. First add locality_dcid={0} to "
-                       "customParameters with dataCenter unset, then set dataCenter.",
-                       wanted, lost));
+  list.warn(
+      "data-center-change",
+      fmt::format("The operator ignores processes whose dcid is not {0}, so it does not "
+                  "restart the {1} running process groups as the steps show. Once one of them "
+                  "restarts, the others count as missing. First add locality_dcid={0} to "
+                  "customParameters with dataCenter unset, then set dataCenter.",
+                  wanted, lost));
 }
 
 void warn_of_clients(WarningList& list) {
@@ -58,11 +62,11 @@ void warn_of_clients(WarningList& list) {
       is_protocol_compatible(running, list.desired.version))
     return;
   if (!list.snapshot.database.is_given) {
-    return list.add("clients-unchecked", plan::Severity::Warning,
-                    fmt::format("Clients without a library for {} lose access. Give --status to "
-                                "check the connected clients.",
-                                version),
-                    restarts);
+    return list.warn("clients-unchecked",
+                     fmt::format("Clients without a library for {} lose access. Give --status to "
+                                 "check the connected clients.",
+                                 version),
+                     restarts);
   }
   World start = make_world(list.snapshot, list.desired, list.options);
   start.spec.automation.ignored_log_groups = Automation{}.ignored_log_groups;
@@ -70,11 +74,11 @@ void warn_of_clients(WarningList& list) {
     return fmt::format("{} ({})", client.first, client.second);
   });
   if (clients.empty()) return;
-  list.add("clients-cut-off", plan::Severity::Danger,
-           fmt::format("These clients have no library for {} and lose access, because the spec "
-                       "skips the operator's check: {}.",
-                       version, listed(clients)),
-           restarts);
+  list.warn("clients-cut-off",
+            fmt::format("These clients have no library for {} and lose access, because the spec "
+                        "skips the operator's check: {}.",
+                        version, listed(clients)),
+            restarts);
 }
 
 void warn_of_limits(WarningList& list, ProcessClass c) {
@@ -89,27 +93,77 @@ void warn_of_limits(WarningList& list, ProcessClass c) {
     const auto limit = kube::parse_quantity(value);
     const auto request = kube::parse_quantity(asked);
     if (!limit || !request || *limit >= *request) continue;
-    list.add("limit-below-request", plan::Severity::Danger,
-             fmt::format("Kubernetes rejects the {} pods, because {} is {} and the request is {}.",
-                         name(c), path, value, asked));
+    list.warn("limit-below-request",
+              fmt::format("Kubernetes rejects the {} pods, because {} is {} and the request is {}.",
+                          name(c), path, value, asked));
   }
 }
 
-void warn_of_memory(WarningList& list, ProcessClass c) {
-  const auto per_server = [c](const ClusterSpec& spec) {
-    const auto limit = kube::parse_quantity(
+/// The sizes of one pod of a class, in bytes.
+struct Memory {
+  std::int64_t limit = 0;    ///< of the container; 0 if it has none
+  std::int64_t allowed = 0;  ///< what `memory` allows all servers together; 0 if it is not set
+  std::int64_t caches = 0;   ///< what the caches of all servers hold when they are full
+  int servers = 1;
+
+  Memory(const ClusterSpec& spec, ProcessClass c) : servers(spec.density(c)) {
+    const operators::Configuration settings = server_settings(spec, c);
+    const auto of_all = [&](std::string_view name) {
+      // Larger values would overflow, and no container has that much memory.
+      constexpr std::int64_t kLargest = std::int64_t{1} << 52;
+      return servers * std::clamp(operators::size_of(settings, name).value_or(0), {}, kLargest);
+    };
+    const auto quantity = kube::parse_quantity(
         lookup(spec.of(c).pod.fields, "containers[foundationdb].resources.limits.memory"));
-    const std::int64_t of_pod = limit ? limit->value() / spec.density(c) : 0;
-    // Without the B, fdbserver's units are those of Kubernetes. Its default for --memory is MiB.
-    const std::string text = spec.parameter(c, "memory", "0");
-    const auto own =
-        kube::parse_quantity(text.ends_with('B') ? text.substr(0, text.size() - 1) : text + "Mi");
-    if (!own || own->value() <= 0) return of_pod;
-    return of_pod == 0 ? own->value() : std::min(of_pod, own->value());
+    limit = quantity ? quantity->value() : 0;
+    if (settings.settings.find("memory") != nullptr) allowed = of_all("memory");
+    const bool has_rocksdb = c == ProcessClass::Storage &&
+                             spec.database.storage_engine.find("rocksdb") != std::string::npos;
+    const std::string_view cache = has_rocksdb ? "knob_rocksdb_block_cache_size" : "cache_memory";
+    // A test cluster never fills the default cache, and low-memory reports its small pods.
+    const auto is_cache = [&](const doc::Tree::Entry& entry) {
+      std::string key = entry.first;
+      std::ranges::replace(key, '-', '_');
+      return key == cache;
+    };
+    if (is_stateful(c) && std::ranges::any_of(settings.settings.entries(), is_cache))
+      caches = of_all(cache);
+  }
+
+  [[nodiscard]] std::int64_t per_server() const {
+    return (limit == 0 || allowed == 0 ? limit + allowed : std::min(limit, allowed)) / servers;
+  }
+  [[nodiscard]] double share(std::int64_t Memory::*bytes) const {
+    return limit == 0 ? 0 : static_cast<double>(this->*bytes) / static_cast<double>(limit);
+  }
+};
+
+void warn_of_memory(WarningList& list, ProcessClass c) {
+  const Memory before(list.snapshot.spec, c);
+  const Memory after(list.desired, c);
+  const bool is_new = list.snapshot.groups.empty();
+  const auto grows = [&](std::int64_t Memory::*bytes) {
+    return is_new || after.share(bytes) > before.share(bytes);
   };
-  const std::int64_t bytes = per_server(list.desired);
-  const bool is_old = !list.snapshot.groups.empty() && bytes == per_server(list.snapshot.spec);
-  if (bytes == 0 || bytes >= 4'000'000'000 || is_old) return;
+  const auto sizes = [&](std::int64_t bytes) {
+    return fmt::format("{} for {}, but the container's limit is {}", size_text(bytes),
+                       counted(std::int64_t{after.servers}, "server"), size_text(after.limit));
+  };
+  if (after.share(&Memory::caches) >= 1 && grows(&Memory::caches)) {
+    list.add("low-memory", plan::Severity::Danger,
+             fmt::format("The caches of each {} pod hold {}. The kernel kills the container when "
+                         "they fill.",
+                         name(c), sizes(after.caches)));
+  } else if (after.share(&Memory::allowed) > 1 && grows(&Memory::allowed)) {
+    list.add("low-memory", plan::Severity::Warning,
+             fmt::format("The parameter memory allows each {} pod {}. The kernel kills the "
+                         "container before fdbserver reaches its own limit.",
+                         name(c), sizes(after.allowed)));
+  }
+  const std::int64_t bytes = after.per_server();
+  if ((c != ProcessClass::Storage && c != ProcessClass::Log) || bytes == 0 ||
+      bytes >= 4'000'000'000 || (!is_new && bytes == before.per_server()))
+    return;
   list.add(
       "low-memory", plan::Severity::Warning,
       fmt::format("Each {} process is limited to {} MiB of memory, but FoundationDB needs 4 GB.",
@@ -124,7 +178,9 @@ void warn_of_servers(WarningList& list) {
     if (list.simulation.world.wanted[index(c)] <= 0) continue;
     warn_of_locality(list, c);
     warn_of_limits(list, c);
-    warn_of_memory(list, c);
+  }
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (list.simulation.world.wanted[i] > 0) warn_of_memory(list, class_at(i));
   }
   warn_of_data_center(list);
   warn_of_clients(list);

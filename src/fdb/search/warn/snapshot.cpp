@@ -26,15 +26,15 @@ void tell_leftovers(WarningList& list) {
     std::string text = fmt::format("{} still has the condition {} after the plan (since {})",
                                    left.group, left.condition, kube::format_time(left.since));
     if (!left.obstacle.empty()) text += "; " + left.obstacle;
-    list.add("left-unhealthy", plan::Severity::Note, text, {}, left.group);
+    list.warn("left-unhealthy", text, {}, left.group);
   }
 }
 
 void tell_frozen_and_tainted(WarningList& list) {
   if (!list.snapshot.database.maintenance_zone.empty()) {
-    list.add("maintenance-zone", plan::Severity::Note,
-             "the process groups in zone " + list.snapshot.database.maintenance_zone +
-                 " are not changed while it is under maintenance");
+    list.warn("maintenance-zone", "the process groups in zone " +
+                                      list.snapshot.database.maintenance_zone +
+                                      " are not changed while it is under maintenance");
   }
   std::vector<std::string> tainted;
   for (const ProcessGroup& group : list.snapshot.groups) {
@@ -42,23 +42,21 @@ void tell_frozen_and_tainted(WarningList& list) {
       tainted.push_back(group.id);
   }
   if (!tainted.empty() && !list.desired.automation.replacements.taints.empty()) {
-    list.add(
-        "taint", plan::Severity::Note,
-        fmt::format("these process groups run on tainted nodes: {}", fmt::join(tainted, ", ")));
+    list.warn("taint", fmt::format("these process groups run on tainted nodes: {}",
+                                   fmt::join(tainted, ", ")));
   }
 }
 
 void warn_of_age(WarningList& list) {
   const auto& time = list.snapshot.database.timestamp;
   if (time && std::abs(*time - list.snapshot.now) > kStale) {
-    list.add("stale-snapshot", plan::Severity::Warning,
-             "The time of the status differs from --now by more than 10 minutes.");
+    list.warn("stale-snapshot",
+              "The time of the status differs from --now by more than 10 minutes.");
   }
   const auto& work = list.snapshot.status.work_under_way;
   if (!work.empty()) {
-    list.add(
-        "stale-snapshot", plan::Severity::Warning,
-        fmt::format("status.generations shows a change in progress: {}", fmt::join(work, ", ")));
+    list.warn("stale-snapshot", fmt::format("status.generations shows a change in progress: {}",
+                                            fmt::join(work, ", ")));
   }
 }
 
@@ -102,7 +100,7 @@ void warn_of_degradation(WarningList& list) {
   if (!lack) {
     const std::string low = low_zone_tolerance(list.snapshot);
     if (low.empty()) return;
-    list.add("degraded", plan::Severity::Warning, fmt::format("Before the plan starts, {}.", low));
+    list.warn("degraded", fmt::format("Before the plan starts, {}.", low));
     // Without any margin, the restart of one zone can stop the database.
     if (db.zone_failures <= 0)
       warn_of_early_restarts(list, Action::DeletePod, plan::Severity::Warning);
@@ -119,9 +117,9 @@ void warn_of_stopped_distribution(WarningList& list) {
   const auto needs_it = [](const TraceStep& step) {
     return step.moves_data || step.action == Action::ConfigureDatabase;
   };
-  list.add_for(list.steps_with(needs_it), "distribution-off", plan::Severity::Danger,
-               "Data distribution is turned off, so no data moves and exclusions do not finish. "
-               "First run datadistribution on in fdbcli.");
+  list.warn_for(list.steps_with(needs_it), "distribution-off",
+                "Data distribution is turned off, so no data moves and exclusions do not finish. "
+                "First run datadistribution on in fdbcli.");
 }
 
 /// A database that fails its own probes, or whose logs are incomplete, has no margin for a change.
@@ -130,8 +128,7 @@ void warn_of_failed_probes(WarningList& list) {
   for (const char* name :
        {"commit_timeout", "read_timeout", "transaction_start_timeout", "possibly_losing_data"}) {
     if (!list.snapshot.database.messages.contains(name)) continue;
-    list.add("degraded", plan::Severity::Warning,
-             fmt::format("Before the plan starts, the status reports {}.", name));
+    list.warn("degraded", fmt::format("Before the plan starts, the status reports {}.", name));
   }
 }
 
@@ -154,10 +151,9 @@ void warn_of_unchecked(WarningList& list) {
   }
   if (!(db.is_given && db.lists_processes) && list.snapshot.status.is_configured &&
       list.desired.shares_database()) {
-    list.add_for(list.steps_of(Action::ConfigureDatabase), "configure-unchecked",
-                 plan::Severity::Warning,
-                 "FoundationDB rejects the configuration if too few processes run in the other "
-                 "parts of the database. Give --status to check this.");
+    list.warn_for(list.steps_of(Action::ConfigureDatabase), "configure-unchecked",
+                  "FoundationDB rejects the configuration if too few processes run in the other "
+                  "parts of the database. Give --status to check this.");
   }
   const auto blind = list.steps_with([](const TraceStep& step) {
     return step.action == Action::Exclude && step.moves_data && step.checks.empty() &&
@@ -172,18 +168,17 @@ void warn_of_unchecked(WarningList& list) {
     return step.action == Action::Exclude && std::ranges::any_of(step.targets, is_silent_storage);
   });
   if (db.is_given && (!blind.empty() || !unseen.empty())) {
-    list.add("space-unchecked", plan::Severity::Warning,
-             "Whether the excluded data fits was not checked: the status does not have the sizes "
-             "of all storage processes.");
+    list.warn("space-unchecked",
+              "Whether the excluded data fits was not checked: the status does not have the sizes "
+              "of all storage processes.");
   } else if (!blind.empty()) {
     unchecked.emplace_back("free space");
   }
   if (unchecked.empty()) return;
-  list.add("not-checked", plan::Severity::Warning,
-           fmt::format("Not checked: {}.", fmt::join(unchecked, ", ")));
+  list.warn("not-checked", fmt::format("Not checked: {}.", fmt::join(unchecked, ", ")));
   if (db.is_given) {
-    list.add("status-incomplete", plan::Severity::Note,
-             fmt::format("The status does not show {}.", fmt::join(unchecked, ", ")));
+    list.warn("status-incomplete",
+              fmt::format("The status does not show {}.", fmt::join(unchecked, ", ")));
   }
 }
 

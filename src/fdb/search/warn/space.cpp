@@ -22,7 +22,7 @@ constexpr double kDanger = 0.15;
 
 void warn_of_moves(WarningList& list) {
   for (const TraceStep& step : list.simulation.steps) {
-    if (is_block(step, "no-space")) list.add("no-space", plan::Severity::Danger, step.observed);
+    if (is_block(step, "no-space")) list.warn("no-space", step.observed);
     if (list.number_of(step) == 0 || !step.free_share || *step.free_share >= kComfort) continue;
     list.add("tight-space",
              *step.free_share < kDanger ? plan::Severity::Danger : plan::Severity::Warning,
@@ -118,8 +118,8 @@ void report_fit(WarningList& list, const std::string& place, double needed, doub
 }
 
 void report_unknown_fit(WarningList& list, std::string_view missing) {
-  list.add("space-unchecked", plan::Severity::Warning,
-           fmt::format("Whether the data fits afterwards was not checked: {}.", missing));
+  list.warn("space-unchecked",
+            fmt::format("Whether the data fits afterwards was not checked: {}.", missing));
 }
 
 /// `configure` accepts more replicas or another region without looking at the disks.

@@ -2,7 +2,18 @@
 // What the plan risks.
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
+#include "../../../report/systems/table.hpp"
+
 namespace ballast::fdb {
+
+void WarningList::warn(const std::string& code, std::string text, std::vector<int> steps,
+                       const std::string& subject) {
+  add(code, report::severity_in_table(code), std::move(text), std::move(steps), subject);
+}
+
+void WarningList::warn_for(std::vector<int> steps, const std::string& code, std::string text) {
+  add_for(std::move(steps), code, report::severity_in_table(code), std::move(text));
+}
 
 std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
                                          const PlanOptions& options, const Simulation& simulation) {

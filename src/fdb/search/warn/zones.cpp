@@ -34,8 +34,8 @@ void warn_of_unknown_zones(WarningList& list) {
       list.options.drained_zones.empty() &&
       needed <= coordinator_count(old.redundancy(), old.database.usable_regions))
     return;
-  list.add(
-      "zones-unchecked", plan::Severity::Warning,
+  list.warn(
+      "zones-unchecked",
       fmt::format("The coordinators need {} zones, but the values of {} on the available nodes "
                   "are unknown. Give nodes with the label {} in --nodes to check this.",
                   needed, domain.value_from, domain.key));

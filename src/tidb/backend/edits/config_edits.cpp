@@ -162,11 +162,4 @@ void EditList::compare_config(std::string_view component, bool is_v2, const Tree
   }
 }
 
-bool adds_config_key(const Tree& before, const Tree& after) {
-  return std::ranges::any_of(entries_of(&after), [&](const Tree::Entry& entry) {
-    const Tree& old = value_at(before, {entry.first});
-    return entry.second.is_map() ? adds_config_key(old, entry.second) : old.is_null();
-  });
-}
-
 }  // namespace ballast::tidb

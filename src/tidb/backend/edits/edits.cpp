@@ -93,9 +93,7 @@ void EditList::compare_metadata(const Tree& before, const Tree& after, const std
       ' ');
   for (const std::string& key : changed_keys(before, after)) {
     if (contains(known, key) || after.find(key) == nullptr) continue;
-    add(Edit::Kind::Unplanned, "W-UNKNOWN-KEY", fmt::format("{}.{}", path, key),
-        fmt::format("the API server rejects or drops the unknown key {}{}", quoted(key),
-                    did_you_mean(key, known)));
+    not_in_crd(fmt::format("{}.{}", path, key), did_you_mean(key, known));
   }
 }
 

@@ -21,6 +21,8 @@ class EditList {
   /// Adds an edit, unless one with the same code and path is already there.
   Edit& add(Edit::Kind kind, std::string code, std::string path, std::string text);
   void unknown(const std::string& path);
+  /// `advice` is that of operators::UnknownField.
+  void not_in_crd(const std::string& path, std::string advice);
   void in_place(const std::string& path, std::string_view note);
   void ignored(const std::string& path, std::string_view note);
   void immutable(const std::string& path);
@@ -53,8 +55,17 @@ class EditList {
 /// The keys of two mappings whose values differ. Null and empty values count as absent.
 std::vector<std::string> changed_keys(const doc::Tree& before, const doc::Tree& after);
 
-/// Whether the configuration `after` has a setting that `before` lacks.
-bool adds_config_key(const doc::Tree& before, const doc::Tree& after);
+struct PrunedFields {
+  std::vector<Edit> edits;
+  std::vector<Remark> remarks;  ///< about the unknown fields that the edit does not add
+  bool has_pruned = false;
+};
+/// Removes from both normalized sides what the API server and the operator drop. Unless `knows_crd`
+/// is set, the CRD may be newer than that of the tables, so that a new field is only unplanned.
+PrunedFields prune_fields(Documents& current, Documents& desired, const Documents& written_current,
+                          const Documents& written_desired, bool knows_crd);
+/// Rejects the values of the `config` mappings in `spec` that operator v1 cannot decode.
+void reject_mapping_types(const doc::Tree& spec, const std::string& path, EditList& edits);
 
 /// The image tag of the operator that runs the cluster; empty if no pod shows it.
 std::string running_operator(const KubeData& kube, const Documents& desired, std::string_view ns);
@@ -73,7 +84,7 @@ std::vector<Edit> cluster_edits(const Documents& current, const Documents& desir
                                 const SpecOptions& options, const Live& live);
 /// The fields of the desired TidbClusters that fail the validation of operator v1.6.
 std::vector<Edit> invalid_fields(const Documents& current, const Documents& desired);
-/// The TOML texts with dotted keys, which operator v1 cannot parse. `side` must not be normalized.
+/// The configurations that operator v1 cannot parse. `side` must not be normalized.
 std::vector<Edit> unreadable_configs(const Documents& side);
 /// For a Cluster and its groups.
 std::vector<Edit> group_edits(const Documents& current, const Documents& desired);

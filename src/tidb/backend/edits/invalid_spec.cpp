@@ -142,6 +142,7 @@ std::vector<Edit> unreadable_configs(const Documents& side) {
   EditList edits;
   for (const Tree& object : side.objects) {
     const std::string spec = is_part(side, object) ? object_name_of(object) + ".spec" : "spec";
+    reject_mapping_types(value_at(object, {"spec"}), spec, edits);
     for (const ComponentRow& row : kComponentTable) {
       const Tree& block = or_null(find_block(value_at(object, {"spec"}), row.component));
       const std::string path = fmt::format("{}.{}.config", spec, row.name);

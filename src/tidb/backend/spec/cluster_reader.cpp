@@ -38,11 +38,29 @@ class SpecReader {
     if (raw.object != nullptr) annotations({raw.object, "", errors_});
     replication(root);
     same_names();
+    shared_fields(raw);
     return std::move(spec_);
   }
 
  private:
   bool values() const { return side_.kind == Documents::Kind::Values; }
+
+  void shared_fields(const RawCluster& raw) {
+    Tree all = Tree::map();
+    const auto add = [&](const std::string& path, const Tree& spec) {
+      const auto is_shared = [&](const Tree::Entry& entry) {
+        const bool has_sets =
+            row_at_key(entry.first) != nullptr && (!values() || !is_other_component(entry.first));
+        return !has_sets && !is_listed("pds tidbs tikvs", entry.first);
+      };
+      all.set(path, Tree::map(filtered(spec.entries(), is_shared)));
+    };
+    add(values() ? "" : "spec", *raw.root);
+    for (const RawSet& set : raw.sets) {
+      if (set.root != nullptr) add(set.name + ".spec", *set.root);
+    }
+    spec_.shared_fields = std::make_shared<const Tree>(std::move(all));
+  }
 
   void read_one(const RawCluster& raw, const RawSet& set) {
     SetSpec read = read_set(raw, set, options_.style, errors_, spec_.remarks);

@@ -44,6 +44,8 @@ class GroupsReader {
       spec_.other_components[fmt::format("{} {}", kind, name)] = canonical(object.value("spec"));
     }
     inherit_pd_port(spec_);
+    spec_.shared_fields = std::make_shared<const Tree>(Tree::map(
+        {{fmt::format("Cluster/{}.spec", spec_.name), value_at(or_null(cluster_), {"spec"})}}));
     return std::move(spec_);
   }
 
@@ -111,6 +113,7 @@ class GroupsReader {
     const Tree* ready = spec.find("minReadySeconds");
     spec_.min_ready_of(c) =
         ready == nullptr ? row_of(c).group_min_ready_s : ready->as_int().value_or(0);
+    set.block = std::make_shared<const Tree>(or_null(spec.node()));
     spec_.given_of(c) = true;
     spec_.of(c).push_back(std::move(set));
   }

@@ -44,6 +44,7 @@ class SetReader {
     numbers();
     rollout();
     set_main_requests(set_.placement, cpu_milli_, memory_bytes_);
+    set_.block = std::make_shared<const Tree>(element_);
     return std::move(set_);
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/search/basis/outcome.hpp"
-#include "ballast/core/contains.hpp"
+#include "../../../report/systems/table.hpp"
 #include "ballast/core/find.hpp"
 
 #include <fmt/format.h>
@@ -75,15 +75,7 @@ plan::Wait wait_for(std::string text, std::string required, std::string observed
   return wait;
 }
 
-Severity severity_of(std::string_view code) {
-  constexpr std::array<std::string_view, 15> kDangers = {
-      "W-ISOLATION-LOST",   "W-DRAIN-NO-MAJORITY",   "W-SCHEDULING-STOPPED", "W-ISOLATION-LEVEL",
-      "W-RESTART-TOGETHER", "W-SERVICE-EMPTY",       "W-DOWNGRADE",          "W-FORCE-UPGRADE",
-      "W-LEAVE-TOGETHER",   "W-MEMBER-LEFT",         "W-RESTART-WITH-DOWN",  "W-SUSPEND",
-      "W-ZONE-EMPTIED",     "W-LIMIT-BELOW-REQUEST", "W-INVALID-TEMPLATE"};
-  const bool is_danger = code.starts_with("U-") || contains(kDangers, code);
-  return is_danger ? Severity::Danger : Severity::Warning;
-}
+Severity severity_of(std::string_view code) { return report::severity_in_table(code); }
 
 bool is_scaling(const Line& step) {
   return step.action == Action::ScaleIn || step.action == Action::ScaleOut;

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
+#include "../../../operators/diff/diff.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/unplanned.hpp"
 #include "ballast/tidb/search/basis/end_state.hpp"
-#include "ballast/tidb/search/basis/versions.hpp"
 #include "checks.hpp"
 
 namespace ballast::tidb {
@@ -59,94 +59,6 @@ void note_rebalancing(const Input& input, Outcome& outcome) {
     outcome.notes.push_back({"N-REBALANCE",
                              "PD moves Regions to the new stores in the background, and the plan "
                              "does not wait for it"});
-  }
-}
-
-/// PingCAP's image tags start with "v", and the operator uses the version as the tag.
-void check_version_prefix(const Input& input, Outcome& outcome) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    if (live == nullptr || !live->spec.version.starts_with('v')) continue;
-    if (spec.version.starts_with('v') || !parse_version(spec.version)) continue;
-    return add_warning(
-        outcome, "W-VERSION-PREFIX", live->statefulset,
-        fmt::format("version {0} has no leading v, unlike {1}. If no image has this tag, the first "
-                    "restarted pod does not start again. Did you mean v{0}?",
-                    spec.version, live->spec.version));
-  }
-}
-
-void check_version_tags(const Input& input, Outcome& outcome) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    if (live == nullptr) continue;
-    std::string tag = spec.version;
-    std::string version = live->spec.version;
-    if (parse_version(tag)) std::swap(tag, version);
-    // An image without a tag is the latest one.
-    if (tag.empty() && spec.version.empty() && !spec.image.empty()) tag = "latest";
-    if (tag.empty() || parse_version(tag) || !parse_version(version)) continue;
-    return add_warning(
-        outcome, "W-VERSION-UNKNOWN", live->statefulset,
-        fmt::format("the tag {} is not a version, so it cannot be compared with {}", tag, version));
-  }
-}
-
-/// The versions from `first` up to, but not including, `end` have no working image.
-struct MissingVersions {
-  Component component;
-  std::string_view first;
-  std::string_view end;
-  std::string_view reason;
-};
-
-constexpr auto kMissingVersions = std::to_array<MissingVersions>({
-    {Component::Pump, "v8.4.0", "v99.0.0", "TiDB Binlog was removed in v8.4.0"},
-    {Component::Tiproxy, "v4.0.0", "v99.0.0", "TiProxy has its own version numbers"},
-    {Component::Tso, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
-    {Component::Scheduling, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
-});
-
-void check_new_versions(const Input& input, Outcome& outcome) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    const auto version = parse_version(spec.version);
-    const auto running = live == nullptr ? std::nullopt : parse_version(live->spec.version);
-    if (!version || version == running || spec.replicas == 0) continue;
-    const auto* row = find_by(kMissingVersions, spec.component, &MissingVersions::component);
-    if (row != nullptr && parse_version(row->first) <= version && version < parse_version(row->end))
-      add_warning(outcome, "W-VERSION-MISSING", spec.statefulset,
-                  fmt::format("its pods cannot start with {}: {}", spec.version, row->reason));
-    if (row_of(spec.component).is_optional || !running) continue;
-    if (*running < std::array<std::int64_t, 3>{(*version)[0], (*version)[1], 0})
-      append_once(outcome.assumptions,
-                  {"A-RELEASE-NOTES",
-                   fmt::format("no compatibility change between {} and {} affects this cluster; "
-                               "TiDB's release notes list them",
-                               live->spec.version, spec.version)});
-  }
-}
-
-/// A component may need features of the new version of those that are upgraded before it.
-void check_version_skew(const Input& input, Outcome& outcome) {
-  constexpr std::array kOrder{Component::Pd, Component::Tikv, Component::Tidb};
-  const auto minor_of = [](const auto& version) { return std::pair(version[0], version[1]); };
-  std::vector<const SetSpec*> earlier;
-  for (const Component component : kOrder) {
-    for (const SetSpec& set : input.desired.of(component)) {
-      const LiveSet* live = input.live.find(component, set.name);
-      const auto version = parse_version(set.version);
-      if (live == nullptr || !version || live->spec.version == set.version) continue;
-      for (const SetSpec* base : earlier) {
-        const auto other = parse_version(base->version);
-        if (!other || minor_of(*other) >= minor_of(*version)) continue;
-        return add_warning(
-            outcome, "W-VERSION-SKEW", live->statefulset,
-            fmt::format("{} is newer than the {} of {}. Upgrade {} first", set.version,
-                        base->version, base->statefulset, base->statefulset));
-      }
-    }
-    for (const SetSpec& set : input.desired.of(component)) earlier.push_back(&set);
   }
 }
 
@@ -301,6 +213,8 @@ void check_offline_stores(const Input& input, Outcome& outcome) {
 }
 
 plan::Warning warning_of(const Edit& edit) {
+  if (edit.kind == Edit::Kind::Pruned)
+    return operators::rejected_field(edit.code, edit.path, edit.text);
   plan::Warning warning = plan::unplanned_change(edit.code, edit.path, edit.text);
   warning.severity = edit.kind == Edit::Kind::InPlace ? Severity::Note : severity_of(edit.code);
   if (edit.kind != Edit::Kind::Unplanned) warning.subject.kind = "field";
@@ -355,10 +269,6 @@ void review(const Input& input, Outcome& outcome) {
   }
   check_pd_obstacles(input, outcome);
   check_drains(input, outcome);
-  check_version_prefix(input, outcome);
-  check_version_tags(input, outcome);
-  check_version_skew(input, outcome);
-  check_new_versions(input, outcome);
   assume_pd_config(input, outcome);
   check_late_expansion(input, outcome);
   check_independent_sets(input, outcome);

@@ -313,7 +313,7 @@ void review_input(Simulation& simulation) {
   for (const Component c : kAllComponents) {
     const ComponentReview review(simulation, c);
     if (!ignores_slots) review.check_slots();
-    if (review.has_extra_sets() && desired.form != Form::Hetero)
+    if ((review.has_extra_sets() && desired.form != Form::Hetero) || desired.form == Form::List)
       journal.note("N-PROPOSAL",
                    "no released v1 operator accepts several sets per component. The plan applies "
                    "its rules to each proposed set");

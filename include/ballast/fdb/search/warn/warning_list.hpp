@@ -37,6 +37,10 @@ class WarningList {
                std::string text) {
     if (!steps.empty()) add(std::move(code), severity, std::move(text), std::move(steps));
   }
+  /// Like add() and add_for(), with the severity that the table of codes has.
+  void warn(const std::string& code, std::string text, std::vector<int> steps = {},
+            const std::string& subject = {});
+  void warn_for(std::vector<int> steps, const std::string& code, std::string text);
   /// The world before the first step. It is built once, because hashing the configurations is slow.
   const World& start() {
     if (!start_) start_ = std::make_shared<const World>(make_world(snapshot, desired, options));

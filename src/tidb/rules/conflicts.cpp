@@ -6,7 +6,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
-#include "parts.hpp"
+#include "rules.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -29,13 +29,35 @@ struct SetSettings {
   }
 };
 
-bool cache_exceeds_memory(const SetSettings& settings) {
-  // TiKV's units are binary, however they are spelled.
-  std::string size = settings["config.storage.block-cache.capacity"];
-  std::erase_if(size, [](char c) { return c == 'i' || c == 'B' || c == ' '; });
-  const auto cache = kube::parse_quantity(size + "i");
+/// None if the size is not known, or if its default depends on the machine.
+std::optional<std::int64_t> size_setting(const SetSettings& settings, std::string_view name) {
+  const auto configuration = server_settings(settings.set);
+  return configuration ? operators::size_of(*configuration, name) : std::nullopt;
+}
+
+bool reaches_memory_limit(const SetSettings& settings, std::string_view name) {
   const auto limit = resource_amount(settings.set, "limits", "memory");
-  return cache && limit && *cache >= *limit;
+  return limit && limit->milli > 0 && size_setting(settings, name) >= limit->value();
+}
+
+bool cache_exceeds_memory(const SetSettings& settings) {
+  return reaches_memory_limit(settings, "storage.block-cache.capacity");
+}
+
+bool own_limit_exceeds_memory(const SetSettings& settings) {
+  return reaches_memory_limit(settings, "memory-usage-limit") ||
+         reaches_memory_limit(settings, "performance.server-memory-quota");
+}
+
+bool reserve_fills_volume(const SetSettings& settings) {
+  const auto& volume = settings.set.storage_bytes;
+  return volume && size_setting(settings, "storage.reserve-space") >= *volume;
+}
+
+bool capacity_exceeds_volume(const SetSettings& settings) {
+  // The start script of operator v1 overrides this setting.
+  const auto& volume = settings.set.storage_bytes;
+  return volume && size_setting(settings, "raftstore.capacity") > *volume && settings.set.group;
 }
 
 bool has_tiny_memory_limit(const SetSettings& settings) {
@@ -109,11 +131,21 @@ struct SettingRule {
   bool (*is_broken)(const SetSettings&);
   std::string_view text;
   bool stops_pods = true;
+  bool is_danger = false;
 };
 
 constexpr auto kSettingRules = std::to_array<SettingRule>({
     {"tikv", cache_exceeds_memory,
-     "storage.block-cache.capacity is not below the memory limit, so TiKV runs out of memory"},
+     "storage.block-cache.capacity is not below the memory limit, so TiKV runs out of memory", true,
+     true},
+    {"tidb tikv", own_limit_exceeds_memory,
+     "the server's own memory limit is not below that of its container, so the kernel kills it "
+     "first"},
+    {"tikv", reserve_fills_volume,
+     "storage.reserve-space is not below the size of the volume, so TiKV cannot reserve it and "
+     "does not start. Set it to \"0MB\" for a small test cluster"},
+    {"tikv", capacity_exceeds_volume,
+     "raftstore.capacity exceeds the size of the volume, so PD overestimates the store", false},
     {"", has_tiny_memory_limit,
      "the memory limit is below 16 MiB, so the pods cannot start. Check its unit"},
     {"", has_unsafe_sysctl,
@@ -171,7 +203,11 @@ void check_setting_rules(const Input& input, plan::Plan& plan) {
           (live != nullptr && input.current &&
            breaks_setting_rule(rule, *input.current, live->spec)))
         continue;
-      add_plan_warning(plan, {"W-SETTINGS-CONFLICT", spec.statefulset, std::string(rule.text)});
+      plan.warnings.push_back({"W-SETTINGS-CONFLICT",
+                               rule.is_danger ? Severity::Danger : Severity::Warning,
+                               std::string(rule.text),
+                               {},
+                               {"", spec.statefulset, ""}});
     }
   }
 }

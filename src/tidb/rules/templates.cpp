@@ -10,8 +10,9 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "ballast/tidb/search/basis/versions.hpp"
 #include "ballast/tidb/search/placement/capacity.hpp"
-#include "parts.hpp"
+#include "rules.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -55,7 +56,7 @@ bool is_valid_label_value(std::string_view text) {
           std::ranges::all_of(std::array{text.front(), text.back()}, is_alphanumeric));
 }
 
-/// Covers the fields that the verdict takes as understood. It calls all others "not checked".
+/// Covers the fields that the rules for pods claim.
 bool is_valid_in_pod(const plan::Change& change) {
   const auto* text = change.to.get<std::string>();
   const auto keys = split(change.path, '.');
@@ -100,21 +101,25 @@ void check_references(const plan::Change& change, plan::Plan& plan) {
   }
 }
 
-/// A new set has no changed fields, so its settings are compared with those of the running sets.
 void check_new_set(const Input& input, const SetSpec& spec, plan::Plan& plan) {
   check_limits(spec, nullptr, plan);
   if (input.desired.tls && !input.live.suspended_of(spec.component))
     append_once(plan.assumptions, {"A-TLS-SECRETS",
                                    "you have created the cluster Secret of each new component; "
                                    "otherwise its pods do not start"});
-  const auto runs_with = [&](const LiveSet& live) {
-    return live.spec.config == spec.config && live.spec.image == spec.image;
-  };
+  const auto runs_with = [&](const LiveSet& live) { return live.spec.image == spec.image; };
+  const std::string version = version_in(spec);
+  // TiProxy has its own version numbers, which the table of release series lacks.
+  const bool is_release = spec.component == Component::Tiproxy
+                              ? parse_version(version).has_value()
+                              : upgrade_path(operators::Server::Tidb, version, version).path ==
+                                    operators::UpgradePath::Documented;
   if (input.live.exists && !input.live.suspended_of(spec.component) &&
+      !(is_release && has_official_image(spec)) &&
       std::ranges::none_of(input.live.of(spec.component), runs_with)) {
     append_once(plan.assumptions,
-                {"A-NEW-SETTINGS", fmt::format("the pods of {} start with their image and settings",
-                                               spec.statefulset)});
+                {"A-NEW-SETTINGS", fmt::format("the pods of {} start with the image {}",
+                                               spec.statefulset, spec.image)});
   }
 }
 
