@@ -18,6 +18,9 @@ TIDB = {"apiVersion": "pingcap.com/v1alpha1", "kind": "TidbCluster", "metadata":
                  "pd": {"replicas": 3, "requests": {"storage": "10Gi"}, "config": "lease = 5\n"},
                  "tikv": {"replicas": 3, "requests": {"storage": "100Gi"}, "limits": {"memory": "16Gi"}, "config": ""},
                  "tidb": {"replicas": 2, "config": "", "service": {"type": "NodePort"}}}}
+GROUP = {"apiVersion": "core.pingcap.com/v1alpha1", "kind": "TiKVGroup", "metadata": {"name": "kv", "namespace": "db"},
+         "spec": {"cluster": {"name": "shop"}, "replicas": 3, "template": {"spec": {
+             "version": "v8.5.2", "resources": {"memory": "8Gi"}, "volumes": [{"name": "data", "mounts": [{"type": "data"}], "storage": "100Gi"}]}}}}
 PARAMETERS = "processes.general.customParameters"
 CONTAINER = "processes.general.podTemplate.spec.containers.0"
 
@@ -150,6 +153,10 @@ class FieldsOutsideTheCrd(Case):
             with self.subTest(path):
                 self.assert_results(self.plan(edited(before, **{path: value}), {path: None}))
 
+    def test_a_misplaced_field_takes_effect_when_it_is_moved(self):
+        plan = self.plan(edited(FDB, customParameters=["cache_memory=2.5GiB"]), {"customParameters": None, PARAMETERS: ["cache_memory=2.5GiB"]})
+        self.assert_results(plan, ("settings", "danger"))
+
     def test_a_field_that_stays_does_not_fail_another_edit(self):
         self.assert_results(self.plan(edited(TIDB, **{"tidb.nodeSelecter": {"disk": "ssd"}}), {"tidb.replicas": 3}))
         self.assert_results(self.plan(edited(FDB, colour="red"), {"processCounts.storage": 5}))
@@ -233,6 +240,28 @@ class Settings(Case):
         self.assertTrue(self.plan(TIDB, {"tikv.config": "[storage.block-cache]\ncapacity = '20GB'\n"})["fails"])
         self.warning(self.plan(TIDB, {"tikv.config": "memory-usage-limit = '20GB'\n"}), "W-SETTINGS-CONFLICT")
 
+    def test_a_cache_that_does_not_fit_may_not_grow(self):
+        full = edited(TIDB, **{"tikv.config": "[storage.block-cache]\ncapacity = '16GB'\n"})
+        self.assertTrue(self.plan(full, {"tikv.config": "[storage.block-cache]\ncapacity = '64GB'\n"})["fails"])
+        self.assertFalse(self.plan(full, {"tikv.replicas": 4})["fails"])
+
+    def test_the_resources_of_a_group_are_its_limits(self):
+        self.assertTrue(self.plan(GROUP, {"template.spec.config": "[storage.block-cache]\ncapacity = '12GB'\n"})["fails"])
+        self.assert_results(self.plan(GROUP, {"template.spec.config": "[storage.block-cache]\ncapacity = '4GB'\n"}))
+
+    def test_a_pod_that_cannot_start_is_a_danger(self):
+        for before, path, value in [(FDB, CONTAINER + ".name", "fdb"), (FDB, CONTAINER + ".resources.requests.memory", "8m"),
+                                    (TIDB, "tikv.limits.memory", "8M"), (TIDB, "tikv.imagePullPolicy", "always")]:
+            with self.subTest(path):
+                self.assertTrue(self.plan(before, {path: value})["fails"])
+
+    def test_the_operator_keeps_a_whole_float_of_a_mapping(self):
+        self.assertFalse(self.plan(TIDB, {"pd.config": {"schedule": {"tolerant-size-ratio": 5.0}}})["fails"])
+
+    def test_settings_after_invalid_toml_are_not_checked(self):
+        plan = self.plan(edited(TIDB, **{"tikv.config": "[storage\n"}), {"tikv.config": "[storage]\nreserve-space = '2GB'\n"})
+        self.assertEqual(coverage(plan)["tikv.config"], "unchecked")
+
     def test_reserved_space_is_compared_with_the_volume(self):
         self.assertIn("reserve-space", self.warning(self.plan(TIDB, {"tikv.config": "[storage]\nreserve-space = '200GB'\n"}), "W-SETTINGS-CONFLICT"))
 
@@ -255,6 +284,9 @@ class Upgrades(Case):
     def test_a_setting_that_the_new_series_removes_is_reported(self):
         plan = self.plan(edited(TIDB, version="v7.5.1", **{"tidb.config": "[binlog]\nwrite-timeout = '20s'\n"}), {"version": "v8.5.1"})
         self.assertIn("binlog", self.warning(plan, "W-SETTING-IGNORED"))
+
+    def test_a_downgrade_through_the_image_is_a_danger(self):
+        self.warning(self.plan(GROUP, {"template.spec.image": "pingcap/tikv:v7.5.0"}), "W-DOWNGRADE")
 
     def test_unknown_versions_are_never_safe(self):
         for before, version in [(edited(TIDB, version="nightly"), "latest"), (TIDB, "nightly"), (TIDB, "v8.5.1-rc.1"), (TIDB, "v12.1.0"), (FDB, "9.1.0")]:

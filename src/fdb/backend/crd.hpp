@@ -4,7 +4,7 @@
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/spec.hpp"
+#include "ballast/fdb/model/cluster.hpp"
 #include "ballast/operators/input/schema.hpp"
 
 namespace ballast::fdb {
@@ -29,6 +29,26 @@ void check_crd_limits(const doc::Tree& spec, const doc::Tree* stored, const Read
 /// Reports values that the API server accepts, but that crash the operator or keep it from ever
 /// finishing.
 void check_operator_limits(const doc::Tree& spec, const ReadContext& context);
+
+/// The CRD that the API server has, compared with that of operator 2.33.
+enum class CrdRelease : std::uint8_t {
+  Known,
+  Older,  ///< Only the fields of Kubernetes' own types are known to be the same.
+  Other   ///< It may have any field.
+};
+
+/// Removes the keys of the desired spec that neither the CRD nor the current spec has, and records
+/// them as rejected. Call this before aliases are resolved, because the API server does not
+/// translate the names of older operators. Those of the design documents stay plannable.
+void reject_new_keys(const doc::Tree& current, doc::Tree& desired, Cluster& cluster);
+
+/// Removes such keys from the current spec if the desired one lacks them, because they never ran.
+void drop_removed_keys(doc::Tree& current, const doc::Tree& desired);
+
+/// Fills the cluster's lists of fields that the CRD lacks. `current` is the whole object, or null
+/// for a new cluster, and `desired` is a spec.
+void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired, CrdRelease crd,
+                         Cluster& cluster);
 
 /// The name of a custom parameter, without the spaces that the operator trims.
 std::string parameter_name(std::string_view parameter);

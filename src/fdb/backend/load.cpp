@@ -13,7 +13,6 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/edit.hpp"
@@ -121,7 +120,8 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     read_desired(*object);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
-    sort_unknown_fields(*object);
+    const bool is_new = is_bare_manifest(*object) && !request_.desired;
+    sort_unknown_fields(is_new ? Tree() : *object, result_.desired_spec, crd_release(), cluster);
     if (is_bare_manifest(*object)) settle_bare_manifest();
     settle_missing_pods(expects_pods);
     settle_missing_status(*object);
@@ -178,6 +178,14 @@ class Loader {
       desired_objects_ = kube::flatten_lists(documents_from(read_desired_file(file), file));
     }
     return *desired_objects_;
+  }
+
+  /// Null unless --desired has a manifest of the planned cluster.
+  const Tree* desired_manifest() {
+    if (!request_.desired) return nullptr;
+    return find_where(desired_objects(), [&](const Tree& object) {
+      return text_at(object, {"kind"}) == "FoundationDBCluster" && is_own(object);
+    });
   }
 
   std::vector<Tree> documents_from(Result<std::vector<Tree>> read, const std::string& file) {
@@ -348,13 +356,18 @@ class Loader {
     own_name_ = cluster.name;
     cluster.uid = text_at(object, {"metadata", "uid"});
     cluster.generation = value_at(object, {"metadata", "generation"}).as_int().value_or(0);
+    // An object with a status was stored, so each of its fields may have taken effect.
+    const Tree* manifest = desired_manifest();
+    if (manifest != nullptr && !cluster.is_v1beta1 && !request_.is_seed &&
+        object.find("status") == nullptr)
+      drop_removed_keys(*object.find("spec"), value_at(*manifest, {"spec"}));
     resolve_stored_aliases(object);
     ReadContext context = context_;
     context.unknown_keys = &unknown_;
     operators_ = find_operator_versions(request_, object, objects, cluster);
     if (stores_split_image() && object.find("status") == nullptr)
       store_split_image(*object.find("spec"));
-    if (request_.desired) accept_corrections(object);
+    if (manifest != nullptr) accept_corrections(object, *manifest);
     cluster.spec = read_own_spec(*object.find("spec"), context, operators_.running);
     read_status(object.find("status"), cluster, context_);
     // The readers have better messages for the fields that they know, so they go first.
@@ -365,80 +378,26 @@ class Loader {
   }
 
   /// An invalid current spec must not keep the edit that corrects it from being planned.
-  void accept_corrections(Tree& object) {
+  void accept_corrections(Tree& object, Tree manifest) {
     Diagnostics found;
     const ReadContext quiet{&found, nullptr, nullptr, kReadCodes};
     read_own_spec(*object.find("spec"), quiet, operators_.running);
     check_types(object, object, found);
     if (found.empty()) return;
     const std::vector<Diagnostic> errors = found.sorted();
-    for (Tree manifest : desired_objects()) {
-      if (text_at(manifest, {"kind"}) != "FoundationDBCluster" || !is_own(manifest)) continue;
-      resolve_aliases(manifest, quiet);
-      append_all(
-          result_.snapshot.assumptions,
-          operators::take_corrections(*object.find("spec"), value_at(manifest, {"spec"}), errors));
-    }
+    resolve_aliases(manifest, quiet);
+    append_all(
+        result_.snapshot.assumptions,
+        operators::take_corrections(*object.find("spec"), value_at(manifest, {"spec"}), errors));
   }
 
-  /// Whether the API server has a CRD with exactly the fields of operator 2.33 at this path.
-  [[nodiscard]] bool knows_crd_at(const std::string& path) const {
+  [[nodiscard]] CrdRelease crd_release() const {
     const Version& release = operators_.planned;
-    if (request_.is_accepted || request_.is_seed || release >= since::kUnknown) return false;
+    if (request_.is_accepted || request_.is_seed || release >= since::kUnknown)
+      return CrdRelease::Other;
     const bool is_old = is_desired_v1beta1_.value_or(result_.snapshot.is_v1beta1) ||
                         (release.is_known() && release < since::kNewDefaults);
-    // The fields of Kubernetes' own types are the same in every release of the operator.
-    return !is_old || path.find("Template.") != std::string::npos;
-  }
-
-  /// The API server does not translate the names of older operators, so a manifest that adds one
-  /// gets no steps for it. Those of the design documents stay plannable.
-  void reject_old_names(Tree& manifest) {
-    const auto is_proposed = [](const operators::UnknownField& field) {
-      const std::string key = lower_case(field.keys.back());
-      return key.ends_with("perdisk") || key.starts_with("distribution");
-    };
-    Tree old_spec = value_at(live_, {"spec"});
-    const auto known = operators::prune(old_spec, spec_schema(), "spec");
-    Tree spec = *manifest.find("spec");
-    for (const auto& field : operators::prune(spec, spec_schema(), "spec", is_proposed)) {
-      if (field.keys.size() > 1 || same_field(known, field) != nullptr || !knows_crd_at(field.path))
-        continue;
-      const std::string today = current_path(field.keys.front());
-      result_.snapshot.rejected_fields[field.path] =
-          today == field.keys.front() ? field.advice : "; did you mean " + quoted(today) + "?";
-      manifest.find("spec")->erase(field.keys.front());
-    }
-  }
-
-  /// The API server rejects a field that the edit adds. Removing one changes nothing, unless the
-  /// API server has stored it, which shows that its CRD is newer.
-  void sort_unknown_fields(const Tree& object) {
-    Cluster& cluster = result_.snapshot;
-    const auto unknown_in = [](Tree spec) {
-      return operators::prune(spec, operators::schema_named("ProposedFoundationDBCluster"), "spec");
-    };
-    const bool is_new_cluster = is_bare_manifest(object) && !request_.desired;
-    const bool is_stored = object.at({"metadata", "resourceVersion"}) != nullptr;
-    const auto before = unknown_in(is_new_cluster ? Tree() : result_.current_spec);
-    const auto after = unknown_in(result_.desired_spec);
-    std::erase_if(cluster.notes, [](const Remark& note) { return note.code == "unknown-field"; });
-    for (const operators::UnknownField& field : after) {
-      const operators::UnknownField* old = same_field(before, field);
-      const bool is_rejected = old == nullptr && knows_crd_at(field.path);
-      const bool may_act = !is_rejected && (old == nullptr || old->value != field.value);
-      (may_act ? cluster.unknown_fields : cluster.dropped_fields).push_back(field.path);
-      if (is_rejected) cluster.rejected_fields[field.path] = field.advice;
-      if (!is_rejected || is_new_cluster) {
-        cluster.notes.push_back(
-            {"unknown-field",
-             field.path + " is unknown and has no effect on the plan" + field.advice});
-      }
-    }
-    for (const operators::UnknownField& field : before) {
-      const bool may_act = is_stored && same_field(after, field) == nullptr;
-      (may_act ? cluster.unknown_fields : cluster.dropped_fields).push_back(field.path);
-    }
+    return is_old ? CrdRelease::Older : CrdRelease::Known;
   }
 
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
@@ -675,15 +634,13 @@ class Loader {
     std::vector<Tree> objects = desired_objects();
     if (!errors_.empty()) return std::nullopt;
     if (std::ranges::any_of(objects, [](const Tree& o) { return o.find("kind") != nullptr; })) {
-      if (request_.has_peers && std::ranges::none_of(objects, [&](const Tree& o) {
-            return text_at(o, {"kind"}) == "FoundationDBCluster" && is_own(o);
-          }))
-        return current;
+      if (request_.has_peers && desired_manifest() == nullptr) return current;
       auto object = select(std::move(objects), file);
       if (!object) return std::nullopt;
       has_desired_manifest_ = true;
       is_desired_v1beta1_ = text_at(*object, {"apiVersion"}).ends_with("v1beta1");
-      reject_old_names(*object);
+      if (crd_release() == CrdRelease::Known)
+        reject_new_keys(value_at(live_, {"spec"}), *object->find("spec"), result_.snapshot);
       auto applied = kube::apply_manifest(live_, *object);
       if (!applied) {
         errors_.add("F004", "metadata.annotations", applied.error().message, applied.error().place);

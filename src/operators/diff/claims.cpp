@@ -42,7 +42,7 @@ bool is_timing(const plan::Change& /*change*/, std::string_view key) {
 }
 
 bool can_pull(const plan::Change& change, std::string_view /*rest*/) {
-  return change.to != Value("Never");
+  return change.to.is_null() || change.to == Value("Always") || change.to == Value("IfNotPresent");
 }
 
 struct PodRule {
@@ -60,7 +60,7 @@ constexpr auto kPodRules = std::to_array<PodRule>({
      always},
     {"annotations labels", is_plain_metadata, "another controller may act on it"},
     {"readinessProbe", is_timing},
-    {"imagePullPolicy", can_pull, "a node without the image cannot start the pod"},
+    {"imagePullPolicy", can_pull, "a node may be unable to get the image"},
     {"podSecurityContext securityContext", nullptr, "the processes may lose access to their files"},
     {"env envFrom", nullptr, "the processes may read it"},
     {"additionalVolumes volumes", nullptr},
@@ -128,7 +128,10 @@ void claim_settings(const Configuration& before, const Configuration& after,
     bool is_said = false;
     bool is_listed = false;
     for (std::size_t i = 0; i < differences.size(); ++i) {
-      if (!overlaps(as_read(differences[i].change.path), as_read(where))) continue;
+      // The whole configuration differs only if one side cannot be parsed, and no finding covers
+      // that.
+      const std::string& own = differences[i].change.path;
+      if (own == path || !overlaps(as_read(own), as_read(where))) continue;
       is_said = is_said || earlier[i].coverage != Coverage::Unchecked;
       if (!is_judged[i])
         claim(differences[i], rule.coverage, rule.code.empty() ? finding.text : "");

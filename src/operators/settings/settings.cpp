@@ -15,8 +15,8 @@ namespace ballast::operators {
 namespace server_settings {
 namespace {
 
-/// A wrong unit, such as minutes for seconds, changes a value by a greater factor than this.
-constexpr int kFarFactor = 50;
+/// A digit too many or too few changes a value by this factor, and a wrong unit by more.
+constexpr int kFarFactor = 10;
 
 std::string sensitive_text(const SettingRow& row) {
   static const std::map<std::string_view, std::string_view> kEffects = {
@@ -49,10 +49,10 @@ std::string oddity(Server server, const SettingRow& row, const Meaning& meaning)
                        default_text(row));
   }
   if (usual == nullptr) return "";
-  if (*value > *usual * kFarFactor)
-    return fmt::format("the value is more than {} times {}", kFarFactor, default_text(row));
-  if (*value * kFarFactor < *usual)
-    return fmt::format("the value is less than 1/{} of {}", kFarFactor, default_text(row));
+  if (*value >= *usual * kFarFactor)
+    return fmt::format("the value is at least {} times {}", kFarFactor, default_text(row));
+  if (*value * kFarFactor <= *usual)
+    return fmt::format("the value is at most 1/{} of {}", kFarFactor, default_text(row));
   return "";
 }
 

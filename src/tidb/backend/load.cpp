@@ -204,7 +204,7 @@ class Loader {
     // The way back is not an edit that somebody wrote.
     PrunedFields pruned = prune_fields(current_, desired_, result_.current_documents,
                                        result_.desired_documents, knows_crd && !is_way_back_);
-    if (!pruned.has_pruned) return;
+    if (!pruned.has_changed) return;
     pruned_edits_ = std::move(pruned.edits);
     result_.desired = read_spec(desired_, options_, errors_);
     append_all(result_.desired.remarks, pruned.remarks);

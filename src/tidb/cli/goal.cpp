@@ -67,10 +67,6 @@ std::vector<std::string> size_changes(const Input& input, const Outcome& outcome
   return parts;
 }
 
-bool has_warning_code(const Outcome& outcome, std::string_view code) {
-  return contains(outcome.warnings, code, &plan::Warning::code);
-}
-
 /// If no setting explains the plan, the reason of its first step does.
 std::string first_reason(const Outcome& outcome) {
   for (const Line& line : outcome.steps) {
@@ -123,10 +119,12 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
     const auto parts = mapped(moves, [](const VersionMove& move) {
       return fmt::format("from {} to {} ({})", move.from, move.to, join(move.components, ", "));
     });
-    const char* verb = has_warning_code(outcome, "W-DOWNGRADE") ? "Downgrade"
-                       : contains(plan.warnings, "W-VERSION-UNKNOWN", &plan::Warning::code)
-                           ? "Switch"
-                           : "Upgrade";
+    const auto has_warning = [&](std::string_view code) {
+      return contains(plan.warnings, code, &plan::Warning::code);
+    };
+    const char* verb = has_warning("W-DOWNGRADE")         ? "Downgrade"
+                       : has_warning("W-VERSION-UNKNOWN") ? "Switch"
+                                                          : "Upgrade";
     return fmt::format("{} {} {}.{}", verb, cluster, listed(parts, 2),
                        changes.empty() ? "" : " Also: " + changes + ".");
   }

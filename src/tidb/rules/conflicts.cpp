@@ -35,13 +35,32 @@ std::optional<std::int64_t> size_setting(const SetSettings& settings, std::strin
   return configuration ? operators::size_of(*configuration, name) : std::nullopt;
 }
 
+/// Before v6.6, TiKV sizes the shared cache by those of the column families if it is not set.
+constexpr auto kCaches = std::to_array<const char*>({"storage.block-cache.capacity",
+                                                     "rocksdb.defaultcf.block-cache-size",
+                                                     "rocksdb.writecf.block-cache-size"});
+
 bool reaches_memory_limit(const SetSettings& settings, std::string_view name) {
   const auto limit = resource_amount(settings.set, "limits", "memory");
   return limit && limit->milli > 0 && size_setting(settings, name) >= limit->value();
 }
 
 bool cache_exceeds_memory(const SetSettings& settings) {
-  return reaches_memory_limit(settings, "storage.block-cache.capacity");
+  return std::ranges::any_of(
+      kCaches, [&](const char* name) { return reaches_memory_limit(settings, name); });
+}
+
+bool has_tiny_size(const SetSettings& settings) {
+  const auto is_below = [&](std::string_view name, std::int64_t least) {
+    const std::int64_t bytes = size_setting(settings, name).value_or(0);
+    return bytes > 0 && bytes < least;
+  };
+  return is_below(kCaches.front(), 1 << 20) || is_below("memory-usage-limit", 128 << 20);
+}
+
+bool has_tiny_cpu_limit(const SetSettings& settings) {
+  const auto limit = resource_amount(settings.set, "limits", "cpu");
+  return limit && limit->milli > 0 && limit->milli < 50;
 }
 
 bool own_limit_exceeds_memory(const SetSettings& settings) {
@@ -136,18 +155,20 @@ struct SettingRule {
 
 constexpr auto kSettingRules = std::to_array<SettingRule>({
     {"tikv", cache_exceeds_memory,
-     "storage.block-cache.capacity is not below the memory limit, so TiKV runs out of memory", true,
-     true},
+     "the block cache is not below the memory limit, so TiKV runs out of memory", true, true},
     {"tidb tikv", own_limit_exceeds_memory,
      "the server's own memory limit is not below that of its container, so the kernel kills it "
      "first"},
     {"tikv", reserve_fills_volume,
-     "storage.reserve-space is not below the size of the volume, so TiKV cannot reserve it and "
-     "does not start. Set it to \"0MB\" for a small test cluster"},
+     "storage.reserve-space is not below the size of the volume, so TiKV may not start. Set it to "
+     "\"0MB\" for a small test cluster"},
     {"tikv", capacity_exceeds_volume,
      "raftstore.capacity exceeds the size of the volume, so PD overestimates the store", false},
     {"", has_tiny_memory_limit,
-     "the memory limit is below 16 MiB, so the pods cannot start. Check its unit"},
+     "the memory limit is below 16 MiB, so the pods cannot start. Check its unit", true, true},
+    {"", has_tiny_cpu_limit, "the CPU limit is below 50m, so the pods hardly run. Check its unit",
+     false},
+    {"tikv", has_tiny_size, "the block cache or memory-usage-limit is tiny. Check its unit", false},
     {"", has_unsafe_sysctl,
      "the kubelet rejects net.core sysctls unless it has --allowed-unsafe-sysctls. The annotation "
      "tidb.pingcap.com/sysctl-init sets them in an init container instead"},
@@ -185,6 +206,15 @@ bool breaks_setting_rule(const SettingRule& rule, const ClusterSpec& cluster, co
          set.replicas > 0 && rule.is_broken({cluster, set});
 }
 
+/// Whether a cache grows or the memory shrinks.
+bool has_less_headroom(const SetSettings& before, const SetSettings& after) {
+  return resource_amount(after.set, "limits", "memory") <
+             resource_amount(before.set, "limits", "memory") ||
+         std::ranges::any_of(kCaches, [&](const char* name) {
+           return size_setting(after, name) > size_setting(before, name);
+         });
+}
+
 }  // namespace
 
 std::string failing_setting(const Input& input, const SetSpec& running) {
@@ -199,9 +229,11 @@ void check_setting_rules(const Input& input, plan::Plan& plan) {
   for (const SetSpec& spec : all_sets(input.desired)) {
     const LiveSet* live = input.live.find(spec.component, spec.name);
     for (const SettingRule& rule : kSettingRules) {
-      if (!breaks_setting_rule(rule, input.desired, spec) ||
-          (live != nullptr && input.current &&
-           breaks_setting_rule(rule, *input.current, live->spec)))
+      if (!breaks_setting_rule(rule, input.desired, spec)) continue;
+      const bool is_inherited =
+          live != nullptr && input.current && breaks_setting_rule(rule, *input.current, live->spec);
+      if (is_inherited && !(rule.is_danger &&
+                            has_less_headroom({*input.current, live->spec}, {input.desired, spec})))
         continue;
       plan.warnings.push_back({"W-SETTINGS-CONFLICT",
                                rule.is_danger ? Severity::Danger : Severity::Warning,

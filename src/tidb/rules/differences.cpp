@@ -43,7 +43,8 @@ bool keeps_addresses(const plan::Change& change) {
   const auto rank = [](const Value& type) {
     return type == Value("LoadBalancer") ? 2 : type == Value("NodePort") ? 1 : 0;
   };
-  return rank(change.to) >= rank(change.from) && change.to != Value("ExternalName");
+  return rank(change.to) >= rank(change.from) &&
+         is_listed(" ClusterIP LoadBalancer NodePort", text_in(change.to));
 }
 
 struct FieldRule {

@@ -65,6 +65,7 @@ bool is_valid_in_pod(const plan::Change& change) {
     return is_listed("cpu ephemeral-storage memory storage", keys.back()) ||
            keys.back().starts_with("hugepages-") || keys.back().find('/') != std::string_view::npos;
   if (text == nullptr || text->empty()) return true;
+  if (keys.back() == "imagePullPolicy") return is_listed("Always IfNotPresent Never", *text);
   if (contains(keys, "labels") || contains(keys, "nodeSelector"))
     return is_valid_label_value(*text);
   if (!changes_placement(change) || contains(keys, "matchLabels")) return true;
@@ -183,6 +184,8 @@ void check_unplaced_set(const Input& input, const Outcome& outcome, const LiveSe
 
 std::optional<kube::Quantity> resource_amount(const SetSpec& spec, std::string_view kind,
                                               std::string_view resource) {
+  // Operator v2 sets the limits to the requests.
+  if (spec.group) kind = "requests";
   for (const char* path : {"{0}.{1}", "resources.{0}.{1}", "resources.{1}"}) {
     const auto quantity =
         kube::parse_quantity(lookup(spec.shown, fmt::format(fmt::runtime(path), kind, resource)));

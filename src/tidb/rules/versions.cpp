@@ -94,7 +94,16 @@ void check_upgrade_paths(const Input& input, plan::Plan& plan) {
     const std::string to = version_in(spec);
     const auto running = parse_version(from);
     const auto version = parse_version(to);
-    if (!running || !version || *version < *running) continue;
+    if (!running || !version) continue;
+    if (*version < *running) {
+      // The simulation reports a lower `version`, but an image can have a tag of its own.
+      if (!live->pods.empty() && !contains(plan.warnings, "W-DOWNGRADE", &plan::Warning::code))
+        add_plan_warning(
+            plan, {"W-DOWNGRADE", live->statefulset,
+                   fmt::format("the image goes from {} to {}, but TiDB does not support downgrades",
+                               from, to)});
+      continue;
+    }
     // TiProxy has its own version numbers.
     if (spec.component != Component::Tiproxy)
       operators::check_upgrade(operators::Server::Tidb, from, to, plan);

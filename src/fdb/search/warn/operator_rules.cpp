@@ -37,6 +37,22 @@ std::string missing_certificate(const ClusterSpec& spec, ProcessClass c) {
   return "";
 }
 
+/// The operator fills in the images of its own containers only.
+std::string missing_image(const ClusterSpec& spec, ProcessClass c) {
+  constexpr auto kOwn = std::to_array<std::string_view>(
+      {"foundationdb", "foundationdb-kubernetes-sidecar", "foundationdb-kubernetes-init"});
+  for (const auto* containers : {&spec.of(c).pod.containers, &spec.of(c).pod.init_containers}) {
+    for (const Container& container : *containers) {
+      if (!container.image.empty() || contains(kOwn, container.name)) continue;
+      return fmt::format(
+          "The container {} has no image, so Kubernetes rejects every new pod. The operator's own "
+          "are {}.",
+          quoted(container.name), joined(kOwn, ", "));
+    }
+  }
+  return "";
+}
+
 std::string own_port(const ClusterSpec& spec, ProcessClass c) {
   if (spec.parameter(c, "public_address", spec.parameter(c, "listen_address", "")).empty())
     return "";
@@ -95,6 +111,7 @@ struct ManualRule {
 
 constexpr auto kManualRules = std::to_array<ManualRule>({
     {"tls-certificate", missing_certificate},
+    {"container-image", missing_image},
     {"zone-source", invalid_zone_source},
     {"custom-identity", own_identity},
     {"zone-shortage", one_zone},

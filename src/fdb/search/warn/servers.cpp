@@ -92,6 +92,15 @@ void warn_of_limits(WarningList& list, ProcessClass c) {
         lookup(fields, std::string(path).replace(at, kLimits.size(), ".resources.requests."));
     const auto limit = kube::parse_quantity(value);
     const auto request = kube::parse_quantity(asked);
+    const bool is_memory = path.ends_with(".memory");
+    const bool is_tiny =
+        limit && limit->milli > 0 &&
+        (is_memory ? limit->value() < (16 << 20) : path.ends_with(".cpu") && limit->milli < 20);
+    if (is_tiny && (list.snapshot.groups.empty() ||
+                    value != lookup(list.snapshot.spec.of(c).pod.fields, path))) {
+      list.add("tiny-limit", is_memory ? plan::Severity::Danger : plan::Severity::Warning,
+               fmt::format("{} of the {} pods is only {}. Check its unit.", path, name(c), value));
+    }
     if (!limit || !request || *limit >= *request) continue;
     list.warn("limit-below-request",
               fmt::format("Kubernetes rejects the {} pods, because {} is {} and the request is {}.",
@@ -110,16 +119,18 @@ struct Memory {
     const operators::Configuration settings = server_settings(spec, c);
     const auto of_all = [&](std::string_view name) {
       // Larger values would overflow, and no container has that much memory.
-      constexpr std::int64_t kLargest = std::int64_t{1} << 52;
+      constexpr std::int64_t kLargest = std::int64_t{1} << 56;
       return servers * std::clamp(operators::size_of(settings, name).value_or(0), {}, kLargest);
     };
     const auto quantity = kube::parse_quantity(
         lookup(spec.of(c).pod.fields, "containers[foundationdb].resources.limits.memory"));
     limit = quantity ? quantity->value() : 0;
     if (settings.settings.find("memory") != nullptr) allowed = of_all("memory");
-    const bool has_rocksdb = c == ProcessClass::Storage &&
-                             spec.database.storage_engine.find("rocksdb") != std::string::npos;
-    const std::string_view cache = has_rocksdb ? "knob_rocksdb_block_cache_size" : "cache_memory";
+    const std::string engine = c == ProcessClass::Storage ? spec.database.storage_engine : "";
+    const std::string_view cache = engine.find("rocksdb") != std::string::npos
+                                       ? "knob_rocksdb_block_cache_size"
+                                   : engine.starts_with("memory") ? "storage_memory"
+                                                                  : "cache_memory";
     // A test cluster never fills the default cache, and low-memory reports its small pods.
     const auto is_cache = [&](const doc::Tree::Entry& entry) {
       std::string key = entry.first;

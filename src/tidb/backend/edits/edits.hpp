@@ -58,7 +58,7 @@ std::vector<std::string> changed_keys(const doc::Tree& before, const doc::Tree& 
 struct PrunedFields {
   std::vector<Edit> edits;
   std::vector<Remark> remarks;  ///< about the unknown fields that the edit does not add
-  bool has_pruned = false;
+  bool has_changed = false;     ///< whether the specs must be read again
 };
 /// Removes from both normalized sides what the API server and the operator drop. Unless `knows_crd`
 /// is set, the CRD may be newer than that of the tables, so that a new field is only unplanned.

@@ -35,14 +35,31 @@ std::vector<UnknownField> prune_object(doc::Tree* object, const std::string& pat
                           is_group ? is_of_other_release : nullptr);
 }
 
+/// The operator writes a field that is a float in Go with a decimal point, also if it is whole.
+/// Returns whether there was such a field.
+bool restore_floats(doc::Tree& value, const operators::Schema& schema) {
+  if (schema.type == operators::Schema::Type::Number && value.kind() == doc::Tree::Kind::Integer) {
+    value = doc::Tree::floating(value.text() + ".0", value.place());
+    return true;
+  }
+  bool has_float = false;
+  if (!value.is_map()) return false;
+  for (auto& [key, inner] : value.entries()) {
+    if (const operators::Schema* field = schema.find(key))
+      has_float |= restore_floats(inner, *field);
+  }
+  return has_float;
+}
+
 /// `written` is the object before normalization, which turns TOML text into a mapping too.
 std::vector<UnknownField> prune_mappings(doc::Tree* object, const doc::Tree* written,
-                                         const std::string& path) {
+                                         const std::string& path, PrunedFields& result) {
   std::vector<UnknownField> dropped;
   for (const auto& [key, type] : kMappingTypes) {
     if (object == nullptr || !value_at(or_null(written), {"spec", key, "config"}).is_map())
       continue;
     doc::Tree* config = find_below(*object, {"spec", key, "config"});
+    result.has_changed |= restore_floats(*config, operators::schema_named(type));
     for (UnknownField& field : operators::prune(*config, operators::schema_named(type),
                                                 fmt::format("{}.{}.config", path, key))) {
       field.keys.emplace(field.keys.begin(), key);
@@ -92,8 +109,10 @@ PrunedFields prune_fields(Documents& current, Documents& desired, const Document
           same_field(after, field) == nullptr)
         edits.unknown(field.path);
     }
-    const auto old_settings = prune_mappings(known, counterpart(written_current, object), path);
-    const auto settings = prune_mappings(&object, counterpart(written_desired, object), path);
+    const auto old_settings =
+        prune_mappings(known, counterpart(written_current, object), path, result);
+    const auto settings =
+        prune_mappings(&object, counterpart(written_desired, object), path, result);
     for (const UnknownField& field : settings) {
       const UnknownField* old = same_field(old_settings, field);
       if (old != nullptr && old->value == field.value) continue;
@@ -101,8 +120,8 @@ PrunedFields prune_fields(Documents& current, Documents& desired, const Document
                 fmt::format("the operator drops {} from a mapping. Write config as TOML text{}",
                             field.path, field.advice));
     }
-    result.has_pruned = result.has_pruned || !before.empty() || !after.empty() ||
-                        !old_settings.empty() || !settings.empty();
+    result.has_changed |=
+        !before.empty() || !after.empty() || !old_settings.empty() || !settings.empty();
   }
   result.edits = edits.take();
   return result;
