@@ -12,7 +12,7 @@ using namespace ballast::report;
 TEST_CASE("the text tells steps, reasons, costs and the lowest margin") {
   CHECK(plan_to_text(test::ganeti_plan()) ==
         R"(Apply 2 steps; the score goes from 1.50 to 1.12.
-Safe: no instance is shut down; all nodes keep passing N+1. See 1 warning.
+Safe: no instance restarts unless it has always_failover; all nodes keep passing N+1. See 1 warning.
 2 steps in 2 job sets, 40.0 GiB to copy. At least 6 min 50 s.
 hbal 0.1.0, name office.example.com, group default, 2024-05-01T10:00:00Z, snapshot 5f70bf18a086
 
@@ -51,7 +51,7 @@ Before and after
 
 Checks
   completion: passed: the plan reaches its goal
-  downtime: passed: no instance is shut down
+  downtime: passed: no instance restarts unless it has always_failover
   n-plus-one: passed: all nodes keep passing N+1
   policy: passed: no step breaks a soft limit or a placement rule
   storage-units: passed: each copied disk fits in its storage unit

@@ -114,7 +114,7 @@ std::string assumed_rates(const Cluster& cluster, const plan::Plan& plan, bool h
     rates.push_back(fmt::format("disk copies at {} MiB/s (see --rate)", kDefaultResyncMib));
   if (has_step_with("migrated_bytes") && cluster.migration_mib_per_s.value_or(0) == 0)
     rates.push_back(fmt::format("live migrations at {} MiB/s", migration_mib(cluster)));
-  return rates.empty() ? "" : joined(rates, " and ") + ", because the input has no limit for them";
+  return joined(rates, " and ");
 }
 
 }  // namespace ballast::ganeti
