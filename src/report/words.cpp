@@ -3,6 +3,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/decimal.hpp"
+#include "ballast/core/error.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/words.hpp"
 #include "ballast/plan/changed_fields.hpp"

@@ -32,7 +32,7 @@ std::string path_of_field(const Level& start, std::string_view key) {
     if (!seen.insert(schema).second) continue;
     if (schema->type == Schema::Type::List) queue.push_back({schema->element, path + "[]"});
     for (const Schema::Field& field : schema->fields) {
-      const std::string inner = fmt::format("{}.{}", path, field.name);
+      std::string inner = fmt::format("{}.{}", path, field.name);
       if (field.name == key) return inner;
       // The only maps of objects are those of the process classes.
       const bool is_map = field.schema->type == Schema::Type::Map;

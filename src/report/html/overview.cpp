@@ -37,11 +37,10 @@ std::string reboot_groups_table(const PageView& page) {
 
 std::string settings_list(const plan::Plan& plan) {
   if (!plan::has_operator(plan.system)) return "";
-  const std::vector<plan::Difference> fields = plan::differences_of(plan);
   std::string items;
-  for (std::size_t i = 0; i < fields.size(); ++i)
-    items += fmt::format("<li><code>{}</code></li>\n",
-                         html_text(with_arrows(difference_text(fields[i]))));
+  for (const plan::Difference& one : plan::differences_of(plan))
+    items +=
+        fmt::format("<li><code>{}</code></li>\n", html_text(with_arrows(difference_text(one))));
   return items.empty() ? "" : "<ul class=\"changes\">\n" + items + "</ul>\n";
 }
 

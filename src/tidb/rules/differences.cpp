@@ -158,7 +158,7 @@ class DifferenceReview {
       return one.coverage != Coverage::NoEffect;
     };
     if (std::ranges::none_of(found_, has_effect)) add_other_causes();
-    std::ranges::stable_partition(found_, has_effect);
+    std::stable_partition(found_.begin(), found_.end(), has_effect);
     plan_.differences = std::move(found_);
   }
 
@@ -174,7 +174,7 @@ class DifferenceReview {
   }
 
   /// Paths in a heterogeneous part start with its name, as they do for --set.
-  [[nodiscard]] std::string block_path(const SetSpec& spec) const {
+  static std::string block_path(const SetSpec& spec) {
     if (spec.group) return spec.path + ".spec";
     const bool is_part = spec.name != kDefaultSet && spec.path.find('[') == std::string::npos;
     return is_part ? spec.name + "." + spec.path : spec.path;
