@@ -143,6 +143,9 @@ def check(hbal, seed):
     words = ["-E"] * (bool(start.crashed or start.drained) and rng.random() < 0.5)
     greedy, plan, end = start.plan(hbal, *words), start.plan(hbal, *words, *SEARCH, "--parallel=1"), start.copy()
     yield from harm_of(end, plan, "-E" not in words)
+    seen["an instance that stays down"] += bool(end.down())
+    if bool(end.down()) != ("STAYS_DOWN" in codes_of(plan)):
+        yield f"STAYS_DOWN does not agree with the instances that stay down: {end.down()}"
     of_greedy = list(harm_of(start.copy(), greedy, False))
     seen.update(kind for kind in ("is down", "for balance", "deepens") if any(kind in fault for fault in of_greedy))
     yield from (f"greedy: {fault}" for fault in of_greedy if "does not say" in fault or " takes " in fault)
@@ -171,7 +174,7 @@ def main():
     options = parser.parse_args()
     faults = [f"seed {seed}: {fault}" for seed in range(options.first, options.first + options.seeds) for fault in check(options.bin / "hbal", seed)]
     # The clusters must provoke every kind of harm in the greedy plan.
-    kinds = ("is down", "for balance", "deepens", "a deeper shortfall", "a long outage", "a small gain", "a shortened plan")
+    kinds = ("is down", "for balance", "deepens", "a deeper shortfall", "a long outage", "a small gain", "a shortened plan", "an instance that stays down")
     faults += [f"no cluster had this case: {kind}" for kind in kinds if not seen[kind]]
     print(*faults, dict(seen), sep="\n")
     return 1 if faults else 0

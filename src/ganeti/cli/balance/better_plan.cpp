@@ -364,9 +364,9 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
     if (output.is_text()) output.hint(found->notes.back().text);
   }
   if (found && output.is_text()) {
-    if (const auto outage = outage_warning(snapshot.cluster, found->result.steps, settings,
-                                           wish.minimized.has_value()))
-      output.hint(outage->text);
+    for (const plan::Warning& outage : outage_warnings(snapshot.cluster, part, found->result,
+                                                       settings, wish.minimized.has_value()))
+      output.hint(outage.text);
   }
   if (!found || is_aloud) return found;
   const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,

@@ -47,7 +47,8 @@ std::string reservations(const Minimization& found, const BalanceResult& greedy,
   const bool is_goal_met =
       has_goal && score <= found.plan.lower_bound + options.min_score + kRounding;
   std::string text;
-  if (!found.is_better && !found.is_cut_short && !found.plan.steps.empty())
+  if (!found.is_better && !found.is_cut_short && !found.plan.steps.empty() &&
+      found.plan.state.placements == greedy.state.placements)
     text += " The search found nothing better than the greedy steps, and only reordered them.";
   if (found.is_cut_short) {
     text += " The rest does not fit into --max-time.";
@@ -65,6 +66,43 @@ BalanceResult default_plan(const Snapshot& snapshot, const Cluster& cluster, con
   BalanceOptions options = settings.balance;
   if (options.max_length >= 0) options.max_length -= std::ssize(fixes.steps);
   return after_steps(fixes, balance(cluster, fixes.state, part, options));
+}
+
+std::string_view outage_advice(const BalanceOptions& options, bool is_minimized) {
+  if (!is_minimized) return "; --minimize=time starts every instance that fits before any copy";
+  if (options.evacuation) return "; without -E, migrations may make room";
+  return options.ignore_soft_errors ? "" : "; with --ignore-soft-errors, migrations may make room";
+}
+
+/// None unless an instance that is down starts only after a copy.
+std::optional<plan::Warning> late_start_warning(const Cluster& cluster,
+                                                const std::vector<BalanceStep>& steps,
+                                                const HbalSettings& settings,
+                                                std::string_view advice) {
+  const Window window = window_of(settings, {});
+  const auto recovers = [&](const BalanceStep& step) { return is_recovery(cluster, step); };
+  if (std::ranges::none_of(steps, recovers)) return std::nullopt;
+  const std::vector<plan::Task> tasks = scheduled_tasks(cluster, steps, window);
+  std::vector<int> late;
+  double seconds = 0;
+  bool has_copied = false;
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const BalanceStep& step = steps[i];
+    const MoveTime time =
+        move_time(cluster, step.instance, step.move, step.before, window.rate_mib);
+    if (recovers(step) && (has_copied || row_of(step.move.kind).legs.front() == Leg::Replace)) {
+      late.push_back(static_cast<int>(i) + 1);
+      seconds =
+          std::max(seconds, tasks[i].start + static_cast<double>(time.seconds_to_new_primary));
+    }
+    has_copied |= time.copy_seconds > 0;
+  }
+  if (late.empty()) return std::nullopt;
+  const std::string text =
+      fmt::format("{} {} down for up to {}, because disks are copied first{}",
+                  ballast::counted(late.size(), "instance"), of_count(late.size(), "stays", "stay"),
+                  duration_text(std::llround(seconds)), advice);
+  return plan::Warning{"LONG_OUTAGE", plan::Severity::Warning, text, late, {}};
 }
 
 }  // namespace
@@ -137,38 +175,16 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
   return found;
 }
 
-std::optional<plan::Warning> outage_warning(const Cluster& cluster,
-                                            const std::vector<BalanceStep>& steps,
-                                            const HbalSettings& settings, bool is_minimized) {
-  const Window window = window_of(settings, {});
-  const auto recovers = [&](const BalanceStep& step) { return is_recovery(cluster, step); };
-  if (std::ranges::none_of(steps, recovers)) return std::nullopt;
-  const std::vector<plan::Task> tasks = scheduled_tasks(cluster, steps, window);
-  std::vector<int> late;
-  double seconds = 0;
-  bool has_copied = false;
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    const BalanceStep& step = steps[i];
-    const MoveTime time =
-        move_time(cluster, step.instance, step.move, step.before, window.rate_mib);
-    if (recovers(step) && (has_copied || row_of(step.move.kind).legs.front() == Leg::Replace)) {
-      late.push_back(static_cast<int>(i) + 1);
-      seconds =
-          std::max(seconds, tasks[i].start + static_cast<double>(time.seconds_to_new_primary));
-    }
-    has_copied |= time.copy_seconds > 0;
+std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
+                                           const BalanceResult& result,
+                                           const HbalSettings& settings, bool is_minimized) {
+  const std::string_view advice = outage_advice(settings.balance, is_minimized);
+  std::vector<plan::Warning> warnings;
+  for (const auto& warning : {still_down_warning(cluster, result.state, part, advice),
+                              late_start_warning(cluster, result.steps, settings, advice)}) {
+    if (warning) warnings.push_back(*warning);
   }
-  if (late.empty()) return std::nullopt;
-  std::string cause =
-      "disks are copied first; --minimize=time starts every instance that fits before any copy";
-  if (is_minimized) {
-    cause = "other instances must be copied away to make room";
-    if (settings.balance.evacuation) cause += "; without -E, migrations may be enough";
-  }
-  const std::string text = fmt::format(
-      "{} {} down for up to {}, because {}", ballast::counted(late.size(), "instance"),
-      of_count(late.size(), "stays", "stay"), duration_text(std::llround(seconds)), cause);
-  return plan::Warning{"LONG_OUTAGE", plan::Severity::Warning, text, late, {}};
+  return warnings;
 }
 
 }  // namespace ballast::ganeti::cli

@@ -20,9 +20,9 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
                          const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
                          Output& output);
 
-/// None unless an instance that is down starts only after a copy.
-std::optional<plan::Warning> outage_warning(const Cluster& cluster,
-                                            const std::vector<BalanceStep>& steps,
-                                            const HbalSettings& settings, bool is_minimized);
+/// The warnings about instances that stay down, or start only after a copy.
+std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
+                                           const BalanceResult& result,
+                                           const HbalSettings& settings, bool is_minimized);
 
 }  // namespace ballast::ganeti::cli

@@ -121,8 +121,8 @@ plan::Plan BalanceReport::plan() const {
                                  settings_.balance.ignore_soft_errors);
   add_health_warnings(snapshot_, part_, settings_, plan);
   const bool is_minimized = more_options_.find("minimize") != nullptr;
-  if (auto outage = outage_warning(snapshot_.cluster, result_.steps, settings_, is_minimized))
-    plan.warnings.insert(plan.warnings.begin(), std::move(*outage));
+  const auto outages = outage_warnings(snapshot_.cluster, part_, result_, settings_, is_minimized);
+  plan.warnings.insert(plan.warnings.begin(), outages.begin(), outages.end());
   add_load_assumption(settings_, plan);
   const auto stays = [&](InstanceId id) {
     return is_left_behind(snapshot_.cluster, result_.state, id);

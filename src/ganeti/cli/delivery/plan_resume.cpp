@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Plans that come from another: what is left of it, and the way back.
+#include "../../search/planning/harm.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/decimal.hpp"
 #include "ballast/core/find.hpp"
@@ -58,8 +59,10 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   });
   plan.result = plan::outcome_of(plan);
   std::erase_if(plan.warnings, [](const plan::Warning& old) {
-    return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE";
+    return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE" || old.code == "STAYS_DOWN";
   });
+  if (const auto down = still_down_warning(state.cluster(), state.state(), scene.part))
+    plan.warnings.insert(plan.warnings.begin(), *down);
   if (plan.blocked.empty()) warn_of_staying(state.cluster(), state.state(), scene.part, plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "harm.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/ganeti/moves/ends.hpp"
 
 namespace ballast::ganeti {
@@ -30,6 +34,20 @@ bool is_recovery(const Cluster& cluster, const BalanceStep& step) {
 
 bool is_recovered(const Cluster& cluster, InstanceId id, const Placement& at) {
   return is_reported_down(cluster[id]) && !cluster[at.primary].is_offline;
+}
+
+std::optional<plan::Warning> still_down_warning(const Cluster& cluster, const State& after,
+                                                const Part& part, std::string_view advice) {
+  const auto down =
+      filtered(part.instances, [&](InstanceId id) { return is_down(cluster, id, after[id]); });
+  if (down.empty()) return std::nullopt;
+  const bool may_move =
+      std::ranges::any_of(down, [&](InstanceId id) { return cluster[id].is_movable; });
+  const std::string text =
+      fmt::format("{} {} still down after this plan{}",
+                  listed(mapped(down, [&](InstanceId id) { return cluster[id].name; }), 3),
+                  of_count(down.size(), "is", "are"), may_move ? advice : "");
+  return plan::Warning{"STAYS_DOWN", plan::Severity::Warning, text, {}, {}};
 }
 
 std::int64_t n1_shortfall(const Node& node, const NodeState& state) {

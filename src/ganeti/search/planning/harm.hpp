@@ -5,6 +5,7 @@
 #include <map>
 
 #include "ballast/ganeti/search/balance/balance.hpp"
+#include "ballast/plan/plan.hpp"
 
 namespace ballast::ganeti {
 
@@ -21,6 +22,10 @@ bool is_recovery(const Cluster& cluster, const BalanceStep& step);
 
 /// Whether the instance was down in the snapshot, and an earlier step has started it at this place.
 bool is_recovered(const Cluster& cluster, InstanceId id, const Placement& at);
+
+/// None unless an instance is still down after a plan. The advice is left out if none can move.
+std::optional<plan::Warning> still_down_warning(const Cluster& cluster, const State& after,
+                                                const Part& part, std::string_view advice = {});
 
 /// Whether a move from a node that is up interrupts the instance, once it runs.
 inline bool cannot_migrate(const Instance& instance) {
