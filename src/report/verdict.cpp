@@ -104,7 +104,7 @@ std::vector<std::string> judgement(const plan::Plan& plan, const Review& review)
   const Clauses found(review.checks);
   const Safety safety = safety_of(review.level);
   if (safety == Safety::Safe) {
-    if (plan.steps.empty()) return {};
+    if (review.level == Level::Unchanged) return {};
     return {(found.passed.empty() ? "Safe: all checks passed." : sentence("Safe: ", found.passed)) +
             warnings_hint(plan)};
   }
