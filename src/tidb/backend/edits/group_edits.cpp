@@ -218,7 +218,8 @@ std::vector<Edit> group_edits(const Documents& current, const Documents& desired
       one_group_edits(component, before, after, path, applies_attributes, edits);
     } else {
       std::vector<std::string> keys = changed_keys(before, after);
-      std::erase(keys, "features");
+      // The operator writes this field, so a manifest may leave it out.
+      if (after.find("features") == nullptr) std::erase(keys, "features");
       if (!keys.empty()) not_planned(object, "changes");
     }
   }
