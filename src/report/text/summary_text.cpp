@@ -89,7 +89,7 @@ class SummaryPrinter {
 
   /// Leaves out the last items if the output would otherwise exceed `most_lines`.
   void print_outline(const Outline& outline, std::ptrdiff_t most_lines) {
-    constexpr std::size_t kFewestItems = 3;
+    constexpr std::size_t kFewestItems = 2;
     if (outline.items.empty()) return;
     heading(has_gaps(outline) ? "Steps (-v adds the waits and the bookkeeping):" : "Steps:");
     std::size_t width = 0;
