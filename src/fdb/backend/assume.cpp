@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "../model/startup.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/fdb/backend/readers.hpp"
@@ -59,14 +60,17 @@ void assume_processes(const Cluster& cluster, ProcessGroup& group) {
   std::string host = group.addresses.empty() ? std::string() : group.addresses.back();
   if ((host.empty() || cluster.given.database) && !group.pod->public_ips.empty())
     host = group.pod->public_ips.front();
+  const Localities derived = localities_of(cluster.spec, {cluster, cluster.spec, group});
   for (int i = 1; i <= group.pod->servers; ++i) {
     Process process;
     process.number = i;
     process.process_class = group.process_class;
     process.zone = group.fault_domain.empty() ? own_zone(group.id) : group.fault_domain;
     process.machine = group.pod->node;
-    process.data_center = cluster.spec.data_center_of(group.process_class);
-    process.data_hall = cluster.spec.data_hall;
+    process.data_center =
+        derived.data_center.is_known() ? derived.data_center.text : "<unknown data center>";
+    process.data_hall =
+        derived.data_hall.is_known() ? derived.data_hall.text : "<hall of " + group.id + ">";
     process.is_excluded = group.is_excluded();
     if (cluster.spec.routing.dns_localities)
       process.dns_name = cluster.dns_name(group.pod->name, cluster.spec.routing);

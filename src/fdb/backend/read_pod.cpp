@@ -121,6 +121,13 @@ void read_whole_spec(const Tree& given, Pod& pod) {
   pod.fields = std::make_shared<const decltype(fields)>(std::move(fields));
 }
 
+void read_reported_variables(const ObjectMeta& metadata, Pod& pod) {
+  const auto parsed = doc::parse_json(annotation(metadata, "launcher-environment"), "");
+  if (!parsed || parsed->empty() || !parsed->front().is_map()) return;
+  pod.reported_variables = std::make_shared<const std::map<std::string, std::string>>(
+      kube::read_texts(&parsed->front()));
+}
+
 void read_pod_version(Pod& pod) {
   for (const Container& container : pod.containers) {
     const bool is_main = container.name == "foundationdb";
@@ -167,6 +174,7 @@ Pod pod_of(const MapReader& object, const ObjectMeta& metadata, ProcessClass c) 
   for (const MapReader& volume : spec.children("volumes"))
     pod.claim_name = volume.child("persistentVolumeClaim").string("claimName", pod.claim_name);
   read_pod_version(pod);
+  read_reported_variables(metadata, pod);
   read_whole_spec(object.value("spec"), pod);
   return pod;
 }

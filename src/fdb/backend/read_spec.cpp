@@ -80,11 +80,10 @@ void read_images(MapReader& reader, ClusterSpec& spec, bool has_old_defaults) {
   main.ignore({"enableLivenessProbe", "enableReadinessProbe"});  // The operator never reads them.
   main.finish();
   sidecar.finish();
-  std::vector<std::string> variables;
-  reader.texts("sidecarVariables", variables);
+  reader.texts("sidecarVariables", spec.sidecar_variables);
   spec.effective_sidecar_settings =
-      fmt::format("{}|{}|{}|{}|{}", fmt::join(variables, ","), sidecar.flag("enableTls"),
-                  sidecar.string("peerVerificationRules"),
+      fmt::format("{}|{}|{}|{}|{}", fmt::join(spec.sidecar_variables, ","),
+                  sidecar.flag("enableTls"), sidecar.string("peerVerificationRules"),
                   sidecar.flag("enableLivenessProbe", true), sidecar.flag("enableReadinessProbe"));
 }
 

@@ -50,6 +50,16 @@ struct Given {
   bool database = false;
 };
 
+/// What the operator's own Deployment or pods show.
+struct OperatorProcess {
+  std::vector<std::string> arguments;
+  /// The versions of FoundationDB, such as "7.3", whose binaries its init containers provide. Empty
+  /// if it has no such container, so that its image must have them.
+  std::vector<std::string> binaries;
+  bool is_stopped = false;  ///< every Deployment has 0 replicas
+  bool lacks_certificate = false;
+};
+
 struct Cluster {
   std::string name;
   std::string name_space = "default";
@@ -77,6 +87,7 @@ struct Cluster {
   std::map<std::string, std::string> rejected_fields{};
   /// All other paths in either spec that the CRD does not have.
   std::vector<std::string> dropped_fields{};
+  std::optional<OperatorProcess> operator_process{};  ///< nothing if it was not given
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
   /// The name that the headless service gives to a pod.

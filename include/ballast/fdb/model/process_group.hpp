@@ -56,6 +56,9 @@ struct Pod {
   std::optional<Time> outdated_seen;  ///< annotation: when its files last lagged behind the map
   bool has_node_note = false;  ///< annotation that names its node; written after it was scheduled
   int config = 0;              ///< number of the configuration it runs with; the planner's
+  /// The variables that the monitor of the unified image reports in its annotation. Null if the pod
+  /// has no such annotation.
+  std::shared_ptr<const std::map<std::string, std::string>> reported_variables{};
 };
 
 struct Volume {

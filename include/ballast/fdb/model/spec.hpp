@@ -271,6 +271,7 @@ struct ClusterSpec {
   std::string effective_sidecar_settings;  ///< `sidecar_settings` with defaults filled in
   SpecFields fields;
   Version operator_version{};  ///< the release that reconciles this spec; unknown means the newest
+  std::vector<std::string> sidecar_variables{};
 
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 

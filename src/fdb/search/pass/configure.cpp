@@ -143,7 +143,7 @@ std::string storage_outside_regions(const World& world, const DatabaseConfigurat
   for_each_server(world, [&](const Server& server) {
     const std::string& id = server.process->data_center;
     const bool is_own = server.group != nullptr && server.process_class == ProcessClass::Storage;
-    if ((is_own || server.process->has_storage_role) && !id.starts_with('$') &&
+    if ((is_own || server.process->has_storage_role) && !id.starts_with('<') &&
         !contains(next.regions, id, &main_id))
       append_once(outside, id.empty() ? "no dcid" : "dcid " + id);
   });
@@ -164,7 +164,7 @@ std::string too_few_workers(const World& world, const DatabaseConfiguration& nex
     zones[next.regions.empty() ? "" : process.data_center].insert(
         process.zone.empty() ? own_zone(*server.id) : process.zone);
   });
-  if (std::ranges::any_of(zones, [](const auto& dc) { return dc.first.starts_with('$'); }))
+  if (std::ranges::any_of(zones, [](const auto& dc) { return dc.first.starts_with('<'); }))
     return "";
   const auto lack = [](std::string_view mode, int needed, std::string_view place, auto found) {
     if (found >= needed) return std::string();

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "../../model/startup.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/search/world/world.hpp"
@@ -55,12 +56,13 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
   return pod;
 }
 
-/// What FDB_ZONE_ID is set from: the node's name, or a variable that usually holds the node's
-/// label for the fault domain key. Empty if the zone does not depend on the node.
+/// What the zone is set from: the node's name, one of its labels, or a variable that usually holds
+/// its label for the fault domain key. Empty if the zone does not depend on the node.
 std::string node_domain(const FaultDomain& domain, const kube::Machine& node) {
   if (domain.key.starts_with("foundationdb.org/")) return "";
   if (domain.value_from.empty() || domain.value_from == "spec.nodeName") return node.name;
-  return lookup(node.labels, domain.key);
+  const std::string* label = label_behind(node.labels, domain.value_from.substr(1));
+  return label != nullptr ? *label : lookup(node.labels, domain.key);
 }
 
 bool is_cordoned(const PlanOptions& options, const kube::Machine& node) {
@@ -141,7 +143,8 @@ void PodScheduling::start(const World& world) {
       continue;
     }
     tracked.node = node->name;
-    if (!group.fault_domain.empty() && !snapshot.spec.uses_distribution())
+    if (!group.fault_domain.empty() && !snapshot.spec.uses_distribution() &&
+        zone_variable(snapshot.spec) == zone_variable(world.spec))
       zones_.emplace(node_domain(snapshot.spec.fault_domain, *node), group.fault_domain);
     scheduler_->add_running(std::make_shared<const kube::PodRules>(std::move(pod)));
   }
@@ -168,8 +171,10 @@ void PodScheduling::forget_deleted(const World& world) {
   });
 }
 
-std::string PodScheduling::zone_of(const World& world, const kube::Machine& node) const {
-  const std::string domain = node_domain(world.spec.fault_domain, node);
+std::string PodScheduling::likely_zone(const World& world, const std::string& node) const {
+  const kube::Machine* machine = scheduler_ ? scheduler_->node(node) : nullptr;
+  if (machine == nullptr) return "";
+  const std::string domain = node_domain(world.spec.fault_domain, *machine);
   return domain.empty() ? domain : lookup(zones_, domain, domain);
 }
 
@@ -205,18 +210,11 @@ void PodScheduling::place(World& world, Member& group) {
     pod.unschedulable = bindings.error().reason;
     return;
   }
-  const bool has_moved = tracked.node != bindings->front().node;
   tracked = {pod.name, group.volume ? group.volume->name : "", bindings->front().node};
   pod.node = tracked.node;
   pod.unschedulable.clear();
-  const kube::Machine& node = *scheduler_->node(pod.node);
-  const std::string zone = zone_of(world, node);
-  if (!zone.empty() && !world.spec.uses_distribution()) {
+  if (!likely_zone(world, pod.node).empty() && !world.spec.uses_distribution())
     decides_zones_ = true;
-    const bool is_redefined = node_domain(world.spec.fault_domain, node) !=
-                              node_domain(world.snapshot->spec.fault_domain, node);
-    if (has_moved || is_redefined) group.fault_domain = zone;
-  }
   if (pending_.erase(group.id) == 0) return;
   world.edit(group).pod_created = true;
   world.is_quiet = world.pass.is_quiet = false;

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "../../model/operator_release.hpp"
+#include "../../model/startup.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
 #include "ballast/fdb/search/world/exclusions.hpp"
@@ -16,13 +18,6 @@ std::optional<std::int64_t> disk_total(const World& world, const Member& group) 
   const auto& ratio = world.sizes[index(group.process_class)].disk_per_request;
   if (!ratio || !group.volume || group.volume->request_bytes <= 0) return std::nullopt;
   return static_cast<std::int64_t>(*ratio * static_cast<double>(group.volume->request_bytes));
-}
-
-/// A hall that the node decides is not known beforehand and stands for one of its own.
-std::string hall_of(const World& world, const Member& group) {
-  const std::string hall =
-      world.spec.parameter(group.process_class, "locality_data_hall", world.spec.data_hall);
-  return hall.starts_with('$') ? "<hall of " + group.id + ">" : hall;
 }
 
 void set_addresses(const World& world, const Member& group, Process& process) {
@@ -55,23 +50,76 @@ bool knows_own_name(const World& world, const Member& group) {
   });
 }
 
-/// A server that restarts tells the places of its new command. A hall that its environment names is
-/// the one that it had, where it had one.
-void take_localities(const World& world, const Member& group, Process& process) {
-  const std::string center = world.spec.data_center_of(group.process_class);
-  if (!center.empty() && (!center.starts_with('$') || process.data_center.empty()))
-    process.data_center = center;
-  const std::string hall = hall_of(world, group);
-  const bool is_unknown = hall.starts_with("<hall of ");
-  if (!hall.empty() && !(is_unknown && !process.data_hall.empty())) process.data_hall = hall;
+PodEnvironment environment_of(const World& world, const Member& group) {
+  const bool is_current = group.was_touched || !group.pod->spec_differs;
+  return {*world.snapshot, is_current ? world.spec : world.snapshot->spec, group,
+          &world.injected_variables};
+}
+
+/// Turns derived localities into names. If a value is not known, but its source and its node are
+/// those of the snapshot, it is the one that the process reported there.
+class LocalityNames {
+ public:
+  LocalityNames(const World& world, const Member& group)
+      : world_(world), group_(group), old_(world.snapshot->find(group.id)) {
+    if (old_ == nullptr || !old_->pod) return;
+    const Cluster& snapshot = *world.snapshot;
+    before_ =
+        localities_of(snapshot.spec, {snapshot, snapshot.spec, *old_, &world.injected_variables});
+    has_moved_ = !group.pod->node.empty() && group.pod->node != old_->pod->node;
+  }
+
+  /// Empty for a new group whose zone nothing shows.
+  [[nodiscard]] std::string zone(const StartValue& value) const {
+    if (world_.spec.uses_distribution()) return group_.fault_domain;
+    if (value.is_known() && !value.is_node_name()) return value.text;
+    const bool is_same = before_ && before_->zone.source == value.source;
+    if (is_same && !has_moved_ && !old_->fault_domain.empty()) return old_->fault_domain;
+    if (!value.is_known() && !value.text.empty()) return value.text;
+    if (auto likely = world_.scheduling.likely_zone(world_, group_.pod->node); !likely.empty())
+      return likely;
+    if (value.is_known()) return value.text;
+    return before_ && !is_same ? own_zone(group_.id) : group_.fault_domain;
+  }
+
+  void assign(const Localities& now, Process& process) const {
+    process.zone = zone(now.zone);
+    if (process.zone.empty()) process.zone = zone_or_own(group_);
+    process.machine = now.machine.text;
+    process.data_hall =
+        other(now, &Localities::data_hall, &Process::data_hall, "<hall of " + group_.id + ">");
+    process.data_center =
+        other(now, &Localities::data_center, &Process::data_center, "<unknown data center>");
+  }
+
+ private:
+  [[nodiscard]] std::string other(const Localities& now, StartValue Localities::*locality,
+                                  std::string Process::*reported, std::string placeholder) const {
+    const StartValue& value = now.*locality;
+    if (value.is_known() && !value.text.empty()) return value.text;
+    const bool is_same = before_ && ((*before_).*locality).source == value.source;
+    if (is_same && (!has_moved_ || value.is_known()) && !old_->processes.empty()) {
+      if (const std::string& text = old_->processes.front().*reported; !text.empty()) return text;
+    }
+    return value.is_known() || !value.text.empty() ? value.text : std::move(placeholder);
+  }
+
+  const World& world_;
+  const Member& group_;
+  const ProcessGroup* old_;
+  std::optional<Localities> before_;
+  bool has_moved_ = false;
+};
+
+Localities wanted_localities(const World& world, const Member& group) {
+  return localities_of(world.spec, environment_of(world, group));
 }
 
 }  // namespace
 
 std::string NewZones::zone_for(const Member& group) {
-  const FaultDomain& domain = world_.spec.fault_domain;
-  if (domain.key == "foundationdb.org/kubernetes-cluster") return domain.value;
-  if (!group.fault_domain.empty()) return group.fault_domain;
+  const StartValue derived = wanted_localities(world_, group).zone;
+  if (std::string zone = LocalityNames(world_, group).zone(derived); !zone.empty()) return zone;
   if (world_.options.existing_zones) {
     auto& counts = counts_of(group.process_class);
     const auto least = std::ranges::min_element(counts, {}, [](const auto& c) { return c.second; });
@@ -134,12 +182,14 @@ void restart(World& world, Member& group) {
   (world.is_upgrading ? world.edit_pod(group) : world.edit(group)).is_killed = false;
   if (!group.pod) return;
   const int command = world.command_id(group);
+  const Localities localities = wanted_localities(world, group);
+  const LocalityNames names(world, group);
   for (Process& process : group.processes) {
     process.command = command;
     process.started = world.now;
     if (world.is_upgrading) process.version = to_string(world.spec.version);
     process.command_line.clear();
-    take_localities(world, group, process);
+    names.assign(localities, process);
     if (world.spec.routing.dns_localities && knows_own_name(world, group))
       process.dns_name = world.snapshot->dns_name(group.pod->name, world.spec.routing);
     set_addresses(world, group, process);
@@ -152,14 +202,13 @@ void start_processes(World& world, Member& group) {
   const bool has_sizes = group.process_class == ProcessClass::Storage &&
                          world.sizes[index(group.process_class)].has_stored;
   world.edit_pod(group).processes.clear();
+  const Localities localities = wanted_localities(world, group);
+  const LocalityNames names(world, group);
   for (int i = 1; i <= pod.servers; ++i) {
     Process process;
     process.number = i;
     process.process_class = group.process_class;
-    process.zone = group.fault_domain;
-    process.machine = pod.node;
-    process.data_center = world.spec.data_center_of(group.process_class);
-    process.data_hall = hall_of(world, group);
+    names.assign(localities, process);
     if (world.spec.routing.dns_localities)
       process.dns_name = world.snapshot->dns_name(pod.name, world.spec.routing);
     process.version =

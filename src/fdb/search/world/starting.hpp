@@ -15,7 +15,7 @@ class NewZones {
  public:
   explicit NewZones(const World& world) : world_(world) {}
 
-  /// The zone that the group has, else where the wish of the plan puts it.
+  /// The zone that follows from the pod and its node, else the one that the options assume.
   std::string zone_for(const Member& group);
 
  private:

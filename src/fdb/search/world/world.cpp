@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 
+#include "../../model/startup.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
@@ -126,6 +127,7 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   }
   world.has_estimated_sizes = estimate_sizes(world);
   world.sizes = class_sizes(world.groups);
+  world.injected_variables = injected_variables(snapshot);
   compare_specs(world);
   complete_status(world);
   find_listen_addresses(world);

@@ -170,6 +170,8 @@ struct TraceStep {
   Footprint footprint;       ///< once the step is done
   /// The zone of each pod that a rolling update deletes. No snapshot has it for a new pod.
   std::map<std::string, std::string> pod_zones{};
+  /// The value by which the operator groups these pods, if it is not the zone of all of them.
+  std::optional<std::string> deletion_group{};
 };
 
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.

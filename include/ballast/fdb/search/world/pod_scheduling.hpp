@@ -22,7 +22,7 @@ std::set<std::string> nodes_in_zone(const Cluster& cluster, const std::string& z
 class PodScheduling {
  public:
   /// Call it between two passes, before new pods start. It frees the nodes of deleted pods and
-  /// gives each new pod a node and a zone. A pod that fits nowhere stays Pending and is tried again
+  /// gives each new pod a node. A pod that fits nowhere stays Pending and is tried again
   /// after every pass.
   void run(World& world);
 
@@ -32,6 +32,9 @@ class PodScheduling {
 
   /// Whether the zones of new pods come from their nodes.
   [[nodiscard]] bool decides_zones() const { return decides_zones_; }
+  /// The zone that the node's name or its label for the fault domain key suggests, under the name
+  /// that running processes use for it. Empty if there is none.
+  [[nodiscard]] std::string likely_zone(const World& world, const std::string& node) const;
   [[nodiscard]] std::vector<Remark> assumptions(const World& world) const;
 
  private:
@@ -48,7 +51,6 @@ class PodScheduling {
   void start(const World& world);
   void forget_deleted(const World& world);
   void place(World& world, Member& group);
-  [[nodiscard]] std::string zone_of(const World& world, const kube::Machine& node) const;
 
   bool has_started_ = false;
   bool decides_zones_ = false;

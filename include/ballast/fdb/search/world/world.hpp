@@ -39,6 +39,9 @@ struct Member : ProcessGroup {
   int settled_in = 0;  ///< epoch of the world in which its conditions were found to be lasting
   bool has_bound_domain = false;  ///< fault_domain is a logical one, fixed for life
   bool differs_beyond_version{};  ///< its pod would change without an upgrade, too
+  bool has_reloaded{};            ///< its monitor has accepted a configuration since the snapshot
+  std::string rejection{};        ///< why its pod cannot load the monitor configuration
+  std::optional<std::string> reported_zone{};  ///< cache of deletion_zone()
 };
 
 /// What the snapshot's pods of a class tell of sizes.
@@ -143,6 +146,7 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   bool heals_storage = false;       ///< some of these are storage groups
   Captures captures;
   PodScheduling scheduling;
+  std::set<std::string> injected_variables{};  ///< set by a webhook or the image
 
   [[nodiscard]] CommandInputs inputs() const {
     return {&spec, &status, &snapshot->name, &snapshot->name_space};
