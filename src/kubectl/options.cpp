@@ -13,6 +13,7 @@
 #include "../tidb/cli/option_rows.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/glob.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/report/plan_json.hpp"
 #include "help.hpp"
@@ -210,9 +211,13 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
   app.require_subcommand(0, 1);
   CLI::App* plan = app.add_subcommand("plan", "Show what the operator will do for a change");
   CLI::App* analyze = app.add_subcommand("analyze", "Show the health of a cluster");
-  CLI::App* drain = app.add_subcommand("drain", "Plan the drain of nodes");
+  CLI::App* drain = app.add_subcommand("drain", "Plan the drain of nodes or zones");
   add_plan_options(*plan, options);
   drain->add_option("--node", options.nodes, "A node to drain; repeatable")
+      ->type_name("NAME")
+      ->group(kCommonGroup)
+      ->allow_extra_args(false);
+  drain->add_option("--zone", options.zones, "A zone or fault domain to drain; repeatable")
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
@@ -314,8 +319,8 @@ std::string usage_problem(const Options& options) {
       options.kustomization.empty() && options.sets.empty() && options.name_space.empty() &&
       !options.all_namespaces)
     return "plan needs -f FILE, -k DIR, -n NAMESPACE, -A or the NAME of a cluster";
-  if (options.command == "drain" && options.nodes.empty() && !options.wants_one_cluster())
-    return "drain needs --node NAME";
+  if (options.command == "drain" && options.drained_text().empty() && !options.wants_one_cluster())
+    return "drain needs --node NAME or --zone NAME";
   if (options.one_cluster_option.empty()) return "";
   if (options.all_namespaces) return options.one_cluster_option + " cannot be used with -A";
   if (options.command == "analyze" && options.fail_on != cli::FailOn::Nothing)
@@ -324,6 +329,12 @@ std::string usage_problem(const Options& options) {
 }
 
 }  // namespace
+
+std::string Options::drained_text() const {
+  std::vector<std::string> names = nodes;
+  for (const std::string& zone : zones) names.push_back("zone " + zone);
+  return listed(names);
+}
 
 std::optional<int> parse_options(const std::vector<std::string>& words, Options& options,
                                  cli::Streams& streams) {

@@ -38,6 +38,7 @@ struct Options {
   std::vector<std::string> planner_flags;
   bool all_namespaces = false;     ///< -A or --offline was given
   std::vector<std::string> nodes;  ///< to drain
+  std::vector<std::string> zones;  ///< to drain
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
   cli::PlanFormat format = cli::PlanFormat::Text;
   cli::PlanStyle style;
@@ -51,7 +52,11 @@ struct Options {
     return (!cluster.empty() && !all_namespaces) || !one_cluster_option.empty();
   }
   /// Whether the clusters are chosen by the nodes that their pods run on.
-  [[nodiscard]] bool selects_by_node() const { return cluster.empty() && !nodes.empty(); }
+  [[nodiscard]] bool selects_by_node() const {
+    return cluster.empty() && !(nodes.empty() && zones.empty());
+  }
+  /// For example, "n1, zone a".
+  [[nodiscard]] std::string drained_text() const;
   [[nodiscard]] bool reads_all_namespaces() const {
     return all_namespaces || (selects_by_node() && name_space.empty());
   }

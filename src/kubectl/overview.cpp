@@ -177,7 +177,7 @@ Words notes_on(const Options& options, const std::vector<Row>& rows) {
 }
 
 std::string headline_of(const Options& options, const std::vector<Row>& rows) {
-  const std::string nodes = listed(options.nodes);
+  const std::string nodes = options.drained_text();
   if (rows.empty() && options.compares())
     return "Neither revision has a TiDB or FoundationDB cluster.";
   if (rows.empty()) {

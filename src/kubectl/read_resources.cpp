@@ -226,8 +226,9 @@ class ResourceReader {
   void add_node(const doc::Tree& node) {
     doc::Tree trimmed = kube::trimmed_object(node);
     // A planner is told only about the drained nodes that run its pods, but must avoid all of them.
-    if (options_.selects_by_node() && options_.nodes.size() > 1 &&
-        contains(options_.nodes, object_name(node)))
+    if (options_.selects_by_node() && options_.nodes.size() + options_.zones.size() > 1 &&
+        (contains(options_.nodes, object_name(node)) ||
+         contains(options_.zones, zone_of_node(node))))
       doc::map_at(trimmed, "spec").set("unschedulable", doc::Tree::boolean(true));
     out_.add_node(std::move(trimmed));
   }

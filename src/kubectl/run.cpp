@@ -139,7 +139,7 @@ class PluginRun {
       std::erase_if(planner_flags_,
                     [](const auto& flag) { return flag.starts_with("--metrics="); });
     if (captures_.empty() && options_.wants_one_cluster() && options_.selects_by_node())
-      return fail("no TiDB or FoundationDB pod runs on " + join(options_.nodes, ", "));
+      return fail("no TiDB or FoundationDB pod runs on " + options_.drained_text());
     for (Capture& capture : captures_) {
       Row& row = rows_.emplace_back(row_of(capture));
       row.is_touched = capture.is_touched;
@@ -189,12 +189,35 @@ class PluginRun {
     return options_.selects_by_node() ? keep_clusters_on_nodes() : Status();
   }
 
+  /// Whether the cluster has a pod on a node of the zone, or a fault domain of that name.
+  [[nodiscard]] bool is_in_zone(const Capture& capture, const std::string& zone) const {
+    const auto is_used = [&](const std::string& node) { return capture.nodes.contains(node); };
+    const auto has_domain = [&](const doc::Tree& object) {
+      return contains(doc::items_of(object.at({"status", "processGroups"})), zone,
+                      [](const doc::Tree& group) { return text_at(group, {"faultDomain"}); });
+    };
+    return std::ranges::any_of(lookup(surroundings_.nodes_by_zone, zone), is_used) ||
+           std::ranges::any_of(capture.current, has_domain);
+  }
+
+  /// Only the planners know the other kinds of zone, such as a data hall or the label of a store.
+  [[nodiscard]] Words zones_of(const Capture& capture) const {
+    return filtered(options_.zones, [&](const std::string& zone) {
+      return !known_zones_.contains(zone) || !capture.has_pod_list || is_in_zone(capture, zone);
+    });
+  }
+
   /// A cluster whose pods are unknown may be on the nodes, so it stays.
   Status keep_clusters_on_nodes() {
+    for (const std::string& zone : options_.zones) {
+      if (surroundings_.nodes_by_zone.contains(zone) ||
+          std::ranges::any_of(captures_, [&](const Capture& one) { return is_in_zone(one, zone); }))
+        known_zones_.insert(zone);
+    }
     std::erase_if(captures_, [&](const Capture& capture) {
       const auto is_used = [&](const std::string& node) { return capture.nodes.contains(node); };
       return !capture.error && capture.has_pod_list &&
-             std::ranges::none_of(options_.nodes, is_used);
+             std::ranges::none_of(options_.nodes, is_used) && zones_of(capture).empty();
     });
     const auto is_complete = [](const Capture& one) { return !one.error && one.has_pod_list; };
     for (const std::string& node : options_.nodes) {
@@ -239,6 +262,7 @@ class PluginRun {
       if (!options_.selects_by_node() || !capture.has_pod_list || capture.nodes.contains(node))
         words.push_back("--node=" + node);
     }
+    for (const std::string& zone : zones_of(capture)) words.push_back("--zone=" + zone);
     if (options_.fail_on != cli::FailOn::Nothing && options_.command != "analyze")
       words.emplace_back(options_.fail_on == cli::FailOn::Danger ? "--fail-on=danger"
                                                                  : "--fail-on=unchecked");
@@ -322,7 +346,9 @@ class PluginRun {
     if (Status ready = complete(capture); !ready)
       return error_row(capture, to_string(ready.error()));
     add_premise(options_, capture);
-    const bool is_sampled = captures_.size() > 1 && surroundings_.can_sample(capture);
+    // A sample would have only some nodes of a zone.
+    const bool is_sampled =
+        captures_.size() > 1 && options_.zones.empty() && surroundings_.can_sample(capture);
     Row row = planned_row(capture,
                           is_sampled ? Surroundings::Extent::Sample : Surroundings::Extent::Merged);
     if (is_sampled && may_lack_nodes(capture, row))
@@ -384,6 +410,7 @@ class PluginRun {
   std::vector<Capture> captures_;
   std::vector<Row> rows_;
   Surroundings surroundings_;
+  std::set<std::string> known_zones_;  ///< empty if the user has named the cluster
 };
 
 }  // namespace

@@ -145,6 +145,7 @@ void Surroundings::add_node(doc::Tree node) {
   for (const auto& label : doc::entries_of(node.at({"metadata", "labels"})))
     label_keys_.insert(label.first);
   node_names.insert(object_name(node));
+  nodes_by_zone[zone_of_node(node)].insert(object_name(node));
   node_indexes_[object_name(node)] = nodes_.size();
   nodes_.push_back(std::move(node));
 }

@@ -13,6 +13,10 @@
 
 namespace ballast::kubectl {
 
+inline std::string zone_of_node(const doc::Tree& node) {
+  return object_label(node, "topology.kubernetes.io/zone");
+}
+
 class Surroundings {
  public:
   /// How much a planner gets. If each of many clusters got everything, time would grow
@@ -41,7 +45,8 @@ class Surroundings {
   /// Adds kube.json, nodes.json and pvs.json.
   void add_files(Capture& capture, Extent extent) const;
 
-  std::set<std::string> node_names;  ///< from the nodes and the pods
+  std::set<std::string> node_names;                            ///< from the nodes and the pods
+  std::map<std::string, std::set<std::string>> nodes_by_zone;  ///< by their topology label
 
  private:
   using Indexes = std::vector<std::size_t>;

@@ -230,6 +230,14 @@ class Clusters(ReadOnlyTest):
         self.respond("pods", "", DENIED, 1)
         self.assertEqual(self.rows("drain", "--node", "n0")[:2], [1, "db tc/cart error"])
 
+    def test_drain_of_a_zone(self):
+        nodes = [resource("Node", f"n{i}", labels={"topology.kubernetes.io/zone": zone}) for i, zone in enumerate("abbcd")]
+        self.serve(tidbclusters=[tidb("cart"), tidb("shop", "qa")], nodes=nodes, pods=pods_of("cart", first_node=1) + pods_of("shop", "qa"))
+        self.assertEqual(self.rows("drain", "--zone", "b"), [3, "db tc/cart blocked", "qa tc/shop blocked"])
+        self.assertIn("Drain zone a for shop", self.plugin("drain", "--zone", "a").stdout)
+        self.assertEqual(self.rows("drain", "--zone", "d"), [0])
+        self.assertEqual(self.rows("drain", "--zone", "x"), [1, "db tc/cart error", "qa tc/shop error"])
+
     def test_version_of_the_foundationdb_operator(self):
         for version, expected in (("v1.30.0", True), ("v2.33.0", False)):
             operator = pod("operator", {})

@@ -15,7 +15,7 @@ class Drain(PluginTest):
     def setUp(self):
         super().setUp()
         self.pd = copy.deepcopy(PD_RESPONSES)
-        self.volumes, self.claims = [], []
+        self.volumes, self.claims, self.zone_labels = [], [], {}
         for one in self.pods:
             name = one["metadata"]["name"]
             one["spec"]["nodeName"] = f"n{name[-1]}"
@@ -32,7 +32,7 @@ class Drain(PluginTest):
         next(one for one in self.pods if one["metadata"]["name"] == name)["spec"]["nodeName"] = node
 
     def drain(self, *words, without=(), cpu="64"):
-        nodes = [resource("Node", f"n{i}", labels={"kubernetes.io/hostname": f"n{i}"},
+        nodes = [resource("Node", f"n{i}", labels={"kubernetes.io/hostname": f"n{i}"} | self.zone_labels.get(i, {}),
                           status={"allocatable": {"cpu": cpu, "memory": "256Gi", "pods": "110"}}) for i in range(4)]
         files = [("current", as_list([self.cluster])), ("kube", as_list(self.pods + self.claims)), ("nodes", as_list(nodes)),
                  ("pvs", as_list(self.volumes)), *(("pd", json.dumps(one)) for one in self.pd.values())]
@@ -107,6 +107,35 @@ class Drain(PluginTest):
         self.pd["store"]["stores"].append({"store": {"id": 9, "address": "far-tikv-0.far-tikv-peer.qa.svc:20160", "state_name": "Up"}, "status": {}})
         self.pd["store"]["count"] = 4
         self.assertIn("far-tikv-0", assumptions(self.drain("--node", "n0"))["A-OTHER-NODES"])
+
+    def label_nodes(self, zones):
+        self.zone_labels = {i: {"topology.kubernetes.io/zone": zone} for i, zone in enumerate(zones)}
+
+    def test_zone_of_the_nodes(self):
+        self.label_nodes("abca")
+        plan = self.drain("--zone", "a", "--fail-on", "unchecked")
+        self.assertEqual((self.done.returncode, plan["start_commands"][0]), (0, "kubectl cordon -l 'topology.kubernetes.io/zone=a'"))
+        self.assertRegex(self.done.stdout, "failure of no other PD member and of no other TiKV store")
+        self.assertEqual(self.blocks("--zone", "a", "--node", "n1"), ["U-PD-QUORUM", "U-REGION-MAJORITY"])
+        self.assertIn("its zones are a, b", self.drain("--zone", "x")["message"])
+        self.label_nodes("abad")
+        self.assertEqual(self.blocks("--zone", "a"), ["U-PD-QUORUM", "U-REGION-MAJORITY"])
+        self.assertEqual(self.drain("--zone", "d")["result"], "no_change")
+
+    def test_zone_of_the_stores(self):
+        stores = self.pd["store"]["stores"]
+        for store, zone in zip(stores, "abc", strict=True):
+            store["store"]["labels"] = [{"key": "zone", "value": zone}]
+        self.assertEqual(self.drain("--zone", "b")["start_commands"][0], "kubectl cordon n1")
+        self.place("shop-pd-0", "n3")
+        self.assertIn("shop-pd-0", assumptions(self.drain("--zone", "b"))["A-OTHER-NODES"])
+        stores.append({"store": {"id": 9, "address": "far-tikv-0.far-tikv-peer.qa.svc:20160", "state_name": "Up",
+                                 "labels": [{"key": "zone", "value": "b"}]}, "status": {}})
+        self.pd["store"]["count"] = 4
+        self.assertEqual(self.blocks("--zone", "b"), ["U-REGION-MAJORITY"])
+        self.pd["config"]["replication"]["location-labels"] = "zone"
+        self.pd["placement-rules"][0]["location_labels"] = ["zone"]
+        self.assertEqual(self.blocks("--zone", "b"), [])
 
     def test_last_tidb_pods(self):
         self.place("shop-tidb-1", "n0")

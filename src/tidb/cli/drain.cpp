@@ -4,8 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "../model/pd_scheduling.hpp"
+#include "../search/basis/store_changes.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
@@ -38,14 +41,83 @@ Status check_drained_nodes(const Live& live, const Settings& settings) {
   return {};
 }
 
+/// One argument of kubectl cordon, drain and uncordon.
+struct DrainTarget {
+  plan::Subject subject;
+  std::string word;  ///< a node's name, or a selector
+  bool is_selector = false;
+};
+
+/// The nodes that go down together.
+struct DrainScope {
+  std::vector<std::string> names;  ///< for the headline
+  std::vector<std::string> zones;
+  std::set<std::string> nodes;
+  std::vector<DrainTarget> targets;
+  std::set<std::string> zoned_nodes;  ///< all nodes whose zone is known
+
+  void add_node(const std::string& node) {
+    if (nodes.insert(node).second) targets.push_back({{"node", node, ""}, shell_word(node)});
+  }
+};
+
+/// A node is in the zone of its own label, of its stores' labels, and of its pods' node selectors.
+Result<DrainScope> drain_scope(const Live& live, const Settings& settings) {
+  DrainScope scope{settings.drained_nodes, settings.drained_zones, {}, {}, {}};
+  const std::vector<std::string> keys = node_keys_of("zone");
+  std::map<std::string, std::set<std::string>> nodes_by_zone;
+  const auto place = [&](const std::string& zone, const std::string& node) {
+    if (zone.empty()) return;
+    std::set<std::string>& nodes = nodes_by_zone[zone];
+    if (node.empty()) return;
+    nodes.insert(node);
+    scope.zoned_nodes.insert(node);
+  };
+  for (const Machine& node : live.nodes) {
+    for (const std::string& key : keys) place(lookup(node.labels, key), node.name);
+  }
+  for (const Store& store : live.stores) place(zone_of_store(store), "");
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) {
+      place(pinned_value(set.spec, keys), pod.node);
+      if (const Store* store = live.store_of(pod.name)) place(zone_of_store(*store), pod.node);
+    }
+  }
+  for (const std::string& zone : scope.zones) {
+    if (!nodes_by_zone.contains(zone)) {
+      const auto known = mapped(nodes_by_zone, [](const auto& one) { return one.first; });
+      return fail(fmt::format("the input has no zone {}; {}", quoted(zone),
+                              known.empty() ? "no node and no store has a zone label"
+                                            : "its zones are " + listed(known, 20)));
+    }
+    scope.names.push_back("zone " + zone);
+    // A selector also covers the nodes that the input does not list.
+    for (const std::string& key : keys) {
+      const std::size_t before = scope.nodes.size();
+      for (const Machine& node : live.nodes) {
+        if (lookup(node.labels, key) == zone) scope.nodes.insert(node.name);
+      }
+      if (scope.nodes.size() > before)
+        scope.targets.push_back({{"zone", zone, ""}, "-l " + shell_word(key + "=" + zone), true});
+    }
+    for (const std::string& node : nodes_by_zone[zone]) scope.add_node(node);
+  }
+  for (const std::string& node : settings.drained_nodes) scope.add_node(node);
+  return scope;
+}
+
 class DrainPlanner {
  public:
-  DrainPlanner(const Input& input, const std::vector<std::string>& nodes, plan::Plan& plan)
-      : input_(input), live_(input.live), nodes_(nodes), plan_(plan) {
+  DrainPlanner(const Input& input, const DrainScope& scope, plan::Plan& plan)
+      : input_(input), live_(input.live), scope_(scope), plan_(plan) {
     for (const LiveSet& set : all_sets(live_)) {
       for (const LivePod& pod : set.pods) {
-        if (contains(nodes, pod.node)) pods_.push_back({&set, &pod});
-        if (pod.node.empty() && pod.scheduled) unplaced_.push_back(pod.name);
+        const bool may_be_in_zone = !scope.zones.empty() && !scope.zoned_nodes.contains(pod.node);
+        if (scope.nodes.contains(pod.node)) {
+          pods_.push_back({&set, &pod});
+        } else if (pod.scheduled && (pod.node.empty() || may_be_in_zone)) {
+          unplaced_.push_back(pod.name);
+        }
       }
     }
   }
@@ -58,12 +130,22 @@ class DrainPlanner {
     if (pods_.empty()) {
       plan_.result = plan::Outcome::NoChange;
       plan_.headline = fmt::format("No changes. Nothing to do: no database pod of {} runs on {}.",
-                                   cluster, listed(nodes_));
+                                   cluster, listed(scope_.names));
+      const auto others = filtered(
+          live_.stores,
+          [&](const Store& store) {
+            return store.state == StoreState::Up && contains(scope_.zones, zone_of_store(store));
+          },
+          &Store::pod);
+      if (!others.empty())
+        assume("A-OTHER-NODES", fmt::format("the database can do without {}; check the drain for "
+                                            "their own TidbCluster",
+                                            listed(others, 3)));
       return;
     }
     plan_.result = plan::Outcome::Changes;
     plan_.headline =
-        fmt::format("Drain {} for {}: stop {}.", listed(nodes_, 3), cluster,
+        fmt::format("Drain {} for {}: stop {}.", listed(scope_.names, 3), cluster,
                     listed(mapped(pods_, [](const DrainedPod& one) { return one.pod->name; })));
     cordon();
     transfer_pd_leader();
@@ -71,7 +153,7 @@ class DrainPlanner {
       if (row_of(one.set->component).holds_regions()) evict_region_leaders(one);
     }
     evict_pods();
-    check_drain_margins(input_, pods_, plan_);
+    check_drain_margins(input_, pods_, scope_.zones, plan_);
     if (plan_.blocked.empty()) {
       add_instructions();
     } else {
@@ -117,12 +199,13 @@ class DrainPlanner {
   }
 
   void cordon() {
-    for (const std::string& node : nodes_) {
-      add_step("cordon-node", {"node", node, ""}, "no pod may be scheduled on it",
-               plan::json_gate(node + " is cordoned",
-                               fmt::format("kubectl get node {} -o json", shell_word(node)),
-                               ".spec.unschedulable == true"),
-               "kubectl cordon " + shell_word(node));
+    for (const DrainTarget& target : scope_.targets) {
+      add_step("cordon-node", target.subject, "no pod may be scheduled on it",
+               plan::json_gate(target.subject.name + " is cordoned",
+                               fmt::format("kubectl get node {} -o json", target.word),
+                               target.is_selector ? "all(.items[]; .spec.unschedulable == true)"
+                                                  : ".spec.unschedulable == true"),
+               "kubectl cordon " + target.word);
     }
   }
 
@@ -247,7 +330,8 @@ class DrainPlanner {
 
   void evict_pods() {
     Input cordoned = input_;
-    for (Machine& node : cordoned.live.nodes) node.unschedulable |= contains(nodes_, node.name);
+    for (Machine& node : cordoned.live.nodes)
+      node.unschedulable |= scope_.nodes.contains(node.name);
     Capacity capacity(cordoned);
     const Volumes volumes(live_);
     const operators::KubeGates kube(namespace_of(input_));
@@ -284,8 +368,14 @@ class DrainPlanner {
   }
 
   void add_instructions() {
-    const std::string nodes = joined(nodes_, " ", shell_word);
-    afterwards_.insert(afterwards_.begin(), "kubectl uncordon " + nodes);
+    // kubectl takes either names or one selector.
+    auto selections = filtered(scope_.targets, &DrainTarget::is_selector, &DrainTarget::word);
+    const auto names =
+        filtered(scope_.targets, std::not_fn(&DrainTarget::is_selector), &DrainTarget::word);
+    if (!names.empty()) selections.push_back(joined(names, " "));
+    afterwards_.insert(afterwards_.begin(), joined(selections, "; ", [](const std::string& words) {
+                         return "kubectl uncordon " + words;
+                       }));
     // The operator keeps TiDB's slow log in an emptyDir, and v2 also the pre-stop tools.
     const bool has_empty_dir = std::ranges::any_of(pods_, [&](const DrainedPod& one) {
       const Component c = one.set->component;
@@ -293,13 +383,16 @@ class DrainPlanner {
                                       (c == Component::Tikv || c == Component::Ticdc));
     });
     append_all(plan_.notes, removals_);
+    const auto drain = [&](const std::string& words) {
+      return fmt::format("kubectl drain {} --ignore-daemonsets{}", words,
+                         has_empty_dir ? " --delete-emptydir-data" : "");
+    };
     plan_.notes.push_back(
         {"N-DRAIN",
-         fmt::format("when the leaders have moved, run: kubectl drain {} --ignore-daemonsets{}",
-                     nodes,
-                     has_empty_dir ? " --delete-emptydir-data. This also deletes the emptyDir "
-                                     "volumes of other applications"
-                                   : "")});
+         fmt::format("when the leaders have moved, run: {}{}", joined(selections, "; ", drain),
+                     has_empty_dir
+                         ? ". This also deletes the emptyDir volumes of other applications"
+                         : "")});
     plan_.notes.push_back(
         {"N-AFTER-DRAIN", "after the maintenance, run: " + joined(afterwards_, "; ")});
   }
@@ -316,10 +409,10 @@ class DrainPlanner {
 
   const Input& input_;
   const Live& live_;
-  const std::vector<std::string>& nodes_;
+  const DrainScope& scope_;
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;
-  std::vector<std::string> unplaced_;      ///< the pods whose node is not known
+  std::vector<std::string> unplaced_;      ///< the pods whose node or zone is not known
   std::vector<std::string> afterwards_;    ///< the commands that end the maintenance
   std::vector<plan::CodedText> removals_;  ///< what to do instead if a node does not return
   bool is_evicting_ = false;
@@ -329,10 +422,12 @@ class DrainPlanner {
 
 Result<plan::Plan> plan_drain(const Input& input, const Settings& settings) {
   if (Status known = check_drained_nodes(input.live, settings); !known) return fail(known.error());
+  const Result<DrainScope> scope = drain_scope(input.live, settings);
+  if (!scope) return fail(scope.error());
   plan::Plan plan = plan_head(input, shaping_options(settings));
   plan.assumptions = settings.assumptions;
   add_input_remarks(input.live, plan);
-  DrainPlanner(input, settings.drained_nodes, plan).run();
+  DrainPlanner(input, *scope, plan).run();
   return plan;
 }
 

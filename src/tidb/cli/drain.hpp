@@ -17,11 +17,13 @@ struct DrainedPod {
   const LivePod* pod;
 };
 
-/// The plan for Settings::drained_nodes. It depends only on the running state. Fails if the nodes
-/// of the pods are not known, or if no input has one of the nodes.
+/// The plan for the nodes and zones of the settings. It depends only on the running state. Fails if
+/// the nodes of the pods are not known, or if no input has one of the nodes or zones.
 Result<plan::Plan> plan_drain(const Input& input, const Settings& settings);
 
-/// Adds the margins, blocks, warnings and assumptions for the moment when all `pods` are down.
-void check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods, plan::Plan& plan);
+/// Adds the margins, blocks, warnings and assumptions for the moment when all `pods` are down,
+/// and with them the stores that other TidbClusters have in the `zones`.
+void check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods,
+                         const std::vector<std::string>& zones, plan::Plan& plan);
 
 }  // namespace ballast::tidb

@@ -18,15 +18,18 @@ namespace {
 
 class DrainMargins {
  public:
-  DrainMargins(const Input& input, const std::vector<DrainedPod>& pods, plan::Plan& plan)
-      : input_(input), live_(input.live), pods_(pods), plan_(plan) {}
+  DrainMargins(const Input& input, const std::vector<DrainedPod>& pods,
+               const std::vector<std::string>& zones, plan::Plan& plan)
+      : input_(input), live_(input.live), pods_(pods), zones_(zones), plan_(plan) {}
 
   void check() {
     for (const ComponentRow& row : kComponentTable) {
       const auto is_of_row = [&](const DrainedPod& one) {
         return one.set->component == row.component;
       };
-      if (std::ranges::none_of(pods_, is_of_row)) continue;
+      // The zone may have stores of another TidbCluster.
+      const bool may_lose_stores = row.holds_regions() && !zones_.empty() && !live_.stores.empty();
+      if (std::ranges::none_of(pods_, is_of_row) && !may_lose_stores) continue;
       if (row.is_member()) {
         check_quorum();
       } else if (row.holds_regions()) {
@@ -36,11 +39,22 @@ class DrainMargins {
       }
     }
     check_rollouts();
+    if (!zones_.empty() && !is_down_ && !tolerated_.empty()) {
+      plan_.notes.push_back(
+          {"N-DRAIN-TOLERANCE", "during the drain, the database tolerates the failure of " +
+                                    joined(tolerated_, " and of ")});
+    }
   }
 
  private:
   [[nodiscard]] bool stops(const std::string& pod) const {
-    return contains(pods_, pod, [](const DrainedPod& one) { return one.pod->name; });
+    const Store* store = live_.store_of(pod);
+    return contains(pods_, pod, [](const DrainedPod& one) { return one.pod->name; }) ||
+           (store != nullptr && contains(zones_, zone_of_store(*store)));
+  }
+
+  void tolerate(std::int64_t count, const std::string& what) {
+    tolerated_.push_back(count > 0 ? counted(count, "more " + what) : "no other " + what);
   }
 
   /// PD notices a failure later than the kubelet does.
@@ -59,6 +73,7 @@ class DrainMargins {
   }
 
   void block(const char* code, std::string text, std::string remedy) {
+    is_down_ = true;
     if (input_.options.allow_unsafe) return warn(code, plan::Severity::Danger, std::move(text));
     plan::Blocked& blocked = plan_.blocked.emplace_back();
     blocked.code = code;
@@ -93,7 +108,7 @@ class DrainMargins {
     assume_elsewhere(Component::Pd, filtered(live_.members, std::not_fn(is_down), &Member::name));
     if (!live_.members_known)
       plan_.assumptions.push_back({"A-MEMBERS", "all PD members are healthy"});
-    if (left > all / 2) return;
+    if (left > all / 2) return tolerate(left - (all / 2 + 1), "PD member");
     block("U-PD-QUORUM",
           fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", down.size(),
                       all, listed(down), all / 2 + 1),
@@ -129,16 +144,23 @@ class DrainMargins {
     for (const DrainedPod& one : pods_) stopping.insert(one.pod->name);
     if (std::string text = leader_obstacle(input_, stopping); !text.empty())
       warn("W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text));
-    if (!loss) return;
+    if (!loss) {
+      std::int64_t spare = voters;
+      for (std::size_t set = 0; set < layout.set_count(); ++set)
+        spare = std::min(spare, (layout.voters(set) - 1) / 2 - layout.most_on(set, is_down, true));
+      return tolerate(spare, "TiKV store");
+    }
     block("U-REGION-MAJORITY",
           fmt::format(
               "{} would be down ({}), so a Region{} can lose {} of its {}",
               counted(down.size(), "TiKV store"), listed(down),
               layout.set_count() > 1 ? " of rule " + layout.replicas_of(loss->set)[0]->name : "",
               loss->lost, counted(loss->voters, "replica")),
-          down.size() == 1
-              ? "first give these Regions at least 3 voters"
-              : "first repair the failed stores, add stores, or move one TiKV pod at a time");
+          down.size() == 1 ? "first give these Regions at least 3 voters"
+          : zones_.empty()
+              ? "first repair the failed stores, add stores, or move one TiKV pod at a time"
+              : "first repair the failed stores and spread the replicas over three zones with PD's "
+                "location-labels, or drain one node at a time");
   }
 
   void assume_rules(const StoreChanges& changes, std::int64_t voters) {
@@ -208,14 +230,17 @@ class DrainMargins {
   const Input& input_;
   const Live& live_;
   const std::vector<DrainedPod>& pods_;
+  const std::vector<std::string>& zones_;
   plan::Plan& plan_;
+  std::vector<std::string> tolerated_;  ///< the further failures that PD and TiKV survive
+  bool is_down_ = false;
 };
 
 }  // namespace
 
 void check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods,
-                         plan::Plan& plan) {
-  DrainMargins(input, pods, plan).check();
+                         const std::vector<std::string>& zones, plan::Plan& plan) {
+  DrainMargins(input, pods, zones, plan).check();
 }
 
 }  // namespace ballast::tidb

@@ -143,7 +143,9 @@ Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams&
 
 Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
   const auto plan = plan_drain(input_of(loaded, settings), settings);
-  if (!plan) return operators::refusal({"E015", "--node", plan.error().message});
+  if (!plan)
+    return operators::refusal(
+        {"E015", settings.drained_zones.empty() ? "--node" : "--zone", plan.error().message});
   operators::OwnForms own;
   own.needs_attention = contains(plan->assumptions, "A-OTHER-NODES", &plan::CodedText::code);
   return operators::present(kProgram, settings, *plan, own, streams);
@@ -179,8 +181,8 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   }
   if (command == "convert" && settings.convert_to.empty())
     return wrong_usage("convert needs --to clusters, --to groups or --to list");
-  if (command == "drain" && settings.drained_nodes.empty())
-    return wrong_usage("drain needs --node NAME");
+  if (command == "drain" && settings.drained_nodes.empty() && settings.drained_zones.empty())
+    return wrong_usage("drain needs --node NAME or --zone NAME");
   if (command == "drain" && (!settings.desired.empty() || !settings.sets.empty()))
     return wrong_usage("drain checks the running cluster, so it takes no --desired or --set");
   if (const auto error = read_files(settings)) return refuse(*error);

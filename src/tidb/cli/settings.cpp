@@ -90,6 +90,9 @@ cli::OptionTable database_rows(Settings& s) {
       TableRow{"node", "drain", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drained_nodes, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain this node; repeatable"}.for_one_cluster(),
+      TableRow{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
+       cli::field::texts(s.drained_zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
+       "drain all nodes of this zone together; repeatable"}.for_one_cluster(),
   };
 }
 
@@ -170,7 +173,7 @@ cli::Usage usage() {
        "  htidb convert --to clusters --current live.yaml --set +big.tikv.replicas=3", "",
        std::string(operators::kExitStatuses)},
       {{"plan", "list the operator's steps, with their reasons and waits"},
-       {"drain", "check whether nodes can be drained, and list what to do first"},
+       {"drain", "check whether nodes or a zone can be drained, and list what to do first"},
        {"show", "list the sets, pods, members and stores, and any inconsistencies"},
        {"convert", "print the desired state in another format"}}};
 }

@@ -23,6 +23,7 @@ struct Settings : operators::CommonSettings {
   std::string convert_to;                    ///< "list", "clusters" or "groups"
   std::vector<plan::CodedText> assumptions;  ///< from a directory that kubectl ballast saved
   std::vector<std::string> drained_nodes{};
+  std::vector<std::string> drained_zones{};
 };
 
 inline constexpr operators::Program kProgram{"htidb", "E020", "E015"};

@@ -273,6 +273,13 @@ std::vector<std::string> node_keys_of(const std::string& label) {
   return {label, "topology.kubernetes.io/" + label, "failure-domain.beta.kubernetes.io/" + label};
 }
 
+std::string zone_of_store(const Store& store) {
+  for (const auto& [label, value] : store.labels) {
+    if (is_short_for("zone", label)) return value;
+  }
+  return "";
+}
+
 std::string pinned_value(const SetSpec& set, const std::vector<std::string>& keys) {
   for (const std::string& key : keys) {
     const auto selector = set.placement.node_selector.find(key);

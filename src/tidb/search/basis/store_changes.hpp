@@ -43,6 +43,9 @@ inline ReplicaLayout layout_of(const StoreChanges& changes) {
 /// The one value that the set's node selector or required node affinity fixes for any of the keys.
 std::string pinned_value(const SetSpec& set, const std::vector<std::string>& keys);
 
+/// The zone in the store's location labels; empty if it has none.
+std::string zone_of_store(const Store& store);
+
 /// The node labels from which the operator takes a store label, best first.
 std::vector<std::string> node_keys_of(const std::string& label);
 
