@@ -18,5 +18,6 @@ ballast_script_test(kubernetes/spellings kubernetes kubernetes/spellings.py --bi
 ballast_script_test(operator/fdb-fields operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-crd operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin" --crd)
 ballast_script_test(operator/differences operator operator/differences_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/fdb-clients operator operator/fdb_clients_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-watch operator operator/fdb_watch_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/evidence operator operator/evidence_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -221,11 +221,44 @@ void read_data(const MapReader& data, Database& db) {
 }
 
 void read_clients(const MapReader& clients, Database& db) {
+  constexpr std::int64_t kMostClients = 1'000'000'000;  // keeps sums of counts from overflowing
+  const auto count = [&](const MapReader& node, std::string_view key, std::int64_t at_least) {
+    return std::max(at_least, std::min(whole(node, key).value_or(0), kMostClients));
+  };
+  db.connected.count = count(clients, "count", 0);
   for (const MapReader& node : clients.children("supported_versions")) {
-    ClientVersion version{node.string("client_version"), node.string("protocol_version"), {}};
-    for (const MapReader& client : node.children("max_protocol_clients"))
-      version.clients.emplace_back(client.string("address"), client.string("log_group"));
-    db.clients.push_back(std::move(version));
+    const auto sample = [&](std::string_view key) {
+      return mapped(node.children(key), [](const MapReader& client) {
+        return std::pair(client.string("address"), client.string("log_group"));
+      });
+    };
+    ClientLibrary library;
+    library.sample = sample("connected_clients");
+    library.newest_sample = sample("max_protocol_clients");
+    db.clients.push_back(
+        {node.string("client_version"), node.string("protocol_version"), library.newest_sample});
+    const auto version = parse_version(node.string("client_version"));
+    if (!version) continue;
+    library.version = *version;
+    for (const auto& client : library.newest_sample) append_once(library.sample, client);
+    library.count = count(node, "count", std::ssize(library.sample));
+    library.newest_count = count(node, "max_protocol_count", std::ssize(library.newest_sample));
+    db.connected.libraries.push_back(std::move(library));
+  }
+}
+
+void read_backups(const MapReader& layer, Backups& backups) {
+  backups.is_paused = layer.flag("paused");
+  for (const auto& [id, value] : layer.value("instances").entries()) {
+    const MapReader agent = MapReader::lenient(&value);
+    backups.agents.push_back({parse_version(agent.string("version")).value_or(Version()),
+                              agent.string("networkAddress")});
+  }
+  for (const auto& [name, value] : layer.value("tags").entries()) {
+    const MapReader tag = MapReader::lenient(&value);
+    backups.tags.push_back({name, tag.flag("running_backup"),
+                            tag.string("current_status") == "has errored",
+                            whole(tag, "last_restorable_seconds_behind")});
   }
 }
 
@@ -300,6 +333,8 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
   read_data(section.child("data"), db);
   read_logs(section, db);
   read_clients(section.child("clients"), db);
+  read_backups(section.child("layers").child("backup"), db.backups);
+  db.tenant_mode = section.child("configuration").string("tenant_mode");
 }
 
 }  // namespace

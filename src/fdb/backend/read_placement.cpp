@@ -85,7 +85,9 @@ void read_labels(MapReader reader, ClusterSpec& spec, const std::string& name) {
   reader.texts("processClassLabels", spec.class_labels);
   if (spec.class_labels.empty()) spec.class_labels = {"foundationdb.org/fdb-process-class"};
   reader.boolean("filterOnOwnerReference", spec.filter_on_owner);
-  reader.ignore({"resourceLabels"});
+  reader.pairs("resourceLabels", spec.resource_labels);
+  for (const auto& [key, value] : spec.resource_labels)
+    spec.config_map_metadata["labels." + key] = value;
   reader.finish();
 }
 

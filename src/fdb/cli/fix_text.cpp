@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <fmt/format.h>
 
+#include "ballast/core/shell.hpp"
 #include "present.hpp"
 
 namespace ballast::fdb {
@@ -19,9 +20,11 @@ std::string coordinator_text(const FixedCoordinator& row) {
 
 }  // namespace
 
-std::string fixed_addresses_to_text(const FixedAddresses& fixed) {
+std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::string& obstacle) {
   std::string text = fmt::format("current  {}\n", fixed.before);
-  if (!fixed.changes()) {
+  if (!obstacle.empty()) {
+    text += "New addresses cannot repair this cluster. " + obstacle + "\n";
+  } else if (!fixed.changes()) {
     text +=
         "The connection string already has the address of every coordinator. Nothing needs to "
         "change.\n";
@@ -44,8 +47,10 @@ std::string fixed_addresses_to_text(const FixedAddresses& fixed) {
   return text;
 }
 
-std::string fixed_addresses_to_shell(const FixedAddresses& fixed) {
+std::string fixed_addresses_to_shell(const FixedAddresses& fixed, const std::string& obstacle) {
   std::string text = "#!/bin/sh\n";
+  if (!obstacle.empty())
+    return fmt::format("{}echo {} >&2\nexit 1\n", text, shell_quoted(obstacle));
   if (!fixed.changes()) return text + "echo 'nothing to do'\n";
   text += "# from " + fixed.before + "\n# to   " + fixed.after + "\nset -e\n";
   for (const plan::Remedy& step : fixed.steps) {
@@ -55,13 +60,15 @@ std::string fixed_addresses_to_shell(const FixedAddresses& fixed) {
   return text;
 }
 
-report::Document fixed_addresses_document(const FixedAddresses& fixed) {
+report::Document fixed_addresses_document(const FixedAddresses& fixed,
+                                          const std::string& obstacle) {
   report::Document document;
   document.tool = "hfdb";
   document.options.set("subcommand", "fix-addresses");
   document.summary.set("connection_string", fixed.before)
       .set("connection_string_to_set", fixed.after)
       .set("changes", fixed.changes());
+  if (!obstacle.empty()) document.findings.push_back({Severity::Error, "not-repairable", obstacle});
   report::DataTable coordinators{"coordinators", {"before", "group", "after"}, {}};
   for (const FixedCoordinator& row : fixed.coordinators) {
     coordinators.rows.push_back(

@@ -268,11 +268,14 @@ Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                   "the cluster's status has no connection string");
   }
   const FixedAddresses fixed = fix_addresses(loaded.snapshot);
-  streams.out(settings.format == Format::Shell
-                  ? fixed_addresses_to_shell(fixed)
-                  : render_answer(settings,
-                                  with_remarks(fixed_addresses_document(fixed), loaded.snapshot),
-                                  fixed_addresses_to_text(fixed)));
+  const std::string obstacle = repair_obstacle(loaded.snapshot, fixed);
+  streams.out(
+      settings.format == Format::Shell
+          ? fixed_addresses_to_shell(fixed, obstacle)
+          : render_answer(settings,
+                          with_remarks(fixed_addresses_document(fixed, obstacle), loaded.snapshot),
+                          fixed_addresses_to_text(fixed, obstacle)));
+  if (!obstacle.empty()) return cli::kBlocked;
   return settings.detailed_exit_code && fixed.changes() ? cli::kHasChanges : cli::kDone;
 }
 

@@ -70,9 +70,9 @@ std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster);
 report::Document analysis_document(const Analysis& analysis, const Cluster& cluster);
 
 /// Both connection strings, where each coordinator is now, and the steps.
-std::string fixed_addresses_to_text(const FixedAddresses& fixed);
+std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::string& obstacle);
 /// The steps as a script that stops at the first that fails.
-std::string fixed_addresses_to_shell(const FixedAddresses& fixed);
-report::Document fixed_addresses_document(const FixedAddresses& fixed);
+std::string fixed_addresses_to_shell(const FixedAddresses& fixed, const std::string& obstacle);
+report::Document fixed_addresses_document(const FixedAddresses& fixed, const std::string& obstacle);
 
 }  // namespace ballast::fdb

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "../model/container_names.hpp"
+#include "../model/resource_labels.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/state_files.hpp"
@@ -67,8 +68,8 @@ class Objects {
  private:
   [[nodiscard]] Tree labels(const Member& group) const {
     Tree labels = texts(world_.spec.match_labels);
-    labels.set(world_.spec.class_labels.front(), text(name(group.process_class)));
-    labels.set(world_.spec.id_labels.front(), text(group.id));
+    for (const auto& [key, value] : all_resource_labels(world_.spec, group))
+      labels.set(key, text(value));
     return labels;
   }
 

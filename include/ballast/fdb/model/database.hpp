@@ -35,6 +35,40 @@ struct ClientVersion {
   std::vector<std::pair<std::string, std::string>> clients;  ///< address, log group
 };
 
+/// One release of the client library. A sample lists addresses and log groups.
+struct ClientLibrary {
+  Version version;
+  std::int64_t count = 0;  ///< of all clients that have loaded it
+  std::vector<std::pair<std::string, std::string>> sample;
+  /// The clients that have no newer protocol. One library of each protocol has them all.
+  std::int64_t newest_count = 0;
+  std::vector<std::pair<std::string, std::string>> newest_sample;
+};
+
+struct Clients {
+  std::int64_t count = 0;
+  std::vector<ClientLibrary> libraries;
+};
+
+struct BackupAgent {
+  Version version;
+  std::string host;  ///< empty if its release does not report it
+};
+
+struct BackupTag {
+  std::string name;
+  bool is_running = false;
+  bool has_failed = false;
+  std::optional<std::int64_t> seconds_behind;  ///< of the last restorable version
+};
+
+/// What the backup agents report in `cluster.layers.backup`.
+struct Backups {
+  std::vector<BackupAgent> agents;
+  std::vector<BackupTag> tags;
+  bool is_paused = false;
+};
+
 /// A server that belongs to no group of the object: of other objects of the same database, or of
 /// nobody that is known. Coordinators are judged by all servers, groups by their own.
 struct ForeignProcess {
@@ -91,6 +125,9 @@ struct Database {
   double datacenter_lag_seconds{};  ///< of the remote region
   bool is_healing{};                ///< the data distributor is restoring missing replicas
   bool reports_healthy{};           ///< client.database_status.healthy
+  Clients connected{};
+  Backups backups{};
+  std::string tenant_mode{};  ///< empty: not reported
 };
 
 }  // namespace ballast::fdb

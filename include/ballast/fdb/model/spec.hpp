@@ -272,6 +272,7 @@ struct ClusterSpec {
   SpecFields fields;
   Version operator_version{};  ///< the release that reconciles this spec; unknown means the newest
   std::vector<std::string> sidecar_variables{};
+  Pairs resource_labels{};
 
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "ballast/core/listed.hpp"
+#include "ballast/core/units.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/exclusions.hpp"
@@ -70,6 +71,23 @@ std::vector<TerminatingResource> terminating_of(const World& world) {
   return list;
 }
 
+void add_backup_problems(const Backups& backups, std::vector<Remark>& found) {
+  // The agents save the mutation log about every 20 s.
+  constexpr std::int64_t kMostBackupLag = 600;
+  for (const BackupTag& tag : backups.tags) {
+    const bool lags = tag.seconds_behind.value_or(0) > kMostBackupLag;
+    if (!tag.has_failed && !(tag.is_running && (lags || backups.is_paused))) continue;
+    std::string text = fmt::format("the backup {} {}", tag.name,
+                                   tag.has_failed      ? "has failed"
+                                   : backups.is_paused ? "is paused"
+                                                       : "lags");
+    if (lags)
+      text += fmt::format("; its last restorable version is {} old",
+                          duration_text(*tag.seconds_behind));
+    found.push_back({"backup-lag", std::move(text)});
+  }
+}
+
 std::vector<Remark> problems_of(const Cluster& cluster) {
   constexpr double kMostLag = 60;  // seconds; above it, the operator does not configure
   const Database& db = cluster.database;
@@ -98,6 +116,7 @@ std::vector<Remark> problems_of(const Cluster& cluster) {
   }
   if (std::string low = low_zone_tolerance(cluster); !low.empty())
     found.push_back({"degraded", std::move(low)});
+  add_backup_problems(db.backups, found);
   if (db.is_locked) found.push_back({"locked", "the database is locked"});
   if (!db.data_is_healthy) found.push_back({"data-unhealthy", "data distribution is not healthy"});
   if (!db.messages.empty())

@@ -5,6 +5,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/listed.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/fdb/model/address.hpp"
 #include "ballast/fdb/model/identity.hpp"
@@ -14,12 +15,18 @@ namespace {
 
 const ProcessGroup* holder_of(const Cluster& cluster, const std::string& host) {
   return find_where(cluster.groups, [&](const ProcessGroup& group) {
-    return contains(group.addresses, host) || (group.pod && contains(group.pod->public_ips, host));
+    return contains(group.addresses, host) ||
+           (group.pod && contains(group.pod->public_ips, host)) ||
+           host == cluster.dns_name(pod_name(cluster.name, group.process_class, group.number),
+                                    cluster.spec.routing);
   });
 }
 
 /// Where the group is now: what its pod says, else the latest address that the status knows.
 std::string host_now(const ProcessGroup& group, const std::string& before) {
+  // A DNS name follows its pod.
+  if (!contains(group.addresses, before) && !(group.pod && contains(group.pod->public_ips, before)))
+    return before;
   if (group.pod && !group.pod->public_ips.empty()) return group.pod->public_ips.front();
   return group.addresses.empty() ? before : group.addresses.back();
 }
@@ -88,8 +95,52 @@ FixedAddresses fix_addresses(const Cluster& cluster) {
     fixed.coordinators.push_back(std::move(row));
   }
   fixed.after = to_string(*connection);
-  if (fixed.changes()) fixed.steps = steps_for(cluster, fixed.after);
+  if (fixed.changes() && repair_obstacle(cluster, fixed).empty())
+    fixed.steps = steps_for(cluster, fixed.after);
   return fixed;
+}
+
+std::string repair_obstacle(const Cluster& cluster, const FixedAddresses& fixed) {
+  const Database& db = cluster.database;
+  const bool is_known = db.is_given && db.coordinators_given;
+  if (is_known && db.quorum_reachable) return "";
+  std::vector<std::string> unknown;
+  std::vector<std::string> without_pod;
+  for (const FixedCoordinator& row : fixed.coordinators) {
+    const auto answers = [&](const CoordinatorState& one) {
+      return one.is_reachable && to_string(one.address) == row.before;
+    };
+    if (is_known && std::ranges::any_of(db.coordinators, answers)) continue;
+    const ProcessGroup* group = cluster.find(row.group);
+    if (group == nullptr) {
+      // The other objects of the database repair their own coordinators.
+      if (!cluster.spec.shares_database()) unknown.push_back(row.before);
+    } else if (!group->pod || group->pod->public_ips.empty()) {
+      without_pod.push_back(group->id);
+    }
+  }
+  const std::size_t all = fixed.coordinators.size();
+  const std::size_t found = all - unknown.size() - without_pod.size();
+  if (found > all / 2) {
+    if (fixed.changes() || !is_known) return "";
+    return fmt::format(
+        "No quorum of the coordinators is reachable, but none of this cluster's has a new address. "
+        "Check their processes, the network and the TLS settings{}.",
+        cluster.spec.shares_database()
+            ? ", and run fix-addresses for the other clusters of the database"
+            : "");
+  }
+  std::string text = fmt::format(
+      "Only {} of {} coordinators can be located, and a quorum needs {}.", found, all, all / 2 + 1);
+  if (!without_pod.empty())
+    text += fmt::format(" First start the pods of {}.", listed(without_pod));
+  if (!unknown.empty()) {
+    text += fmt::format(
+        " No process group has or had the address {}. Find the pods that have coordination-* files "
+        "below /var/fdb/data, and put their addresses into the connection string by hand.",
+        listed(unknown));
+  }
+  return text;
 }
 
 }  // namespace ballast::fdb

@@ -15,12 +15,13 @@
 #include "ballast/fdb/search/world/changes.hpp"
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "client_names.hpp"
 
 namespace ballast::fdb {
 
 namespace {
 
-/// A client that knows the wanted protocol, or a newer one: it is taken to know the older ones too.
+/// The operator's guess: a client with a newer library also has the desired one.
 bool speaks(const std::optional<Version>& client, const Version& wanted) {
   return client && (is_protocol_compatible(*client, wanted) || *client >= wanted);
 }
@@ -34,7 +35,40 @@ std::set<std::string> own_hosts(const World& world) {
   return hosts;
 }
 
+std::string host_of_client(const Client& client) {
+  return parse_address(client.first).value_or(Address()).host;
+}
+
 }  // namespace
+
+std::string pod_of_client(const World& world, const Client& client) {
+  const std::string host = host_of_client(client);
+  for (const ProcessGroup& group : world.snapshot->groups) {
+    const auto is_there = [&](const Process& process) {
+      return contains(process.addresses, host, &Address::host);
+    };
+    if (group.pod && !host.empty() &&
+        (group.pod->own_ip == host || std::ranges::any_of(group.processes, is_there)))
+      return group.pod->name;
+  }
+  for (const ForeignProcess& other : world.snapshot->database.foreign) {
+    if (contains(other.process.addresses, host, &Address::host)) return other.group;
+  }
+  return "";
+}
+
+bool is_backup_agent(const World& world, const Client& client) {
+  const std::string host = host_of_client(client);
+  return !host.empty() && contains(world.db.backups.agents, host, &BackupAgent::host);
+}
+
+std::string client_text(const World& world, const Client& client) {
+  const std::string pod = pod_of_client(world, client);
+  return fmt::format("{} ({}{})", client.first, client.second,
+                     is_backup_agent(world, client) ? ", in the pod of a backup agent"
+                     : pod.empty()                  ? ""
+                                                    : ", in the cluster's own pod " + pod);
+}
 
 std::vector<std::pair<std::string, std::string>> unsupported_clients(const World& world) {
   const auto& ignored = world.spec.automation.ignored_log_groups;
@@ -106,9 +140,8 @@ void check_client_compatibility(World& world) {
     world.end_pass(60);
     return;
   }
-  std::string unsupported;
-  for (const auto& [address, log_group] : unsupported_clients(world))
-    unsupported += fmt::format("{}{} ({})", unsupported.empty() ? "" : ", ", address, log_group);
+  const std::string unsupported = joined(
+      unsupported_clients(world), ", ", [&](const Client& one) { return client_text(world, one); });
   if (unsupported.empty()) return;
   world.block(
       self, "client-versions", {},

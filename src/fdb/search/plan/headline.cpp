@@ -90,6 +90,17 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
   return text;
 }
 
+/// A single leaf of a placement rule, such as the value of a label, does not say what was edited.
+void name_whole_rules(std::vector<plan::Change>& changes) {
+  for (plan::Change& change : changes) {
+    for (const std::string_view rule :
+         {".podAntiAffinity", ".podAffinity", ".nodeAffinity", ".topologySpreadConstraints"}) {
+      if (change.path.find(rule) != std::string::npos)
+        change = {std::string(rule.substr(1)), Value::map(), Value::map()};
+    }
+  }
+}
+
 /// What the user edited besides the version, followed by its effects. Empty if nothing changes.
 std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
                          const plan::Plan& plan) {
@@ -120,6 +131,7 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
            is_within(change.path, "spec.processCounts") ||
            (has_density && change.path.ends_with("ServersPerPod"));
   });
+  name_whole_rules(fields);
   if (!fields.empty()) parts.push_back(plan::changes_in_short(fields));
   return join(parts, "; ") + (parts.empty() || effects.empty() ? "" : ". Result: ") +
          join(effects, "; ");

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "../pass/client_names.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/shell.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -331,12 +332,29 @@ class Table : RemedyContext {
   void clients() {
     std::set<std::string> names(desired.automation.ignored_log_groups.begin(),
                                 desired.automation.ignored_log_groups.end());
-    for (const auto& client : unsupported_clients(simulation.world)) names.insert(client.second);
+    const World& world = simulation.world;
+    bool has_agent = false;
+    bool has_application = false;
+    for (const Client& client : unsupported_clients(world)) {
+      names.insert(client.second);
+      const bool is_agent = is_backup_agent(world, client);
+      has_agent = has_agent || is_agent;
+      has_application = has_application || (!is_agent && pod_of_client(world, client).empty());
+    }
     const std::vector<std::string> list(names.begin(), names.end());
-    add("upgrade these clients first, or ignore them if you know that they are not needed",
+    // An agent has a single library, so it cannot be upgraded before the database.
+    add(has_application
+            ? "upgrade these clients first, or ignore them if you know that they are not needed"
+        : has_agent ? "ignore their log group, and set the version of the FoundationDBBackup right "
+                      "after the restart"
+                    : "end the fdbcli sessions in these pods, or ignore their log group",
         fmt::format("automationOptions.ignoreLogGroupsForUpgrade=[{}]", fmt::join(list, ",")),
         [list](ClusterSpec& s) { s.automation.ignored_log_groups = list; });
-    costs(Loss::Service, "these clients cannot reach the database after the upgrade");
+    if (has_application) {
+      costs(Loss::Service, "these clients cannot reach the database after the upgrade");
+    } else if (has_agent) {
+      costs(Loss::Effort, "backups stop until the agents run the new version");
+    }
   }
 
   void downgrade() {

@@ -21,6 +21,12 @@ std::set<std::string> stateful_zones(const WarningList& list) {
         !group.fault_domain.empty())
       zones.insert(group.fault_domain);
   }
+  // The operator chooses among the processes of all objects of the database.
+  for (const ForeignProcess& other : list.simulation.world.db.foreign) {
+    if (!other.is_assumed && !other.process.is_excluded &&
+        list.desired.is_eligible_coordinator(other.process.process_class))
+      zones.insert(other.process.zone);
+  }
   return zones;
 }
 

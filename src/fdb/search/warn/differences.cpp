@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "../../model/resource_labels.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/sha256.hpp"
@@ -45,7 +46,7 @@ constexpr auto kFieldRules = std::to_array<FieldRule>({
     {"labels.processGroupIDLabels", Coverage::Reported,
      "The operator relabels pods and PVCs, and may lose track of existing ones."},
     {"labels.resourceLabels", Coverage::Reported,
-     "The operator relabels pods, PVCs, services and the ConfigMap."},
+     "The labels override those by which the operator finds its pods and PVCs."},
     {"lockOptions.lockKeyPrefix", Coverage::Reported,
      "Operators with different prefixes no longer share a lock."},
     {"configMap.data.cluster-file", Coverage::Reported,
@@ -445,9 +446,20 @@ class DifferenceReview {
     }
   }
 
+  /// The operator keeps track of its resources if they already have the labels that it selects by.
+  [[nodiscard]] bool keeps_resources_selected() const {
+    return std::ranges::all_of(snapshot_.groups, [&](const ProcessGroup& group) {
+      const ResourceLabels selecting = selecting_labels(desired_, group);
+      return std::ranges::includes(all_resource_labels(old_, group), selecting) &&
+             std::ranges::includes(all_resource_labels(desired_, group), selecting);
+    });
+  }
+
   void apply_rules(plan::Difference& one) {
     const std::string& path = one.change.path;
     if (one.coverage != Coverage::Unchecked) return;
+    if (is_within(path, "spec.labels") && keeps_resources_selected())
+      return operators::claim(one, Coverage::Planned);
     if (path == "spec.imageType" || path.ends_with(".imageConfigs")) return claim_image(one);
     if (const std::string part = part_of_class(path); !part.empty()) {
       if (part.ends_with("Template"))

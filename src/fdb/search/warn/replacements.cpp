@@ -53,12 +53,15 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
 
 void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
   std::set<std::string_view> hit;
-  for (const ProcessGroup* group : misfits.groups) {
-    const ProcessSettings& settings = list.desired.processes[index(group->process_class)];
-    const ProcessSettings& old = list.snapshot.spec.processes[index(group->process_class)];
-    const bool by_volume = settings.volume_is_general && settings.volume.hash != old.volume.hash;
+  if (misfits.groups.empty()) return;
+  // Pods that are recreated instead of replaced are affected too.
+  for (const ProcessGroup& group : list.snapshot.groups) {
+    const ProcessSettings& settings = list.desired.of(group.process_class);
+    const ProcessSettings& old = list.snapshot.spec.of(group.process_class);
+    const bool by_volume = is_stateful(group.process_class) && settings.volume_is_general &&
+                           settings.volume.hash != old.volume.hash;
     const bool by_pod = settings.pod_is_general && settings.pod.effective != old.pod.effective;
-    if (by_volume || by_pod) hit.insert(name(group->process_class));
+    if (by_volume || by_pod) hit.insert(name(group.process_class));
   }
   if (hit.size() <= 1) return;
   list.warn("general-scope",

@@ -54,33 +54,6 @@ void warn_of_data_center(WarningList& list) {
                   wanted, lost));
 }
 
-void warn_of_clients(WarningList& list) {
-  const auto restarts = list.steps_of(Action::KillProcesses);
-  const Version& running = list.snapshot.status.running_version;
-  const std::string version = to_string(list.desired.version);
-  if (restarts.empty() || !running.is_known() ||
-      is_protocol_compatible(running, list.desired.version))
-    return;
-  if (!list.snapshot.database.is_given) {
-    return list.warn("clients-unchecked",
-                     fmt::format("Clients without a library for {} lose access. Give --status to "
-                                 "check the connected clients.",
-                                 version),
-                     restarts);
-  }
-  World start = make_world(list.snapshot, list.desired, list.options);
-  start.spec.automation.ignored_log_groups = Automation{}.ignored_log_groups;
-  const auto clients = mapped(unsupported_clients(start), [](const auto& client) {
-    return fmt::format("{} ({})", client.first, client.second);
-  });
-  if (clients.empty()) return;
-  list.warn("clients-cut-off",
-            fmt::format("These clients have no library for {} and lose access, because the spec "
-                        "skips the operator's check: {}.",
-                        version, listed(clients)),
-            restarts);
-}
-
 void warn_of_limits(WarningList& list, ProcessClass c) {
   const auto& fields = list.desired.of(c).pod.fields;
   if (fields == list.snapshot.spec.of(c).pod.fields && !list.snapshot.groups.empty()) return;
@@ -194,7 +167,6 @@ void warn_of_servers(WarningList& list) {
     if (list.simulation.world.wanted[i] > 0) warn_of_memory(list, class_at(i));
   }
   warn_of_data_center(list);
-  warn_of_clients(list);
 }
 
 }  // namespace ballast::fdb

@@ -133,9 +133,13 @@ void warn_of_failed_probes(WarningList& list) {
 }
 
 void warn_of_unchecked(WarningList& list) {
-  if (list.simulation.steps.empty()) return;
-  std::vector<std::string> unchecked;
   const Database& db = list.snapshot.database;
+  // A database that does not exist yet has no health to check.
+  const bool is_new = !db.is_given && list.snapshot.groups.empty() &&
+                      !list.snapshot.status.is_configured &&
+                      list.desired.seed_connection_string.empty();
+  if (list.simulation.steps.empty() || is_new) return;
+  std::vector<std::string> unchecked;
   if (!db.is_given) {
     unchecked.emplace_back("the health of the database (no database status was given)");
   } else {

@@ -3,6 +3,7 @@
 #include "ballast/fdb/search/warn/warning_list.hpp"
 
 #include "../../../report/systems/table.hpp"
+#include "upgrade.hpp"
 
 namespace ballast::fdb {
 
@@ -21,6 +22,7 @@ std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterS
   warn_of_destruction(list);
   warn_of_removals(list);
   warn_of_servers(list);
+  warn_of_upgrade(list);
   warn_of_operator_rules(list);
   warn_of_modes(list);
   warn_of_coordinators(list);

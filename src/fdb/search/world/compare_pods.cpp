@@ -7,6 +7,7 @@
 
 #include "../../model/container_names.hpp"
 #include "../../model/operator_release.hpp"
+#include "../../model/resource_labels.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/search/world/world.hpp"
@@ -212,6 +213,7 @@ bool metadata_differs(const World& world, const Member& group, bool has_annotati
   const PodTemplate& wanted = world.spec.of(group.process_class).pod;
   // An annotation that is brought up to date in place; the one that names the IP family is not.
   if (pod.public_ip_source != world.spec.routing.public_ip_source) return true;
+  if (gains_labels(world.snapshot->spec, world.spec, group)) return true;
   if (has_annotations && !pod.is_assumed) return lacks_metadata(pod, wanted);
   // A pod that was scheduled a moment ago lacks the note that names its node, and nothing else.
   constexpr std::int64_t kSoon = 120;
@@ -222,6 +224,7 @@ bool metadata_differs(const World& world, const Member& group, bool has_annotati
 bool metadata_differs(const World& world, const Member& group, const Volume& volume) {
   const std::size_t i = index(group.process_class);
   const VolumeTemplate& wanted = world.spec.processes[i].volume;
+  if (gains_labels(world.snapshot->spec, world.spec, group)) return true;
   const bool is_given = !volume.is_assumed && !volume.spec_hash.empty();
   return is_given ? lacks_metadata(volume, wanted)
                   : lacks_metadata(world.snapshot->spec.processes[i].volume, wanted);

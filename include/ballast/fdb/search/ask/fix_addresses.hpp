@@ -30,4 +30,8 @@ struct FixedAddresses {
 /// the status of its group names; the pod says what it is now.
 FixedAddresses fix_addresses(const Cluster& cluster);
 
+/// Why new addresses cannot bring a quorum of the coordinators back, and what to do instead. Empty
+/// if they can, or if a quorum is reachable.
+std::string repair_obstacle(const Cluster& cluster, const FixedAddresses& fixed);
+
 }  // namespace ballast::fdb
