@@ -42,6 +42,7 @@ void read_roles(const MapReader& node, Process& process) {
     add_known(process.used_bytes, whole(role, "kvstore_used_bytes"));
     process.store_free_bytes = whole(role, "kvstore_free_bytes");
     process.store_total_bytes = whole(role, "kvstore_total_bytes");
+    process.engine = role.child("storage_metadata").string("storage_engine");
     const auto available = whole(role, "kvstore_available_bytes");
     if (available && process.store_free_bytes.value_or(-1) >= 0 &&
         *available > *process.store_free_bytes)

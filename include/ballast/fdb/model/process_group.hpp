@@ -95,6 +95,7 @@ struct Process {
   std::optional<std::int64_t> disk_free_bytes, disk_total_bytes;
   int command = 0;                  ///< number of the start command it runs with; the planner's
   std::int64_t reusable_bytes = 0;  ///< part of `used_bytes` that the storage engine can reuse
+  std::string engine{};             ///< of its storage server; empty: not reported
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {

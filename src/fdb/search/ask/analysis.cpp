@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <set>
 
+#include "../world/capacity.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/units.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/exclusions.hpp"
@@ -93,7 +95,7 @@ std::vector<Remark> problems_of(const Cluster& cluster) {
   const Database& db = cluster.database;
   std::vector<Remark> found;
   if (const auto full = nearly_full_groups(cluster); !full.empty())
-    found.push_back({"low-space", "less than 10 % of the disk is free on " + listed(full)});
+    found.push_back({"low-space", "less than 10 % of the space is free on " + listed(full)});
   if (!db.limited_by.empty() && db.limited_by != "workload")
     found.push_back({"throttled", "the transaction rate is limited by " + db.limited_by});
   const double lag =
@@ -124,6 +126,17 @@ std::vector<Remark> problems_of(const Cluster& cluster) {
   return found;
 }
 
+std::vector<Remark> stalled_conversion(const World& world) {
+  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
+  const int left = unconverted_servers(live, workers_of(world));
+  if (left == 0 || migration_type(live, live) == "aggressive") return {};
+  const std::string obstacle = has_wiggle(live) ? wiggle_obstacle(world) : "it is turned off";
+  if (obstacle.empty()) return {};
+  return {{"wiggle-paused",
+           fmt::format("the storage wiggle has {} left to convert to {}, and does not run: {}",
+                       counted(std::int64_t{left}, "server"), final_engine(live), obstacle)}};
+}
+
 }  // namespace
 
 Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options) {
@@ -149,6 +162,7 @@ Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const Plan
           joined(group.conditions.list(), ", ", [](Condition c) { return name(c); }));
   }
   result.problems = problems_of(snapshot);
+  append_all(result.problems, stalled_conversion(world));
   result.classes = classes_of(world);
   result.exclusions = exclusions_of(world);
   result.terminating = terminating_of(world);

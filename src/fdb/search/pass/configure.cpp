@@ -9,6 +9,7 @@
 #include <string>
 
 #include "../world/healing.hpp"
+#include "../world/replication.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/region_stages.hpp"
 #include "ballast/fdb/model/release.hpp"
@@ -73,23 +74,13 @@ bool is_engine_refused(World& world, const DatabaseConfiguration& live,
 std::string unserved(const World& world, const DatabaseConfiguration& live,
                      const DatabaseConfiguration& next) {
   if (live.redundancy_mode == next.redundancy_mode) return "";
-  std::set<std::string> zones;
-  std::set<std::string> halls;
-  for_each_server(world, [&](const Server& server) {
-    if (server.process_class != ProcessClass::Storage) return;
-    if (!server.process->zone.empty()) zones.insert(server.process->zone);
-    if (!server.process->data_hall.empty()) halls.insert(server.process->data_hall);
-  });
-  const Redundancy redundancy = redundancy_of(next.redundancy_mode);
-  if (redundancy.is_three_data_hall && halls.size() < 3) {
-    return fmt::format("{} needs 3 data halls, but storage processes run in {}",
-                       next.redundancy_mode, halls.size());
-  }
-  if (static_cast<int>(zones.size()) < redundancy.minimum_domains) {
-    return fmt::format("{} needs {} zones, but storage processes run in {}", next.redundancy_mode,
-                       redundancy.minimum_domains, zones.size());
-  }
-  return "";
+  DatabaseConfiguration anywhere = next;
+  // Without a status, the processes of other data centers are not known.
+  if (!world.db.is_given || !world.db.lists_processes) anywhere.regions.clear();
+  const std::string shortage = replica_shortage(
+      anywhere, world.db,
+      filtered(workers_of(world), [](const Worker& worker) { return worker.process != nullptr; }));
+  return shortage.empty() ? "" : fmt::format("Under {}, {}", next.redundancy_mode, shortage);
 }
 
 /// The operator compares engine names literally. If the database reports the engine under another
@@ -108,17 +99,6 @@ bool is_engine_misnamed(World& world) {
                           to_string(running), reported, wanted));
   world.delay_pass(10);
   return true;
-}
-
-/// The number of satellite logs that hold each write; 0 without a mode, -1 for an unknown mode.
-int satellite_replicas(const Region& region) {
-  static const std::map<std::string, int> kReplicas = {{"", 0},
-                                                       {"one_satellite_single", 1},
-                                                       {"one_satellite_double", 2},
-                                                       {"one_satellite_triple", 3},
-                                                       {"two_satellite_safe", 4},
-                                                       {"two_satellite_fast", 4}};
-  return lookup(kReplicas, region.satellite_redundancy_mode, -1);
 }
 
 bool is_active(const Region& region) { return main_priority(region) >= 0; }
@@ -204,6 +184,11 @@ std::string invalid_configuration(const DatabaseConfiguration& configuration) {
     return "no region has a priority of 0 or more";
   const auto setting = [&](const char* key) { return lookup(configuration.knobs, key, "0"); };
   if (!contains(std::array{"0", "1", "2"}, setting("log_spill"))) return "log_spill must be 1 or 2";
+  // The CRD allows these names, but configForToken and KeyValueStoreType::fromString do not.
+  if (configuration.storage_engine == "custom") return "custom is not a storage engine";
+  const std::string wiggled = setting("perpetual_storage_wiggle_engine");
+  if (contains(std::array{"custom", "memory-1", "memory-2", "ssd-rocksdb-experimental"}, wiggled))
+    return wiggled + " is not a value of perpetual_storage_wiggle_engine";
   // The range of log versions moves with each release. None from 6.3 to 7.4 accepts others.
   if (!contains(std::array{"0", "4", "5", "6", "7"}, setting("log_version")))
     return "log_version " + setting("log_version") + " is not supported";

@@ -3,11 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "../../model/operator_release.hpp"
+#include "../world/capacity.hpp"
 #include "ballast/core/units.hpp"
-#include "ballast/core/words.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
@@ -90,89 +89,21 @@ void add_bytes(const World& world, TraceStep& step, const std::vector<const Memb
   step.detail = is_known ? fmt::format("bytes {}", sum) : "bytes ?";
 }
 
-/// Zones of a class that would be left, against the replicas that need them.
-std::string zone_shortage(const World& world, const std::vector<Member*>& leaving) {
-  const int minimum = world.spec.redundancy().minimum_domains;
-  const std::set<const Member*> gone(leaving.begin(), leaving.end());
-  for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
-    if (!contains(leaving, c, &Member::process_class) || world.wanted[index(c)] == 0) continue;
-    std::set<std::string_view> zones;
-    std::set<std::string_view> before;
-    for (const Member& group : world.groups) {
-      if (group.process_class != c || group.is_excluded()) continue;
-      const bool goes_now = gone.contains(&group);
-      if (group.is_marked() && group.has_excluded_process() && !goes_now) continue;
-      // A group whose zone nobody tells has one of its own at best.
-      const std::string& zone = group.fault_domain.empty() ? group.id : group.fault_domain;
-      before.insert(zone);
-      if (!goes_now) zones.insert(zone);
-    }
-    // Servers of other objects in the same data centre serve replicas as well as its own.
-    for (const ForeignProcess& other : world.db.foreign) {
-      const Process& process = other.process;
-      if (process.process_class != c || process.data_center != world.spec.data_center) continue;
-      before.insert(process.zone);
-      zones.insert(process.zone);
-    }
-    // What is short already gets no shorter by moves within it.
-    if (static_cast<int>(zones.size()) < minimum && zones.size() < before.size()) {
-      return fmt::format("only {} of class {} would be left, but {} replicas need {} zones",
-                         counted(zones.size(), "zone"), name(c), minimum, minimum);
-    }
-  }
-  return {};
+/// Why the replicas would have too few places after the exclusion; empty if they have enough.
+std::string place_shortage(const World& world, const std::vector<const Member*>& leaving) {
+  const Workers before = workers_of(world);
+  const Workers after = with_exclusions(before, leaving);
+  // A new redundancy mode may be configured only later.
+  const std::string live =
+      replica_shortage(live_configuration(world.db, world.spec), world.db, after, &before);
+  return live.empty() ? replica_shortage(world.spec.database, world.db, after, &before) : live;
 }
 
-/// The data halls that can hold the class, without the groups in `gone`. Under three_data_hall a
-/// hall needs one zone for storage and two for logs.
-std::set<std::string> usable_halls(const World& world, ProcessClass c,
-                                   const std::set<const Member*>& gone) {
-  std::map<std::string, std::set<std::string>> zones;
-  const auto add = [&](const Process& process) {
-    if (!process.is_excluded) zones[process.data_hall].insert(process.zone);
-  };
-  for (const Member& group : world.groups) {
-    if (group.process_class != c || gone.contains(&group)) continue;
-    for (const Process& process : group.processes) add(process);
-  }
-  for (const ForeignProcess& other : world.db.foreign) {
-    if (other.process.process_class == c && !other.is_assumed) add(other.process);
-  }
-  std::set<std::string> halls;
-  for (const auto& [hall, in_hall] : zones) {
-    // A hall that is not known could be any hall, so nothing can be concluded.
-    if (hall.empty() || hall.front() == '<') return {""};
-    if (in_hall.size() >= (c == ProcessClass::Log ? 2U : 1U)) halls.insert(hall);
-  }
-  return halls;
-}
-
-/// three_data_hall keeps data in three halls, and logs in two zones of each of two halls.
-std::string hall_shortage(const World& world, const std::vector<Member*>& leaving) {
-  if (!world.db.configuration ||
-      !redundancy_of(world.db.configuration->redundancy_mode).is_three_data_hall)
-    return {};
-  for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
-    const std::size_t needed = c == ProcessClass::Log ? 2 : 3;
-    const auto after = usable_halls(world, c, {leaving.begin(), leaving.end()});
-    // Without a status, the logs of other objects are not known, but may be enough.
-    const bool knows_all = world.db.is_given && world.db.lists_processes;
-    if (after.size() >= needed || after.contains("") || (c == ProcessClass::Log && !knows_all))
-      continue;
-    for (const std::string& hall : usable_halls(world, c, {})) {
-      if (hall.empty() || after.contains(hall)) continue;
-      return c == ProcessClass::Log
-                 ? fmt::format(
-                       "data hall {} would have log processes in fewer than 2 zones, but "
-                       "three_data_hall needs 2 zones in each of 2 data halls",
-                       hall)
-                 : fmt::format(
-                       "data hall {} would have no storage process, but three_data_hall keeps one "
-                       "replica in each of 3 data halls, so the exclusion would never finish",
-                       hall);
-    }
-  }
-  return {};
+/// The database accepts an exclusion that overfills one place, because it adds up all disks.
+bool overfills(const World& world, const SpaceCheck& space) {
+  if (space.utilisation < kFullShare || world.options.allow_unsafe) return false;
+  const auto now = storage_fit(world, live_configuration(world.db, world.spec), workers_of(world));
+  return now && now->share() < space.utilisation;
 }
 
 void replace_excluded_coordinators(World& world, Reconciler by = Reconciler::ExcludeProcesses) {
@@ -233,12 +164,16 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, const SpaceC
 bool try_exclude(World& world, const std::vector<Member*>& leaving, bool uses_slack) {
   const Reconciler self = Reconciler::ExcludeProcesses;
   const SpaceCheck space = check_space(world, {leaving.begin(), leaving.end()});
-  std::string shortage = hall_shortage(world, leaving);
-  if (shortage.empty()) shortage = zone_shortage(world, leaving);
+  const std::string shortage = place_shortage(world, {leaving.begin(), leaving.end()});
   if (space.is_refused) {
     world.block(self, "no-space", ids_of(leaving), joined(space.numbers, "; "));
   } else if (!shortage.empty() && !world.options.allow_unsafe) {
     world.block(self, "zone-shortage", ids_of(leaving), shortage);
+  } else if (shortage.empty() && overfills(world, space)) {
+    world.block(self, "no-space", ids_of(leaving),
+                space.numbers.front() +
+                    ". FoundationDB accepts the exclusion, because it adds up the free space of "
+                    "all servers, but cannot finish it");
   } else if (!takes_lock(world, self, ids_of(leaving))) {
     world.delay_pass(10);
   } else {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "../world/capacity.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/release.hpp"
@@ -32,26 +33,47 @@ void tell_buggified(WarningList& list) {
   tell(list.desired.buggify.crash_loop, "crashLoop", "the pods crash repeatedly");
 }
 
-/// With gradual migration, every new storage server gets the wiggle's engine, and the wiggle
-/// replaces all others (FoundationDB's DDTeamCollection, initializeStorage).
-void warn_of_wiggle_engine(WarningList& list, const DatabaseConfiguration& live,
-                           const DatabaseConfiguration& wanted) {
-  const auto engine_of = [&](const DatabaseConfiguration& next) {
-    const auto knob = [&](const char* key, const char* fallback) {
-      return lookup(next.knobs, key, lookup(live.knobs, key, fallback));
-    };
-    const std::string engine = knob("perpetual_storage_wiggle_engine", "none");
-    const bool migrates = engine != "none" && migration_type(live, next) == "gradual" &&
-                          knob("perpetual_storage_wiggle", "0") != "0";
-    return migrates ? engine : wanted.storage_engine;
-  };
-  const std::string engine = engine_of(wanted);
-  if (is_same_engine(engine_of(live), engine)) return;
-  list.warn(
-      "wiggle-engine",
-      fmt::format("The perpetual storage wiggle rewrites the data with the engine {}, one "
-                  "server at a time, long after the plan has ended.{}",
-                  engine, engine.starts_with("memory") ? " It must then fit in memory." : ""));
+void warn_of_engine_change(WarningList& list, const DatabaseConfiguration& live,
+                           DatabaseConfiguration wanted) {
+  // The settings that the spec leaves out stay as they are.
+  wanted.knobs.insert(live.knobs.begin(), live.knobs.end());
+  const std::string type = migration_type(live, wanted);
+  const bool changes = !is_same_engine(live.storage_engine, wanted.storage_engine);
+  if (changes) {
+    list.warn("engine-change",
+              type == "gradual"
+                  ? "The storage engine changes. The perpetual storage wiggle converts the servers "
+                    "one at a time, long after the plan has ended."
+                  : "The storage engine changes, so all data is rewritten.");
+  }
+  if (changes && type == "gradual" && !has_wiggle(wanted)) {
+    list.warn("engine-stays",
+              "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
+  }
+  if (changes && type == "aggressive") {
+    list.warn_for(list.steps_of(Action::ConfigureDatabase), "engine-aggressive",
+                  "With storage_migration_type aggressive, each storage process runs an old and a "
+                  "new store at the same time, and can run out of memory. Prefer gradual, with "
+                  "perpetual_storage_wiggle=1.");
+  }
+  const std::string engine = final_engine(wanted);
+  const bool converts = !is_same_engine(final_engine(live), engine);
+  if (converts && (!changes || engine != wanted.storage_engine)) {
+    list.warn(
+        "wiggle-engine",
+        fmt::format("The perpetual storage wiggle rewrites the data with the engine {}, one "
+                    "server at a time, long after the plan has ended.{}",
+                    engine, engine.starts_with("memory") ? " It must then fit in memory." : ""));
+  }
+  const World& end = list.simulation.world;
+  if (list.simulation.steps.empty() || list.simulation.ending == Ending::Blocked ||
+      type == "aggressive")
+    return;
+  const bool is_needed =
+      converts || !has_wiggle(live) || unconverted_servers(wanted, workers_of(end)) > 0;
+  const std::string obstacle = is_needed ? wiggle_obstacle(end) : "";
+  if (!obstacle.empty() && (converts || wiggle_obstacle(list.start()).empty()))
+    list.warn("wiggle-paused", "The storage wiggle converts no server: " + obstacle + ".");
 }
 
 }  // namespace
@@ -68,21 +90,7 @@ void warn_of_configuration(WarningList& list) {
             "The database works, but the operator may never report the cluster as reconciled.",
             to_string(list.desired.version), reported, wanted.storage_engine));
   }
-  if (live && !is_same_engine(live->storage_engine, wanted.storage_engine)) {
-    const std::string type = migration_type(*live, wanted);
-    list.warn("engine-change",
-              type == "gradual"
-                  ? "The storage engine changes. The perpetual storage wiggle converts the servers "
-                    "one at a time, long after the plan has ended."
-                  : "The storage engine changes, so all data is rewritten.");
-    const std::string wiggle = "perpetual_storage_wiggle";
-    const bool wiggles = lookup(wanted.knobs, wiggle, lookup(live->knobs, wiggle, "0")) != "0";
-    if (type == "gradual" && !wiggles) {
-      list.warn("engine-stays",
-                "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
-    }
-  }
-  if (live) warn_of_wiggle_engine(list, *live, wanted);
+  if (live) warn_of_engine_change(list, *live, wanted);
   for (const TraceStep& step : list.simulation.steps) {
     if (step.unserved.empty() || step.action != Action::ConfigureDatabase) continue;
     list.warn(

@@ -39,7 +39,7 @@ std::string consequence(ProcessClass c, std::int64_t stored_bytes) {
                      size_text(stored_bytes))
                : std::string("they hold all the data, and no process is left to take it");
   }
-  if (is_log_class(c)) return "they hold the writes that have not reached the storage servers yet";
+  if (is_log_class(c)) return "their logs move to other log processes or to storage processes";
   return "their roles move to processes of other classes, if any are eligible";
 }
 
@@ -48,8 +48,15 @@ void warn_of_lost_classes(WarningList& list) {
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const ProcessClass c = class_at(i);
     const Present now = present(list, c);
-    if (now.groups == 0 || wanted[i] != 0) continue;
-    list.add("class-removed", is_stateful(c) ? plan::Severity::Danger : plan::Severity::Warning,
+    const auto takes_over = [&](const ForeignProcess& other) {
+      return !other.is_assumed && other.process.process_class == c && !other.process.is_excluded &&
+             other.process.data_center == list.desired.data_center;
+    };
+    if (now.groups == 0 || wanted[i] != 0 ||
+        std::ranges::any_of(list.simulation.world.db.foreign, takes_over))
+      continue;
+    list.add("class-removed",
+             is_stateful(c) && !is_log_class(c) ? plan::Severity::Danger : plan::Severity::Warning,
              fmt::format("The spec has no process group of class {}, so {} would be removed; {}",
                          name(c), counted(now.groups, "group"), consequence(c, now.stored_bytes)),
              list.steps_with([c](const TraceStep& step) {

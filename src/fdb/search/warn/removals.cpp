@@ -63,6 +63,16 @@ bool needs_no_exclude(const WarningList& list, const std::string& id) {
   return has_exclusion(db, *group) || group->has_excluded_process();
 }
 
+/// The operator repeats the exclusion of a silent group until no data is assigned to it. That ends
+/// if every shard and log still has a replica, and the other servers have the space.
+bool can_be_emptied(const Database& db, const ProcessGroup& group, const TraceStep& step) {
+  if (group.process_class == ProcessClass::Storage) {
+    return step.free_share && db.replicas_remaining && !db.replicas_remaining->empty() &&
+           std::ranges::min(*db.replicas_remaining) > 0;
+  }
+  return db.is_available && db.recovery_state == "fully_recovered";
+}
+
 /// The database cannot tell whether a server that it does not see has been emptied.
 void unseen_exclusions(WarningList& list) {
   if (!list.snapshot.given.database) return;
@@ -70,7 +80,7 @@ void unseen_exclusions(WarningList& list) {
     if (!excludes_servers(step)) continue;
     for (const std::string& id : step.targets) {
       const ProcessGroup* group = list.snapshot.find(id);
-      if (group == nullptr || !group->processes.empty()) continue;
+      if (group == nullptr || !group->processes.empty() || can_be_emptied(list.snapshot.database, *group, step)) continue;
       list.warn("exclusion-unverified",
                 id + " does not report to the database, so the operator cannot see that its "
                      "exclusion is complete and repeats it before the removal",

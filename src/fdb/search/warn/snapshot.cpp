@@ -163,15 +163,7 @@ void warn_of_unchecked(WarningList& list) {
     return step.action == Action::Exclude && step.moves_data && step.checks.empty() &&
            !step.moves.empty();
   });
-  const auto is_silent_storage = [&](const std::string& id) {
-    const ProcessGroup* group = list.snapshot.find(id);
-    return group != nullptr && group->process_class == ProcessClass::Storage &&
-           group->processes.empty();
-  };
-  const auto unseen = list.steps_with([&](const TraceStep& step) {
-    return step.action == Action::Exclude && std::ranges::any_of(step.targets, is_silent_storage);
-  });
-  if (db.is_given && (!blind.empty() || !unseen.empty())) {
+  if (db.is_given && !blind.empty()) {
     list.warn("space-unchecked",
               "Whether the excluded data fits was not checked: the status does not have the sizes "
               "of all storage processes.");

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "../world/replication.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
@@ -15,9 +16,32 @@ namespace {
 void warn_of_unsafe_exclusions(WarningList& list) {
   for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::Exclude || step.unserved.empty()) continue;
-    list.add("zone-shortage", plan::Severity::Danger,
-             step.unserved + ", so the data cannot be replicated as the redundancy mode requires",
-             {list.number_of(step)});
+    list.warn("zone-shortage", "After the exclusion, " + step.unserved + ".",
+              {list.number_of(step)});
+  }
+}
+
+/// Recreated pods and new localities can take places away without any exclusion.
+void warn_of_final_places(WarningList& list) {
+  const World& world = list.simulation.world;
+  const auto reports_it = [](const TraceStep& step) {
+    return !step.unserved.empty() || step.action == Action::Blocked;
+  };
+  if (!world.db.configuration || list.simulation.steps.empty() ||
+      std::ranges::any_of(list.simulation.steps, reports_it))
+    return;
+  const DatabaseConfiguration& last = *world.db.configuration;
+  const Workers before = snapshot_workers(list.snapshot);
+  const Workers after = workers_of(world);
+  if (const std::string text = replica_shortage(last, world.db, after, &before); !text.empty())
+    return list.warn("zone-shortage", "Afterwards " + text + ".");
+  const Database& db = list.snapshot.database;
+  if (world.wanted[index(ProcessClass::Log)] > 0 && !has_dedicated_logs(last, world.db, after) &&
+      has_dedicated_logs(live_configuration(db, list.snapshot.spec), db, before)) {
+    list.warn("logs-on-storage",
+              fmt::format("The log processes are in too few zones for {} redundancy, so some logs "
+                          "run on storage processes. They share the disk, which slows commits.",
+                          last.redundancy_mode));
   }
 }
 
@@ -46,6 +70,7 @@ void warn_of_unknown_zones(WarningList& list) {
 void warn_of_zones(WarningList& list) {
   warn_of_unknown_zones(list);
   warn_of_unsafe_exclusions(list);
+  warn_of_final_places(list);
   const Redundancy redundancy = list.desired.redundancy();
   if (const Distribution& packing = list.desired.fault_domain.distribution; packing.enabled) {
     const SpreadOptions options{packing.domains, packing.is_required,

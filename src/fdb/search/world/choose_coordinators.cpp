@@ -4,11 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "ballast/fdb/search/world/coordinator_servers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "replication.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -59,14 +61,31 @@ bool awaits_new_image(const World& world, const Server& server) {
 }
 
 std::string shortage_text(const World& world, const std::string& message, int count,
-                          std::size_t candidates, const std::set<std::string>& zones) {
+                          const std::vector<Candidate>& candidates, const HardLimits& limits) {
   const std::string& mode = world.spec.database.redundancy_mode;
-  return fmt::format(
-      "{}. The operator needs {} coordinators ({} redundancy), each in its own zone. Eligible "
-      "processes: {}; zones: {}{}; missing zones: {}",
-      message, count, mode.empty() ? "double" : mode, candidates, zones.size(),
-      zones.empty() ? "" : fmt::format(" ({})", fmt::join(zones, ", ")),
-      std::max(0, count - static_cast<int>(zones.size())));
+  const std::optional<int> most = limits.data_hall ? limits.data_hall : limits.data_center;
+  std::map<std::string, std::set<std::string>> places;
+  std::set<std::string> zones;
+  for (const Candidate& one : candidates) {
+    places[limits.data_hall ? one.data_hall : one.data_center].insert(one.zone);
+    zones.insert(one.zone);
+  }
+  const std::string need =
+      fmt::format("{}. The operator needs {} coordinators ({} redundancy), each in its own zone",
+                  message, count, mode.empty() ? "double" : mode);
+  const auto is_named = [](const auto& place) { return !place.first.empty() && !is_unknown_place(place.first); };
+  if (most && (std::ssize(zones) >= count || (places.size() > 1 && std::ranges::all_of(places, is_named)))) {
+    return fmt::format("{}, and at most {} in one {}. Zones with an eligible process: {}", need,
+                       *most, limits.data_hall ? "data hall" : "data center",
+                       joined(places, ", ", [](const auto& place) {
+                         return fmt::format("{} in {}", place.second.size(),
+                                            place.first.empty() ? "(not set)" : place.first);
+                       }));
+  }
+  return fmt::format("{}. Eligible processes: {}; zones: {}{}; missing zones: {}", need,
+                     candidates.size(), zones.size(),
+                     zones.empty() ? "" : fmt::format(" ({})", fmt::join(zones, ", ")),
+                     std::max(0, count - static_cast<int>(zones.size())));
 }
 
 }  // namespace
@@ -80,7 +99,6 @@ Result<CoordinatorChoice> choose_coordinators(const World& world) {
   }
   std::vector<Candidate> candidates;
   std::vector<Server> sources;
-  std::set<std::string> zones;
   const std::string* last = nullptr;
   for_each_server(world, [&](const Server& server) {
     // Of several processes of a pod the one with the lowest port: they stand together, in order.
@@ -95,7 +113,6 @@ Result<CoordinatorChoice> choose_coordinators(const World& world) {
                         world.spec.coordinator_priority(server.process_class),
                         sources.size()};
     if (awaits_new_image(world, server)) candidate.priority -= 1 << 20;
-    zones.insert(process.zone);
     candidates.push_back(std::move(candidate));
     sources.push_back(server);
   });
@@ -106,7 +123,7 @@ Result<CoordinatorChoice> choose_coordinators(const World& world) {
   const int count = wanted_coordinators(world);
   const auto chosen = choose(candidates, count, rules);
   if (!chosen)
-    return fail(shortage_text(world, chosen.error().message, count, candidates.size(), zones));
+    return fail(shortage_text(world, chosen.error().message, count, candidates, rules.limits));
   auto picked = mapped(*chosen, [&](std::size_t i) { return sources[i]; });
   std::ranges::sort(picked, {},
                     [](const Server& server) -> const std::string& { return *server.id; });

@@ -1,97 +1,235 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Room for the data of excluded groups: the two checks of the database, and the even spread
-// afterwards.
+// Space for the data: what the replicas need, what the database checks before an exclusion, and the
+// even spread afterwards.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
+#include <cassert>
+#include <unordered_map>
 
+#include "ballast/core/listed.hpp"
 #include "ballast/core/units.hpp"
+#include "ballast/core/words.hpp"
 #include "ballast/fdb/model/release.hpp"
 #include "ballast/fdb/search/world/space.hpp"
-#include "ballast/fdb/search/world/world.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "capacity.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-struct Disk {
-  std::optional<std::int64_t> free;
-  std::optional<std::int64_t> total;
+double real(const std::optional<std::int64_t>& bytes) {
+  return static_cast<double>(bytes.value_or(0));
+}
+
+/// The conversion of a larger value would overflow.
+std::string bytes_text(double bytes) {
+  return size_text(static_cast<std::int64_t>(std::clamp(bytes, 0.0, 9e18)));
+}
+
+bool is_memory_engine(std::string_view engine) { return engine.starts_with("memory"); }
+
+bool is_storage_server(const Worker& worker) {
+  return worker.process != nullptr &&
+         (worker.process_class == ProcessClass::Storage || worker.process->has_storage_role);
+}
+
+/// What one replica of all data takes, in bytes.
+struct ReplicaSize {
+  std::optional<double> on_disk;
+  double reusable = 0;  ///< the part of `on_disk` that the engine can fill again
+  std::optional<double> in_memory;
 };
 
-/// The disk of a pod, once for all its processes.
-Disk disk_of(const ProcessGroup& group) {
-  for (const Process& process : group.processes) {
-    if (process.disk_free_bytes && process.disk_total_bytes)
-      return {process.disk_free_bytes, process.disk_total_bytes};
+ReplicaSize size_in(const ReplicaPool& pool, const Workers& workers, const Database& db) {
+  ReplicaSize sum;
+  double pods = 0;
+  double lost = 0;
+  for (const Worker& worker : workers) {
+    if (!pool.admits(worker)) continue;
+    if (worker.process == nullptr) {
+      lost += worker.group->addresses.empty() || worker.is_excluded ? 0 : 1;
+      continue;
+    }
+    const Process& process = *worker.process;
+    if (!process.used_bytes && process.has_storage_role) return {};
+    if (!process.used_bytes) continue;
+    pods += worker.owns_disk ? 1 : 0;
+    sum.on_disk = sum.on_disk.value_or(0) + real(process.used_bytes);
+    sum.reusable += real(process.reusable_bytes);
+    if (process.store_total_bytes && process.store_free_bytes)
+      sum.in_memory = sum.in_memory.value_or(0) + real(process.store_total_bytes) -
+                      real(process.store_free_bytes);
   }
-  for (const Process& process : group.processes) {
-    if (process.store_free_bytes && process.store_total_bytes)
-      return {process.store_free_bytes, process.store_total_bytes};
-  }
-  return {};
+  // The status has no sizes of lost servers, so each counts as an average one until it is healed.
+  const bool lacks_replicas = !db.data_is_healthy || !db.maintenance_zone.empty();
+  const double scale =
+      (1 + (lacks_replicas ? lost / std::max(1.0, pods) : 0)) / pool.policy.replicas();
+  sum.reusable *= scale;
+  if (sum.on_disk) *sum.on_disk *= scale;
+  if (sum.in_memory) *sum.in_memory *= scale;
+  return sum;
 }
 
-bool holds_storage(const Member& group) {
-  if (group.process_class == ProcessClass::Storage) return !group.processes.empty();
-  return std::ranges::any_of(group.processes, &Process::has_storage_role);
+/// The largest size among the regions counts, because a region may still be filling.
+ReplicaSize replica_size(const Cluster& snapshot) {
+  const Database& db = snapshot.database;
+  const DatabaseConfiguration& live = live_configuration(db, snapshot.spec);
+  const Workers workers = snapshot_workers(snapshot);
+  ReplicaSize size;
+  for (const ReplicaPool& pool : pools_of(live, db)) {
+    if (pool.kind != Replicas::Storage) continue;
+    if (const ReplicaSize own = size_in(pool, workers, db); own.on_disk > size.on_disk) size = own;
+  }
+  if (!size.on_disk && db.total_disk_used_bytes)
+    size.on_disk = real(db.total_disk_used_bytes) / total_replicas(live);
+  // The free and total bytes of a store describe memory only under a memory engine.
+  if (!is_memory_engine(live.storage_engine)) size.in_memory.reset();
+  if (!size.in_memory && db.total_kv_bytes) size.in_memory = real(db.total_kv_bytes);
+  return size;
 }
 
-}  // namespace
+/// What each storage server can hold, in bytes.
+class Stores {
+ public:
+  explicit Stores(const World& world)
+      : reports_memory_(is_memory_engine(
+            live_configuration(world.snapshot->database, world.snapshot->spec).storage_engine)),
+        limit_(limit_of(world.spec)),
+        keeps_limit_(limit_ == limit_of(world.snapshot->spec)) {}
 
-SpaceCheck check_space(const World& world, const std::vector<const Member*>& leaving) {
-  const std::set<const Member*> gone(leaving.begin(), leaving.end());
+  /// The processes of a pod share the free space of its volume, so it counts for one of them.
+  [[nodiscard]] std::optional<double> free_on_disk(const Worker& worker) const {
+    const Process& process = *worker.process;
+    auto free = process.disk_free_bytes;
+    if (process.store_free_bytes && !reports_memory_ && (!free || process.store_free_bytes < free))
+      free = process.store_free_bytes;
+    if (!free) return std::nullopt;
+    return worker.owns_disk ? real(free) : 0;
+  }
+
+  /// A memory engine also needs four times its contents on the disk (KeyValueStoreMemory).
+  [[nodiscard]] std::optional<double> memory(const Worker& worker) const {
+    const Process& process = *worker.process;
+    if (reports_memory_ && process.store_total_bytes && (keeps_limit_ || worker.group == nullptr))
+      return real(process.store_total_bytes);
+    if (!limit_ || !process.disk_total_bytes) return limit_;
+    return std::min(*limit_, real(process.disk_total_bytes) / 4);
+  }
+
+  [[nodiscard]] std::optional<double> capacity(const Worker& worker, bool in_memory) const {
+    if (in_memory) return memory(worker);
+    const auto free = free_on_disk(worker);
+    return free ? std::optional(*free + real(worker.process->used_bytes)) : std::nullopt;
+  }
+
+  /// The capacity that the database sees before an exclusion: kvstore_used_bytes and
+  /// kvstore_free_bytes, whatever the engine.
+  [[nodiscard]] std::optional<double> reported(const Worker& worker) const {
+    if (!reports_memory_) return capacity(worker, false);
+    const Process& process = *worker.process;
+    if (!process.store_free_bytes) return memory(worker);
+    return real(process.used_bytes) + (worker.owns_disk ? real(process.store_free_bytes) : 0);
+  }
+
+  [[nodiscard]] bool reports_memory() const { return reports_memory_; }
+
+ private:
+  static std::optional<double> limit_of(const ClusterSpec& spec) {
+    const std::string limit = spec.parameter(ProcessClass::Storage, "storage_memory", "1GiB");
+    // Without the B, fdbserver's units are those of Kubernetes, apart from KB. Its default is MB.
+    const auto bytes = kube::parse_quantity(limit.ends_with('B') ? limit.substr(0, limit.size() - 1)
+                                                                 : limit + "M");
+    return bytes ? std::optional(real(bytes->value())) : std::nullopt;
+  }
+
+  bool reports_memory_;
+  std::optional<double> limit_;
+  bool keeps_limit_;
+};
+
+using PlaceCapacities = std::vector<std::pair<std::string_view, double>>;
+
+/// No place holds more than one replica, so the largest k places may take k replicas, and the
+/// others must hold the rest. The data fits exactly if it does so for every k.
+StorageFit fit_in(const ReplicaPool& pool, PlaceCapacities places, double replica, bool in_memory) {
+  const int replicas = pool.policy.places;
+  assert(pool.policy.zones == 1 && !places.empty());
+  const auto largest = std::min<std::ptrdiff_t>(replicas, std::ssize(places));
+  std::partial_sort(places.begin(), places.begin() + largest, places.end(),
+                    [](const auto& a, const auto& b) {
+                      return std::pair(b.second, a.first) < std::pair(a.second, b.first);
+                    });
+  StorageFit fit{replica * replicas, sum_of(places, &PlaceCapacities::value_type::second), ""};
+  double rest = fit.capacity;
+  std::ptrdiff_t skipped = 0;
+  for (std::ptrdiff_t k = 1; k < largest; ++k) {
+    rest -= places[static_cast<std::size_t>(k) - 1].second;
+    const StorageFit other{replica * static_cast<double>(replicas - k), rest, ""};
+    if (other.share() <= fit.share() * (1 + 1e-6)) continue;
+    fit = other;
+    skipped = k;
+  }
+  auto names = mapped(places, [](const auto& place) { return std::string(place.first); });
+  const std::string_view noun = noun_of(pool.policy.level);
+  fit.place = in_memory ? "the storage_memory" : "the storage disks";
+  if (skipped > 0 && skipped + 1 == std::ssize(places)) {
+    fit.place += fmt::format(" of {} {}", noun, names.back());
+  } else if (skipped > 0) {
+    names.resize(static_cast<std::size_t>(skipped));
+    fit.place += fmt::format(" outside {}{} {}", noun, skipped > 1 ? "s" : "", listed(names));
+  }
+  if (!pool.region.empty()) fit.place += " in " + pool.region;
+  return fit;
+}
+
+/// The share of the server's space that is free, as the server reports it.
+std::optional<double> free_share(const Process& process) {
+  std::optional<double> least;
+  for (const auto& [free, total] : {std::pair(process.disk_free_bytes, process.disk_total_bytes),
+                                    {process.store_free_bytes, process.store_total_bytes}}) {
+    if (free && total > 0) least = std::min(least.value_or(1), real(free) / real(total));
+  }
+  return least;
+}
+
+/// The rule of checkExclusion in FoundationDB, which adds up all servers wherever they are.
+SpaceCheck check_totals(const World& world, const Workers& workers) {
+  const Stores stores(world);
+  const ReplicaSize size = replica_size(*world.snapshot);
   SpaceCheck check;
   double smallest = 1;
-  double used_all = 0;
-  double reusable = 0;
-  double used_kept = 0;
-  double free_kept = 0;
-  bool is_known = true;
-  bool concerns_storage = false;
-  for (const Member& group : world.groups) {
-    if (!holds_storage(group)) continue;
-    const int count = static_cast<int>(group.processes.size());
-    check.processes += count;
-    const bool leaves =
-        gone.contains(&group) ||
-        (group.is_marked() && (group.is_excluded() || group.processes.front().is_excluded));
-    concerns_storage = concerns_storage || gone.contains(&group);
-    check.excluded += leaves ? count : 0;
-    const auto used = group.used_bytes();
-    const Disk disk = disk_of(group);
-    is_known = is_known && used && disk.free && disk.total && *disk.total > 0;
-    if (!is_known) continue;
-    used_all += static_cast<double>(*used);
-    for (const Process& process : group.processes)
-      reusable += static_cast<double>(process.reusable_bytes);
-    if (leaves) continue;
-    used_kept += static_cast<double>(*used);
-    free_kept += static_cast<double>(*disk.free);
-    smallest =
-        std::min(smallest, static_cast<double>(*disk.free) / static_cast<double>(*disk.total));
+  bool is_known = size.on_disk.has_value();
+  for (const Worker& worker : workers) {
+    if (!is_storage_server(worker)) continue;
+    ++check.processes;
+    check.excluded += worker.is_excluded ? 1 : 0;
+    if (worker.is_excluded) continue;
+    const auto capacity = stores.reported(worker);
+    is_known = is_known && capacity;
+    check.room += capacity.value_or(0);
+    smallest = std::min(smallest, free_share(*worker.process).value_or(1));
   }
-  if (!concerns_storage) return check;
   const int kept = check.processes - check.excluded;
-  if (kept <= 0) {
+  if (kept == 0) {
     check.is_refused = true;
     check.numbers = {"no storage process would be left"};
-    return check;
   }
-  if (!is_known) return check;
+  if (kept == 0 || !is_known) return check;
+  const SpaceRule rule = release_of(world.status.running_version).space_rule;
+  const double used = std::max(0.0, size.on_disk.value_or(0) -
+                                        (rule == SpaceRule::TotalsReusable ? size.reusable : 0)) *
+                      total_replicas(live_configuration(world.db, world.spec));
   check.is_checked = true;
   check.ratio_a = (1 - smallest) * check.processes / kept;
-  check.room = used_kept + free_kept;
-  const SpaceRule rule = release_of(world.status.running_version).space_rule;
-  if (rule == SpaceRule::TotalsReusable) used_all = std::max(0.0, used_all - reusable);
-  check.utilisation = used_all / std::max(1.0, check.room);
+  check.utilisation = used / std::max(1.0, check.room);
   check.ratio_b = 1 - check.utilisation;
   // Every release intends this limit, and beyond it the data may not fit, so it always applies.
   check.is_refused = check.ratio_b <= 0.1;
-  check.numbers = {fmt::format(
-      "the remaining storage disks would be {:.1f} % full ({} of {}; the limit is 90 %)",
-      100 * check.utilisation, size_text(static_cast<std::int64_t>(used_all)),
-      size_text(static_cast<std::int64_t>(check.room)))};
+  check.numbers = {
+      fmt::format("the remaining {} would be {:.1f} % full ({} of {}; the limit is 90 %)",
+                  stores.reports_memory() ? "memory stores" : "storage disks",
+                  100 * check.utilisation, bytes_text(used), bytes_text(check.room))};
   if (rule == SpaceRule::FullestDisk) {
     check.is_refused = check.is_refused || check.ratio_a > 0.9;
     check.numbers.push_back(
@@ -102,16 +240,6 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
   }
   return check;
 }
-
-std::vector<std::string> nearly_full_groups(const Cluster& cluster) {
-  const auto is_full = [](const ProcessGroup& group) {
-    const Disk disk = disk_of(group);
-    return disk.free && disk.total && *disk.free < *disk.total / 10;
-  };
-  return filtered(cluster.groups, is_full, &ProcessGroup::id);
-}
-
-namespace {
 
 /// Takes `freed` bytes off (or gives them to) the disk that the group's processes share.
 void change_free(Member& group, std::int64_t freed) {
@@ -135,19 +263,134 @@ void empty_group(Member& group) {
 
 }  // namespace
 
+std::string StorageFit::text() const {
+  return fmt::format("the replicas need {:.0f} % of {} ({} of {})", 100 * share(), place,
+                     bytes_text(needed), bytes_text(capacity));
+}
+
+Result<StorageFit> storage_fit(const World& world, const DatabaseConfiguration& configuration,
+                               const Workers& workers) {
+  const bool in_memory = is_memory_engine(final_engine(configuration));
+  const ReplicaSize size = replica_size(*world.snapshot);
+  const auto& bytes = in_memory ? size.in_memory : size.on_disk;
+  if (!bytes) return fail("no database status gives the size of the data");
+  const double replica = std::max(0.0, *bytes - (in_memory ? 0 : size.reusable));
+  const Stores stores(world);
+  StorageFit tightest;
+  bool has_unknown_places = false;
+  for (const ReplicaPool& pool : pools_of(configuration, world.db)) {
+    if (pool.kind != Replicas::Storage) continue;
+    std::unordered_map<std::string_view, double> places;
+    for (const Worker& worker : workers) {
+      if (worker.process == nullptr || worker.is_excluded || !pool.admits(worker)) continue;
+      const auto capacity = stores.capacity(worker, in_memory);
+      if (!capacity && in_memory) return fail("the value of storage_memory is not understood");
+      if (!capacity) return fail("no database status gives the sizes of all storage disks");
+      places[place_of(worker, pool.policy.level)] += *capacity;
+      has_unknown_places = has_unknown_places ||
+                           (pool.policy.level == Locality::Hall && is_unknown_place(worker.hall)) ||
+                           (!pool.centers.empty() && is_unknown_place(worker.center));
+    }
+    if (places.empty()) return fail("no database status gives the sizes of all storage disks");
+    StorageFit fit = fit_in(pool, {places.begin(), places.end()}, replica, in_memory);
+    if (tightest.place.empty() || fit.share() > tightest.share()) tightest = std::move(fit);
+  }
+  tightest.has_unknown_places = has_unknown_places;
+  return tightest;
+}
+
+bool has_wiggle(const DatabaseConfiguration& configuration) {
+  return lookup(configuration.knobs, "perpetual_storage_wiggle", "0") != "0";
+}
+
+std::string final_engine(const DatabaseConfiguration& configuration) {
+  // With gradual migration, every new storage server gets the wiggle's engine, and the wiggle
+  // replaces all others (initializeStorage in DDTeamCollection).
+  const std::string engine = lookup(configuration.knobs, "perpetual_storage_wiggle_engine", "none");
+  const bool migrates = engine != "none" && !engine.empty() && has_wiggle(configuration) &&
+                        migration_type(configuration, configuration) == "gradual";
+  return migrates ? engine : configuration.storage_engine;
+}
+
+int unconverted_servers(const DatabaseConfiguration& configuration, const Workers& workers) {
+  const std::string engine = final_engine(configuration);
+  return static_cast<int>(std::ranges::count_if(workers, [&](const Worker& worker) {
+    return is_storage_server(worker) && !worker.is_excluded && !worker.process->engine.empty() &&
+           !is_same_engine(worker.process->engine, engine);
+  }));
+}
+
+// The rules are those of perpetualStorageWiggleRest in DDTeamCollection.
+std::string wiggle_obstacle(const World& world) {
+  constexpr double kLeastFree = 0.3;
+  const DatabaseConfiguration& configuration = live_configuration(world.db, world.spec);
+  const bool knows_all =
+      (world.db.is_given && world.db.lists_processes) || !world.spec.shares_database();
+  if (!has_wiggle(configuration) || !knows_all) return {};
+  const Workers workers = workers_of(world);
+  for (const ReplicaPool& pool : pools_of(configuration, world.db)) {
+    const auto servers = std::ranges::count_if(workers, [&](const Worker& worker) {
+      return is_storage_server(worker) && !worker.is_excluded && pool.admits(worker);
+    });
+    if (pool.kind == Replicas::Storage && servers <= pool.policy.replicas()) {
+      return fmt::format("it needs more storage servers than the {} replicas, but there are {}",
+                         pool.policy.replicas(), servers);
+    }
+  }
+  if (world.status.running_version < Version{7, 3, 60}) return {};
+  const auto fit = storage_fit(world, configuration, workers);
+  if (!fit || 1 - fit->share() >= kLeastFree) return {};
+  return "it needs 30 % of free space on every storage server, but " + fit->text();
+}
+
+SpaceCheck check_space(const World& world, const std::vector<const Member*>& leaving) {
+  const auto holds_data = [](const Member* group) {
+    return group->process_class == ProcessClass::Storage ||
+           std::ranges::any_of(group->processes, &Process::has_storage_role);
+  };
+  const auto runs = [&](const Member* group) {
+    return holds_data(group) && !group->processes.empty();
+  };
+  if (std::ranges::none_of(leaving, holds_data)) return {};
+  const Workers workers = with_exclusions(workers_of(world), leaving);
+  SpaceCheck check = check_totals(world, workers);
+  // The database skips its check if no running storage server is excluded.
+  check.is_refused = check.is_refused && std::ranges::any_of(leaving, runs);
+  const auto fit = storage_fit(world, live_configuration(world.db, world.spec), workers);
+  if (check.is_refused || !check.is_checked || !fit ||
+      fit->share() <= check.utilisation * (1 + 1e-6))
+    return check;
+  check.utilisation = fit->share();
+  check.ratio_b = 1 - fit->share();
+  check.room = fit->capacity;
+  check.numbers.insert(check.numbers.begin(), fit->text());
+  return check;
+}
+
+std::vector<std::string> nearly_full_groups(const Cluster& cluster) {
+  const auto is_full = [](const ProcessGroup& group) {
+    return std::ranges::any_of(group.processes, [](const Process& process) {
+      return free_share(process).value_or(1) < 0.1;
+    });
+  };
+  return filtered(cluster.groups, is_full, &ProcessGroup::id);
+}
+
 void spread_data(World& world) {
   std::int64_t stored = 0;
   std::int64_t used = 0;
   std::int64_t count = 0;
   bool is_known = true;
-  for (const Member& group : world.groups) {
-    if (group.process_class != ProcessClass::Storage) continue;
-    for (const Process& process : group.processes) {
-      is_known = is_known && process.stored_bytes.has_value();
-      stored += process.stored_bytes.value_or(0);
-      used += process.used_bytes.value_or(0);
-      count += process.is_excluded ? 0 : 1;
-    }
+  for (const Worker& worker : workers_of(world)) {
+    // Other objects take a share only if they are in the same data center and data hall.
+    const bool takes_share = worker.group != nullptr || (worker.center == world.spec.data_center &&
+                                                         worker.hall == world.spec.data_hall);
+    if (worker.process == nullptr || worker.process_class != ProcessClass::Storage || !takes_share)
+      continue;
+    is_known = is_known && worker.process->stored_bytes.has_value();
+    stored += worker.process->stored_bytes.value_or(0);
+    used += worker.process->used_bytes.value_or(0);
+    count += worker.process->is_excluded ? 0 : 1;
   }
   if (count == 0 || !is_known) return;
   std::int64_t position = 0;

@@ -21,8 +21,10 @@ struct SpaceCheck {
   int excluded = 0;
   std::vector<std::string> numbers;  ///< for people
 };
+/// `is_refused` follows the database, which adds up all disks. The sizes are those of the part that
+/// fills first, such as one data hall.
 SpaceCheck check_space(const World& world, const std::vector<const Member*>& leaving);
-/// The groups whose disks have less than 10 % of free space.
+/// The groups whose disks or memory stores have less than 10 % of free space.
 std::vector<std::string> nearly_full_groups(const Cluster& cluster);
 /// After the data of `leaving` has moved away: the stored bytes lie evenly on the rest.
 void spread_data(World& world);
