@@ -20,4 +20,6 @@ ballast_script_test(operator/fdb-crd operator operator/fdb_fields_test.py --bin 
 ballast_script_test(operator/differences operator operator/differences_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-clients operator operator/fdb_clients_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-watch operator operator/fdb_watch_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/fdb-outage operator operator/fdb_outage_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/fdb-placement operator operator/fdb_placement_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/evidence operator operator/evidence_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -658,6 +658,7 @@ class Loader {
         result_.desired_generation = *generation;
       return *object->find("spec");
     }
+    if (request_.is_peer) return current;
     if (objects.size() != 1 || !objects.front().is_map()) {
       errors_.add("F004", "",
                   "expected one mapping: a FoundationDBCluster, a spec, or a patch below spec",

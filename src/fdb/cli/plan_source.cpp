@@ -51,6 +51,12 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   if (!settings.peers.empty()) return plan_of_several(settings, is_rollback);
   const auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
+  if (settings.is_temporary) {
+    if (is_rollback)
+      return tl::unexpected(
+          Lines{"a temporary drain changes no spec; uncordon the nodes to end it"});
+    return temporary_drain(*loaded, settings).map_error(operators::lines_of);
+  }
   const auto drained = groups_of(select_groups(loaded->snapshot, settings.drain, settings.plan));
   auto planned = checked_plan(loaded->snapshot, with_removals(loaded->desired, drained),
                               settings.plan, loaded->desired_generation);

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "../../operators/cli/health_report.hpp"
+#include "../search/plan/outage.hpp"
+#include "../search/world/availability.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
@@ -181,15 +183,17 @@ std::vector<std::string> drain_commands(const Cluster& snapshot,
   return commands;
 }
 
-std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& parts,
-                       const std::vector<std::string>& ids) {
+std::string selection_text(const std::vector<DrainPart>& parts) {
   const auto selected = mapped(parts, [](const DrainPart& part) {
     return part.option == "--condition" ? "the process groups with " + part.text : part.text;
   });
-  return fmt::format(
-      "Drain {} of {} (namespace {}): replace {}.",
-      selected.size() == 2 ? selected[0] + " and " + selected[1] : ballast::listed(selected, 3),
-      snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
+  return selected.size() == 2 ? selected[0] + " and " + selected[1] : ballast::listed(selected, 3);
+}
+
+std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& parts,
+                       const std::vector<std::string>& ids) {
+  return fmt::format("Drain {} of {} (namespace {}): replace {}.", selection_text(parts),
+                     snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
 }
 
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
@@ -206,9 +210,9 @@ tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
                             did_you_mean(part.value, names_like(part, snapshot))));
 }
 
-}  // namespace
-
-Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+/// An error if the inputs cannot show what the selection names.
+tl::expected<void, std::vector<Diagnostic>> check_drain_inputs(const Loaded& loaded,
+                                                               const Settings& settings) {
   if (loaded.snapshot.groups.empty()) return refuse_no_groups(settings);
   const DrainSelection& wanted = settings.drain;
   const Given& given = loaded.snapshot.given;
@@ -220,6 +224,66 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
         fmt::format("the labels of the nodes are unknown; {}",
                     settings.is_plugin ? "check that you may list nodes, and omit --no-nodes"
                                        : "give the nodes with --nodes"));
+  return {};
+}
+
+/// The nodes that the part names. They may run no pod of this cluster.
+std::set<std::string> nodes_of(const DrainPart& part, const Cluster& snapshot) {
+  if (part.option == "--zone") return nodes_in_zone(snapshot, part.value);
+  std::set<std::string> nodes;
+  if (part.option == "--node" && !part.groups.empty()) nodes.insert(part.value);
+  for (const auto& [node, labels] : snapshot.node_labels) {
+    const auto is_named = [&](const auto& label) {
+      return label.first + "=" + label.second == part.value;
+    };
+    if (part.option == "--node" ? node == part.value : std::ranges::any_of(labels, is_named))
+      nodes.insert(node);
+  }
+  return nodes;
+}
+
+}  // namespace
+
+tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& loaded,
+                                                                  const Settings& settings) {
+  if (const auto usable = check_drain_inputs(loaded, settings); !usable)
+    return tl::unexpected(usable.error());
+  const Cluster& snapshot = loaded.snapshot;
+  const Database& db = snapshot.database;
+  if (!db.is_given || (db.is_available && (!db.lists_processes || db.coordinators.empty()))) {
+    return refuse("F017", "--temporary",
+                  fmt::format("the processes and coordinators of the database are unknown; {}",
+                              settings.is_plugin
+                                  ? "check that you may run fdbcli in a pod, and omit --no-exec"
+                                  : "give the output of status json with --status"));
+  }
+  if (const std::string& mode = live_configuration(db, snapshot.spec).redundancy_mode;
+      !is_known_redundancy_mode(mode))
+    return refuse("F017", "--temporary",
+                  "the redundancy mode " + quoted(mode) + " is not modelled");
+  const std::vector<DrainPart> parts = select_groups(snapshot, settings.drain, settings.plan);
+  Outage outage{selection_text(parts), {}, {}};
+  for (const DrainPart& part : parts) {
+    auto nodes = nodes_of(part, snapshot);
+    auto groups = part.option == "--zone" ? zone_members(snapshot, part.value).groups
+                                          : std::set<std::string>();
+    if (nodes.empty() && groups.empty()) return refuse_part(part, snapshot);
+    outage.nodes.merge(nodes);
+    outage.groups.merge(groups);
+  }
+  return plan_outage(snapshot, outage, settings.plan);
+}
+
+Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+  if (settings.is_temporary) {
+    auto plan = temporary_drain(loaded, settings);
+    if (!plan) return tl::unexpected(plan.error());
+    return present_without_trace(*plan, settings, streams);
+  }
+  if (const auto usable = check_drain_inputs(loaded, settings); !usable)
+    return tl::unexpected(usable.error());
+  const DrainSelection& wanted = settings.drain;
+  const Given& given = loaded.snapshot.given;
   const std::vector<DrainPart> parts = select_groups(loaded.snapshot, wanted, settings.plan);
   for (const DrainPart& part : parts) {
     if (part.groups.empty()) return refuse_part(part, loaded.snapshot);

@@ -45,6 +45,11 @@ using Preface = std::function<Opening(const std::vector<TraceStep>&)>;
 /// The plan for `desired`, in the form that the settings ask for.
 Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Settings& settings,
                     const Preface& preface, cli::Streams& streams);
+/// A plan that no simulated operator made, so its `brief` columns are the general ones.
+Answer present_without_trace(plan::Plan& plan, const Settings& settings, cli::Streams& streams);
+/// The plan of `drain --temporary`.
+tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& loaded,
+                                                                  const Settings& settings);
 /// The object of --current and then its peers; each with its own wish.
 std::vector<LoadRequest> requests_of(const Settings& settings);
 /// One plan for all of them.

@@ -51,13 +51,14 @@ constexpr auto kInputWarnings =
     std::to_array<std::string_view>({"stale-snapshot", "status-disagrees", "W-INPUT-OUTDATED",
                                      "no-pods-listed", "reported-unhealthy", "not-in-crd"});
 
-Answer present(plan::Plan& plan, const std::vector<TraceStep>& trace, const std::string& opening,
+Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std::string& opening,
                const Settings& settings, cli::Streams& streams) {
   plan.tool_version = kVersion;
   plan.options = shaping_options(settings);
   operators::OwnForms own;
   own.opening = opening;
-  own.brief = [&trace] { return to_brief(trace); };
+  if (trace != nullptr) own.brief = [trace] { return to_brief(*trace); };
+  own.tells_dangers = true;
   own.needs_attention = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
     return contains(kInputWarnings, warning.code);
   });
@@ -97,7 +98,11 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
     set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
   append_all(planned.plan.notes, opening.notes);
   planned.plan.start_commands = opening.commands;
-  return present(planned.plan, planned.simulation.steps, opening.text, settings, streams);
+  return present(planned.plan, &planned.simulation.steps, opening.text, settings, streams);
+}
+
+Answer present_without_trace(plan::Plan& plan, const Settings& settings, cli::Streams& streams) {
+  return present(plan, nullptr, "", settings, streams);
 }
 
 std::vector<LoadRequest> requests_of(const Settings& settings) {
@@ -105,6 +110,7 @@ std::vector<LoadRequest> requests_of(const Settings& settings) {
   request.has_peers = true;
   std::vector<LoadRequest> requests = {request};
   request.sets = settings.peer_sets;
+  request.is_peer = true;
   request.name.clear();
   request.name_space.clear();
   for (const std::string& peer : settings.peers) {
@@ -118,7 +124,7 @@ Answer present_plan_together(const std::vector<Loaded>& objects, const Settings&
                              cli::Streams& streams) {
   auto joint = checked_plan(objects, settings.plan);
   if (!joint) return operators::refuse_broken(kProgram, settings, joint.error(), streams);
-  return present(joint->plan, joint->trace, "", settings, streams);
+  return present(joint->plan, &joint->trace, "", settings, streams);
 }
 
 }  // namespace ballast::fdb

@@ -184,7 +184,7 @@ cli::OptionTable subcommand_rows(Settings& s) {
       selector("node", "drain", cli::common(kSubcommandHeading), cli::field::texts(s.drain.nodes, "NAME", "none").as_list(cli::ListKind::Names),
                "drain this node; repeatable"),
       selector("zone", "drain kubectl", kSubcommandHeading, cli::field::texts(s.drain.zones, "NAME", "none").as_list(cli::ListKind::Names),
-               "drain this fault domain; repeatable"),
+               "drain this fault domain, data hall, data center or Kubernetes zone; repeatable"),
       selector("class", "drain kubectl", kSubcommandHeading, named_values(s.drain.classes, "a process class", "CLASS", parse_process_class),
                "replace all process groups of this class; repeatable"),
       selector("condition", "drain kubectl", kSubcommandHeading,
@@ -192,6 +192,8 @@ cli::OptionTable subcommand_rows(Settings& s) {
                "replace all process groups with this condition; repeatable"),
       selector("node-label", "drain kubectl", kSubcommandHeading, label_selectors(s.drain),
                "drain all nodes with this label; repeatable"),
+      TableRow{"temporary", "drain kubectl", cli::common(kSubcommandHeading), InPlan::Reapplied, cli::field::flag(s.is_temporary),
+       "the nodes come back: replace nothing, and check that the database stays available"}.excluding({"class", "condition", "desired", "set"}),
   };
 }
 // clang-format on
@@ -234,7 +236,7 @@ cli::Usage usage() {
        {"groups", "list the process groups, their pods and their conditions"},
        {"analyze", "summarize the health of the cluster"},
        {"spread", "show how the process groups would spread over logical fault domains"},
-       {"drain", "plan moving the processes off nodes or zones"},
+       {"drain", "plan moving the processes off nodes or zones, or taking these down for a while"},
        {"fix-addresses",
         "print the commands that repair the connection string after the pods' addresses have "
         "changed"}}};

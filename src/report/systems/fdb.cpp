@@ -106,6 +106,8 @@ constexpr auto kFdbActions = std::to_array<ActionRow>({
     {"change-coordinators", ActionKind::Plain, "Move the coordinators to {}"},
     {"kill-processes", ActionKind::Disruptive, "Restart the processes of {} at once", "pod"},
     {"delete-process-group-resources", ActionKind::Plain, "Delete the pods and volumes of {}"},
+    {"start-maintenance", ActionKind::Plain, "Start the maintenance of {}", "zone"},
+    {"stop-processes", ActionKind::Disruptive, "Stop {}"},
     {"sync-pod-config", ActionKind::Bookkeeping, "Copy the new configuration to {}", "pod"},
     {"set-status", ActionKind::Bookkeeping, "Update the status of {}"},
     {"add-process-group", ActionKind::Bookkeeping},

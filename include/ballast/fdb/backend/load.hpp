@@ -36,6 +36,7 @@ struct LoadRequest {
   Version operator_version{};  ///< carries out the plan; if unknown, the running one does
   Version running_operator{};  ///< if unknown, it is inferred from the objects
   bool is_accepted = false;    ///< the kubectl plugin has checked the desired manifest with the CRD
+  bool is_peer = false;        ///< a spec or a patch in `desired` is meant for another object
 };
 
 struct Loaded {

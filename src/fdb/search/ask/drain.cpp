@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "../world/availability.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
@@ -61,7 +62,8 @@ std::vector<std::string> groups_on_node(const Cluster& cluster, std::string_view
 }
 
 std::vector<std::string> groups_in_zone(const Cluster& cluster, std::string_view zone) {
-  const auto is_there = [&](const auto& g) { return !zone.empty() && zone_of_group(g) == zone; };
+  const std::set<std::string> ids = zone_members(cluster, zone).groups;
+  const auto is_there = [&](const ProcessGroup& group) { return ids.contains(group.id); };
   return filtered(cluster.groups, is_there, &ProcessGroup::id);
 }
 

@@ -15,6 +15,9 @@
 
 namespace ballast::fdb {
 
+/// A plan that names the cluster and has the fingerprint of its state, but has no steps yet.
+plan::Plan empty_plan(const Cluster& snapshot, const ClusterSpec& desired,
+                      const PlanOptions& options, std::int64_t desired_generation);
 /// The plan that a simulation amounts to.
 plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
                    std::int64_t desired_generation, const Simulation& simulation);

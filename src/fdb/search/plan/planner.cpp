@@ -75,8 +75,8 @@ Planned make_plan(const Cluster& snapshot, const ClusterSpec& desired, const Pla
   return result;
 }
 
-plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
-                   std::int64_t desired_generation, const Simulation& simulation) {
+plan::Plan empty_plan(const Cluster& snapshot, const ClusterSpec& desired,
+                      const PlanOptions& options, std::int64_t desired_generation) {
   plan::Plan plan;
   plan.system = plan::System::Fdb;
   plan.tool = "hfdb";
@@ -88,6 +88,12 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   plan.profile = options.profile == Profile::Seed ? "seed" : "today";
   plan.now = kube::format_time(snapshot.now);
   plan.fingerprint = fingerprint(snapshot, desired);
+  return plan;
+}
+
+plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
+                   std::int64_t desired_generation, const Simulation& simulation) {
+  plan::Plan plan = empty_plan(snapshot, desired, options, desired_generation);
   const std::vector<Wave> waves = waves_of(simulation);
   GroupClasses classes(snapshot);
   WaitNames wait_names;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/search/world/pod_scheduling.hpp"
+#include "availability.hpp"
 
 #include <fmt/format.h>
 
@@ -76,11 +77,7 @@ bool is_cordoned(const PlanOptions& options, const kube::Machine& node) {
 }  // namespace
 
 std::set<std::string> nodes_in_zone(const Cluster& cluster, const std::string& zone) {
-  std::set<std::string> names;
-  for (const ProcessGroup& group : cluster.groups) {
-    if (group.fault_domain == zone && group.pod && !group.pod->node.empty())
-      names.insert(group.pod->node);
-  }
+  std::set<std::string> names = zone_members(cluster, zone).nodes;
   if (!cluster.scheduling || cluster.spec.uses_distribution()) return names;
   // The database may know the zone under another name than the nodes' label has.
   std::set<std::string> domains = {zone};

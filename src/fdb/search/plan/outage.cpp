@@ -1,0 +1,356 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "outage.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "../../../report/systems/table.hpp"
+#include "../world/availability.hpp"
+#include "../world/capacity.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/listed.hpp"
+#include "ballast/core/shell.hpp"
+#include "ballast/core/units.hpp"
+#include "ballast/core/words.hpp"
+#include "ballast/fdb/search/spread/parts.hpp"
+#include "ballast/fdb/search/warn/warning_list.hpp"
+#include "ballast/fdb/search/world/coordinators.hpp"
+#include "ballast/operators/plan/kube_gates.hpp"
+#include "ballast/plan/changed_fields.hpp"
+#include "ballast/plan/gate.hpp"
+#include "ballast/plan/outcome.hpp"
+#include "parts.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+struct UnitRow {
+  FailureUnit unit;
+  const char* key;  ///< in the JSON
+  const char* noun;
+  int most;  ///< what the configuration promises
+};
+
+class OutagePlanner {
+ public:
+  OutagePlanner(const Cluster& snapshot, const Outage& outage, const PlanOptions& options)
+      : snapshot_(snapshot),
+        outage_(outage),
+        options_(options),
+        world_(make_world(snapshot, snapshot.spec, options)),
+        redundancy_(redundancy_of(live_configuration(world_.db, world_.spec).redundancy_mode)),
+        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {}
+
+  plan::Plan run() {
+    const Availability now(world_);
+    const std::string cluster = plan::cluster_label(plan_);
+    for (const Worker& worker : now.workers()) {
+      if (stops(worker) && worker.process != nullptr) stopped_.push_back(worker);
+    }
+    if (snapshot_.database.is_available) report_tolerance(now);
+    if (!snapshot_.database.is_available) {
+      block("unavailable", unavailable_text(snapshot_.database), "repair the database first");
+    } else if (!stopped_.empty()) {
+      plan_steps(now);
+    }
+    plan_.headline =
+        stopped_.empty() && plan_.blocked.empty()
+            ? fmt::format("nothing to do: no process of {} runs on {}.", cluster, outage_.subject)
+            : fmt::format("Take {} down temporarily for {}{}.", outage_.subject, cluster,
+                          stopped_.empty() ? "" : ": stop " + listed(stopped_ids(), 3));
+    judge_inputs();
+    plan_.totals.steps = plan_.totals.phases = std::ssize(plan_.steps);
+    plan_.result = plan::outcome_of(plan_);
+    return std::move(plan_);
+  }
+
+ private:
+  [[nodiscard]] bool stops(const Worker& worker) const {
+    return outage_.nodes.contains(std::string(node_of(worker))) ||
+           outage_.groups.contains(std::string(worker.id));
+  }
+
+  [[nodiscard]] std::vector<std::string> stopped_ids() const {
+    std::vector<std::string> ids;
+    for (const Worker& worker : stopped_) {
+      if (worker.owns_disk) ids.emplace_back(worker.id.empty() ? worker.zone : worker.id);
+    }
+    return ids;
+  }
+
+  /// The storage servers of a zone under maintenance may stop at any moment.
+  [[nodiscard]] Availability during(const Availability& state) const {
+    return state.without([&](const Worker& worker) {
+      return stops(worker) || (worker.process_class == ProcessClass::Storage &&
+                               worker.zone == world_.db.maintenance_zone);
+    });
+  }
+
+  /// The zones that may fail next; -1 if the database is not available.
+  [[nodiscard]] int margin_of(const Availability& state) const {
+    if (!state.loss().empty()) return -1;
+    return state.recovered().tolerated(FailureUnit::Zone, redundancy_.fault_tolerance);
+  }
+
+  /// The world with coordinators that the operator would accept and the outage spares, if any.
+  [[nodiscard]] std::optional<World> with_other_coordinators() const {
+    // The choice skips excluded processes.
+    World spared = world_;
+    const auto exclude = [&](const std::string& id, Process& process) {
+      process.is_excluded = process.is_excluded || contains(stopped_, id, &Worker::id);
+    };
+    for (Member& group : spared.groups) {
+      for (Process& process : group.processes) exclude(group.id, process);
+    }
+    for (ForeignProcess& other : spared.db.foreign) exclude(other.group, other.process);
+    const auto choice = choose_coordinators(spared);
+    if (!choice) return std::nullopt;
+    World moved = world_;
+    set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
+                     "the current ones would go down");
+    return moved;
+  }
+
+  void plan_steps(const Availability& now) {
+    Availability down = during(now);
+    int margin = margin_of(down);
+    const auto moved = with_other_coordinators();
+    // A change of the coordinators causes a recovery, so it must gain something.
+    // If the database is down anyway, the cause that would remain is the one to report.
+    const bool moves = moved && (margin_of(during(Availability(*moved))) > margin ||
+                                 (margin < 0 && !options_.allow_unsafe));
+    if (moves) {
+      down = during(Availability(*moved));
+      margin = margin_of(down);
+    }
+    if (margin < 0 && !options_.allow_unsafe) {
+      return block("outage", "the database would not be available: " + down.loss(),
+                   "take fewer nodes down at a time, wait until no replica is missing, or omit "
+                   "--temporary to move the processes away first");
+    }
+    cordon();
+    if (moves) change_coordinators(*moved);
+    prepare_storage(down);
+    stop_pods();
+    const int step = plan_.steps.back().n;
+    const auto all = std::ssize((moves ? *moved : world_).db.coordinators);
+    plan_.weakest = {
+        {step, "redundancy", listed(stopped_ids(), 3), margin, 0},
+        {step, "quorum", counted(all, "coordinator"), down.reachable_coordinators(), all / 2 + 1}};
+    if (contains(stopped_, true,
+                 [](const Worker& one) { return is_transaction_system(one.process_class); }) ||
+        moves)
+      plan_.weakest.push_back({step, "availability", "a recovery", "a pause of a few seconds", {}});
+    if (margin < 0) return warn("outage", "The database is not available: " + down.loss() + ".");
+    plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
+    plan_.notes.insert(
+        plan_.notes.begin(),
+        {"outage-margin",
+         fmt::format("the database stays available, and then tolerates {}",
+                     margin == 0 ? "no further zone failure"
+                                 : counted(std::int64_t{margin}, "more zone failure"))});
+  }
+
+  plan::Step& add_step(std::string action, const char* kind, const std::vector<std::string>& names,
+                       std::string reason, const std::string& command = "") {
+    plan::Step& step = plan_.steps.emplace_back();
+    step.n = step.phase = static_cast<int>(plan_.steps.size());
+    step.action = std::move(action);
+    GroupClasses classes(snapshot_);
+    step.targets = mapped(names, [&](const std::string& name) {
+      return plan::Subject{kind, name,
+                           kind == std::string_view("process_group") ? classes.of(name) : ""};
+    });
+    step.subject = step.targets.front();
+    step.targets.erase(step.targets.begin());
+    step.reason.code = "NODE_DRAINED";
+    step.reason.text = std::move(reason);
+    // The commands of a step would be shown as those that the operator runs.
+    if (!command.empty()) plan_.start_commands.push_back(command);
+    return step;
+  }
+
+  void cordon() {
+    if (outage_.nodes.empty()) return;
+    const std::string nodes = joined(outage_.nodes, " ", shell_word);
+    add_step("cordon-node", "node", {outage_.nodes.begin(), outage_.nodes.end()},
+             "no pod may be scheduled there", "kubectl cordon " + nodes)
+        .done_when = {plan::json_gate("the nodes are cordoned",
+                                      "kubectl get node " + nodes + " -o json",
+                                      "all((.items // [.])[]; .spec.unschedulable == true)")};
+    afterwards_.push_back("kubectl uncordon " + nodes);
+    // The operator gives every pod emptyDir volumes for its binaries and trace logs.
+    note("N-DRAIN", fmt::format("then run: kubectl drain {} --ignore-daemonsets "
+                                "--delete-emptydir-data. This also deletes the emptyDir volumes of "
+                                "other applications",
+                                nodes));
+  }
+
+  void change_coordinators(const World& moved) {
+    const TraceStep& change = moved.steps.back();
+    add_step("change-coordinators", "process_group",
+             mapped(moved.db.coordinators, &CoordinatorState::held_by), change.because,
+             "fdbcli --exec " + shell_quoted(change.commands.front()));
+  }
+
+  /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
+  void prepare_storage(const Availability& down) {
+    const auto holds_data = [](const Worker& one) {
+      return one.process_class == ProcessClass::Storage;
+    };
+    if (std::ranges::none_of(stopped_, holds_data)) return;
+    const std::vector<std::string> zones = down.degraded_zones();
+    if (zones.size() > 1) return warn_of_copies(down, zones);
+    if (zones.empty() || zones.front() == world_.db.maintenance_zone) return;
+    constexpr int kSeconds = 3600;
+    // fdbcli splits words and commands outside of double quotes.
+    const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
+    const std::string command = fmt::format(
+        "maintenance on {} {}", is_plain ? zones.front() : plan::jq_text(zones.front()), kSeconds);
+    add_step("start-maintenance", "zone", zones,
+             "otherwise the database copies the data of the stopped servers after a minute",
+             "fdbcli --exec " + shell_quoted(command))
+        .done_when = {
+        plan::json_gate("the zone is under maintenance", "fdbcli --exec 'status json'",
+                        ".cluster.maintenance_zone == " + plan::jq_text(zones.front()))};
+    afterwards_.emplace_back("when all processes are back, fdbcli --exec 'maintenance off'");
+    const Automation& automation = snapshot_.spec.automation;
+    if (automation.use_maintenance_checker || automation.reset_maintenance) {
+      warn("maintenance-reset",
+           "The operator ends a maintenance that it has not started. Set UseMaintenanceModeChecker "
+           "and resetMaintenanceMode in automationOptions.maintenanceModeOptions to false first.");
+    }
+  }
+
+  void warn_of_copies(const Availability& down, const std::vector<std::string>& zones) {
+    const DatabaseConfiguration& live = live_configuration(world_.db, world_.spec);
+    const Workers running = filtered(down.workers(), [&](const Worker& worker) {
+      return worker.process != nullptr && !stops(worker);
+    });
+    // Without a complete team, the data distributor has nowhere to copy to.
+    const ReplicaPool pool = pools_of(live, world_.db).front();
+    if (filled_places(pool, pool.policy, running, std::not_fn(&Worker::is_excluded)) <
+        pool.policy.places)
+      return;
+    const std::string text = fmt::format(
+        "Storage servers of {} would be down ({}), but maintenance mode covers only one. After a "
+        "minute, the database copies their data to the other servers",
+        counted(zones.size(), "zone"), listed(zones, 3));
+    const auto fit = storage_fit(world_, live, running);
+    if (!fit) return warn("space-unchecked", text + "; " + fit.error().message + ".");
+    if (fit->share() < 0.85) return warn("outage-copies", text + ".");
+    warn("replicas-do-not-fit", text + ", where " + fit->text() + ".");
+    plan_.warnings.back().severity = plan::Severity::Danger;
+  }
+
+  void stop_pods() {
+    const operators::KubeGates kube(snapshot_.name_space);
+    plan::Step& step =
+        add_step("stop-processes", "process_group", stopped_ids(), "their nodes go down");
+    for (const Worker& worker : stopped_) {
+      if (!worker.owns_disk || worker.group == nullptr || host_of(*worker.group).empty()) continue;
+      const Pod& pod = *worker.group->pod;
+      step.done_when.push_back(plan::json_gate(fmt::format("{} has left {}", pod.name, pod.node),
+                                               kube.get("pod", pod.name),
+                                               ".spec.nodeName != " + plan::jq_text(pod.node)));
+    }
+    plan_.totals.restarted = std::ssize(step.targets) + 1;
+    plan_.totals.bytes = 0;
+    afterwards_.emplace_back("wait until hfdb analyze reports a healthy cluster");
+    const Replacements& replacements = snapshot_.spec.automation.replacements;
+    note("N-AFTER-DRAIN",
+         "afterwards: " + joined(afterwards_, "; ") +
+             (replacements.enabled
+                  ? fmt::format(". The operator replaces process groups that are down for {} min",
+                                replacements.failure_seconds / 60)
+                  : ""));
+  }
+
+  /// The units that this database can lose as a whole.
+  [[nodiscard]] std::vector<UnitRow> units() const {
+    const int most = redundancy_.fault_tolerance;
+    std::vector<UnitRow> rows = {{FailureUnit::Node, "nodes", "node", most},
+                                 {FailureUnit::Zone, "zones", "zone", most}};
+    if (redundancy_.is_three_data_hall)
+      rows.push_back({FailureUnit::Hall, "data_halls", "data hall", 1});
+    if (live_configuration(world_.db, world_.spec).usable_regions > 1)
+      rows.push_back({FailureUnit::Center, "data_centers", "data center", 1});
+    return rows;
+  }
+
+  /// Appends "any 2 nodes" and the like to `phrases`, if that is given.
+  [[nodiscard]] Value tolerance_of(const Availability& state,
+                                   std::vector<std::string>* phrases = nullptr) const {
+    Value counts = Value::map();
+    for (const UnitRow& row : units()) {
+      const int count = state.loss().empty() ? state.tolerated(row.unit, row.most) : 0;
+      counts.set(row.key, count);
+      if (phrases != nullptr && count > 0)
+        phrases->push_back("any " + counted(std::int64_t{count}, row.noun));
+    }
+    return counts;
+  }
+
+  void report_tolerance(const Availability& now) {
+    std::vector<std::string> phrases;
+    plan_.before = ValueMap{{"tolerance", tolerance_of(now, &phrases)}};
+    note("outage-tolerance", phrases.empty()
+                                 ? "some nodes cannot go down now, not even one at a time"
+                                 : "you can take down " + joined(phrases, " or ") + " at a time");
+  }
+
+  /// The checks of the inputs are those of any plan that stops pods.
+  void judge_inputs() {
+    Simulation simulation{world_, Ending::Reconciled, {}, {}, {}, 0};
+    if (!plan_.steps.empty()) simulation.steps.emplace_back();
+    WarningList list(snapshot_, snapshot_.spec, options_, simulation);
+    warn_of_snapshot(list);
+    append_all(plan_.warnings, list.take());
+    plan_.assumptions = list_assumptions(snapshot_, options_, simulation);
+    std::erase_if(plan_.assumptions,
+                  [](const auto& one) { return one.code == "optimistic-world"; });
+    if (plan_.steps.empty()) return;
+    const auto stops_processes = [&](const TraceStep& step) {
+      return step.action == Action::KillProcesses || step.action == Action::DeletePod;
+    };
+    const auto pending = simulate(snapshot_, snapshot_.spec, options_).steps;
+    if (std::ranges::any_of(pending, stops_processes)) {
+      warn("outage-overlap",
+           "The operator has yet to restart processes or recreate pods, which would add to the "
+           "outage. Run hfdb plan to see its steps, and wait until it has finished.");
+    }
+  }
+
+  void note(const char* code, std::string text) { plan_.notes.push_back({code, std::move(text)}); }
+
+  void warn(const std::string& code, std::string text) {
+    plan_.warnings.push_back({code, report::severity_in_table(code), std::move(text), {}, {}});
+  }
+
+  void block(const char* code, std::string text, std::string remedy) {
+    plan::Blocked& blocked = plan_.blocked.emplace_back();
+    blocked.code = code;
+    blocked.text = std::move(text);
+    blocked.subject = {"cluster", snapshot_.name, ""};
+    blocked.remedies.push_back({std::move(remedy), {}, {}});
+  }
+
+  const Cluster& snapshot_;
+  const Outage& outage_;
+  const PlanOptions& options_;
+  const World world_;
+  const Redundancy redundancy_;
+  plan::Plan plan_;
+  Workers stopped_;
+  std::vector<std::string> afterwards_;  ///< what ends the maintenance
+};
+
+}  // namespace
+
+plan::Plan plan_outage(const Cluster& snapshot, const Outage& outage, const PlanOptions& options) {
+  return OutagePlanner(snapshot, outage, options).run();
+}
+
+}  // namespace ballast::fdb
