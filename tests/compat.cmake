@@ -4,7 +4,8 @@ ballast_script_test(compat/programs compat compat/run.py --bin "${CMAKE_BINARY_D
 ballast_script_test(compat/inputs compat compat/saved_files.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(compat/stored-values compat compat/stored_values.py --bin "${CMAKE_BINARY_DIR}/bin")
 
-# The build fails if a released target, header or declaration is gone or has changed its type.
+# The build fails if a released target, header or declaration is gone or has changed its type, if a small struct has a new field, or if a
+# function has its first overload.
 # The records are joined from the oldest to the newest, so that none sees the headers of a later release.
 foreach(name api api_search)
   file(GLOB records CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/compat/releases/*/${name}.inc")
@@ -16,6 +17,9 @@ foreach(name api api_search)
     file(STRINGS "${directory}/targets.txt" targets)
     list(APPEND all_targets ${targets})
     ballast_join(code "${record}" release_${commit})
+    if(EXISTS "${directory}/${name}_shapes.inc")
+      ballast_join(code "${directory}/${name}_shapes.inc" shapes_${commit})
+    endif()
   endforeach()
   ballast_joined_program(released_${name} "${code}" ${all_targets})
   target_compile_options(released_${name} PRIVATE -w -O0 -g0)

@@ -15,6 +15,11 @@ T&& any() {
 
 #define BALLAST_UNPACK(...) __VA_ARGS__
 #define USE(...) static_cast<void>(__VA_ARGS__)
+// This fails once the function has an overload.
+#define HAS_ADDRESS(...) static_assert(sizeof(&__VA_ARGS__) > 0)
+// This fails once the struct has another field.
+#define UNPACKS(type, ...) \
+  { [[maybe_unused]] auto&& [__VA_ARGS__] = any<BALLAST_UNPACK type>(); }
 #define FIELDS_IN_ORDER(...) static_assert(sizeof(__VA_ARGS__) > 0)
 #define HAS_TYPE(name, ...) \
   static_assert(std::is_same_v<decltype(BALLAST_UNPACK name), __VA_ARGS__>)

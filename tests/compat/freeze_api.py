@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Writes a C++ program that uses every public declaration of the installed headers, with the macros of api_macros.hpp."""
+import collections
 import re
 import subprocess
 
@@ -8,6 +9,9 @@ from headers import INTERNAL_HEADERS
 
 RECORDS = (CursorKind.STRUCT_DECL, CursorKind.CLASS_DECL)
 TEMPLATES = (CursorKind.CLASS_TEMPLATE, CursorKind.FUNCTION_TEMPLATE, CursorKind.TYPE_ALIAS_TEMPLATE_DECL)
+FUNCTIONS = (CursorKind.FUNCTION_DECL, CursorKind.CXX_METHOD)
+# Callers unpack structs of up to this many fields with structured bindings, so these may get no further field.
+SMALL_STRUCT = 4
 
 
 def spelled(cpp_type):
@@ -36,6 +40,8 @@ def record_uses(record, name):
         member.kind in (CursorKind.CONSTRUCTOR, CursorKind.CXX_BASE_SPECIFIER) for member in members)
     if fields and is_aggregate:
         yield f"FIELDS_IN_ORDER({name}{{{', '.join(f'any<decltype({name}::{field.spelling})>()' for field in fields)}}});"
+    if is_aggregate and 0 < len(fields) <= SMALL_STRUCT:
+        yield f"UNPACKS(({name}), {', '.join('abcd'[:len(fields)])});"
     yield from uses_below(record, name)
 
 
@@ -52,7 +58,8 @@ def uses_of(cursor, scope):
         yield f"HAS_TYPE(({name}), {spelled(cursor.type)});"
     elif kind == CursorKind.TYPE_ALIAS_DECL:
         yield f"static_assert(std::is_same_v<{name}, {spelled(cursor.underlying_typedef_type)}>);"
-    elif kind in (CursorKind.FUNCTION_DECL, CursorKind.CXX_METHOD):
+    elif kind in FUNCTIONS:
+        yield f"HAS_ADDRESS({name});"
         yield from (f"RETURNS(({callee_of(cursor, scope)}({arguments})), {spelled(cursor.result_type)});" for arguments in argument_lists(cursor))
     elif kind == CursorKind.CONSTRUCTOR and not cursor.semantic_parent.is_abstract_record():
         yield from (f"USE({scope}({arguments}));" for arguments in argument_lists(cursor))
@@ -69,6 +76,22 @@ def uses_below(parent, scope):
             yield from uses_of(cursor, scope)
 
 
+def overloaded_uses(root):
+    """The lines that would take the address of an overloaded name, which no caller can have done without a cast."""
+    declarations = collections.defaultdict(set)
+
+    def visit(parent, scope):
+        for child in parent.get_children():
+            if child.kind == CursorKind.NAMESPACE or child.kind in RECORDS:
+                if scope or child.spelling == "ballast":
+                    visit(child, f"{scope}::{child.spelling}")
+            elif child.kind in (*FUNCTIONS, CursorKind.FUNCTION_TEMPLATE, CursorKind.USING_DECLARATION):
+                declarations[f"{scope}::{child.spelling}"].add(child.get_usr())
+
+    visit(root, "")
+    return {f"HAS_ADDRESS({name});" for name, found in declarations.items() if len(found) > 1 or "::operator" in name}
+
+
 def program(include):
     headers = sorted(header for header in include.rglob("*.hpp") if header.relative_to(include).as_posix() not in INTERNAL_HEADERS)
     includes = "".join(f'#include "{header.relative_to(include)}"\n' for header in headers)
@@ -77,10 +100,10 @@ def program(include):
     errors = [str(diagnostic) for diagnostic in unit.diagnostics if diagnostic.severity >= diagnostic.Error]
     if errors:
         raise SystemExit("\n".join(errors))
-    by_header = {}
+    by_header, overloaded = {}, overloaded_uses(unit.cursor)
     for cursor in unit.cursor.get_children():
         if cursor.kind == CursorKind.NAMESPACE and cursor.spelling == "ballast" and cursor.location.file.name in map(str, headers):
             header = re.sub(r"\W", "_", cursor.location.file.name.removeprefix(f"{include}/"))
-            by_header.setdefault(header, {}).update(dict.fromkeys(uses_of(cursor, "")))
+            by_header.setdefault(header, {}).update(dict.fromkeys(use for use in uses_of(cursor, "") if use not in overloaded))
     bodies = "".join(f"\nvoid uses_{header}() {{\n" + "".join(f"  {use}\n" for use in uses) + "}\n" for header, uses in by_header.items())
     return f'// Written by freeze.py. Do not edit.\n#include "compat/api_macros.hpp"\n{includes}{bodies}\nint main() {{}}\n'.replace("<::", "< ::")
