@@ -61,6 +61,11 @@ void assume_processes(const Cluster& cluster, ProcessGroup& group) {
   if ((host.empty() || cluster.given.database) && !group.pod->public_ips.empty())
     host = group.pod->public_ips.front();
   const Localities derived = localities_of(cluster.spec, {cluster, cluster.spec, group});
+  // A placeholder would hide that pods share a zone.
+  const bool is_placeholder = group.fault_domain.empty() || group.fault_domain.starts_with('<');
+  if (is_placeholder && derived.zone.is_known() && !derived.zone.text.empty() &&
+      !derived.zone.is_node_name() && !cluster.spec.uses_distribution())
+    group.fault_domain = derived.zone.text;
   for (int i = 1; i <= group.pod->servers; ++i) {
     Process process;
     process.number = i;

@@ -132,7 +132,7 @@ class Loader {
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
-    check_operator_binaries(objects, result_.desired, cluster);
+    read_operator_process(objects, cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     result_.objects = std::move(objects);

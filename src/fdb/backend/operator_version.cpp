@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
 #include "../model/operator_release.hpp"
@@ -24,8 +25,34 @@ std::string image_tag(const doc::Tree& container) {
 }
 
 struct OperatorPod {
+  const doc::Tree* object;
   const doc::Tree* spec;
-  std::string tag;
+  const doc::Tree* container;
+
+  [[nodiscard]] bool is_deployment() const { return text_at(*object, {"kind"}) == "Deployment"; }
+  [[nodiscard]] bool is_stopped() const {
+    return value_at(*object, {"spec", "replicas"}).as_int() == 0;
+  }
+  [[nodiscard]] const doc::Tree* variable(std::string_view name) const {
+    return find_where(items_of(container->find("env")),
+                      [&](const doc::Tree& entry) { return text_at(entry, {"name"}) == name; });
+  }
+  [[nodiscard]] std::vector<std::string> arguments() const {
+    std::vector<std::string> all = mapped(items_of(container->find("command")), &doc::Tree::text);
+    append_all(all, mapped(items_of(container->find("args")), &doc::Tree::text));
+    return all;
+  }
+  /// Empty if it watches all namespaces, or if the inputs do not show which.
+  [[nodiscard]] std::string watched_namespace() const {
+    constexpr std::string_view kFlag = "--watch-namespace=";
+    for (const std::string& argument : arguments()) {
+      if (argument.starts_with(kFlag)) return argument.substr(kFlag.size());
+    }
+    const doc::Tree& entry = or_null(variable("WATCH_NAMESPACE"));
+    return text_at(entry, {"valueFrom", "fieldRef", "fieldPath"}) == "metadata.namespace"
+               ? text_at(*object, {"metadata", "namespace"})
+               : text_at(entry, {"value"});
+  }
 };
 
 /// Operators in other namespaces count only if the cluster's own namespace has none.
@@ -42,10 +69,28 @@ std::vector<OperatorPod> operator_pods(const std::vector<doc::Tree>& objects,
       if (text_at(container, {"image"}).find("fdb-kubernetes-operator") == std::string::npos)
         continue;
       (text_at(object, {"metadata", "namespace"}) == name_space ? own : others)
-          .push_back({&spec, image_tag(container)});
+          .push_back({&object, &spec, &container});
     }
   }
-  return own.empty() ? others : own;
+  if (!own.empty()) return own;
+  const auto watching = filtered(others, [&](const OperatorPod& pod) {
+    return pod.watched_namespace().empty() || pod.watched_namespace() == name_space;
+  });
+  // A manifest may lack its namespace, so an operator that seems to watch another one still counts.
+  return watching.empty() ? others : watching;
+}
+
+OperatorProcess process_of(const OperatorPod& pod) {
+  OperatorProcess process{.arguments = pod.arguments(), .binaries = {}};
+  for (const doc::Tree& init : items_of(pod.spec->find("initContainers"))) {
+    const std::string tag = image_tag(init);
+    const std::size_t dot = tag.find('.');
+    if (dot != std::string::npos) process.binaries.push_back(tag.substr(0, tag.find('.', dot + 1)));
+  }
+  process.is_stopped = pod.is_stopped();
+  process.lacks_certificate = pod.variable("FDB_TLS_CERTIFICATE_FILE") == nullptr &&
+                              items_of(pod.container->find("envFrom")).empty();
+  return process;
 }
 
 /// Since release 2.0, the operator needs FoundationDB 7.1, and it does not call a cluster
@@ -69,9 +114,19 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
                          const std::vector<doc::Tree>& objects, Cluster& cluster) {
   if (request.running_operator.is_known()) return request.running_operator;
   std::set<std::string> tags;
-  for (const OperatorPod& pod : operator_pods(objects, cluster.name_space)) tags.insert(pod.tag);
+  for (const OperatorPod& pod : operator_pods(objects, cluster.name_space))
+    tags.insert(image_tag(*pod.container));
   if (tags.size() == 1) {
-    if (const auto version = parse_version(*tags.begin())) return *version;
+    if (const auto version = parse_version(*tags.begin())) {
+      if (*version >= since::kModelled && *version < since::kNewest &&
+          !request.operator_version.is_known()) {
+        cluster.assumptions.push_back(
+            {"operator-detected",
+             fmt::format("operator v{} carries out the edit, as the tag of its image says",
+                         to_string(*version))});
+      }
+      return *version;
+    }
   }
   const Version& given = request.operator_version;
   if (!cluster.is_v1beta1 && is_run_by_operator_1(object) && given.major != 1) {
@@ -110,25 +165,22 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
   return {running, planned};
 }
 
-void check_operator_binaries(const std::vector<doc::Tree>& objects, const ClusterSpec& desired,
-                             Cluster& cluster) {
-  // A new release of the operator comes with another Deployment.
-  if ((!cluster.groups.empty() && is_protocol_compatible(cluster.spec.version, desired.version)) ||
-      cluster.spec.operator_version != desired.operator_version)
-    return;
-  const std::string line = fmt::format("{}.{}", desired.version.major, desired.version.minor);
-  const auto brings_it = [&](const doc::Tree& init) {
-    return image_tag(init).starts_with(line + ".");
-  };
-  const auto lacks_it = [&](const OperatorPod& pod) {
-    return std::ranges::none_of(items_of(pod.spec->find("initContainers")), brings_it);
-  };
-  if (std::ranges::none_of(operator_pods(objects, cluster.name_space), lacks_it)) return;
-  cluster.disagreements.push_back(
-      {"operator-binaries",
-       fmt::format("No init container of the operator provides fdbcli and the client library of "
-                   "FoundationDB {}. Without them, the operator cannot manage that version.",
-                   line)});
+void read_operator_process(const std::vector<doc::Tree>& objects, Cluster& cluster) {
+  std::vector<OperatorPod> pods = operator_pods(objects, cluster.name_space);
+  // A Deployment replaces its pods, and one that runs does the work of one that is stopped.
+  if (std::ranges::any_of(pods, &OperatorPod::is_deployment))
+    std::erase_if(pods, std::not_fn(&OperatorPod::is_deployment));
+  if (!std::ranges::all_of(pods, &OperatorPod::is_stopped))
+    std::erase_if(pods, std::mem_fn(&OperatorPod::is_stopped));
+  if (pods.empty()) return;
+  const OperatorProcess first = process_of(pods.front());
+  if (std::ranges::all_of(pods, [&](const OperatorPod& pod) { return process_of(pod) == first; })) {
+    cluster.operator_process = first;
+  } else {
+    doubt_operator(cluster,
+                   "Several operators with different settings may manage the cluster. The plan "
+                   "assumes the default settings; give only its own operator in --kube.");
+  }
 }
 
 }  // namespace ballast::fdb

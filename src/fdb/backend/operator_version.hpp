@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Which release of the operator runs the cluster, and which one carries out the plan.
+// Which release of the operator runs the cluster, which one carries out the plan, and how it is
+// deployed.
 #pragma once
 
 #include <vector>
@@ -18,8 +19,7 @@ struct OperatorVersions {
 OperatorVersions find_operator_versions(const LoadRequest& request, const doc::Tree& object,
                                         const std::vector<doc::Tree>& objects, Cluster& cluster);
 
-/// Warns if the operator's Deployment or pod lacks the binaries of the desired version.
-void check_operator_binaries(const std::vector<doc::Tree>& objects, const ClusterSpec& desired,
-                             Cluster& cluster);
+/// Sets Cluster::operator_process from the operator's Deployment, or else from its pods.
+void read_operator_process(const std::vector<doc::Tree>& objects, Cluster& cluster);
 
 }  // namespace ballast::fdb

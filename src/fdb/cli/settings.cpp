@@ -6,6 +6,7 @@
 #include <array>
 
 #include "../../operators/cli/common_rows.hpp"
+#include "../search/step/operator_flags.hpp"
 #include "ballast/cli/values.hpp"
 #include "ballast/core/collect.hpp"
 #include "option_rows.hpp"
@@ -22,51 +23,6 @@ using operators::kStateHeading;
 constexpr std::int64_t kMany = 1'000'000;
 
 constexpr std::string_view kSubcommandHeading = "Options of single subcommands";
-
-/// A flag of the operator's own process.
-Status set_operator_flag(OperatorFlags& flags, std::string_view assignment) {
-  const std::array<std::pair<std::string_view, std::int64_t*>, 6> numbers{
-      {{"minimum-recovery-time-for-exclusion", &flags.recovery_for_exclusion},
-       {"minimum-recovery-time-for-inclusion", &flags.recovery_for_inclusion},
-       {"minimum-uptime-for-coordinator-change-with-undesired-process",
-        &flags.uptime_for_undesired_coordinator},
-       {"minimum-uptime-for-coordinator-change-with-missing-process",
-        &flags.uptime_for_missing_coordinator},
-       {"minimum-uptime-for-configuration-changes", &flags.uptime_for_configuration},
-       {"minimum-age-for-terminal-pod-deletion", &flags.terminal_pod_age}}};
-  const std::array<std::pair<std::string_view, bool*>, 3> switches{
-      {{"replace-on-security-context-change", &flags.replace_on_security_context},
-       {"enable-recovery-state", &flags.recovery_state},
-       {"enable-restart-incompatible-processes", &flags.restart_incompatible}}};
-  const std::size_t equals = assignment.find('=');
-  const std::string_view name = assignment.substr(0, equals);
-  const std::string_view value =
-      equals == std::string_view::npos ? std::string_view() : assignment.substr(equals + 1);
-  for (const auto& [known, seconds] : numbers) {
-    if (known != name) continue;
-    const auto parsed = cli::parse_integer(
-        value.ends_with('s') ? value.substr(0, value.size() - 1) : value, 0, kMany);
-    if (!parsed) return fail(fmt::format("{}: expected seconds", quoted(assignment)));
-    *seconds = *parsed;
-    return {};
-  }
-  for (const auto& [known, is_on] : switches) {
-    if (known != name) continue;
-    if (value != "true" && value != "false")
-      return fail(fmt::format("{}: expected true or false", quoted(assignment)));
-    *is_on = value == "true";
-    return {};
-  }
-  if (name == "high-run-loop-busy-threshold") {
-    const auto parsed = cli::parse_positive(value);
-    if (!parsed)
-      return fail(fmt::format("{}: expected a number greater than 0", quoted(assignment)));
-    flags.high_run_loop_busy = *parsed;
-    return {};
-  }
-  return fail(fmt::format("{}: expected NAME=VALUE with an operator flag that affects the plan",
-                          quoted(assignment)));
-}
 
 /// [RUNNING:]RELEASE, each as 1.55, 1.55.0 or v1.55.0.
 Status set_operator_version(LoadRequest& load, std::string_view given) {

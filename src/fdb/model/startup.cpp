@@ -19,10 +19,6 @@ constexpr const char* kSidecarPath = "containers[foundationdb-kubernetes-sidecar
 constexpr const char* kInitPath = "initContainers[foundationdb-kubernetes-init]";
 constexpr std::string_view kLabelPrefix = "NODE_LABEL_";
 
-/// The sidecar substitutes these without being asked.
-constexpr auto kSidecarDefaults = std::to_array<std::string_view>(
-    {"FDB_PUBLIC_IP", "FDB_POD_IP", "FDB_MACHINE_ID", "FDB_ZONE_ID", "FDB_INSTANCE_ID"});
-
 /// The operator sets these for its own arguments, and no locality of the model depends on them.
 constexpr auto kOperatorVariables = std::to_array<std::string_view>(
     {"FDB_PUBLIC_IP", "FDB_POD_IP", "FDB_DNS_NAME", "FDB_CLUSTER_FILE", "FDB_TLS_CA_FILE",
@@ -89,7 +85,7 @@ bool PodEnvironment::passes(const std::string& list, std::string_view argument) 
 }
 
 bool PodEnvironment::is_substituted(const std::string& name) const {
-  if (contains(kSidecarDefaults, name) || name == "FDB_DNS_NAME") return true;
+  if (is_sidecar_default(name)) return true;
   return is_whole_ ? passes(fmt::format("{}.args", kSidecarPath), name)
                    : contains(spec_.sidecar_variables, name);
 }
@@ -137,8 +133,15 @@ StartValue PodEnvironment::of_node_label(const std::string& name) const {
   // Every real node has labels, so one without any was cut down by hand.
   if (node == cluster_.node_labels.end() || node->second.empty()) return unknown_value(name);
   const std::string* value = label_behind(node->second, name);
-  if (value == nullptr) return {ValueState::NoLabel, "", name};
-  return {ValueState::Known, *value, name};
+  if (value != nullptr) return {ValueState::Known, *value, name};
+  // A running monitor keeps the value of a label that was removed.
+  if (const auto& reported = pod_.reported_variables) {
+    if (reported->contains(name)) return {ValueState::Known, reported->at(name), name};
+  } else if (!group_.processes.empty() && !group_.carried.has(Condition::IncorrectConfigMap) &&
+             contains(configured_variables(cluster_.spec, group_.process_class), name)) {
+    return unknown_value(name);
+  }
+  return {ValueState::NoLabel, "", name};
 }
 
 /// A variable that the operator adds unless the template defines it.
@@ -238,13 +241,20 @@ std::string PodEnvironment::rejection(const ClusterSpec& spec) const {
   }
   // sidecar.py fails on a listed variable that is not set, even if no argument uses it.
   for (const std::string& name : spec_.sidecar_variables) {
-    if (contains(kSidecarDefaults, name) || !is_substituted(name)) continue;
+    if (is_sidecar_default(name) || !is_substituted(name)) continue;
     for (const char* container : {kInitPath, kSidecarPath}) {
       if (const StartValue value = of_container(container, name); value.is_missing())
         return explain(name, value);
     }
   }
   return "";
+}
+
+bool is_sidecar_default(std::string_view name) {
+  constexpr auto kDefaults = std::to_array<std::string_view>(
+      {"FDB_PUBLIC_IP", "FDB_POD_IP", "FDB_MACHINE_ID", "FDB_ZONE_ID", "FDB_INSTANCE_ID",
+       "FDB_DNS_NAME", "BINARY_DIR"});
+  return contains(kDefaults, name);
 }
 
 std::string zone_variable(const ClusterSpec& spec) {

@@ -33,6 +33,7 @@ struct StartValue {
   [[nodiscard]] bool is_known() const { return state == State::Known; }
   [[nodiscard]] bool is_missing() const { return state == State::Unset || state == State::NoLabel; }
   [[nodiscard]] bool is_node_name() const { return source == "spec.nodeName"; }
+  [[nodiscard]] bool is_node_label() const { return source.starts_with("NODE_LABEL_"); }
 };
 
 /// The variables that one pod offers to its monitor configuration.
@@ -86,6 +87,9 @@ struct Localities {
 
 /// The localities of a process that starts in the pod with the monitor configuration of `spec`.
 Localities localities_of(const ClusterSpec& spec, const PodEnvironment& environment);
+
+/// Whether the sidecar substitutes the variable although sidecarVariables does not list it.
+bool is_sidecar_default(std::string_view name);
 
 /// The variable that the operator passes as locality_zoneid.
 std::string zone_variable(const ClusterSpec& spec);

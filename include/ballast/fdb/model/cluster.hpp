@@ -53,11 +53,11 @@ struct Given {
 /// What the operator's own Deployment or pods show.
 struct OperatorProcess {
   std::vector<std::string> arguments;
-  /// The versions of FoundationDB, such as "7.3", whose binaries its init containers provide. Empty
-  /// if it has no such container, so that its image must have them.
+  /// The versions in the tags of its init containers, such as "7.3". They provide its binaries.
   std::vector<std::string> binaries;
   bool is_stopped = false;  ///< every Deployment has 0 replicas
   bool lacks_certificate = false;
+  friend bool operator==(const OperatorProcess&, const OperatorProcess&) = default;
 };
 
 struct Cluster {

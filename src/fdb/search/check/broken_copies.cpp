@@ -196,8 +196,11 @@ class Copies final : public Rule {
     // elsewhere, the operator learns from the database before it takes the next.
     const bool is_held = group != nullptr && group->pod && group->pod->is_held;
     if (!takes_pods(step) || !c || !is_stateful(*c) || is_held) return;
+    // The operator keeps to one zone only as far as the pods report their zones to it.
     const std::string zone =
-        group != nullptr ? zone_of_group(*group) : lookup(step.pod_zones, id, "<" + id + ">");
+        step.deletion_group
+            ? "reported " + *step.deletion_group
+            : lookup(step.pod_zones, id, group != nullptr ? zone_of_group(*group) : "<" + id + ">");
     down_.remove(id);
     down_.place(id, zone.empty() ? id : zone);
   }

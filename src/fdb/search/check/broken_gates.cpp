@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "../../model/operator_release.hpp"
+#include "../step/operator_flags.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/moments/weak_moments.hpp"
 #include "ballast/fdb/search/world/world.hpp"
@@ -45,10 +46,10 @@ void check_quorum(const Evidence& evidence, std::vector<std::string>& problems) 
     const int majority = moment.all / 2 + 1;
     // The only coordinator of a database without redundancy goes with its pod in any order.
     if (moment.all == 1) continue;
-    // The operator deletes these pods without any check. The plan reports that as a danger.
-    if (evidence.steps[static_cast<std::size_t>(moment.step - 1)].reconciler ==
-        Reconciler::DeletePodsForBuggification)
-      continue;
+    // The operator deletes these pods without regard to the zones that the coordinators were chosen
+    // by. The plan reports that as a danger.
+    const TraceStep& step = evidence.steps[static_cast<std::size_t>(moment.step - 1)];
+    if (step.reconciler == Reconciler::DeletePodsForBuggification || step.deletion_group) continue;
     if (moment.reachable < majority && moment.reachable < moment.before) {
       problems.push_back(fmt::format("step {}: {} of {} coordinators are left, but {} are needed",
                                      moment.step, moment.reachable, moment.all, majority));
@@ -177,7 +178,7 @@ namespace {
 
 /// How long ago the last recovery must be for the step; 0 where it does not matter.
 std::int64_t needed_age(const Evidence& evidence, const TraceStep& step) {
-  const OperatorFlags& flags = evidence.options.flags;
+  const OperatorFlags flags = effective_flags(evidence.snapshot, evidence.options.flags);
   switch (step.action) {
     case Action::Exclude:
       return flags.recovery_for_exclusion;
@@ -252,7 +253,8 @@ class Recoveries final : public Rule {
 }  // namespace
 
 void check_recoveries(const Evidence& evidence, std::vector<std::string>& problems) {
-  if (!is_guarded(evidence) || !evidence.options.flags.recovery_state ||
+  if (!is_guarded(evidence) ||
+      !effective_flags(evidence.snapshot, evidence.options.flags).recovery_state ||
       !reports_recovery_age(evidence.snapshot.status.running_version))
     return;
   hold(Recoveries(evidence), evidence, problems);

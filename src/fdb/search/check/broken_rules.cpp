@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "../step/operator_flags.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/world/exclusions.hpp"
@@ -208,7 +209,7 @@ std::int64_t least_exclusion_seconds(const Evidence& evidence) {
   const Version& noted = evidence.snapshot.status.running_version;
   const Version& running = noted.is_known() ? noted : evidence.snapshot.spec.version;
   const bool is_old = running.is_known() && !reports_recovery_age(running);
-  const OperatorFlags& flags = evidence.options.flags;
+  const OperatorFlags flags = effective_flags(evidence.snapshot, evidence.options.flags);
   return flags.recovery_state && !is_old ? flags.recovery_for_exclusion : 0;
 }
 

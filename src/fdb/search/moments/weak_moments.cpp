@@ -55,7 +55,7 @@ class CopyFollower {
       if (is_removal && excluded_.contains(id)) {
         down_.erase(id);  // what it held lies elsewhere
       } else if (group != nullptr && is_stateful(group->process_class)) {
-        down_[id] = zone_of_group(*group);
+        down_[id] = lookup(step.pod_zones, id, zone_of_group(*group));
         open_[id] = found_.exposures.size();
         found_.exposures.push_back({number, id, std::nullopt});
       }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "../../model/operator_release.hpp"
+#include "../world/starting.hpp"
 #include "ballast/fdb/model/identity.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
@@ -179,6 +180,11 @@ void update_pod_config(World& world) {
                           : !is_expected;
     if (lags || lagged_just_now(world, *group.pod)) {
       late.push_back(group.id);
+      continue;
+    }
+    if (!load_configuration(world, group)) {
+      group.conditions.set(Condition::IncorrectConfigMap, world.now);
+      world.delay_pass(kLook);
       continue;
     }
     // The condition stays until the next update of the status: servers restart a pass later.

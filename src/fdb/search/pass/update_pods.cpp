@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "../../model/operator_release.hpp"
+#include "../world/starting.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/changes.hpp"
@@ -50,7 +51,7 @@ std::vector<Member*> candidates(World& world) {
     if (!is_looked_at(world, group) || !group.pod || group.pod_created) continue;
     if (!world.is_outdated(group)) continue;
     // The operator asks the pod for its zone, and passes over one that cannot answer.
-    if (group.pod->phase != Phase::Running) continue;
+    if (group.pod->phase != Phase::Running || has_never_started(group)) continue;
     if (!replacement_reason(world, group).empty()) continue;
     list.push_back(&group);
   }
@@ -98,7 +99,10 @@ std::vector<Member*> batch(const World& world, const std::vector<Member*>& list,
   const Mode mode = world.spec.automation.deletion_mode;
   if (mode == Mode::All) return list;
   std::map<std::string, std::vector<Member*>> zones;
-  for (Member* group : list) zones[zone_or_own(*group)].push_back(group);
+  for (Member* group : list) {
+    if (!group->reported_zone) group->reported_zone = deletion_zone(world, *group);
+    zones[*group->reported_zone].push_back(group);
+  }
   const std::string& maintained = world.db.maintenance_zone.empty()
                                       ? world.pass.former_maintenance_zone
                                       : world.db.maintenance_zone;
@@ -207,6 +211,10 @@ void update_pods(World& world) {
   step.needs_lock = world.spec.uses_locks && rules.deletion_mode != Mode::All;
   step.changes = pod_changes(world, step.targets);
   for (Member* group : chosen) {
+    const ProcessGroup* old = world.snapshot->find(group->id);
+    const bool is_other =
+        zone_or_own(*group) != zone || (old != nullptr && zone_or_own(*old) != zone);
+    if (rules.deletion_mode == Mode::Zone && is_other) step.deletion_group = zone;
     world.edit(*group).pod_deleted = true;
     if (!group->fault_domain.empty()) step.pod_zones[group->id] = group->fault_domain;
   }

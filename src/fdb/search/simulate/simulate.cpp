@@ -8,9 +8,11 @@
 #include <iterator>
 #include <utility>
 
+#include "../world/starting.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/world/coordinators.hpp"
+#include "operator_faults.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -59,6 +61,7 @@ void finish(Simulation& result) {
   World& world = result.world;
   result.left = left_unhealthy(world);
   result.differences = remaining_differences(world);
+  block_on_rejections(world);
   std::vector<TraceStep> dead_ends = world.pass.blocks;
   for (const TraceStep& wait : world.pass.waits) {
     if (wait.until || wait.targets.empty()) continue;
@@ -158,8 +161,8 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
     return result;
   }
   const int cap = pass_cap(snapshot, options);
-  const bool is_foreign_mode = block_on_unknown_mode(world);
-  while (!is_foreign_mode) {
+  const bool is_idle = block_on_operator(world) || block_on_unknown_mode(world);
+  while (!is_idle) {
     if (world.passes >= cap) {
       give_up(world, cap);
       break;

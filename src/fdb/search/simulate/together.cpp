@@ -7,6 +7,7 @@
 
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/simulate/parts.hpp"
+#include "operator_faults.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -36,7 +37,8 @@ class Meeting {
       own.simulation.world = make_world(*wish.snapshot, wish.desired, options);
       own.simulation.world.has_peers = true;
       own.next = wish.snapshot->now;
-      own.is_idle = wish.desired.skip || block_on_unknown_mode(own.simulation.world);
+      own.is_idle = wish.desired.skip || block_on_operator(own.simulation.world) ||
+                    block_on_unknown_mode(own.simulation.world);
       if (wish.desired.skip) own.simulation.ending = Ending::Skipped;
       cap_ += pass_cap(*wish.snapshot, options);
       operators_.push_back(std::move(own));

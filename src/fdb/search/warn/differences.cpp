@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 #include "../../model/resource_labels.hpp"
+#include "../../model/startup.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/sha256.hpp"
@@ -15,6 +17,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/spec_changes.hpp"
+#include "ballast/fdb/model/templates.hpp"
 #include "ballast/plan/unplanned.hpp"
 
 namespace ballast::fdb {
@@ -176,6 +179,28 @@ std::string part_of_class(const std::string& path) {
 
 bool is_of_init_container(const std::string& path) {
   return path.find("initContainers[foundationdb-kubernetes-init]") != std::string::npos;
+}
+
+/// Whether every process would get its present localities again in a new pod on its node.
+bool keeps_localities(const Cluster& snapshot, const ClusterSpec& desired) {
+  const std::set<std::string> injected = injected_variables(snapshot);
+  return std::ranges::all_of(snapshot.groups, [&](const ProcessGroup& group) {
+    if (!group.pod) return true;
+    ProcessGroup next = group;
+    next.pod = templated_pod(desired, snapshot.name, group);
+    next.pod->node = group.pod->node;
+    const Localities before =
+        localities_of(snapshot.spec, {snapshot, snapshot.spec, group, &injected});
+    const Localities after = localities_of(desired, {snapshot, desired, next, &injected});
+    const auto stays = [&](StartValue Localities::*locality) {
+      const StartValue& a = before.*locality;
+      const StartValue& b = after.*locality;
+      return a.is_known() && b.is_known() ? a.text == b.text
+                                          : a.state == b.state && a.source == b.source;
+    };
+    return stays(&Localities::zone) && stays(&Localities::data_hall) &&
+           stays(&Localities::data_center);
+  });
 }
 
 class DifferenceReview {
@@ -455,9 +480,39 @@ class DifferenceReview {
     });
   }
 
+  /// Claims a field that decides how the processes start. Returns false for any other field.
+  bool claim_start(plan::Difference& one) {
+    const std::string& path = one.change.path;
+    const bool is_watch = path.find("[foundationdb].env[ENABLE_NODE_WATCH]") != std::string::npos;
+    if (is_watch && !one.change.to.is_null() && one.change.to != Value("false")) {
+      operators::claim(one, Coverage::Unchecked, "the pods need the right to watch their nodes");
+    } else if (path == "spec.trustedCAs") {
+      const bool only_adds =
+          !old_.trusted_cas.empty() &&
+          std::ranges::includes(trusted_certificates(desired_), trusted_certificates(old_));
+      only_adds ? operators::claim(one, Coverage::Planned, "every CA that was trusted stays")
+                : operators::claim(one, Coverage::Unchecked,
+                                   "the remaining CAs must have signed every certificate in use");
+    } else if (is_watch || is_within(path, "spec.sidecarVariables") ||
+               path == "spec.faultDomain.key" || path.starts_with("spec.faultDomain.value")) {
+      if (contains(plan_.blocked, "variable-missing", &plan::Blocked::code)) {
+        operators::claim(one, Coverage::Reported);
+        return true;
+      }
+      if (!keeps_localities_) keeps_localities_ = keeps_localities(snapshot_, desired_);
+      *keeps_localities_
+          ? operators::claim(one, Coverage::Planned, "the processes keep their localities")
+          : operators::claim(one, Coverage::Unchecked,
+                             "the database must move replicas to suit the new localities");
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   void apply_rules(plan::Difference& one) {
     const std::string& path = one.change.path;
-    if (one.coverage != Coverage::Unchecked) return;
+    if (one.coverage != Coverage::Unchecked || claim_start(one)) return;
     if (is_within(path, "spec.labels") && keeps_resources_selected())
       return operators::claim(one, Coverage::Planned);
     if (path == "spec.imageType" || path.ends_with(".imageConfigs")) return claim_image(one);
@@ -505,6 +560,7 @@ class DifferenceReview {
   plan::Plan& plan_;
   std::map<std::string, Value> effective_;  ///< of the desired spec, with the keys of both sides
   Differences found_;
+  std::optional<bool> keeps_localities_;
 };
 
 }  // namespace
@@ -518,6 +574,20 @@ operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c
         doc::Tree::string(equals == std::string::npos ? "" : parameter.substr(equals + 1)));
   }
   return {operators::Server::Fdbserver, to_string(spec.version), std::move(settings)};
+}
+
+std::set<std::string> trusted_certificates(const ClusterSpec& spec) {
+  constexpr std::string_view kEnd = "-----ENDCERTIFICATE-----";
+  std::set<std::string> certificates;
+  for (std::string text : spec.trusted_cas) {
+    std::erase_if(text, [](unsigned char c) { return std::isspace(c) != 0; });
+    for (std::size_t start = 0; start < text.size();) {
+      const std::size_t end = std::min(text.find(kEnd, start), text.size());
+      certificates.insert(text.substr(start, end - start));
+      start = end + kEnd.size();
+    }
+  }
+  return certificates;
 }
 
 void review_differences(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan) {

@@ -2,6 +2,9 @@
 // What an edit of a FoundationDBCluster changes, and which rule accounts for each difference.
 #pragma once
 
+#include <set>
+#include <string>
+
 #include "../../../operators/diff/diff.hpp"
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/plan/plan.hpp"
@@ -13,5 +16,8 @@ void review_differences(const Cluster& snapshot, const ClusterSpec& desired, pla
 
 /// The customParameters of a class.
 operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c);
+
+/// The certificates in trustedCAs, without white space. An entry may hold several.
+std::set<std::string> trusted_certificates(const ClusterSpec& spec);
 
 }  // namespace ballast::fdb

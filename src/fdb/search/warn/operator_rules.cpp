@@ -3,10 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "../../model/operator_release.hpp"
+#include "../../model/startup.hpp"
+#include "../simulate/operator_faults.hpp"
+#include "../step/operator_flags.hpp"
+#include "../world/starting.hpp"
 #include "ballast/fdb/model/spec_changes.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
+#include "differences.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -20,14 +27,16 @@ bool may_define(const ClusterSpec& spec, ProcessClass c, std::string_view contai
   });
 }
 
+bool has_sidecar_tls(const ClusterSpec& spec) {
+  return spec.image_type == ImageType::Split && spec.fields.by_path &&
+         lookup(*spec.fields.by_path, "spec.sidecarContainer.enableTls").json == "true";
+}
+
 std::string missing_certificate(const ClusterSpec& spec, ProcessClass c) {
-  const bool has_sidecar_tls =
-      spec.image_type == ImageType::Split && spec.fields.by_path &&
-      lookup(*spec.fields.by_path, "spec.sidecarContainer.enableTls").json == "true";
   const bool has_parameter = !spec.parameter(c, "tls_certificate_file", "").empty();
   for (const auto& [container, needs_it] :
        {std::pair("foundationdb", spec.enable_tls && !has_parameter),
-        std::pair("foundationdb-kubernetes-sidecar", has_sidecar_tls)}) {
+        std::pair("foundationdb-kubernetes-sidecar", has_sidecar_tls(spec))}) {
     if (!needs_it || may_define(spec, c, container, "FDB_TLS_CERTIFICATE_FILE")) continue;
     return fmt::format(
         "The container {} uses TLS, but the pod template does not set its "
@@ -152,23 +161,110 @@ bool recreates_pods(const TraceStep& step) {
   return step.reconciler == Reconciler::UpdatePods && step.action == Action::DeletePod;
 }
 
-void warn_of_zone_variable(WarningList& list) {
+/// The zones of the pods with data that the step deletes.
+std::set<std::string> stateful_zones(const WarningList& list, const TraceStep& step) {
+  std::set<std::string> zones;
+  for (const std::string& id : step.targets) {
+    const ProcessGroup* group = list.snapshot.find(id);
+    if (group != nullptr && is_stateful(group->process_class))
+      zones.insert(lookup(step.pod_zones, id, own_zone(id)));
+  }
+  return zones;
+}
+
+/// The zones whose pods do not report the variable until the kubelet has updated their files. A
+/// restart of the processes shows that it has.
+std::set<std::string> zones_without_report(WarningList& list) {
+  std::set<std::string> zones;
+  for (const TraceStep& step : list.simulation.steps) {
+    if (step.action == Action::KillProcesses) break;
+    if (!recreates_pods(step)) continue;
+    for (const std::string& id : step.targets) {
+      const Member* group = list.start().find(id);
+      if (group != nullptr && group->pod && is_stateful(group->process_class) &&
+          deletion_zone(list.start(), *group).empty())
+        zones.insert(zone_or_own(*group));
+    }
+  }
+  return zones;
+}
+
+void warn_of_deletion_groups(WarningList& list) {
   const ClusterSpec& spec = list.desired;
-  const FaultDomain& domain = spec.fault_domain;
-  const auto steps = list.steps_with(recreates_pods);
-  const auto* container =
-      spec.image_type == ImageType::Split ? "foundationdb-kubernetes-sidecar" : "foundationdb";
-  if (!predates(spec, since::kZoneVariable) || steps.size() < 2 ||
-      spec.automation.deletion_mode != Mode::Zone || !domain.value_from.starts_with('$') ||
-      domain.value_from == "$FDB_ZONE_ID" || domain.key.starts_with("foundationdb.org/") ||
-      may_define(spec, ProcessClass::Storage, container, "FDB_ZONE_ID"))
+  if (spec.automation.deletion_mode != Mode::Zone) return;
+  std::size_t most = 0;
+  bool is_unreported = false;
+  const auto steps = list.steps_with([&](const TraceStep& step) {
+    const std::size_t zones = step.deletion_group ? stateful_zones(list, step).size() : 0;
+    most = std::max(most, zones);
+    is_unreported = is_unreported || (zones > 1 && step.deletion_group->empty());
+    return zones > 1;
+  });
+  const std::string variable = deletion_variable(spec);
+  const char* cause = is_unreported ? "which the running pods do not report"
+                                    : "which is not the zone that their processes run with";
+  // The simulation lets files arrive after 15 s, but the kubelet may need more than a minute.
+  if (!is_unreported && variable != deletion_variable(list.snapshot.spec)) {
+    if (const std::size_t zones = zones_without_report(list).size(); zones > most) {
+      most = zones;
+      cause = "which the running pods report only once their new configuration has arrived";
+    }
+  }
+  if (most < 2) return;
+  const bool is_outage = std::cmp_greater(most, spec.redundancy().fault_tolerance);
+  list.add("operator-ignores-zones", is_outage ? plan::Severity::Danger : plan::Severity::Warning,
+           fmt::format("{} operator groups pods by {}, {}. It can delete the pods of {} zones at "
+                       "once. Set automationOptions.deletionMode to ProcessGroup for this edit.",
+                       variable == zone_variable(spec) ? "The" : "Before 2.27, the", variable,
+                       cause, most),
+           steps);
+}
+
+void warn_of_operator_process(WarningList& list) {
+  const auto& process = list.snapshot.operator_process;
+  if (!process) return;
+  if (const std::string version = missing_binaries(list.snapshot, list.desired); !version.empty()) {
+    list.warn("operator-binaries",
+              fmt::format("No init container of the operator provides fdbcli and the client "
+                          "library of FoundationDB {}. Without them, the operator cannot manage "
+                          "that version.",
+                          version));
+  }
+  std::vector<std::string> unread;
+  effective_flags(list.snapshot, list.options.flags, &unread);
+  if (!unread.empty()) {
+    list.warn("operator-version",
+              fmt::format("The value of the operator's argument {} cannot be read. Give it with "
+                          "--operator-flag.",
+                          joined(unread, ", ")));
+  }
+  const auto uses_tls = [](const ClusterSpec& spec) {
+    return spec.enable_tls || has_sidecar_tls(spec);
+  };
+  if (process->lacks_certificate && uses_tls(list.desired) &&
+      (list.snapshot.groups.empty() || !uses_tls(list.snapshot.spec))) {
+    list.warn("operator-certificate",
+              "The operator's container does not set FDB_TLS_CERTIFICATE_FILE, so the operator "
+              "loses access to the cluster once TLS is on. Give it a certificate, a key and the CA "
+              "first.");
+  }
+}
+
+/// The processes read the CA file again while they run, so no restart limits the damage.
+void warn_of_trusted_cas(WarningList& list) {
+  const ClusterSpec& old = list.snapshot.spec;
+  const ClusterSpec& spec = list.desired;
+  if (list.snapshot.groups.empty() || old.trusted_cas.empty() || !old.enable_tls ||
+      !spec.enable_tls ||
+      may_define(spec, ProcessClass::Storage, "foundationdb", "FDB_TLS_CA_FILE"))
     return;
-  list.warn("operator-ignores-zones",
-            fmt::format("Before 2.27, the operator groups pods by FDB_ZONE_ID instead of {}, so it "
-                        "deletes the pods of all zones at once. Set automationOptions.deletionMode "
-                        "to ProcessGroup.",
-                        domain.value_from),
-            steps);
+  const std::set<std::string> trusted = trusted_certificates(spec);
+  const auto stays = [&](const std::string& certificate) { return trusted.contains(certificate); };
+  if (std::ranges::any_of(trusted_certificates(old), stays)) return;
+  list.warn("ca-replaced",
+            "No CA of trustedCAs stays. The running processes reload the file, and then reject "
+            "every certificate that the new CAs have not signed. Add the new CA, reissue all "
+            "certificates, and remove the old CA in a later edit.");
 }
 
 /// The operator's check of the fault tolerance does not prevent this, because the database counts
@@ -241,7 +337,9 @@ void warn_of_operator_rules(WarningList& list) {
   if (list.simulation.ending == Ending::Skipped) return;
   for (const ManualRule& rule : kManualRules) warn_of_rule(list, rule);
   warn_of_mixed_upgrade(list);
-  warn_of_zone_variable(list);
+  warn_of_deletion_groups(list);
+  warn_of_operator_process(list);
+  warn_of_trusted_cas(list);
   warn_of_zone_overlap(list);
   warn_of_release_fields(list);
   const auto is_unsettled = [](const ProcessGroup& group) {

@@ -3,7 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
+#include "../../model/startup.hpp"
+#include "../world/starting.hpp"
 #include "ballast/core/listed.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
@@ -34,6 +38,67 @@ void warn_of_locality(WarningList& list, ProcessClass c) {
   list.warn("locality-missing",
             fmt::format("The {} processes have {}. FoundationDB cannot place replicas on them.",
                         name(c), missing));
+}
+
+/// Returns whether it warned.
+bool warn_of_rejections(WarningList& list) {
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (const Member& group : list.simulation.world.groups) {
+    const bool is_new = group.was_touched || !group.processes.empty();
+    if (!group.rejection.empty() && group.pod && !group.pod->spec_differs && is_new)
+      by_reason[group.rejection].push_back(group.id);
+  }
+  for (const auto& [reason, ids] : by_reason) {
+    list.warn(
+        "variable-missing",
+        fmt::format("No process starts in a new or restarted pod of {}: {}.", listed(ids), reason));
+  }
+  return !by_reason.empty();
+}
+
+/// The real scheduler may choose other nodes than the model did.
+void warn_of_node_labels(WarningList& list) {
+  const World& world = list.simulation.world;
+  PerClass<bool> is_seen{};
+  for (const Member& group : world.groups) {
+    const ProcessClass c = group.process_class;
+    if (!group.pod || !group.was_touched || std::exchange(is_seen[index(c)], true)) continue;
+    const PodEnvironment environment(list.snapshot, list.desired, group);
+    for (const std::string& variable : configured_variables(list.desired, c)) {
+      const StartValue value = environment.substitute(variable);
+      if (!value.is_known() || !value.is_node_label()) continue;
+      if (const std::string node = node_without(world, group, variable); !node.empty()) {
+        return list.add("variable-missing", plan::Severity::Warning,
+                        fmt::format("A new {} pod may be scheduled on {}, which lacks the label "
+                                    "behind {}. It would start no process. Label the node, or keep "
+                                    "the pods off it.",
+                                    name(c), node, variable));
+      }
+    }
+  }
+}
+
+/// The sidecar leaves a variable that it was not told of in the command line. Returns whether it
+/// warned.
+bool warn_of_substitution(WarningList& list, ProcessClass c) {
+  const auto unlisted = [c](const ClusterSpec& spec) {
+    return filtered(configured_variables(spec, c), [&](const std::string& variable) {
+      return spec.image_type == ImageType::Split && !is_sidecar_default(variable) &&
+             !contains(spec.sidecar_variables, variable);
+    });
+  };
+  for (const std::string& variable : unlisted(list.desired)) {
+    if (!list.snapshot.groups.empty() && contains(unlisted(list.snapshot.spec), variable)) continue;
+    list.warn("variable-unlisted",
+              fmt::format("sidecarVariables does not list {0}, so every process gets the text "
+                          "\"${0}\" as its value. {1}",
+                          variable,
+                          variable.starts_with("NODE_LABEL_")
+                              ? "Only the unified image reads the labels of its node."
+                              : "List it, and set it for the init container and the sidecar."));
+    return true;
+  }
+  return false;
 }
 
 /// The operator drops processes with another dcid from the status before it compares command lines.
@@ -162,6 +227,10 @@ void warn_of_servers(WarningList& list) {
     if (list.simulation.world.wanted[index(c)] <= 0) continue;
     warn_of_locality(list, c);
     warn_of_limits(list, c);
+  }
+  if (!warn_of_rejections(list)) warn_of_node_labels(list);
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (list.simulation.world.wanted[i] > 0 && warn_of_substitution(list, class_at(i))) break;
   }
   for (std::size_t i = 0; i < kClassCount; ++i) {
     if (list.simulation.world.wanted[i] > 0) warn_of_memory(list, class_at(i));

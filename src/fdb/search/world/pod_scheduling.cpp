@@ -13,6 +13,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/search/world/world.hpp"
+#include "starting.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -89,6 +90,23 @@ std::set<std::string> nodes_in_zone(const Cluster& cluster, const std::string& z
     if (domains.contains(node_domain(cluster.spec.fault_domain, node))) names.insert(node.name);
   }
   return names;
+}
+
+std::string node_without(const World& world, const Member& group, const std::string& variable) {
+  if (!world.snapshot->scheduling || world.has_peers) return "";
+  kube::SchedulingState state = *world.snapshot->scheduling;
+  std::erase_if(state.nodes, [&](const kube::Machine& node) {
+    return node.labels.empty() || label_behind(node.labels, variable) != nullptr;
+  });
+  if (state.nodes.empty()) return "";
+  // Pods come and go, so only the constraints of the template count.
+  state.pods.clear();
+  kube::PodRules rules = operator_pod(world, world.spec, group);
+  rules.claims.clear();
+  const auto bindings =
+      kube::Scheduler(std::move(state), world.snapshot->name_space)
+          .schedule({std::make_shared<const kube::PodRules>(std::move(rules))}, {});
+  return bindings ? bindings->front().node : "";
 }
 
 void PodScheduling::start(const World& world) {

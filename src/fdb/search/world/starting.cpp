@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "starting.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "../../model/operator_release.hpp"
@@ -73,13 +76,17 @@ class LocalityNames {
   [[nodiscard]] std::string zone(const StartValue& value) const {
     if (world_.spec.uses_distribution()) return group_.fault_domain;
     if (value.is_known() && !value.is_node_name()) return value.text;
-    const bool is_same = before_ && before_->zone.source == value.source;
+    const bool is_same = was_zone(value);
     if (is_same && !has_moved_ && !old_->fault_domain.empty()) return old_->fault_domain;
     if (!value.is_known() && !value.text.empty()) return value.text;
     if (auto likely = world_.scheduling.likely_zone(world_, group_.pod->node); !likely.empty())
       return likely;
     if (value.is_known()) return value.text;
     return before_ && !is_same ? own_zone(group_.id) : group_.fault_domain;
+  }
+
+  [[nodiscard]] bool was_zone(const StartValue& value) const {
+    return before_ && before_->zone.source == value.source;
   }
 
   void assign(const Localities& now, Process& process) const {
@@ -168,6 +175,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
     group.conditions.clear(c);
   }
   group.taints.clear();
+  load_configuration(world, group);
   if (!world.status.connection_string.empty() ||
       (world.snapshot->given.status && world.status.is_configured))
     start_processes(world, group);
@@ -181,6 +189,7 @@ void restart(World& world, Member& group) {
   // Only a restart during an upgrade changes the version of the processes.
   (world.is_upgrading ? world.edit_pod(group) : world.edit(group)).is_killed = false;
   if (!group.pod) return;
+  group.reported_zone.reset();
   const int command = world.command_id(group);
   const Localities localities = wanted_localities(world, group);
   const LocalityNames names(world, group);
@@ -189,11 +198,76 @@ void restart(World& world, Member& group) {
     process.started = world.now;
     if (world.is_upgrading) process.version = to_string(world.spec.version);
     process.command_line.clear();
-    names.assign(localities, process);
+    if (group.rejection.empty()) names.assign(localities, process);
     if (world.spec.routing.dns_localities && knows_own_name(world, group))
       process.dns_name = world.snapshot->dns_name(group.pod->name, world.spec.routing);
     set_addresses(world, group, process);
   }
+}
+
+bool load_configuration(const World& world, Member& group) {
+  group.rejection = environment_of(world, group).rejection(world.spec);
+  group.reported_zone.reset();
+  group.has_reloaded = group.has_reloaded || group.rejection.empty();
+  return group.rejection.empty();
+}
+
+bool has_never_started(const Member& group) {
+  return !group.rejection.empty() && group.pod && group.processes.empty() &&
+         (group.was_touched || (group.pod->fields && !group.pod->reported_variables));
+}
+
+void block_on_rejections(World& world) {
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (const Member& group : world.groups) {
+    if (group.rejection.empty() || !group.pod || group.is_marked()) continue;
+    const bool is_outdated = group.pod->spec_differs;
+    const char* effect = nullptr;
+    if (has_never_started(group)) {
+      effect = is_outdated ? "the operator does not recreate a pod that has never started, so "
+                             "delete it by hand"
+                           : "the pod starts no process";
+    } else if (!is_outdated || world.defers_pod_changes()) {
+      effect = is_outdated ? "the pod rejects its configuration, and is recreated only after the "
+                             "upgrade or the change of TLS. Change the pod template first"
+                           : "the pod rejects its configuration, and starts no process after a "
+                             "restart";
+    }
+    if (effect != nullptr)
+      by_reason[is_outdated ? effect : fmt::format("{}: {}", effect, group.rejection)].push_back(
+          group.id);
+  }
+  if (by_reason.empty()) return;
+  // The waits are for processes that never come.
+  world.pass.waits.clear();
+  const std::vector<TraceStep> others = std::exchange(world.pass.blocks, {});
+  for (auto& [reason, ids] : by_reason)
+    world.block(Reconciler::UpdatePodConfig, "variable-missing", std::move(ids), reason);
+  append_all(world.pass.blocks, others);
+}
+
+std::string deletion_variable(const ClusterSpec& spec) {
+  return predates(spec, since::kZoneVariable) ? "FDB_ZONE_ID" : zone_variable(spec);
+}
+
+std::string deletion_zone(const World& world, const Member& group) {
+  if (world.spec.uses_distribution()) return zone_or_own(group);
+  const std::string variable = deletion_variable(world.spec);
+  if (const auto& reported = group.pod->reported_variables; reported && !group.has_reloaded)
+    return lookup(*reported, variable);
+  const ClusterSpec& active = group.has_reloaded ? world.spec : world.snapshot->spec;
+  const StartValue value = environment_of(world, group).report(variable, active);
+  const LocalityNames names(world, group);
+  const bool is_own_zone = group.was_touched
+                               ? value.source == wanted_localities(world, group).zone.source
+                               : names.was_zone(value);
+  // The monitor reads the node's labels again with each configuration, but a process keeps its
+  // zone.
+  const bool is_reread = group.has_reloaded && value.is_known() && value.is_node_label();
+  if (is_own_zone && !is_reread) return zone_or_own(group);
+  if (value.is_known()) return value.text;
+  const std::string zone = names.zone(value);
+  return zone.empty() ? own_zone(group.id) : zone;
 }
 
 void start_processes(World& world, Member& group) {
@@ -202,6 +276,7 @@ void start_processes(World& world, Member& group) {
   const bool has_sizes = group.process_class == ProcessClass::Storage &&
                          world.sizes[index(group.process_class)].has_stored;
   world.edit_pod(group).processes.clear();
+  if (!load_configuration(world, group)) return;
   const Localities localities = wanted_localities(world, group);
   const LocalityNames names(world, group);
   for (int i = 1; i <= pod.servers; ++i) {

@@ -31,4 +31,24 @@ void start_pod(World& world, NewZones& zones, Member& group);
 /// The servers that were killed run again with the newest command.
 void restart(World& world, Member& group);
 
+/// Offers the desired monitor configuration to the group's pod. If the pod rejects it, this returns
+/// false and sets Member::rejection.
+bool load_configuration(const World& world, Member& group);
+
+/// The pod's monitor has never accepted a configuration, so it runs nothing and reports nothing.
+bool has_never_started(const Member& group);
+
+/// Puts the groups whose pods reject their configuration before the other blocks of the pass.
+void block_on_rejections(World& world);
+
+/// A node that could get the group's pod, but lacks the label behind `variable`. Empty if the
+/// inputs show none.
+std::string node_without(const World& world, const Member& group, const std::string& variable);
+
+/// The variable by whose value the operator groups the pods that it recreates.
+std::string deletion_variable(const ClusterSpec& spec);
+
+/// What the group's pod reports for that variable, as a name of a zone. Empty if it reports none.
+std::string deletion_zone(const World& world, const Member& group);
+
 }  // namespace ballast::fdb

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "../../model/startup.hpp"
+#include "../step/operator_flags.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
@@ -114,6 +115,7 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   world.snapshot = &snapshot;
   world.spec = desired;
   world.options = options;
+  world.options.flags = effective_flags(snapshot, options.flags);
   world.status = snapshot.status;
   world.db = snapshot.database;
   world.now = snapshot.now;

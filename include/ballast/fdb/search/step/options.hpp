@@ -25,7 +25,7 @@ struct OperatorFlags {
   bool replace_on_security_context = false;
   bool recovery_state = true;
   bool restart_incompatible = true;
-  std::vector<std::string> given{};  ///< names of the flags that override the Deployment
+  std::vector<std::string> given{};  ///< NAME=VALUE of each flag that was set
 };
 
 /// How the numbers of new groups are told. Both show the lowest free ones; the note says from what
