@@ -322,7 +322,7 @@ int unconverted_servers(const DatabaseConfiguration& configuration, const Worker
 
 // The rules are those of perpetualStorageWiggleRest in DDTeamCollection.
 std::string wiggle_obstacle(const World& world) {
-  constexpr double kLeastFree = 0.3;
+  constexpr double kWiggleFree = 0.3;
   const DatabaseConfiguration& configuration = live_configuration(world.db, world.spec);
   const bool knows_all =
       (world.db.is_given && world.db.lists_processes) || !world.spec.shares_database();
@@ -339,7 +339,7 @@ std::string wiggle_obstacle(const World& world) {
   }
   if (world.status.running_version < Version{7, 3, 60}) return {};
   const auto fit = storage_fit(world, configuration, workers);
-  if (!fit || 1 - fit->share() >= kLeastFree) return {};
+  if (!fit || 1 - fit->share() >= kWiggleFree) return {};
   return "it needs 30 % of free space on every storage server, but " + fit->text();
 }
 
