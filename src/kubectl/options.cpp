@@ -221,6 +221,10 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
+  drain
+      ->add_flag("--temporary", options.is_temporary,
+                 "The nodes will come back, so replace nothing; always assumed for TiDB")
+      ->group(kCommonGroup);
   for (CLI::App* command : {plan, analyze, drain}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
     command->get_help_ptr()->group(kCommonGroup);

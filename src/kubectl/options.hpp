@@ -39,6 +39,7 @@ struct Options {
   bool all_namespaces = false;     ///< -A or --offline was given
   std::vector<std::string> nodes;  ///< to drain
   std::vector<std::string> zones;  ///< to drain
+  bool is_temporary = false;
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
   cli::PlanFormat format = cli::PlanFormat::Text;
   cli::PlanStyle style;

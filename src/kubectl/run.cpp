@@ -262,6 +262,8 @@ class PluginRun {
       if (!options_.selects_by_node() || !capture.has_pod_list || capture.nodes.contains(node))
         words.push_back("--node=" + node);
     }
+    // The drain of htidb already assumes that the nodes come back.
+    if (options_.is_temporary && is_fdb) words.emplace_back("--temporary");
     for (const std::string& zone : zones_of(capture)) words.push_back("--zone=" + zone);
     if (options_.fail_on != cli::FailOn::Nothing && options_.command != "analyze")
       words.emplace_back(options_.fail_on == cli::FailOn::Danger ? "--fail-on=danger"

@@ -4,8 +4,10 @@
 import collections
 import copy
 import json
+import pathlib
 import re
 
+import yaml
 from recorded import PluginTest, example, main, pod, tidb_labels
 from server import actions, as_list, assumptions, resource
 
@@ -237,6 +239,21 @@ class Clusters(ReadOnlyTest):
         self.assertIn("Drain zone a for shop", self.plugin("drain", "--zone", "a").stdout)
         self.assertEqual(self.rows("drain", "--zone", "d"), [0])
         self.assertEqual(self.rows("drain", "--zone", "x"), [1, "db tc/cart error", "qa tc/shop error"])
+
+    def test_temporary_drain_of_both_kinds(self):
+        data = pathlib.Path(__file__).resolve().parents[2] / "data/fdb/density"
+        pods = [one for one in json.loads((data / "pods.json").read_text())["items"] if one["kind"] == "Pod"] + pods_of("shop", "fdb")
+        for one in pods:
+            one["status"] = one["status"] | {"conditions": [{"type": "Ready", "status": "True"}]}
+        zones = {"n0": "a", "n1": "b", "n2": "c", "node-2": "a"}
+        nodes = [resource("Node", name, labels={"topology.kubernetes.io/zone": zones.get(name, "d")}) for name in {one["spec"]["nodeName"] for one in pods}]
+        self.serve(tidbclusters=[tidb("shop", "fdb")], foundationdbclusters=[yaml.safe_load((data / "cluster.yaml").read_text())], pods=pods, nodes=nodes)
+        self.respond("fdbcli", (data / "status.json").read_text())
+        done = self.run_tool("kubectl-ballast", "drain", "--zone", "a", "--temporary", "--json")
+        self.assertIn(done.returncode, (0, 3), done.stdout)
+        steps = {row["cluster"]: [step["action"] for step in row["document"]["steps"]] for row in json.loads(done.stdout)["tables"]["clusters"]}
+        self.assertIn("stop-processes", steps["fdb/sample-cluster"])
+        self.assertIn("evict-leaders", steps["tc/shop"])
 
     def test_version_of_the_foundationdb_operator(self):
         for version, expected in (("v1.30.0", True), ("v2.33.0", False)):

@@ -13,14 +13,13 @@
 #include "ballast/fdb/search/world/exclusions.hpp"
 #include "ballast/fdb/search/world/sizes.hpp"
 #include "ballast/fdb/search/world/space.hpp"
+#include "removals.hpp"
 
 namespace ballast::fdb {
 namespace {
 
 constexpr std::int64_t kFreshMissing =
     300;  ///< a group that has missed processes for less than this stops its class
-
-constexpr double kLeastFree = 0.1;  ///< share of the disks below which the database refuses
 
 enum class Standing { NotConcerned, ToExclude, Ongoing };
 
@@ -141,12 +140,7 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, const SpaceC
   step.because = "they are marked for removal; the database moves their data and roles away";
   step.commands = {command};
   step.needs_lock = world.spec.uses_locks;
-  step.checks = space.numbers;
-  if (space.is_checked) {
-    step.free_share = space.ratio_b;
-    step.free_bytes = static_cast<std::int64_t>(space.room * space.ratio_b);
-    step.free_bytes_required = static_cast<std::int64_t>(space.room * kLeastFree);
-  }
+  if (space.is_checked) record_margin(space, step);
   step.uses_slack = uses_slack;
   step.unserved = shortage;
   add_bytes(world, step, {leaving.begin(), leaving.end()});

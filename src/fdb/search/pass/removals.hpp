@@ -4,11 +4,23 @@
 
 #include <vector>
 
+#include "ballast/fdb/search/world/space.hpp"
 #include "ballast/fdb/search/world/world.hpp"
 
 namespace ballast::fdb {
 
 inline constexpr Reconciler kRemover = Reconciler::RemoveProcessGroups;
+
+/// The database rejects an exclusion that leaves less of the disks free.
+inline constexpr double kLeastFreeShare = 0.1;
+
+/// Records in an exclusion how much space it leaves.
+inline void record_margin(const SpaceCheck& space, TraceStep& step) {
+  step.checks = space.numbers;
+  step.free_share = space.ratio_b;
+  step.free_bytes = static_cast<std::int64_t>(space.room * space.ratio_b);
+  step.free_bytes_required = static_cast<std::int64_t>(space.room * kLeastFreeShare);
+}
 
 struct Removals {
   std::vector<Member*> to_verify;

@@ -150,6 +150,9 @@ void taint_conditions(World& world, Member& group) {
     if (rule == nullptr) continue;
     const Time from = std::min(since, world.now);
     detected = detected ? std::min(*detected, from) : from;
+    // The operator's manual ignores a taint by giving it the largest duration.
+    constexpr std::int64_t kForever = std::int64_t{100} * 365 * 86400;
+    if (rule->seconds > kForever) continue;
     const Time over = from + rule->seconds + 1;
     replaced_from = std::min(replaced_from.value_or(over), over);
   }
@@ -161,6 +164,7 @@ void taint_conditions(World& world, Member& group) {
   group.conditions.set(Condition::NodeTaintDetected, *detected);
   // From now on, whatever the age of the taint: the wait for a replacement begins here. It stays
   // until no taint is left.
+  if (!replaced_from) return;
   if (world.now >= *replaced_from) {
     group.conditions.set(Condition::NodeTaintReplacing, world.now);
   } else if (world.spec.automation.replacements.enabled) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "../../../operators/diff/diff.hpp"
+#include "../world/healing.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/words.hpp"
@@ -186,6 +187,27 @@ class Merger {
   plan::Plan merged_;
 };
 
+/// Whether a step of another object restores the missing replicas before this one deletes a pod.
+/// The replay sees only the steps of one object.
+bool is_healed_by_another(const std::vector<ObjectWish>& wishes, const std::vector<Place>& places,
+                          std::size_t object) {
+  for (const Place& place : places) {
+    const TraceStep& step = *place.step;
+    if (place.object == object) {
+      if (step.action == Action::DeletePod || step.action == Action::DeleteResources) return false;
+      continue;
+    }
+    const auto is_down = [&](const std::string& id) {
+      const ProcessGroup* group = wishes[place.object].snapshot->find(id);
+      return group != nullptr && is_stateful(group->process_class) && group->processes.empty();
+    };
+    const bool repairs = step.action == Action::CreatePod || step.action == Action::Exclude;
+    if (is_healing_wait(step) || (repairs && std::ranges::any_of(step.targets, is_down)))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions& options) {
@@ -198,9 +220,6 @@ JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions
     const ObjectWish& wish = wishes[i];
     const Simulation& simulation = joint.objects[i];
     plans.push_back(plan_of(*wish.snapshot, wish.desired, options, wish.generation, simulation));
-    for (std::string& problem :
-         find_broken_rules({*wish.snapshot, wish.desired, options, simulation.steps}))
-      result.problems.push_back(wish.snapshot->name + ": " + std::move(problem));
     int number = 0;
     for (const TraceStep& step : simulation.steps) {
       if (step.action == Action::Blocked) {
@@ -213,6 +232,13 @@ JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions
     }
   }
   std::ranges::stable_sort(places, {}, &Place::turn);
+  for (std::size_t i = 0; i < wishes.size(); ++i) {
+    Cluster snapshot = *wishes[i].snapshot;
+    if (is_healed_by_another(wishes, places, i)) snapshot.database.replicas_remaining.reset();
+    for (std::string& problem :
+         find_broken_rules({snapshot, wishes[i].desired, options, joint.objects[i].steps}))
+      result.problems.push_back(snapshot.name + ": " + std::move(problem));
+  }
   result.trace = mapped(places, [](const Place& place) { return *place.step; });
   append_all(result.trace, dead_ends);
   result.plan = Merger(wishes, joint, std::move(plans)).run(places);

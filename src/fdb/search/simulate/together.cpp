@@ -19,6 +19,19 @@ struct Operator {
   std::vector<int> turns;
 };
 
+/// The given nodes are those of the first object. Another may be in another Kubernetes cluster.
+bool runs_on_given_nodes(const Cluster& cluster) {
+  const auto has_node = [](const ProcessGroup& group) {
+    return group.pod && !group.pod->node.empty();
+  };
+  const auto is_known = [&](const ProcessGroup& group) {
+    return !has_node(group) || cluster.node_labels.contains(group.pod->node);
+  };
+  return cluster.spec.fault_domain.key != "foundationdb.org/kubernetes-cluster" &&
+         std::ranges::any_of(cluster.groups, has_node) &&
+         std::ranges::all_of(cluster.groups, is_known);
+}
+
 class Meeting {
  public:
   Meeting(const std::vector<ObjectWish>& wishes, const PlanOptions& options) {
@@ -36,6 +49,8 @@ class Meeting {
       Operator own;
       own.simulation.world = make_world(*wish.snapshot, wish.desired, options);
       own.simulation.world.has_peers = true;
+      if (&wish != &wishes.front() && !runs_on_given_nodes(*wish.snapshot))
+        own.simulation.world.scheduling.leave_unchecked();
       own.next = wish.snapshot->now;
       own.is_idle = wish.desired.skip || block_on_operator(own.simulation.world) ||
                     block_on_unknown_mode(own.simulation.world);
@@ -102,15 +117,25 @@ class Meeting {
     own.turns.push_back(turn_);
     const bool happened = settle(world);
     shared_ = world.db;
+    share_nodes(own);
     if (was_upgrading && !world.is_upgrading) upgrade_others(own);
     if (world.pass.made_progress || happened) {
       own.next = world.now + world.pass.requeue();
       wake_others(own, world.now + 1);
-    } else if (const auto opening = next_opening(world)) {
+    } else if (const auto opening = next_opening(world);
+               !world.scheduling.blocks(world, opening) && opening) {
       own.next = *opening;
     } else {
       own.is_idle = true;
       release_lock(own);
+    }
+  }
+
+  void share_nodes(Operator& own) {
+    const auto pods = own.simulation.world.scheduling.take_added_pods();
+    for (Operator& other : operators_) {
+      World& world = other.simulation.world;
+      if (&other != &own && !pods.empty()) world.scheduling.reserve(world, pods);
     }
   }
 

@@ -119,6 +119,10 @@ std::vector<TraceStep> unfinished_groups(const World& world, bool has_steps) {
     if (group.is_marked()) continue;
     for (const Condition c : group.conditions.list()) {
       if (has_steps && !is_mere_difference(c)) continue;
+      // Only a taint that the spec ignores on purpose can last without leading to a replacement.
+      if (c == Condition::NodeTaintDetected && world.spec.automation.replacements.enabled &&
+          world.snapshot->given.nodes && !group.conditions.has(Condition::NodeTaintReplacing))
+        continue;
       const Verdict verdict = judge(world, group, c);
       Reason& reason = reasons[{verdict.gate, verdict.obstacle}];
       append_once(reason.groups, group.id);

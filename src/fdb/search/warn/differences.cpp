@@ -510,11 +510,36 @@ class DifferenceReview {
     return true;
   }
 
+  /// A new user cannot read the old files, but fsGroup lets it write to an empty volume.
+  [[nodiscard]] bool replaces_for_new_owner(const std::string& path) const {
+    const auto has_fs_group = [&](const ProcessGroup& group) {
+      return !is_stateful(group.process_class) ||
+             desired_.of(group.process_class).pod.fields.contains("securityContext.fsGroup");
+    };
+    return (path.ends_with(".runAsUser") || path.ends_with(".runAsGroup") ||
+            path.ends_with(".fsGroup")) &&
+           !desired_.enable_tls && std::ranges::all_of(snapshot_.groups, has_fs_group) &&
+           contains(plan_.steps, "security-context",
+                    [](const plan::Step& step) { return step.reason.code; });
+  }
+
+  /// Why the field is harmless in this plan, although it is not in every plan; null if it is not.
+  [[nodiscard]] const char* harmless_here(const plan::Change& change) const {
+    const std::string& path = change.path;
+    if (path == "spec.seedConnectionString" && change.to.is_null() && exists())
+      return "the status has the connection string";
+    if (path.ends_with(".annotations.foundationdb.org/delay-shutdown"))
+      return "the pods take longer to terminate";
+    if (path.find(".spec.securityContext.") != std::string::npos && replaces_for_new_owner(path))
+      return "the new pods get new volumes";
+    return is_within(path, "spec.labels") && keeps_resources_selected() ? "" : nullptr;
+  }
+
   void apply_rules(plan::Difference& one) {
     const std::string& path = one.change.path;
     if (one.coverage != Coverage::Unchecked || claim_start(one)) return;
-    if (is_within(path, "spec.labels") && keeps_resources_selected())
-      return operators::claim(one, Coverage::Planned);
+    if (const char* reason = harmless_here(one.change))
+      return operators::claim(one, Coverage::Planned, reason);
     if (path == "spec.imageType" || path.ends_with(".imageConfigs")) return claim_image(one);
     if (const std::string part = part_of_class(path); !part.empty()) {
       if (part.ends_with("Template"))

@@ -55,10 +55,11 @@ void warn_of_exclusions(WarningList& list) {
 }
 
 void warn_of_tls(WarningList& list) {
-  const bool now = list.snapshot.spec.enable_tls;
+  const bool exists = !list.snapshot.groups.empty();
+  const bool now = exists && list.snapshot.spec.enable_tls;
   const bool wished = list.desired.enable_tls;
-  if (now == wished) return;
-  if (contains(changed_pod_shapes(list.snapshot.spec, list.desired), true)) {
+  if (now == wished || (!exists && list.simulation.steps.empty())) return;
+  if (exists && contains(changed_pod_shapes(list.snapshot.spec, list.desired), true)) {
     list.warn(
         "tls-and-pods",
         predates(list.desired, since::kTlsAlone)
@@ -70,8 +71,8 @@ void warn_of_tls(WarningList& list) {
               "certificates first.");
   } else if (wished) {
     list.warn("tls-unchecked",
-              "The pods, the operator and every client need a valid certificate before the switch "
-              "to TLS.");
+              fmt::format("The pods, the operator and every client need a valid certificate{}.",
+                          exists ? " before the switch to TLS" : ""));
   }
 }
 

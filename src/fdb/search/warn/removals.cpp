@@ -80,7 +80,9 @@ void unseen_exclusions(WarningList& list) {
     if (!excludes_servers(step)) continue;
     for (const std::string& id : step.targets) {
       const ProcessGroup* group = list.snapshot.find(id);
-      if (group == nullptr || !group->processes.empty() || can_be_emptied(list.snapshot.database, *group, step)) continue;
+      if (group == nullptr || !group->processes.empty() ||
+          can_be_emptied(list.snapshot.database, *group, step))
+        continue;
       list.warn("exclusion-unverified",
                 id + " does not report to the database, so the operator cannot see that its "
                      "exclusion is complete and repeats it before the removal",
@@ -127,10 +129,19 @@ std::string shrink_danger(const WarningList& list, const std::string& id) {
   return {};
 }
 
+/// The database has given the group up and is moving its data, so an exclusion takes nothing away.
+bool is_being_healed(const WarningList& list, const std::string& id) {
+  const ProcessGroup* group = list.snapshot.find(id);
+  return list.snapshot.database.is_healing && group != nullptr &&
+         group->process_class == ProcessClass::Storage && group->processes.empty() &&
+         group->conditions.has(Condition::MissingProcesses);
+}
+
 void shrink_silent(WarningList& list) {
   for (const TraceStep& step : list.simulation.steps) {
     if (step.action != Action::MarkForRemoval || step.reason != "shrink") continue;
     for (const std::string& id : step.targets) {
+      if (is_being_healed(list, id)) continue;
       // A new group holds no data, so its removal only wastes work.
       const auto severity =
           list.snapshot.find(id) == nullptr ? plan::Severity::Warning : plan::Severity::Danger;

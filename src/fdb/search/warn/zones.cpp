@@ -89,6 +89,10 @@ void warn_of_zones(WarningList& list) {
     if (is_stateful(group.process_class) && !group.processes.empty())
       reporting.insert(group.fault_domain);
   }
+  for (const ForeignProcess& other : list.snapshot.database.foreign) {
+    if (!other.is_assumed && is_stateful(other.process.process_class))
+      reporting.insert(other.process.zone);
+  }
   if (static_cast<int>(reporting.size()) < wanted) {
     list.add("zone-shortage", plan::Severity::Warning,
              fmt::format("{} coordinators need {} zones, but only {} zones report now. New pods "

@@ -112,8 +112,7 @@ std::string node_without(const World& world, const Member& group, const std::str
 void PodScheduling::start(const World& world) {
   has_started_ = true;
   const Cluster& snapshot = *world.snapshot;
-  // The other clusters of a database may run on other Kubernetes clusters or compete for the nodes.
-  if (!snapshot.scheduling || world.has_peers) return;
+  if (!snapshot.scheduling) return;
   kube::SchedulingState state = *snapshot.scheduling;
   if (std::ranges::none_of(state.nodes, [](const auto& node) { return node.cpu_milli > 0; }))
     return;
@@ -199,9 +198,10 @@ void PodScheduling::place(World& world, Member& group) {
   rules.node = tracked.node;
   if (group.volume && !tracked.claim.empty()) rules.claims.back().mounted_on = tracked.node;
   // The operator prefers to keep the pods of a class in different fault domains.
-  const auto bindings = scheduler_->schedule(
-      {std::make_shared<const kube::PodRules>(std::move(rules))}, {world.spec.fault_domain.key});
+  const auto wanted = std::make_shared<const kube::PodRules>(std::move(rules));
+  const auto bindings = scheduler_->schedule({wanted}, {world.spec.fault_domain.key});
   Pod& pod = *group.pod;
+  if (!bindings && has_reserved_) return assume_shared_capacity();
   if (!bindings && world.options.allow_unsafe) {
     if (!contains(assumptions_, "A-NEW-NODES-NOT-MODELLED", &Remark::code)) {
       assumptions_.push_back(
@@ -225,6 +225,7 @@ void PodScheduling::place(World& world, Member& group) {
     pod.unschedulable = bindings.error().reason;
     return;
   }
+  if (world.has_peers && tracked.pod.empty()) added_.push_back(wanted);
   tracked = {pod.name, group.volume ? group.volume->name : "", bindings->front().node};
   pod.node = tracked.node;
   pod.unschedulable.clear();
@@ -233,6 +234,28 @@ void PodScheduling::place(World& world, Member& group) {
   if (pending_.erase(group.id) == 0) return;
   world.edit(group).pod_created = true;
   world.is_quiet = world.pass.is_quiet = false;
+}
+
+/// The pods that the other objects delete meanwhile might make room, so a misfit is no block.
+void PodScheduling::assume_shared_capacity() {
+  if (contains(assumptions_, "A-SCHEDULING", &Remark::code)) return;
+  assumptions_.push_back({"A-SCHEDULING",
+                          "new pods can be scheduled (the nodes cannot hold the old and the new "
+                          "pods of all clusters at once)"});
+}
+
+void PodScheduling::reserve(const World& world, const std::vector<kube::PodPointer>& pods) {
+  if (!has_started_) start(world);
+  if (!scheduler_) return;
+  for (const kube::PodPointer& pod : pods) {
+    // Clusters in different namespaces can have the same names.
+    kube::PodRules other = *pod;
+    other.name.insert(0, pod->name_space + "/");
+    for (kube::ClaimRequest& claim : other.claims) claim.name.insert(0, pod->name_space + "/");
+    has_reserved_ = true;
+    if (!scheduler_->schedule({std::make_shared<const kube::PodRules>(std::move(other))}, {}))
+      assume_shared_capacity();
+  }
 }
 
 void PodScheduling::run(World& world) {
@@ -266,8 +289,9 @@ bool PodScheduling::blocks(World& world, std::optional<Time> next) const {
 std::vector<Remark> PodScheduling::assumptions(const World& world) const {
   if (!scheduler_) {
     if (!world.snapshot->given.nodes) return {};
-    const char* reason = world.has_peers ? "this is not checked for several clusters together"
-                                         : "the given nodes have no allocatable resources";
+    const char* reason = world.has_peers
+                             ? "another cluster of the database does not run on the given nodes"
+                             : "the given nodes have no allocatable resources";
     return {{"A-SCHEDULING", fmt::format("new pods can be scheduled ({})", reason)}};
   }
   std::vector<Remark> list = scheduler_->assumptions();

@@ -17,8 +17,17 @@ namespace ballast::fdb {
 namespace {
 
 /// A pod's disk as seen on another pod of the class, scaled by what the claims ask for.
+/// Whether the object is new, and joins a database whose other storage servers report their sizes.
+bool joins_with_sizes(const World& world) {
+  const auto has_size = [](const auto& other) { return other.process.stored_bytes.has_value(); };
+  return world.snapshot->groups.empty() && std::ranges::any_of(world.db.foreign, has_size);
+}
+
 std::optional<std::int64_t> disk_total(const World& world, const Member& group) {
-  const auto& ratio = world.sizes[index(group.process_class)].disk_per_request;
+  auto ratio = world.sizes[index(group.process_class)].disk_per_request;
+  // A volume has at least the requested size, of which the file system takes a few percent.
+  constexpr double kUsableShare = 0.95;
+  if (!ratio && joins_with_sizes(world)) ratio = kUsableShare;
   if (!ratio || !group.volume || group.volume->request_bytes <= 0) return std::nullopt;
   return static_cast<std::int64_t>(*ratio * static_cast<double>(group.volume->request_bytes));
 }
@@ -273,8 +282,9 @@ std::string deletion_zone(const World& world, const Member& group) {
 void start_processes(World& world, Member& group) {
   const Pod& pod = *group.pod;
   const auto total = disk_total(world, group);
-  const bool has_sizes = group.process_class == ProcessClass::Storage &&
-                         world.sizes[index(group.process_class)].has_stored;
+  const bool has_sizes =
+      group.process_class == ProcessClass::Storage &&
+      (world.sizes[index(group.process_class)].has_stored || joins_with_sizes(world));
   world.edit_pod(group).processes.clear();
   if (!load_configuration(world, group)) return;
   const Localities localities = wanted_localities(world, group);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "ballast/fdb/model/cluster.hpp"
@@ -37,6 +38,13 @@ class PodScheduling {
   [[nodiscard]] std::string likely_zone(const World& world, const std::string& node) const;
   [[nodiscard]] std::vector<Remark> assumptions(const World& world) const;
 
+  /// For an object of the same database whose pods run on other nodes than the given ones.
+  void leave_unchecked() { has_started_ = true; }
+  /// The pods that have been added to the nodes since the last call.
+  std::vector<kube::PodPointer> take_added_pods() { return std::exchange(added_, {}); }
+  /// Sets capacity aside for the pods that another object has added. It is never freed.
+  void reserve(const World& world, const std::vector<kube::PodPointer>& pods);
+
  private:
   struct Tracked {
     std::string pod;
@@ -51,6 +59,7 @@ class PodScheduling {
   void start(const World& world);
   void forget_deleted(const World& world);
   void place(World& world, Member& group);
+  void assume_shared_capacity();
 
   bool has_started_ = false;
   bool decides_zones_ = false;
@@ -59,6 +68,8 @@ class PodScheduling {
   std::map<std::string, Pending> pending_;    ///< by process group ID
   std::map<std::string, std::string> zones_;  ///< the snapshot's name for a node's fault domain
   std::vector<Remark> assumptions_;
+  std::vector<kube::PodPointer> added_;
+  bool has_reserved_ = false;
 };
 
 }  // namespace ballast::fdb
