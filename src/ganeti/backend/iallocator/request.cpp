@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "../objects/field_reader.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/objects/dictionary.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
@@ -43,22 +44,96 @@ class TwoNames {
   IndexByName found_;
 };
 
-template <class Id, class Named>
-Result<std::vector<Id>> resolved(Value request, std::string_view key, const std::vector<Named>& all,
-                                 std::string Named::*other_name, bool tells_near_names) {
-  const auto texts = owned_request(request).need(key, json::to_strings);
-  if (!texts) return fail(texts.error());
-  TwoNames names;
-  for (std::size_t i = 0; i < all.size(); ++i)
-    names.add(all[i].name, all[i].*other_name, static_cast<std::int32_t>(i));
-  std::vector<Id> ids;
-  for (const std::string& text : *texts) {
-    const auto index = names.find(text);
-    if (!index) return fail(index.error().message + (tells_near_names ? near_name(text, all) : ""));
-    ids.emplace_back(*index);
+class RequestReader {
+ public:
+  RequestReader(Value request, const Cluster& cluster, bool tells_near_names)
+      : data_(owned_request(request)), cluster_(cluster), tells_near_names_(tells_near_names) {}
+
+  Result<Request> read() { return data_.finish(read_of_type(data_.get<std::string>("type"))); }
+
+ private:
+  /// The elements of a braced list are evaluated in order, so the first error is that of htools.
+  Request read_of_type(const std::string& type) {
+    if (type == "allocate") {
+      AllocateRequest request{start_instance(data_), {}};
+      data_.unowned().read_optional(request.restrict_to_nodes, "restrict-to-nodes");
+      complete_instance(request.wanted, data_);
+      return request;
+    }
+    if (type == "multi-allocate") {
+      MultiAllocateRequest request;
+      for (const Value element :
+           data_.get<std::vector<Value>>("instances", json::list_of(json::to_object))) {
+        auto description = data_.inside(element);
+        complete_instance(request.wanted.emplace_back(start_instance(description)), description);
+      }
+      return request;
+    }
+    if (type == "relocate")
+      return RelocateRequest{named_instance(), data_.get<std::int64_t>("required_nodes"),
+                             listed<NodeId>("relocate_from", cluster_.nodes, &Node::alias)};
+    if (type == "change-group")
+      return ChangeGroupRequest{instances(),
+                                listed<GroupId>("target_groups", cluster_.groups, &Group::uuid)};
+    if (type == "node-evacuate")
+      return NodeEvacuateRequest{instances(),
+                                 data_.get<EvacuateMode>("evac_mode", to_evacuate_mode)};
+    if (type != "allocate-secondary") data_.reject("Invalid request type '" + type + "'");
+    return AllocateSecondaryRequest{named_instance()};
   }
-  return ids;
-}
+
+  NewInstance start_instance(FieldReader<>& description) {
+    NewInstance wanted;
+    description.read(wanted.instance.name, "name");
+    data_.unowned().read_optional(wanted.group, "group_name");
+    return wanted;
+  }
+
+  void complete_instance(NewInstance& wanted, FieldReader<>& description) {
+    Instance& instance = wanted.instance;
+    description.read(wanted.required_nodes, "required_nodes");
+    data_.take(instance, read_instance(instance.name, description.source().object));
+    instance.alias = instance.name;  // Only the cluster's own names lose their common suffix.
+    if (data_) set_request_tags(cluster_, instance);
+  }
+
+  /// Only the full name counts here.
+  InstanceId named_instance() {
+    const auto name = data_.get<std::string>("name");
+    for (std::size_t i = cluster_.instances.size(); i-- > 0;) {
+      if (cluster_.instances[i].name == name) return InstanceId(i);
+    }
+    data_.reject("Unknown instance '" + name + "'" +
+                 (tells_near_names_ ? near_name(name, cluster_.instances) : ""));
+    return {};
+  }
+
+  std::vector<InstanceId> instances() {
+    return listed<InstanceId>("instances", cluster_.instances, &Instance::alias);
+  }
+
+  template <class Id, class Named>
+  std::vector<Id> listed(std::string_view key, const std::vector<Named>& all,
+                         std::string Named::*other_name) {
+    TwoNames names;
+    for (std::size_t i = 0; i < all.size(); ++i)
+      names.add(all[i].name, all[i].*other_name, static_cast<std::int32_t>(i));
+    std::vector<Id> ids;
+    for (const std::string& text : data_.get<std::vector<std::string>>(key)) {
+      const auto index = names.find(text);
+      if (!index) {
+        data_.reject(index.error().message + (tells_near_names_ ? near_name(text, all) : ""));
+        break;
+      }
+      ids.emplace_back(*index);
+    }
+    return ids;
+  }
+
+  FieldReader<> data_;
+  const Cluster& cluster_;
+  bool tells_near_names_;
+};
 
 bool has_same_units(const Instance& a, const Instance& b) {
   return std::equal(a.disks.begin(), a.disks.end(), b.disks.begin(),
@@ -92,110 +167,8 @@ Status resolve_disks(NewInstance& wanted, const Cluster& cluster, UnitResolver& 
 
 }  // namespace
 
-Result<Request> RequestReader::read(Value request) const {
-  const auto type = owned_request(request).need("type", json::to_string);
-  if (!type) return fail(type.error());
-  if (*type == "allocate") return read_allocate(request);
-  if (*type == "multi-allocate") return read_multi_allocate(request);
-  if (*type == "relocate") return read_relocate(request);
-  if (*type == "change-group") return read_change_group(request);
-  if (*type == "node-evacuate") return read_node_evacuate(request);
-  if (*type == "allocate-secondary") return read_allocate_secondary(request);
-  return fail("Invalid request type '" + *type + "'");
-}
-
-Result<NewInstance> RequestReader::read_new_instance(Value description, Value request) {
-  NewInstance wanted;
-  const auto name = owned_request(description).need("name", json::to_string);
-  if (!name) return fail(name.error());
-  if (auto error =
-          read_optional(wanted.group, Owned{request, {}, {}}, "group_name", json::to_string))
-    return fail(std::move(*error));
-  wanted.instance.name = *name;
-  return wanted;
-}
-
-Result<NewInstance> RequestReader::read_whole_instance(Value description, Value request) const {
-  auto wanted = read_new_instance(description, request);
-  if (!wanted) return wanted;
-  const auto count = owned_request(description).need("required_nodes", json::to_int);
-  if (!count) return fail(count.error());
-  auto instance = read_instance(wanted->instance.name, description);
-  if (!instance) return fail(instance.error());
-  instance->alias = instance->name;  // common suffixes are cut off the cluster's own only
-  set_request_tags(cluster_, *instance);
-  return NewInstance{std::move(*instance), *count, std::move(wanted->group)};
-}
-
-Result<Request> RequestReader::read_allocate(Value request) const {
-  // Its name is asked for before the nodes, the rest after them.
-  if (const auto named = read_new_instance(request, request); !named) return fail(named.error());
-  AllocateRequest result;
-  if (auto error = read_optional(result.restrict_to_nodes, Owned{request, {}, {}},
-                                 "restrict-to-nodes", json::to_strings))
-    return fail(std::move(*error));
-  auto wanted = read_whole_instance(request, request);
-  if (!wanted) return fail(wanted.error());
-  result.wanted = std::move(*wanted);
-  return result;
-}
-
-Result<Request> RequestReader::read_multi_allocate(Value request) const {
-  const auto elements = owned_request(request).need("instances", json::list_of(json::to_object));
-  if (!elements) return fail(elements.error());
-  MultiAllocateRequest result;
-  for (const Value element : *elements) {
-    auto wanted = read_whole_instance(element, request);
-    if (!wanted) return fail(wanted.error());
-    result.wanted.push_back(std::move(*wanted));
-  }
-  return result;
-}
-
-Result<InstanceId> RequestReader::read_exact_name(Value request) const {
-  const auto name = owned_request(request).need("name", json::to_string);
-  if (!name) return fail(name.error());
-  for (std::size_t i = cluster_.instances.size(); i-- > 0;) {
-    if (cluster_.instances[i].name == *name) return InstanceId(i);
-  }
-  return fail("Unknown instance '" + *name + "'" +
-              (tells_near_names_ ? near_name(*name, cluster_.instances) : ""));
-}
-
-Result<Request> RequestReader::read_relocate(Value request) const {
-  const auto instance = read_exact_name(request);
-  if (!instance) return fail(instance.error());
-  const auto count = owned_request(request).need("required_nodes", json::to_int);
-  if (!count) return fail(count.error());
-  auto from =
-      resolved<NodeId>(request, "relocate_from", cluster_.nodes, &Node::alias, tells_near_names_);
-  if (!from) return fail(from.error());
-  return RelocateRequest{*instance, *count, std::move(*from)};
-}
-
-Result<Request> RequestReader::read_change_group(Value request) const {
-  auto instances = resolved<InstanceId>(request, "instances", cluster_.instances, &Instance::alias,
-                                        tells_near_names_);
-  if (!instances) return fail(instances.error());
-  auto targets =
-      resolved<GroupId>(request, "target_groups", cluster_.groups, &Group::uuid, tells_near_names_);
-  if (!targets) return fail(targets.error());
-  return ChangeGroupRequest{std::move(*instances), std::move(*targets)};
-}
-
-Result<Request> RequestReader::read_node_evacuate(Value request) const {
-  auto instances = resolved<InstanceId>(request, "instances", cluster_.instances, &Instance::alias,
-                                        tells_near_names_);
-  if (!instances) return fail(instances.error());
-  const auto mode = owned_request(request).need("evac_mode", to_evacuate_mode);
-  if (!mode) return fail(mode.error());
-  return NodeEvacuateRequest{std::move(*instances), *mode};
-}
-
-Result<Request> RequestReader::read_allocate_secondary(Value request) const {
-  const auto instance = read_exact_name(request);
-  if (!instance) return fail(instance.error());
-  return AllocateSecondaryRequest{*instance};
+Result<Request> read_request(Value request, const Cluster& cluster, bool tells_near_names) {
+  return RequestReader(request, cluster, tells_near_names).read();
 }
 
 Status resolve_request_disks(Value request, Cluster& cluster,

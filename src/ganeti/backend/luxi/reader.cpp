@@ -6,9 +6,11 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
+#include <span>
 
+#include "../objects/field_reader.hpp"
 #include "ballast/core/contains.hpp"
-#include "ballast/ganeti/backend/objects/silent_node.hpp"
 #include "ballast/ganeti/backend/objects/storage_objects.hpp"
 #include "ballast/ganeti/model/unit_resolver.hpp"
 
@@ -17,30 +19,8 @@ namespace {
 
 using json::Value;
 
-/// Positions in the rows: the order of the requests below.
-namespace node_at {
-enum Index : std::size_t {
-  Name,
-  TotalMem,
-  NodeMem,
-  FreeMem,
-  TotalDisk,
-  FreeDisk,
-  TotalCpu,
-  OsCpus,
-  Offline,
-  Drained,
-  VmCapable,
-  Spindles,
-  Group,
-  Tags,
-  Exclusive,
-  TotalSpindles,
-  FreeSpindles,
-  Speed,
-  Storage
-};
-}
+// Each list ends with the fields that htools does not ask for: "storage", the last two of an
+// instance, and "diskparams".
 constexpr std::array<std::string_view, 19> kNodeFields{
     "name",       "mtotal",     "mnode",
     "mfree",      "dtotal",     "dfree",
@@ -50,35 +30,12 @@ constexpr std::array<std::string_view, 19> kNodeFields{
     "sptotal",    "spfree",     "ndp/cpu_speed",
     "storage"};
 
-namespace instance_at {
-enum Index : std::size_t {
-  Name,
-  DiskUsage,
-  Memory,
-  Vcpus,
-  Status,
-  Primary,
-  Secondaries,
-  Tags,
-  AutoBalance,
-  Template,
-  SpindleUse,
-  Sizes,
-  Spindles,
-  Forthcoming,
-  AlwaysFailover,  ///< htools does not ask for the fields from here on.
-  Hypervisor
-};
-}
 constexpr std::array<std::string_view, 16> kInstanceFields{
     "name",           "disk_usage", "be/memory",     "be/vcpus",        "status",
     "pnode",          "snodes",     "tags",          "be/auto_balance", "disk_template",
     "be/spindle_use", "disk.sizes", "disk.spindles", "forthcoming",     "be/always_failover",
     "hypervisor"};
 
-namespace group_at {
-enum Index : std::size_t { Uuid, Name, Policy, Limits, Tags, DiskParameters };
-}
 constexpr std::array<std::string_view, 6> kGroupFields{"uuid",    "name", "alloc_policy",
                                                        "ipolicy", "tags", "diskparams"};
 
@@ -96,36 +53,47 @@ std::string query(std::string_view what, const std::array<std::string_view, N>& 
                      fmt::join(fields.begin(), fields.begin() + count, "\",\""));
 }
 
-/// A recorded response may have only the fields that htools asks for.
-Status check_length(const LuxiRow& row, std::string_view what, std::size_t of_htools,
-                    std::size_t all) {
-  if (row.size() == of_htools || row.size() == all) return {};
-  return fail(fmt::format("Invalid {} query result: {}", what, internal(row)));
-}
+/// The cells of a row, by the names of the fields in its query.
+struct Cells {
+  const LuxiRow& row;
+  std::span<const std::string_view> fields;
+  std::string_view kind;
+  const std::string& name;
 
-Result<std::string> name_in_row(const LuxiRow& row, std::size_t index, std::string_view what) {
-  auto name = LuxiFields(row, {}, {}).bare(index, json::to_string);
-  if (!name) return fail(fmt::format("Parsing new {}: {}", what, name.error().message));
-  return name;
-}
+  [[nodiscard]] std::size_t index(std::string_view field) const {
+    assert(contains(fields, field));
+    return static_cast<std::size_t>(std::ranges::find(fields, field) - fields.begin());
+  }
+  [[nodiscard]] LuxiFields all() const { return {row, kind, name}; }
 
-/// A figure that stays 0 whatever is wrong with it.
-template <class Target, class Convert>
-void read_if_good(Target& target, const LuxiFields& fields, std::size_t index, Convert convert) {
-  if (const auto value = fields.bare(index, convert)) target = *value;
-}
+  template <class Convert>
+  auto need(std::string_view field, Convert convert) const {
+    auto value = all().bare(index(field), convert);
+    if (value) return value;
+    // The errors of htools have other names for some fields.
+    if (field == "ndp/spindle_count") field = "spindles";
+    if (field.starts_with("ndp/") || field == "be/auto_balance")
+      field.remove_prefix(field.find('/') + 1);
+    value.error() = all().owned(field, value.error());
+    return value;
+  }
 
-/// Missing if the master has no value for the field.
-Value cell_if_good(const LuxiRow& row, std::size_t index) {
-  if (index >= row.size()) return {};
-  return LuxiFields(row, {}, {}).bare(index, to_itself).value_or(Value());
-}
+  /// Missing if the row has no value for the field.
+  [[nodiscard]] Value if_good(std::string_view field) const {
+    const std::size_t at = index(field);
+    return at < row.size() ? all().bare(at, to_itself).value_or(Value()) : Value();
+  }
+};
 
-/// The field "storage" in the form that read_node_storage reads; a master that does not know it
-/// tells nothing.
-Status read_storage(Node& node, const LuxiRow& row, Cluster& cluster) {
-  const Value list = cell_if_good(row, node_at::Storage);
-  return list.is_missing() ? Status() : read_storage_list(node, list, cluster);
+/// Checks the length of a row and reads its name. A recorded response may lack the last `extra`
+/// fields.
+Status start_row(const Cells& cells, std::string_view what, std::size_t extra, std::string& name) {
+  if (cells.row.size() != cells.fields.size() && cells.row.size() != cells.fields.size() - extra)
+    return fail(fmt::format("Invalid {} query result: {}", what, internal(cells.row)));
+  auto found = cells.all().bare(cells.index("name"), json::to_string);
+  if (!found) return fail(fmt::format("Parsing new {}: {}", what, found.error().message));
+  name = std::move(*found);
+  return {};
 }
 
 }  // namespace
@@ -137,165 +105,87 @@ std::string instance_query() { return query("instance", kInstanceFields); }
 std::string group_query() { return query("group", kGroupFields); }
 
 Status LuxiReader::read_group(const LuxiRow& row) {
-  if (auto status = check_length(row, "group", group_at::DiskParameters, kGroupFields.size());
-      !status)
-    return status;
   Group group;
-  auto name = name_in_row(row, group_at::Name, "group");
-  if (!name) return fail(std::move(name.error()));
-  group.name = std::move(*name);
-  const LuxiFields fields(row, "Group", group.name);
-  auto e = fields.read(group.uuid, group_at::Uuid, "uuid", json::to_string);
-  if (!e) e = fields.read(group.alloc_policy, group_at::Policy, "alloc_policy", to_alloc_policy);
-  if (!e) e = fields.read(group.policy, group_at::Limits, "ipolicy", to_instance_policy);
-  if (!e) e = fields.read(group.tags, group_at::Tags, "tags", json::to_strings);
-  if (e) return fail(std::move(*e));
-  parameters_.add_group(cell_if_good(row, group_at::DiskParameters));
+  const Cells cells{row, kGroupFields, "Group", group.name};
+  if (auto status = start_row(cells, "group", 1, group.name); !status) return status;
+  FieldReader data(cells);
+  data.read(group.uuid, "uuid");
+  data.read(group.alloc_policy, "alloc_policy");
+  data.read(group.policy, "ipolicy");
+  data.read(group.tags, "tags");
+  if (!data) return fail(data.error());
+  parameters_.add_group(cells.if_good("diskparams"));
   builder_.add(std::move(group));
   return {};
 }
 
 Status LuxiReader::read_node(const LuxiRow& row) {
-  if (auto status = check_length(row, "node", kNodeFields.size() - 1, kNodeFields.size()); !status)
-    return status;
+  constexpr std::int64_t kNoData = 2;  // The status of a cell that the node did not report.
   Node node;
-  auto name = name_in_row(row, node_at::Name, "node");
-  if (!name) return fail(std::move(name.error()));
-  node.name = std::move(*name);
-  if (auto e = read_node_into(node, LuxiFields(row, "Node", node.name))) return fail(std::move(*e));
-  if (!ignore_storage_) {
-    if (auto status = read_storage(node, row, builder_.cluster()); !status) return status;
+  const Cells cells{row, kNodeFields, "Node", node.name};
+  if (auto status = start_row(cells, "node", 1, node.name); !status) return status;
+  FieldReader data(cells);
+  NodeFlags flags{.is_silent = json::to_int(row[cells.index("mtotal")].status) == kNoData};
+  data.read(flags.is_offline, "offline");
+  data.read(flags.is_drained, "drained");
+  data.read(flags.is_vm_capable, "vm_capable");
+  data.take(node.group, builder_.group_of(data.get<std::string>("group.uuid"), node.name));
+  data.read(node.tags, "tags");
+  data.read(node.has_exclusive_storage, "ndp/exclusive_storage");
+  data.read(node.cpu_speed, "ndp/cpu_speed");
+  // A value of local storage stays 0, whatever is wrong with it.
+  const auto read_storage = [&](auto& target, std::string_view key) {
+    FieldReader(cells).read(target, key);
+  };
+  read_live_node(node, flags, data, data, read_storage, {.spindle_count = "ndp/spindle_count"});
+  if (!data) return fail(data.error());
+  if (const Value units = cells.if_good("storage"); !ignore_storage_ && !units.is_missing()) {
+    if (auto status = read_storage_list(node, units, builder_.cluster()); !status) return status;
   }
   builder_.add(std::move(node));
   return {};
 }
 
-MaybeError LuxiReader::read_node_into(Node& node, const LuxiFields& fields) {
-  bool is_offline = false;
-  bool is_drained = false;
-  bool is_vm_capable = true;
-  std::string group;
-  if (auto e = fields.read(is_offline, node_at::Offline, "offline", json::to_bool)) return e;
-  if (auto e = fields.read(is_drained, node_at::Drained, "drained", json::to_bool)) return e;
-  if (auto e = fields.read(is_vm_capable, node_at::VmCapable, "vm_capable", json::to_bool))
-    return e;
-  if (auto e = fields.read(group, node_at::Group, "group.uuid", json::to_string)) return e;
-  const auto found = builder_.group_of(group, node.name);
-  if (!found) return found.error();
-  node.group = *found;
-  if (auto e = fields.read(node.tags, node_at::Tags, "tags", json::to_strings)) return e;
-  if (auto e = fields.read(node.has_exclusive_storage, node_at::Exclusive, "exclusive_storage",
-                           json::to_bool))
-    return e;
-  if (auto e = fields.read(node.cpu_speed, node_at::Speed, "cpu_speed", json::to_double)) return e;
-  const bool is_live = !is_offline && is_vm_capable;
-  node.is_offline = !is_live || is_drained;
-  node.is_drained = is_live && is_drained;
-  node.is_vm_capable = is_vm_capable || is_offline;  // Being offline takes precedence.
-  node.os_cpus = 0;
-  auto e = read_spindles(node, fields, is_live);
-  if (!e && is_live) e = read_live_figures(node, fields);
-  const auto memory = fields.bare(node_at::TotalMem, to_itself);
-  if (e && is_live && !memory && memory.error().message.ends_with("No data for a field"))
-    return with_offline_advice(std::move(*e), node.name);
-  return e;
-}
-
-MaybeError LuxiReader::read_spindles(Node& node, const LuxiFields& fields, bool is_live) {
-  if (!node.has_exclusive_storage)
-    return fields.read(node.total_spindles, node_at::Spindles, "spindles", json::to_int);
-  node.total_spindles = 0;
-  return is_live ? fields.read(node.total_spindles, node_at::TotalSpindles, "sptotal", json::to_int)
-                 : std::nullopt;
-}
-
-MaybeError LuxiReader::read_live_figures(Node& node, const LuxiFields& fields) {
-  read_if_good(node.reported_free_spindles, fields, node_at::FreeSpindles, json::to_int);
-  read_if_good(node.total_disk, fields, node_at::TotalDisk, json::to_double);
-  read_if_good(node.reported_free_disk, fields, node_at::FreeDisk, json::to_int);
-  if (auto e = fields.read(node.total_mem, node_at::TotalMem, "mtotal", json::to_double)) return e;
-  if (auto e = fields.read(node.node_mem, node_at::NodeMem, "mnode", json::to_int)) return e;
-  if (auto e = fields.read(node.free_mem, node_at::FreeMem, "mfree", json::to_int)) return e;
-  if (auto e = fields.read(node.total_cpu, node_at::TotalCpu, "ctotal", json::to_double)) return e;
-  return fields.read(node.os_cpus, node_at::OsCpus, "cnos", json::to_int);
-}
-
 Status LuxiReader::read_instance(const LuxiRow& row) {
-  if (auto status =
-          check_length(row, "instance", instance_at::AlwaysFailover, kInstanceFields.size());
-      !status)
-    return status;
   Instance instance;
-  auto name = name_in_row(row, instance_at::Name, "instance");
-  if (!name) return fail(std::move(name.error()));
-  instance.name = std::move(*name);
+  const Cells cells{row, kInstanceFields, "Instance", instance.name};
+  if (auto status = start_row(cells, "instance", 2, instance.name); !status) return status;
+  FieldReader data(cells);
+  data.read(instance.disk_mib, "disk_usage");
+  data.read(instance.memory_mib, "be/memory");
+  data.read(instance.vcpus, "be/vcpus");
   Placement placement;
-  if (auto e = read_instance_into(instance, placement, LuxiFields(row, "Instance", instance.name)))
-    return fail(std::move(*e));
+  data.take(placement.primary, builder_.node_of(data.get<std::string>("pnode"), instance.name));
+  if (const auto others = data.get<std::vector<std::string>>("snodes"); !others.empty())
+    data.take(placement.secondary, builder_.node_of(others.front(), instance.name));
+  data.read(instance.status, "status");
+  data.read(instance.tags, "tags");
+  data.read(instance.auto_balance, "be/auto_balance");
+  data.read(instance.disk_template, "disk_template");
+  data.read(instance.spindle_use, "be/spindle_use");
+  const auto sizes = data.get<std::vector<std::int64_t>>("disk.sizes");
+  Value listed;
+  data.take(listed, cells.all().bare(cells.index("disk.spindles"), to_itself));
+  if (!data) return fail(data.error());
+  const auto spindles = to_optional_ints(listed);
+  if (!spindles) return fail(cells.all().owned("disk.spindles", spindles.error()));
+  instance.disks = disks_of(sizes, *spindles);
+  data.read(instance.is_forthcoming, "forthcoming");
+  if (!data) return fail(data.error());
   set_usual_takings(instance);
-  parameters_.add_instance(cell_if_good(row, instance_at::AlwaysFailover),
-                           cell_if_good(row, instance_at::Hypervisor));
+  parameters_.add_instance(cells.if_good("be/always_failover"), cells.if_good("hypervisor"));
   builder_.add(std::move(instance), placement);
   return {};
 }
 
-MaybeError LuxiReader::read_instance_into(Instance& instance, Placement& placement,
-                                          const LuxiFields& fields) {
-  using namespace instance_at;  // NOLINT(google-build-using-namespace): an enumeration
-  if (auto e = fields.read(instance.disk_mib, DiskUsage, "disk_usage", json::to_int)) return e;
-  if (auto e = fields.read(instance.memory_mib, Memory, "be/memory", json::to_int)) return e;
-  if (auto e = fields.read(instance.vcpus, Vcpus, "be/vcpus", json::to_int)) return e;
-  if (auto e = read_places(placement, instance.name, fields)) return e;
-  if (auto e = fields.read(instance.status, Status, "status", to_instance_status)) return e;
-  if (auto e = fields.read(instance.tags, Tags, "tags", json::to_strings)) return e;
-  if (auto e = fields.read(instance.auto_balance, AutoBalance, "auto_balance", json::to_bool))
-    return e;
-  if (auto e = fields.read(instance.disk_template, Template, "disk_template", to_disk_template))
-    return e;
-  if (auto e = fields.read(instance.spindle_use, SpindleUse, "be/spindle_use", json::to_int))
-    return e;
-  if (auto e = read_disks(instance, fields)) return e;
-  return fields.read(instance.is_forthcoming, Forthcoming, "forthcoming", json::to_bool);
-}
-
-MaybeError LuxiReader::read_places(Placement& placement, const std::string& instance,
-                                   const LuxiFields& fields) {
-  std::string name;
-  if (auto e = fields.read(name, instance_at::Primary, "pnode", json::to_string)) return e;
-  const auto primary = builder_.node_of(name, instance);
-  if (!primary) return primary.error();
-  placement.primary = *primary;
-  std::vector<std::string> secondaries;
-  if (auto e = fields.read(secondaries, instance_at::Secondaries, "snodes", json::to_strings))
-    return e;
-  if (secondaries.empty()) return std::nullopt;
-  const auto secondary = builder_.node_of(secondaries.front(), instance);
-  if (!secondary) return secondary.error();
-  placement.secondary = *secondary;
-  return std::nullopt;
-}
-
-MaybeError LuxiReader::read_disks(Instance& instance, const LuxiFields& fields) {
-  std::vector<std::int64_t> sizes;
-  if (auto e = fields.read(sizes, instance_at::Sizes, "disk.sizes", to_ints)) return e;
-  auto list = fields.bare(instance_at::Spindles, to_itself);
-  if (!list) return std::move(list.error());
-  const auto spindles = to_optional_ints(*list);
-  if (!spindles) return fields.owned("disk.spindles", spindles.error());
-  instance.disks = disks_of(sizes, *spindles);
-  return std::nullopt;
-}
-
 Status LuxiReader::read_cluster(Value info) {
   if (!info.is(json::Kind::Object)) return fail("Cannot parse cluster info, not a JSON record");
-  const Owned data{info, "Parsing cluster info", {}};
-  std::string master;
-  std::string hypervisor;
-  auto e = read_into(builder_.cluster().tags, data, "tags", json::to_strings);
-  if (!e) e = read_into(builder_.cluster().policy, data, "ipolicy", to_instance_policy);
-  if (!e) e = read_into(master, data, "master", json::to_string);
-  if (!e) e = read_into(hypervisor, data, "default_hypervisor", to_hypervisor);
-  if (e) return fail(std::move(*e));
+  FieldReader data(Owned{info, "Parsing cluster info", {}});
+  data.read(builder_.cluster().tags, "tags");
+  data.read(builder_.cluster().policy, "ipolicy");
+  const auto master = data.get<std::string>("master");
+  const auto hypervisor = data.get<std::string>("default_hypervisor", to_hypervisor);
+  if (!data) return fail(data.error());
   parameters_.apply(info, builder_.cluster());
   return builder_.set_cluster(hypervisor, master);
 }

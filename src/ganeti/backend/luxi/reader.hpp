@@ -6,7 +6,6 @@
 
 #include "../objects/move_inputs.hpp"
 #include "ballast/ganeti/backend/luxi/reply.hpp"
-#include "ballast/ganeti/backend/objects/object_reader.hpp"
 #include "ballast/ganeti/backend/objects/snapshot_builder.hpp"
 
 namespace ballast::ganeti {
@@ -28,14 +27,6 @@ class LuxiReader {
   Snapshot take() { return builder_.take(); }
 
  private:
-  MaybeError read_node_into(Node& node, const LuxiFields& fields);
-  static MaybeError read_spindles(Node& node, const LuxiFields& fields, bool is_live);
-  static MaybeError read_live_figures(Node& node, const LuxiFields& fields);
-  MaybeError read_instance_into(Instance& instance, Placement& placement, const LuxiFields& fields);
-  MaybeError read_places(Placement& placement, const std::string& instance,
-                         const LuxiFields& fields);
-  static MaybeError read_disks(Instance& instance, const LuxiFields& fields);
-
   bool ignore_storage_;
   SnapshotBuilder builder_;
   MoveParameters parameters_;

@@ -3,8 +3,8 @@
 // first error wins.
 #pragma once
 
+#include "../objects/field_reader.hpp"
 #include "../objects/move_inputs.hpp"
-#include "ballast/ganeti/backend/objects/object_reader.hpp"
 #include "ballast/ganeti/backend/objects/snapshot_builder.hpp"
 
 namespace ballast::ganeti {
@@ -23,13 +23,8 @@ class RapiReader {
   Snapshot take() { return builder_.take(); }
 
  private:
-  MaybeError read_node_into(Node& node, const Owned& data);
-  static MaybeError read_spindles(Node& node, const Owned& data, const Owned& params, bool is_live);
-  static MaybeError read_live_figures(Node& node, const Owned& data);
-  MaybeError read_instance_into(Instance& instance, Placement& placement, const Owned& data);
-  static MaybeError read_disks(Instance& instance, const Owned& data);
-  MaybeError read_memory(Instance& instance, const Owned& data, const Owned& backend) const;
-  MaybeError read_nodes(Placement& placement, const std::string& instance, const Owned& data);
+  void read_memory(Instance& instance, FieldReader<>& data, const Owned& backend) const;
+  Placement read_nodes(const std::string& instance, FieldReader<>& data) const;
 
   bool ignore_storage_;
   bool state_of_record_;
