@@ -12,6 +12,7 @@
 #include "../operators/cli/health_report.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/visible.hpp"
 #include "ballast/doc/access.hpp"

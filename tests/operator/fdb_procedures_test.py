@@ -132,14 +132,16 @@ APART = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels
 ACCOUNT = {"serviceAccountName": "fdb"}
 NODE_WATCH = pods(ACCOUNT, env=env(ENABLE_NODE_WATCH="true"))
 
-CERTIFICATE = {"env": env(FDB_TLS_CERTIFICATE_FILE="/certs/tls.crt", FDB_TLS_KEY_FILE="/certs/tls.key"), "volumeMounts": [{"name": "certs", "mountPath": "/certs"}]}
+CERTIFICATE = {"env": env(FDB_TLS_CERTIFICATE_FILE="/certs/tls.crt", FDB_TLS_KEY_FILE="/certs/tls.key"),
+    "volumeMounts": [{"name": "certs", "mountPath": "/certs"}]}
 CERTIFICATES = both(pods({"volumes": [{"name": "certs", "secret": {"secretName": "fdb-certs"}}]}, **CERTIFICATE), {"trustedCAs": ["first"]})
 TLS = both(CERTIFICATES, {"mainContainer": {"enableTls": True}})
 
 THREE_HALLS = both(BASE, NODE_WATCH, database(redundancy_mode="three_data_hall", storage=9, logs=9),
                    {"processes": {"general": {"customParameters": ["locality_data_hall=$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE"]}}},
                    *(pods(ACCOUNT | {"topologySpreadConstraints": [{"maxSkew": 1, "topologyKey": ZONE, "whenUnsatisfiable": "DoNotSchedule",
-                                                                    "labelSelector": {"matchLabels": {CLASS_LABEL: of}}}]}, of, env=env(ENABLE_NODE_WATCH="true"))
+                                                                    "labelSelector": {"matchLabels": {CLASS_LABEL: of}}}]}, of,
+                                                                        env=env(ENABLE_NODE_WATCH="true"))
                      for of in ("storage", "log")))
 NO_PODS = {"processCounts": {"storage": -1, "log": -1, "stateless": -1}}
 
@@ -175,7 +177,8 @@ def data_centers(coordinators, configuration):
 LOGS = ["log-1", "log-2", "log-3"]
 RENAMED = joined({"bank": LOGS}, bank={}, vault={})
 KUBERNETES_CLUSTERS = joined({f"zone{i}": ["log-1"] for i in (1, 2, 3)}, **{
-    f"zone{i}": both(database(storage=12, logs=5), {"faultDomain": {"key": "foundationdb.org/kubernetes-cluster", "value": f"zone{i}", "zoneIndex": i, "zoneCount": 3}})
+    f"zone{i}": both(database(storage=12, logs=5), {"faultDomain": {"key": "foundationdb.org/kubernetes-cluster", "value": f"zone{i}", "zoneIndex": i,
+        "zoneCount": 3}})
     for i in (1, 2, 3)})
 BESIDE_ORIGINAL = halls("double", {"bank": LOGS}, bank={})
 WITHOUT_ORIGINAL = halls("double", {f"hall{zone}": ["log-1"] for zone in "abc"})
@@ -252,8 +255,10 @@ PROCEDURES = [
     P("fault_domains: Migrating an existing cluster", "9. three_data_hall for all clones", database(redundancy_mode="three_data_hall"), SAFE, SAFE,
       sites=WITHOUT_ORIGINAL, words=peers_set(redundancy_mode="three_data_hall")),
     P("fault_domains: Migrating an existing cluster", "10. drop the seed", {"seedConnectionString": None}, NO_STEPS, SAFE, sites=IN_HALLS),
-    P("fault_domains: Migrating an existing cluster", "11. shrink a clone", {"processCounts": {"storage": 4, "log": 4, "stateless": 3}}, SAFE, SAFE, sites=IN_HALLS),
-    P("fault_domains: Multi-Region Replication", "1. create the first data center", both(BASE, ONE_REGION, {"dataCenter": "dc1", "processGroupIDPrefix": "dc1"}),
+    P("fault_domains: Migrating an existing cluster", "11. shrink a clone", {"processCounts": {"storage": 4, "log": 4, "stateless": 3}}, SAFE, SAFE,
+      sites=IN_HALLS),
+    P("fault_domains: Multi-Region Replication", "1. create the first data center",
+      both(BASE, ONE_REGION, {"dataCenter": "dc1", "processGroupIDPrefix": "dc1"}),
       SAFE, None, sites={"dc1": None}),
     P("fault_domains: Multi-Region Replication", "2. add a satellite", data_centers({"dc1": LOGS}, WITH_SATELLITE)["dc2"], SAFE, SAFE,
       sites={"dc2": None, "dc1": BEFORE_REGIONS["dc1"]}, words=peers_set(regions=regions(1))),
@@ -278,14 +283,16 @@ PROCEDURES = [
     P("operations: Upgrading a Cluster", "a new patch", {"version": "7.3.69"}, SAFE, SAFE),
     P("operations: Upgrading a Cluster", "an older patch", {"version": "7.3.57"}, SAFE, SAFE),
     P("operations: Upgrading a Cluster", "an older minor version", {"version": "7.1.67"}, BLOCKED, BLOCKED),
-    P("operations: Upgrading a Cluster", "ignore the operator's own client", both(UPGRADE, automation(ignoreLogGroupsForUpgrade=["fdb-kubernetes-operator"])), SAFE, UNSAFE),
+    P("operations: Upgrading a Cluster", "ignore the operator's own client", both(UPGRADE, automation(ignoreLogGroupsForUpgrade=["fdb-kubernetes-operator"])),
+      SAFE, UNSAFE),
     P("operations: Renaming a Cluster", "1. create the new object", RENAMED["vault"], SAFE, SAFE, sites={"vault": None, "bank": RENAMED["bank"]}),
     P("operations: Renaming a Cluster", "1. create it on full nodes", RENAMED["vault"], BLOCKED, BLOCKED, sites={"vault": None, "bank": RENAMED["bank"]},
       inputs=with_node_memory("7Gi")),
     P("operations: Renaming a Cluster", "2. empty the old object", NO_PODS, SAFE, SAFE, sites=RENAMED),
     P("operations: Renaming a Cluster", "5. drop the prefix", {"processGroupIDPrefix": None}, SAFE, SAFE, before={"processGroupIDPrefix": "vault"}),
     P("operations: Sharding for the operator", "label the resources", {"labels": {"resourceLabels": {"shard": "one"}}}, SAFE, SAFE),
-    P("operations: Maintenance", "set and reset the maintenance mode", both(MORE_MEMORY, automation(maintenanceModeOptions={"UseMaintenanceModeChecker": True})), SAFE, SAFE),
+    P("operations: Maintenance", "set and reset the maintenance mode",
+      both(MORE_MEMORY, automation(maintenanceModeOptions={"UseMaintenanceModeChecker": True})), SAFE, SAFE),
     P("operations: Maintenance", "only reset it", automation(maintenanceModeOptions={"resetMaintenanceMode": True}), NO_STEPS, SAFE),
     P("operations: Delaying the shutdown of the Pod", "delay it by 90 s",
       pods({"terminationGracePeriodSeconds": 100}, metadata={"annotations": {"foundationdb.org/delay-shutdown": "90s"}}), SAFE, SAFE),
@@ -301,10 +308,12 @@ PROCEDURES = [
       pods({"securityContext": {"runAsUser": 4059, "runAsGroup": 4059, "fsGroup": 4059}}), SAFE, SAFE,
       before=pods({"securityContext": {"runAsUser": 0}}), inputs=with_operator(args=["--replace-on-security-context-change=true"])),
     P("replacements_and_deletions: Example Setup 1", "replace pods on a tainted node",
-      automation(replacements={"enabled": True, "taintReplacementTimeSeconds": 1800, "taintReplacementOptions": [{"key": "example.com/maintenance", "durationInSeconds": 3600}]}),
+      automation(replacements={"enabled": True, "taintReplacementTimeSeconds": 1800,
+          "taintReplacementOptions": [{"key": "example.com/maintenance", "durationInSeconds": 3600}]}),
       SAFE, SAFE, inputs=with_taint("example.com/maintenance")),
     P("replacements_and_deletions: Example Setup 2", "ignore one taint",
-      automation(replacements={"enabled": True, "taintReplacementOptions": [{"key": "*", "durationInSeconds": 3600}, {"key": "example.com/noise", "durationInSeconds": 2**63 - 1}]}),
+      automation(replacements={"enabled": True, "taintReplacementOptions": [{"key": "*", "durationInSeconds": 3600},
+          {"key": "example.com/noise", "durationInSeconds": 2**63 - 1}]}),
       NO_STEPS, SAFE, inputs=with_taint("example.com/noise")),
     P("replacements_and_deletions: Example Setup 3", "ignore all taints", automation(replacements={"taintReplacementOptions": None}), NO_STEPS, SAFE,
       before=automation(replacements={"enabled": True, "taintReplacementOptions": [{"key": "*", "durationInSeconds": 3600}]})),
@@ -328,7 +337,8 @@ PROCEDURES = [
     # The operator deletes nothing before the replicas are back (controllers/remove_process_groups.go), and then a dead pod holds none.
     P("debugging: Exclusions Failing Due to Missing IP", "skip the exclusion", {"processGroupsToRemoveWithoutExclusion": ["storage-3"]}, UNSAFE, SAFE),
     P("debugging: Reconciliation Not Running", "reconcile without a change", {}, NO_STEPS, SAFE),
-    P("debugging: Get the configuration string", "fail over", database(regions=regions(0, 1)), SAFE, SAFE, sites=IN_REGIONS, words=peers_set(regions=regions(0, 1))),
+    P("debugging: Get the configuration string", "fail over", database(regions=regions(0, 1)), SAFE, SAFE, sites=IN_REGIONS,
+      words=peers_set(regions=regions(0, 1))),
 
     P("upgrades: Pre Upgrade Check Phase", "clients have only the old library", UPGRADE, BLOCKED, BLOCKED, inputs=with_clients("7.3.63")),
     P("upgrades: Pre Upgrade Check Phase", "clients have only an older and a newer library", {"version": "7.3.63"}, UNSAFE, UNSAFE,

@@ -56,7 +56,8 @@ def operator_deployment(libraries=("7.1.67", "7.3.63", "7.4.5"), args=()):
     certificate = [{"name": f"FDB_TLS_{kind}_FILE", "value": f"/certs/{kind.lower()}.pem"} for kind in ("CERTIFICATE", "KEY", "CA")]
     pod = {"containers": [{"name": "manager", "image": "foundationdb/fdb-kubernetes-operator:v2.33.0", "args": list(args), "env": certificate}],
            "initContainers": [{"name": f"init-{i}", "image": f"foundationdb/fdb-kubernetes-monitor:{version}"} for i, version in enumerate(libraries)]}
-    return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "operator", "namespace": "db"}, "spec": {"replicas": 1, "template": {"spec": pod}}}
+    return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "operator", "namespace": "db"},
+        "spec": {"replicas": 1, "template": {"spec": pod}}}
 
 
 def client_section(groups, sample=20):

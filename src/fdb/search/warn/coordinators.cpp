@@ -14,7 +14,7 @@
 namespace ballast::fdb {
 namespace {
 
-std::set<std::string> stateful_zones(const WarningList& list) {
+std::set<std::string> coordinator_zones(const WarningList& list) {
   std::set<std::string> zones;
   for (const Member& group : list.simulation.world.groups) {
     if (list.desired.is_eligible_coordinator(group.process_class) && !group.is_marked() &&
@@ -120,7 +120,7 @@ void warn_of_move(WarningList& list, const std::vector<int>& changes) {
 }
 
 void warn_of_spare(WarningList& list, const std::vector<int>& changes) {
-  const std::size_t zones = stateful_zones(list).size();
+  const std::size_t zones = coordinator_zones(list).size();
   const std::size_t coordinators = list.simulation.world.db.coordinators.size();
   if (zones > coordinators) return;
   list.add(
