@@ -1,0 +1,1 @@
+../inputs/cluster-three-zones.yaml
