@@ -9,6 +9,7 @@
 
 #include "../../model/resource_labels.hpp"
 #include "../../model/startup.hpp"
+#include "../world/pod_settings.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/sha256.hpp"
@@ -105,23 +106,12 @@ std::map<std::string, Value> effective_fields(const ClusterSpec& spec) {
   const Replacements& replacements = automation.replacements;
   const bool is_split = spec.image_type == ImageType::Split;
   std::map<std::string, Value> fields{
-      {"version", to_string(spec.version)},
-      {"imageType", to_string(spec.image_type)},
       {"mainContainer.imageConfigs", image_pattern(spec.main_image, spec)},
       {"mainContainer.enableTls", spec.enable_tls},
       {"sidecarContainer.imageConfigs",
        text_unless_empty(is_split ? image_pattern(spec.sidecar_image, spec) : "")},
       {"storageServersPerPod", spec.density(ProcessClass::Storage)},
       {"logServersPerPod", spec.density(ProcessClass::Log)},
-      {"routing.publicIPSource", to_string(spec.routing.public_ip_source)},
-      {"routing.podIPFamily", spec.routing.ip_family},
-      {"routing.defineDNSLocalityFields", spec.routing.dns_localities},
-      {"routing.useDNSInClusterFile", spec.routing.dns_in_cluster_file},
-      {"routing.headlessService", spec.routing.headless_service},
-      {"routing.dnsDomain", spec.routing.dns_domain},
-      {"faultDomain.key", spec.fault_domain.key},
-      {"useExplicitListenAddress", spec.explicit_listen_address},
-      {"logGroup", spec.log_group},
       {"labels.matchLabels", ValueMap(spec.match_labels.begin(), spec.match_labels.end())},
       {"labels.processClassLabels", text_list(spec.class_labels)},
       {"labels.processGroupIDLabels", text_list(spec.id_labels)},
@@ -145,6 +135,11 @@ std::map<std::string, Value> effective_fields(const ClusterSpec& spec) {
       {"automationOptions.replacements.failureDetectionTimeSeconds", replacements.failure_seconds},
       {"automationOptions.replacements.taintReplacementTimeSeconds", replacements.taint_seconds},
   };
+  for (PodSetting& setting : pod_settings(spec)) {
+    constexpr std::string_view kSpec = "spec.";
+    if (setting.is_effective)
+      fields.emplace(setting.path.substr(kSpec.size()), std::move(setting.value));
+  }
   const PerClass<int> pods = wanted_pods(spec);
   for (std::size_t i = 0; i < kClassCount; ++i)
     fields[fmt::format("processCounts.{}", name(class_at(i)))] = pods[i];

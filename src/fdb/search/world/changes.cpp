@@ -15,6 +15,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "pod_settings.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -45,32 +46,11 @@ std::string template_path(const ClusterSpec& spec, ProcessClass c, bool of_volum
                      of_volume ? "volumeClaimTemplate" : "podTemplate");
 }
 
-/// Settings of the whole cluster that stand in every pod.
-ValueMap pod_settings(const ClusterSpec& spec) {
-  return {{"spec.version", to_string(spec.version)},
-          {"spec.imageType", to_string(spec.image_type)},
-          {"image of foundationdb", spec.main_image},
-          {"image of foundationdb-kubernetes-sidecar", spec.sidecar_image},
-          {"spec.routing.publicIPSource", to_string(spec.routing.public_ip_source)},
-          {"spec.routing.podIPFamily", spec.routing.ip_family},
-          {"spec.routing.defineDNSLocalityFields", spec.routing.dns_localities},
-          {"spec.routing.useDNSInClusterFile", spec.routing.dns_in_cluster_file},
-          {"spec.routing.headlessService", spec.routing.headless_service},
-          {"spec.routing.dnsDomain", spec.routing.dns_domain},
-          {"spec.faultDomain.key", spec.fault_domain.key},
-          {"spec.faultDomain.value", spec.fault_domain.value},
-          {"spec.faultDomain.valueFrom", spec.fault_domain.value_from},
-          {"spec.faultDomain.distribution.enabled", spec.uses_distribution()},
-          {"spec.useExplicitListenAddress", spec.explicit_listen_address},
-          {"spec.logGroup", spec.log_group},
-          {"spec.processGroupIDPrefix", spec.group_prefix},
-          {"spec.trustedCAs", spec.trusted_cas.size()}};
-}
-
 void compare_settings(Changes& changes, const ClusterSpec& before, const ClusterSpec& after) {
-  const Value old = pod_settings(before);
-  for (const auto& [path, value] : pod_settings(after))
-    add_change(changes, path, *old.find(path), value);
+  const std::vector<PodSetting> old = pod_settings(before);
+  const std::vector<PodSetting> now = pod_settings(after);
+  for (std::size_t i = 0; i < now.size(); ++i)
+    add_change(changes, std::string(now[i].path), old[i].value, now[i].value);
   compare(changes, "spec.labels.matchLabels.", fields_of(before.match_labels),
           fields_of(after.match_labels));
 }
@@ -150,6 +130,27 @@ Value text_or_null(std::string_view text) {
 }
 
 }  // namespace
+
+std::vector<PodSetting> pod_settings(const ClusterSpec& spec) {
+  return {{"spec.version", to_string(spec.version)},
+          {"spec.imageType", to_string(spec.image_type)},
+          {"image of foundationdb", spec.main_image, false},
+          {"image of foundationdb-kubernetes-sidecar", spec.sidecar_image, false},
+          {"spec.routing.publicIPSource", to_string(spec.routing.public_ip_source)},
+          {"spec.routing.podIPFamily", spec.routing.ip_family},
+          {"spec.routing.defineDNSLocalityFields", spec.routing.dns_localities},
+          {"spec.routing.useDNSInClusterFile", spec.routing.dns_in_cluster_file},
+          {"spec.routing.headlessService", spec.routing.headless_service},
+          {"spec.routing.dnsDomain", spec.routing.dns_domain},
+          {"spec.faultDomain.key", spec.fault_domain.key},
+          {"spec.faultDomain.value", spec.fault_domain.value, false},
+          {"spec.faultDomain.valueFrom", spec.fault_domain.value_from, false},
+          {"spec.faultDomain.distribution.enabled", spec.uses_distribution(), false},
+          {"spec.useExplicitListenAddress", spec.explicit_listen_address},
+          {"spec.logGroup", spec.log_group},
+          {"spec.processGroupIDPrefix", spec.group_prefix, false},
+          {"spec.trustedCAs", spec.trusted_cas.size(), false}};
+}
 
 void add_change(Changes& changes, std::string path, Value from, Value to) {
   if (from == to) return;
