@@ -11,6 +11,7 @@
 #include "ballast/core/listed.hpp"
 #include "ballast/core/units.hpp"
 #include "ballast/core/words.hpp"
+#include "ballast/fdb/model/templates.hpp"
 #include "ballast/fdb/search/pass/reconcilers.hpp"
 #include "ballast/fdb/search/warn/warning_list.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -43,10 +44,20 @@ void warn_of_locality(WarningList& list, ProcessClass c) {
 /// Returns whether it warned.
 bool warn_of_rejections(WarningList& list) {
   std::map<std::string, std::vector<std::string>> by_reason;
-  for (const Member& group : list.simulation.world.groups) {
-    const bool is_new = group.was_touched || !group.processes.empty();
-    if (!group.rejection.empty() && group.pod && !group.pod->spec_differs && is_new)
-      by_reason[group.rejection].push_back(group.id);
+  const World& world = list.simulation.world;
+  for (const Member& group : world.groups) {
+    if (!group.pod || (group.is_marked() && !group.was_touched)) continue;
+    std::string reason = group.was_touched || !group.processes.empty() ? group.rejection : "";
+    // The plan may end before the operator gets to a pod, but the operator may get further.
+    if (group.pod->spec_differs) {
+      ProcessGroup next = group;
+      next.pod = templated_pod(list.desired, list.snapshot.name, group);
+      next.pod->node = group.pod->node;
+      next.processes.clear();
+      reason = PodEnvironment(list.snapshot, list.desired, next, &world.injected_variables)
+                   .rejection(list.desired);
+    }
+    if (!reason.empty()) by_reason[reason].push_back(group.id);
   }
   for (const auto& [reason, ids] : by_reason) {
     list.warn(
