@@ -162,7 +162,7 @@ bool recreates_pods(const TraceStep& step) {
 }
 
 /// The zones of the pods with data that the step deletes.
-std::set<std::string> stateful_zones(const WarningList& list, const TraceStep& step) {
+std::set<std::string> deleted_zones(const WarningList& list, const TraceStep& step) {
   std::set<std::string> zones;
   for (const std::string& id : step.targets) {
     const ProcessGroup* group = list.snapshot.find(id);
@@ -195,7 +195,7 @@ void warn_of_deletion_groups(WarningList& list) {
   std::size_t most = 0;
   bool is_unreported = false;
   const auto steps = list.steps_with([&](const TraceStep& step) {
-    const std::size_t zones = step.deletion_group ? stateful_zones(list, step).size() : 0;
+    const std::size_t zones = step.deletion_group ? deleted_zones(list, step).size() : 0;
     most = std::max(most, zones);
     is_unreported = is_unreported || (zones > 1 && step.deletion_group->empty());
     return zones > 1;

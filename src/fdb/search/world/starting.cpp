@@ -62,7 +62,7 @@ bool knows_own_name(const World& world, const Member& group) {
   });
 }
 
-PodEnvironment environment_of(const World& world, const Member& group) {
+PodEnvironment pod_environment(const World& world, const Member& group) {
   const bool is_current = group.was_touched || !group.pod->spec_differs;
   return {*world.snapshot, is_current ? world.spec : world.snapshot->spec, group,
           &world.injected_variables};
@@ -128,7 +128,7 @@ class LocalityNames {
 };
 
 Localities wanted_localities(const World& world, const Member& group) {
-  return localities_of(world.spec, environment_of(world, group));
+  return localities_of(world.spec, pod_environment(world, group));
 }
 
 }  // namespace
@@ -215,7 +215,7 @@ void restart(World& world, Member& group) {
 }
 
 bool load_configuration(const World& world, Member& group) {
-  group.rejection = environment_of(world, group).rejection(world.spec);
+  group.rejection = pod_environment(world, group).rejection(world.spec);
   group.reported_zone.reset();
   group.has_reloaded = group.has_reloaded || group.rejection.empty();
   return group.rejection.empty();
@@ -265,7 +265,7 @@ std::string deletion_zone(const World& world, const Member& group) {
   if (const auto& reported = group.pod->reported_variables; reported && !group.has_reloaded)
     return lookup(*reported, variable);
   const ClusterSpec& active = group.has_reloaded ? world.spec : world.snapshot->spec;
-  const StartValue value = environment_of(world, group).report(variable, active);
+  const StartValue value = pod_environment(world, group).report(variable, active);
   const LocalityNames names(world, group);
   const bool is_own_zone = group.was_touched
                                ? value.source == wanted_localities(world, group).zone.source
