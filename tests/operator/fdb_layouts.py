@@ -22,6 +22,7 @@ class Pod:
     is_own: bool = True  # whether it belongs to the object that hfdb reads
     is_down: bool = False
     is_coordinator: bool = False
+    is_terminating: bool = False
     has_log: bool = False
     used: float = 20  # GiB, like the next two
     disk: float = 100
@@ -70,7 +71,8 @@ class Layout:
         def item(pod):
             labels = {"foundationdb.org/fdb-cluster-name": "db", "foundationdb.org/fdb-process-class": pod.kind,
                       "foundationdb.org/fdb-process-group-id": pod.name}
-            return {"kind": "Pod", "metadata": {"name": f"db-{pod.name}", "namespace": "db", "labels": labels, "annotations": annotations},
+            deletion = {"deletionTimestamp": "2026-03-01T11:59:55Z"} if pod.is_terminating else {}
+            return {"kind": "Pod", "metadata": {"name": f"db-{pod.name}", "namespace": "db", "labels": labels, "annotations": annotations} | deletion,
                     "spec": {"nodeName": pod.node}, "status": {"phase": "Running", "podIP": pod.ip}}
 
         annotations = {"foundationdb.org/image-type": "unified"}

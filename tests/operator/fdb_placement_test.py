@@ -56,6 +56,10 @@ class Space(Case):
         self.assertIn("93 %", self.finding(self.plan(halls, "processCounts.storage=8"), "tight-space", "danger"))
         self.assert_passes(self.plan(database("three_data_hall", 6, logs=9, used=30), "processCounts.storage=5"), "free-space")
 
+    def test_the_remedy_leaves_enough_space(self):
+        plan = self.plan(database("double", 6, used=58), "processCounts.storage=3")
+        self.assertEqual(plan["blocked"][0]["remedies"][0]["set"], ["processCounts.storage=5"])
+
     def test_a_large_zone_holds_only_one_replica(self):
         layout = changed(database("double", 4, used=55), {"storage-1"}, disk=1000, used=165)
         self.assertIn("outside zone s1", self.finding(self.plan(layout, "processCounts.storage=3"), "tight-space", "warning"))
@@ -150,6 +154,30 @@ class TemporaryDrain(Case):
         for degraded in (down, dataclasses.replace(layout, replicas_left=1), dataclasses.replace(layout, status={"maintenance_zone": "s2"})):
             self.finding(self.drain(degraded, "s1"), "outage")
         self.assertEqual(self.drain(dataclasses.replace(down, replicas_left=2), "s1")["result"], "changes")
+
+    def test_a_pod_that_is_going_down_counts_as_down(self):
+        layout = database("triple", 8)
+        for failing in (changed(layout, {"storage-3"}, is_terminating=True), dataclasses.replace(layout, status={"maintenance_zone": "s3"})):
+            plan = self.drain(failing, "s1", "s2")
+            self.finding(plan, "outage")
+            self.assertEqual(plan["before"]["tolerance"]["nodes"], 1)
+
+    def test_the_other_servers_must_bear_the_outage(self):
+        layout = database("double", 4)
+        lagging = dataclasses.replace(layout, status={"qos": {"worst_data_lag_storage_server": {"seconds": 200}}})
+        self.finding(self.drain(lagging, "s1"), "outage-lag", "danger")
+        self.assert_passes(self.drain(lagging, "t1"))
+        self.finding(self.drain(changed(layout, {"log-1"}, used=94), "s1"), "tight-space", "danger")
+
+    def test_a_failed_coordinator_is_replaced_first(self):
+        layout = changed(database("three_data_hall", 9, logs=9), {"log-1"}, is_down=True)
+        plan = self.drain(layout, "l2", "l5", "l8", "s2", "s5", "s8", "l3")
+        self.assertIn("change-coordinators", [step["action"] for step in plan["steps"]])
+
+    def test_a_cordon_can_start_a_replacement(self):
+        replacements = {"taintReplacementOptions": [{"key": "*", "durationInSeconds": 60}], "taintReplacementTimeSeconds": 60}
+        plan = self.drain(database("double", 4, spec={"automationOptions": {"replacements": replacements}}), "s1")
+        self.assertIn("2 min", self.finding(plan, "outage-taint", "warning"))
 
     def test_the_operator_may_end_the_maintenance(self):
         layout = database("double", 4, spec={"automationOptions": {"maintenanceModeOptions": {"resetMaintenanceMode": True}}})

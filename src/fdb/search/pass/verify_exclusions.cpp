@@ -102,7 +102,7 @@ void exclude_unseen(World& world, const std::vector<Member*>& groups, bool whole
       whole_groups ? check_space(world, {groups.begin(), groups.end()}) : SpaceCheck();
   TraceStep& step = world.emit(kRemover, Action::Exclude, std::move(unseen), "bytes 0");
   // The other servers must hold the replicas that these groups had.
-  if (space.is_checked && space.ratio_b > kLeastFreeShare) record_margin(space, step);
+  if (space.is_checked) record_margin(space, step);
   step.reason = whole_groups ? "already-marked" : "former-address";
   step.because = whole_groups ? "none of their processes report to the database; the exclusion "
                                 "finishes only when no data is left there"

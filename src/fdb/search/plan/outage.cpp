@@ -21,6 +21,7 @@
 #include "ballast/plan/changed_fields.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/plan/outcome.hpp"
+#include "ballast/report/summary.hpp"
 #include "parts.hpp"
 
 namespace ballast::fdb {
@@ -41,10 +42,15 @@ class OutagePlanner {
         options_(options),
         world_(make_world(snapshot, snapshot.spec, options)),
         redundancy_(redundancy_of(live_configuration(world_.db, world_.spec).redundancy_mode)),
-        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {}
+        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {
+    if (!snapshot.scheduling) return;
+    for (const kube::Machine& node : snapshot.scheduling->nodes) {
+      if (!node.ready) failed_nodes_.insert(node.name);
+    }
+  }
 
   plan::Plan run() {
-    const Availability now(world_);
+    const Availability now = before(world_);
     const std::string cluster = plan::cluster_label(plan_);
     for (const Worker& worker : now.workers()) {
       if (stops(worker) && worker.process != nullptr) stopped_.push_back(worker);
@@ -53,7 +59,7 @@ class OutagePlanner {
     if (!snapshot_.database.is_available) {
       block("unavailable", unavailable_text(snapshot_.database), "repair the database first");
     } else if (!stopped_.empty()) {
-      plan_steps(now);
+      plan_steps();
     }
     plan_.headline =
         stopped_.empty() && plan_.blocked.empty()
@@ -80,12 +86,23 @@ class OutagePlanner {
     return ids;
   }
 
-  /// The storage servers of a zone under maintenance may stop at any moment.
-  [[nodiscard]] Availability during(const Availability& state) const {
-    return state.without([&](const Worker& worker) {
-      return stops(worker) || (worker.process_class == ProcessClass::Storage &&
-                               worker.zone == world_.db.maintenance_zone);
-    });
+  /// The status lists a process for a while after its pod or node has failed, and the storage
+  /// servers of a zone under maintenance may stop at any moment.
+  [[nodiscard]] bool is_failing(const Worker& worker) const {
+    if (worker.process_class == ProcessClass::Storage && worker.zone == world_.db.maintenance_zone)
+      return true;
+    if (worker.group != nullptr && worker.group->pod &&
+        (worker.group->pod->terminating_since || worker.group->pod->phase != Phase::Running))
+      return true;
+    return failed_nodes_.contains(std::string(node_of(worker)));
+  }
+
+  [[nodiscard]] Availability before(const World& world) const {
+    return Availability(world).without([&](const Worker& worker) { return is_failing(worker); });
+  }
+
+  [[nodiscard]] Availability during(const World& world) const {
+    return before(world).without([&](const Worker& worker) { return stops(worker); });
   }
 
   /// The zones that may fail next; -1 if the database is not available.
@@ -94,35 +111,41 @@ class OutagePlanner {
     return state.recovered().tolerated(FailureUnit::Zone, redundancy_.fault_tolerance);
   }
 
-  /// The world with coordinators that the operator would accept and the outage spares, if any.
+  /// The world with coordinators that the operator would accept, if there are any. If it can, the
+  /// choice spares the outage, and otherwise only the processes that are failing.
   [[nodiscard]] std::optional<World> with_other_coordinators() const {
-    // The choice skips excluded processes.
-    World spared = world_;
-    const auto exclude = [&](const std::string& id, Process& process) {
-      process.is_excluded = process.is_excluded || contains(stopped_, id, &Worker::id);
-    };
-    for (Member& group : spared.groups) {
-      for (Process& process : group.processes) exclude(group.id, process);
+    for (const bool spares_outage : {true, false}) {
+      std::set<std::string_view> avoided;
+      for (const Worker& worker : workers_of(world_)) {
+        if (is_failing(worker) || (spares_outage && stops(worker))) avoided.insert(worker.id);
+      }
+      // The choice skips excluded processes.
+      World rest = world_;
+      for (Member& group : rest.groups) {
+        for (Process& process : group.processes) process.is_excluded |= avoided.contains(group.id);
+      }
+      for (ForeignProcess& other : rest.db.foreign)
+        other.process.is_excluded |= avoided.contains(other.group);
+      const auto choice = choose_coordinators(rest);
+      if (!choice) continue;
+      World moved = world_;
+      set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
+                       "too many of the current ones would be down");
+      return moved;
     }
-    for (ForeignProcess& other : spared.db.foreign) exclude(other.group, other.process);
-    const auto choice = choose_coordinators(spared);
-    if (!choice) return std::nullopt;
-    World moved = world_;
-    set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
-                     "the current ones would go down");
-    return moved;
+    return std::nullopt;
   }
 
-  void plan_steps(const Availability& now) {
-    Availability down = during(now);
+  void plan_steps() {
+    Availability down = during(world_);
     int margin = margin_of(down);
     const auto moved = with_other_coordinators();
-    // A change of the coordinators causes a recovery, so it must gain something.
-    // If the database is down anyway, the cause that would remain is the one to report.
-    const bool moves = moved && (margin_of(during(Availability(*moved))) > margin ||
-                                 (margin < 0 && !options_.allow_unsafe));
+    // A change of the coordinators causes a recovery, so it must gain something. If the database is
+    // down anyway, the cause that would remain is the one to report.
+    const bool moves =
+        moved && (margin_of(during(*moved)) > margin || (margin < 0 && !options_.allow_unsafe));
     if (moves) {
-      down = during(Availability(*moved));
+      down = during(*moved);
       margin = margin_of(down);
     }
     if (margin < 0 && !options_.allow_unsafe) {
@@ -134,6 +157,8 @@ class OutagePlanner {
     if (moves) change_coordinators(*moved);
     prepare_storage(down);
     stop_pods();
+    warn_of_strain(down, margin);
+    warn_of_taints();
     const int step = plan_.steps.back().n;
     const auto all = std::ssize((moves ? *moved : world_).db.coordinators);
     plan_.weakest = {
@@ -168,7 +193,9 @@ class OutagePlanner {
     step.reason.code = "NODE_DRAINED";
     step.reason.text = std::move(reason);
     // The commands of a step would be shown as those that the operator runs.
-    if (!command.empty()) plan_.start_commands.push_back(command);
+    if (command.empty()) return step;
+    plan_.start_commands.push_back(command);
+    note("drain-start", std::string(report::kStartNote) + command);
     return step;
   }
 
@@ -181,18 +208,19 @@ class OutagePlanner {
                                       "kubectl get node " + nodes + " -o json",
                                       "all((.items // [.])[]; .spec.unschedulable == true)")};
     afterwards_.push_back("kubectl uncordon " + nodes);
-    // The operator gives every pod emptyDir volumes for its binaries and trace logs.
-    note("N-DRAIN", fmt::format("then run: kubectl drain {} --ignore-daemonsets "
-                                "--delete-emptydir-data. This also deletes the emptyDir volumes of "
-                                "other applications",
-                                nodes));
   }
 
   void change_coordinators(const World& moved) {
     const TraceStep& change = moved.steps.back();
     add_step("change-coordinators", "process_group",
              mapped(moved.db.coordinators, &CoordinatorState::held_by), change.because,
-             "fdbcli --exec " + shell_quoted(change.commands.front()));
+             "fdbcli --exec " + shell_quoted(change.commands.front()))
+        .done_when = {plan::json_gate(
+        "the coordinators have changed", "fdbcli --exec 'status json'",
+        fmt::format(".cluster.connection_string as $s | all({}[]; inside($s))",
+                    plan::jq_list(mapped(moved.db.coordinators, [](const auto& one) {
+                      return to_string(one.address);
+                    }))))};
   }
 
   /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
@@ -240,9 +268,59 @@ class OutagePlanner {
         counted(zones.size(), "zone"), listed(zones, 3));
     const auto fit = storage_fit(world_, live, running);
     if (!fit) return warn("space-unchecked", text + "; " + fit.error().message + ".");
-    if (fit->share() < 0.85) return warn("outage-copies", text + ".");
+    if (fit->share() < kDangerousShare) return warn("outage-copies", text + ".");
     warn("replicas-do-not-fit", text + ", where " + fit->text() + ".");
     plan_.warnings.back().severity = plan::Severity::Danger;
+  }
+
+  /// While storage servers are down, the others must serve their reads, and the logs keep their
+  /// writes.
+  void warn_of_strain(const Availability& down, int margin) {
+    constexpr double kMostLag = 60;
+    if (!contains(stopped_, ProcessClass::Storage, &Worker::process_class)) return;
+    const auto add = [&](const char* code, bool is_danger, std::string text) {
+      plan_.warnings.push_back({code,
+                                is_danger ? plan::Severity::Danger : plan::Severity::Warning,
+                                std::move(text),
+                                {plan_.steps.back().n},
+                                {}});
+    };
+    if (const double lag = world_.db.data_lag_seconds.value_or(0); lag > kMostLag) {
+      add("outage-lag", margin <= 0,
+          fmt::format("A storage server lags by {:.0f} s, so it cannot serve reads for the stopped "
+                      "ones. Wait until it has caught up.",
+                      lag));
+    }
+    const auto is_full_log = [&](const Worker& worker) {
+      return worker.process != nullptr && !stops(worker) && is_log_class(worker.process_class) &&
+             free_share(*worker.process).value_or(1) < 1 - kDangerousShare;
+    };
+    const auto full = filtered(down.workers(), is_full_log,
+                               [](const Worker& one) { return std::string(one.id); });
+    if (!full.empty()) {
+      add("tight-space", true,
+          fmt::format("The disks of {} are over {:.0f} % full, and must keep all writes for the "
+                      "stopped storage servers.",
+                      listed(full), 100 * kDangerousShare));
+    }
+  }
+
+  /// Kubernetes taints a node that is cordoned, and one that is down.
+  void warn_of_taints() {
+    const Replacements& rules = snapshot_.spec.automation.replacements;
+    std::optional<std::int64_t> soonest;
+    for (const char* key : {"node.kubernetes.io/unschedulable", "node.kubernetes.io/unreachable",
+                            "node.kubernetes.io/not-ready"}) {
+      const TaintOption* rule = find_by(rules.taints, key, &TaintOption::key);
+      if (rule == nullptr) rule = find_by(rules.taints, "*", &TaintOption::key);
+      if (rule != nullptr && rule->seconds < rules.failure_seconds - rules.taint_seconds)
+        soonest = std::min(soonest.value_or(rule->seconds), rule->seconds);
+    }
+    if (!rules.enabled || !soonest || outage_.nodes.empty()) return;
+    warn("outage-taint",
+         fmt::format("Under taintReplacementOptions, the operator replaces the process groups of a "
+                     "cordoned or failed node after {}.",
+                     duration_text(*soonest + rules.taint_seconds)));
   }
 
   void stop_pods() {
@@ -258,6 +336,13 @@ class OutagePlanner {
     }
     plan_.totals.restarted = std::ssize(step.targets) + 1;
     plan_.totals.bytes = 0;
+    if (!outage_.nodes.empty()) {
+      // The operator gives every pod emptyDir volumes for its binaries and trace logs.
+      note("N-DRAIN",
+           fmt::format("then run: kubectl drain {} --ignore-daemonsets --delete-emptydir-data. "
+                       "This also deletes the emptyDir volumes of other applications",
+                       joined(outage_.nodes, " ", shell_word)));
+    }
     afterwards_.emplace_back("wait until hfdb analyze reports a healthy cluster");
     const Replacements& replacements = snapshot_.spec.automation.replacements;
     note("N-AFTER-DRAIN",
@@ -296,9 +381,9 @@ class OutagePlanner {
   void report_tolerance(const Availability& now) {
     std::vector<std::string> phrases;
     plan_.before = ValueMap{{"tolerance", tolerance_of(now, &phrases)}};
-    note("outage-tolerance", phrases.empty()
-                                 ? "some nodes cannot go down now, not even one at a time"
-                                 : "you can take down " + joined(phrases, " or ") + " at a time");
+    note("outage-tolerance",
+         phrases.empty() ? "some nodes cannot go down without preparation, so check each one"
+                         : "you can take down " + joined(phrases, " or ") + " at a time");
   }
 
   /// The checks of the inputs are those of any plan that stops pods.
@@ -343,6 +428,7 @@ class OutagePlanner {
   const World world_;
   const Redundancy redundancy_;
   plan::Plan plan_;
+  std::set<std::string> failed_nodes_;
   Workers stopped_;
   std::vector<std::string> afterwards_;  ///< what ends the maintenance
 };

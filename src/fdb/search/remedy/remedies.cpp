@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Each remedy is planned again, alone, on top of the user's edit; the first that is not blocked
 // wins, and alternatives that are not blocked either stand beside it.
+#include "../world/capacity.hpp"
 #include "ballast/fdb/search/remedy/remedy.hpp"
 
 #include <fmt/format.h>
@@ -19,27 +20,35 @@ std::vector<std::string> with_number(std::vector<std::string> texts, int number)
   return texts;
 }
 
-/// The gate at which the plan of `edit` with `number` gets stuck; nothing where it does not.
-std::optional<std::string> stuck_at(const RemedyContext& context, const RemedyEdit& edit,
-                                    int number) {
+Simulation trial_of(const RemedyContext& context, const RemedyEdit& edit, int number) {
   Trial trial{context.snapshot, context.desired, context.options};
   edit.apply(trial, number);
-  const Simulation simulation = simulate(trial.snapshot, trial.spec, trial.options);
-  if (simulation.ending != Ending::Blocked) return std::nullopt;
-  return simulation.steps.back().gate;
+  return simulate(trial.snapshot, trial.spec, trial.options);
 }
 
 operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const RemedyEdit& edit) {
   plan::Remedy remedy = operators::worded(edit);
   if (!edit.apply) return {remedy, false};
+  const auto is_too_full = [](const TraceStep& step) {
+    return step.free_share.value_or(1) < 1 - kDangerousShare;
+  };
   std::string gate;
+  std::optional<int> working;
   for (int number = edit.from + 1; number <= edit.most; ++number) {
-    const auto stuck = stuck_at(context, edit, number);
-    if (!stuck)
-      return {{remedy.text, with_number(edit.set, number), with_number(edit.commands, number)},
-              true};
-    gate = *stuck;
+    const Simulation trial = trial_of(context, edit, number);
+    if (trial.ending == Ending::Blocked) {
+      gate = trial.steps.back().gate;
+      continue;
+    }
+    // A number with which the disks fill up is offered only if no larger one is better.
+    const bool fits =
+        context.dead_end.gate != "no-space" || std::ranges::none_of(trial.steps, is_too_full);
+    if (fits || !working) working = number;
+    if (fits) break;
   }
+  if (working)
+    return {{remedy.text, with_number(edit.set, *working), with_number(edit.commands, *working)},
+            true};
   remedy.text += edit.counts
                      ? fmt::format(" (still blocked by {} with every number that was tried)", gate)
                      : fmt::format(" (then blocked by {})", gate);

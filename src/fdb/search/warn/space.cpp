@@ -16,7 +16,7 @@ namespace {
 // The data distributor aims to keep 30 per cent free; from 85 per cent in use on, nothing is left
 // to react with.
 constexpr double kComfort = 0.3;
-constexpr double kDanger = 0.15;
+constexpr double kDanger = 1 - kDangerousShare;
 
 plan::Severity severity_of(double free_share) {
   return free_share < kDanger ? plan::Severity::Danger : plan::Severity::Warning;

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "../../model/startup.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/search/spread/packing.hpp"
 #include "ballast/fdb/search/spread/parts.hpp"
@@ -27,12 +28,19 @@ bool has_been_healed(const World& world, const ProcessGroup& group) {
                                      (is_long_ago || group.excluded));
 }
 
-/// A process that is down reports no locality, but those of its zone do.
-void complete_localities(Workers& workers) {
+/// A process that is down reports no locality. Its pod may show the data hall, and the other
+/// processes of its zone have the same localities.
+void complete_localities(Workers& workers, const Cluster& cluster) {
   for (Worker& worker : workers) {
     if (worker.process != nullptr) continue;
+    const StartValue hall =
+        worker.group->pod
+            ? localities_of(cluster.spec, {cluster, cluster.spec, *worker.group}).data_hall
+            : StartValue();
     const Worker* neighbor = find_where(workers, [&](const Worker& other) {
-      return other.process != nullptr && other.zone == worker.zone;
+      return other.process != nullptr &&
+             (other.zone == worker.zone ||
+              (hall.is_known() && !hall.text.empty() && other.hall == hall.text));
     });
     if (neighbor == nullptr) continue;
     worker.hall = neighbor->hall;
@@ -57,7 +65,7 @@ ZoneMembers zone_members(const Cluster& cluster, std::string_view name) {
   ZoneMembers members;
   if (name.empty()) return members;
   Workers workers = snapshot_workers(cluster);
-  complete_localities(workers);
+  complete_localities(workers, cluster);
   const auto add = [&](const WorkerFilter& is_member) {
     if (!members.groups.empty()) return;
     for (const Worker& worker : filtered(workers, is_member)) {
@@ -89,7 +97,7 @@ Availability::Availability(const World& world)
     : workers_(workers_of(world)),
       pools_(pools_of(live_configuration(world.db, world.spec), world.db)),
       coordinators_(static_cast<int>(world.db.coordinators.size())) {
-  complete_localities(workers_);
+  complete_localities(workers_, *world.snapshot);
   const bool knows_logs = std::ranges::any_of(workers_, [](const Worker& one) {
     return one.process != nullptr && one.process->has_log_role;
   });

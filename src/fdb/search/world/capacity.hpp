@@ -15,6 +15,12 @@ namespace ballast::fdb {
 /// (MIN_AVAILABLE_SPACE_RATIO).
 inline constexpr double kFullShare = 0.95;
 
+/// Above this share, too little space is left to react to a failure.
+inline constexpr double kDangerousShare = 0.85;
+
+/// The share of the process's disk or store that is free, as it reports it.
+std::optional<double> free_share(const Process& process);
+
 /// The part of the database that fills first. Sizes are in bytes.
 struct StorageFit {
   double needed = 0;

@@ -73,8 +73,11 @@ std::string shortage_text(const World& world, const std::string& message, int co
   const std::string need =
       fmt::format("{}. The operator needs {} coordinators ({} redundancy), each in its own zone",
                   message, count, mode.empty() ? "double" : mode);
-  const auto is_named = [](const auto& place) { return !place.first.empty() && !is_unknown_place(place.first); };
-  if (most && (std::ssize(zones) >= count || (places.size() > 1 && std::ranges::all_of(places, is_named)))) {
+  const auto is_named = [](const auto& place) {
+    return !place.first.empty() && !is_unknown_place(place.first);
+  };
+  if (most && (std::ssize(zones) >= count ||
+               (places.size() > 1 && std::ranges::all_of(places, is_named)))) {
     return fmt::format("{}, and at most {} in one {}. Zones with an eligible process: {}", need,
                        *most, limits.data_hall ? "data hall" : "data center",
                        joined(places, ", ", [](const auto& place) {

@@ -183,16 +183,6 @@ StorageFit fit_in(const ReplicaPool& pool, PlaceCapacities places, double replic
   return fit;
 }
 
-/// The share of the server's space that is free, as the server reports it.
-std::optional<double> free_share(const Process& process) {
-  std::optional<double> least;
-  for (const auto& [free, total] : {std::pair(process.disk_free_bytes, process.disk_total_bytes),
-                                    {process.store_free_bytes, process.store_total_bytes}}) {
-    if (free && total > 0) least = std::min(least.value_or(1), real(free) / real(total));
-  }
-  return least;
-}
-
 /// The rule of checkExclusion in FoundationDB, which adds up all servers wherever they are.
 SpaceCheck check_totals(const World& world, const Workers& workers) {
   const Stores stores(world);
@@ -262,6 +252,15 @@ void empty_group(Member& group) {
 }
 
 }  // namespace
+
+std::optional<double> free_share(const Process& process) {
+  std::optional<double> least;
+  for (const auto& [free, total] : {std::pair(process.disk_free_bytes, process.disk_total_bytes),
+                                    {process.store_free_bytes, process.store_total_bytes}}) {
+    if (free && total > 0) least = std::min(least.value_or(1), real(free) / real(total));
+  }
+  return least;
+}
 
 std::string StorageFit::text() const {
   return fmt::format("the replicas need {:.0f} % of {} ({} of {})", 100 * share(), place,

@@ -16,13 +16,13 @@
 namespace ballast::fdb {
 namespace {
 
-/// A pod's disk as seen on another pod of the class, scaled by what the claims ask for.
 /// Whether the object is new, and joins a database whose other storage servers report their sizes.
 bool joins_with_sizes(const World& world) {
   const auto has_size = [](const auto& other) { return other.process.stored_bytes.has_value(); };
   return world.snapshot->groups.empty() && std::ranges::any_of(world.db.foreign, has_size);
 }
 
+/// A pod's disk as seen on another pod of the class, scaled by what the claims ask for.
 std::optional<std::int64_t> disk_total(const World& world, const Member& group) {
   auto ratio = world.sizes[index(group.process_class)].disk_per_request;
   // A volume has at least the requested size, of which the file system takes a few percent.
