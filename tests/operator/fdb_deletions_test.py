@@ -38,7 +38,8 @@ SPREAD = {"maxSkew": 1, "topologyKey": "topology.kubernetes.io/zone", "whenUnsat
 OPERATOR = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "operator", "namespace": "db"}, "spec": {"template": {"spec": {"containers": [{
     "name": "manager", "image": "foundationdb/fdb-kubernetes-operator:v2.33.0",
     "args": [f"--minimum-{name}=0" for name in ("recovery-time-for-exclusion", "recovery-time-for-inclusion", "uptime-for-configuration-changes",
-                                                "uptime-for-coordinator-change-with-undesired-process", "uptime-for-coordinator-change-with-missing-process")]}]}}}}
+                                                "uptime-for-coordinator-change-with-undesired-process",
+                                                "uptime-for-coordinator-change-with-missing-process")]}]}}}}
 
 
 def template_of(words, is_split):
@@ -68,7 +69,7 @@ def spec_of(settings):
     processes["general"]["customParameters"] = settings.get("parameters", [])
     return {"version": "7.3.63", "imageType": settings["image"], "faultDomain": FAULT_DOMAINS[settings["zone"]], "processes": processes,
             "sidecarVariables": settings.get("listed", []), "databaseConfiguration": {"redundancy_mode": settings["redundancy"]},
-            "processCounts": dict(zip(("storage", "log", "stateless"), settings["counts"])),
+            "processCounts": dict(zip(("storage", "log", "stateless"), settings["counts"], strict=True)),
             "automationOptions": {"deletionMode": settings.get("mode", "Zone"), "waitBetweenRemovalsSeconds": 0,
                                   "podUpdateStrategy": settings.get("strategy", "ReplaceTransactionSystem")}}
 
@@ -103,7 +104,8 @@ def inputs_of(record):
         processes[group] = {"address": ip + ":4501", "class_type": kind, "version": spec["version"], "uptime_seconds": 60000,
                             "roles": [{"role": kind}] * (kind != "stateless") + [{"role": "coordinator"}] * is_coordinator,
                             "locality": {"instance_id": group, "zoneid": zone, "dns_name": dns, **({"data_hall": hall} if hall else {})}}
-    cluster = {"apiVersion": "apps.foundationdb.org/v1beta2", "kind": "FoundationDBCluster", "metadata": {"name": "c", "namespace": "db", "generation": 1}, "spec": spec,
+    cluster = {"apiVersion": "apps.foundationdb.org/v1beta2", "kind": "FoundationDBCluster", "metadata": {"name": "c", "namespace": "db", "generation": 1},
+               "spec": spec,
                "status": {"configured": True, "runningVersion": spec["version"], "generations": {"reconciled": 1}, "processGroups": groups,
                           "hasListenIPsForAllPods": True, "connectionString": "c:id@" + ",".join(coordinators)}}
     status = {"client": {"database_status": {"available": True, "healthy": True},

@@ -69,7 +69,12 @@ def edited(spec, path, value):
 
 def plan_of(binary, folder, before, after):
     """The plan, or None if hfdb rejects the desired spec."""
+    # The mock sidecar has every variable. A real one fails on a listed variable that is not set, so both specs set it.
+    env = [{"name": name, "value": "a"} for name in after.get("sidecarVariables", [])]
+    pod = {"containers": [{"name": "foundationdb-kubernetes-sidecar", "env": env}], "initContainers": [{"name": "foundationdb-kubernetes-init", "env": env}]}
     for name, spec in (("current", before), ("desired", after)):
+        if env:
+            spec = {**spec, "processes": {"general": {"podTemplate": {"spec": pod}}}}
         manifest = {"apiVersion": "apps.foundationdb.org/v1beta2", "kind": "FoundationDBCluster", "metadata": {"name": "c"}, "spec": spec}
         (folder / name).write_text(json.dumps(manifest))
     done = subprocess.run([binary, "plan", "--json", "--current", folder / "current", "--desired", folder / "desired"],
