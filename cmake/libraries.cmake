@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # One library target for each directory. The table in src/CMakeLists.txt is the allowed direction of dependencies, and
 # tests/support/check_includes.py checks every #include against it.
-find_package(fmt REQUIRED)
 find_package(tl-expected REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(range-v3 REQUIRED)
-find_package(yaml-cpp REQUIRED)
-find_package(tomlplusplus REQUIRED)
-find_package(CURL REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(Threads REQUIRED)
-find_package(ZLIB REQUIRED)
+if(BALLAST_STATIC)
+  include(static)
+else()
+  find_package(fmt REQUIRED)
+  find_package(yaml-cpp REQUIRED)
+  find_package(tomlplusplus REQUIRED)
+  find_package(CURL REQUIRED)
+  find_package(ZLIB REQUIRED)
+endif()
 if(NOT TARGET yaml-cpp)  # Release 0.8 moved the target into a namespace.
   add_library(yaml-cpp INTERFACE IMPORTED)
   target_link_libraries(yaml-cpp INTERFACE yaml-cpp::yaml-cpp)
@@ -124,8 +128,10 @@ endfunction()
 
 # ballast_prefer_inner_loops(PROGRAM): the linker keeps the first copy of an inline function, so the best-optimized copies go first.
 function(ballast_prefer_inner_loops program)
-  target_link_options(${program} PRIVATE
-    "LINKER:--whole-archive,$<TARGET_FILE:ballast_ganeti_model>,$<TARGET_FILE:ballast_ganeti_loading>,--no-whole-archive")
+  if(NOT APPLE)
+    target_link_options(${program} PRIVATE
+      "LINKER:--whole-archive,$<TARGET_FILE:ballast_ganeti_model>,$<TARGET_FILE:ballast_ganeti_loading>,--no-whole-archive")
+  endif()
 endfunction()
 
 # Stops where a source lies in a folder that no line of the table names: it would silently be left out.

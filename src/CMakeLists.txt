@@ -3,6 +3,10 @@
 # links no JSON, YAML or option library cannot parse or print.
 ballast_library(core core fmt::fmt tl::expected range-v3::range-v3)
 target_link_libraries(ballast_core PRIVATE ZLIB::ZLIB)
+if(APPLE)  # See core/numbers.hpp.
+  find_path(FAST_FLOAT_INCLUDE_DIR fast_float/fast_float.h REQUIRED)
+  target_include_directories(ballast_core SYSTEM PUBLIC "$<BUILD_INTERFACE:${FAST_FLOAT_INCLUDE_DIR}>")
+endif()
 ballast_library(plan plan ballast_core)
 ballast_library(ganeti_metrics ganeti/metrics ballast_core)  # a table: who explains the score's metrics reads it too
 # YAML and JSON documents with positions; what Kubernetes makes of them.

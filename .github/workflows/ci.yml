@@ -23,3 +23,19 @@ jobs:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - run: brew install ninja fmt tl-expected range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
+      - run: cmake --preset release -DBALLAST_TESTS=OFF
+      - run: cmake --build build/release --target kubectl-ballast hfdb htidb hplan
+      - name: Plan the samples
+        shell: bash
+        run: |
+          PATH=$PWD/build/release/bin:$PATH
+          hfdb plan --current data/fdb/density/cluster.yaml --set storageServersPerPod=2
+          htidb plan --current data/tidb/shop/cluster.yaml --set tikv.replicas=5 | grep -F 'tikv pods 3 -> 5'
+          hplan check -t data/plans/moves.data data/plans/moves.json
+          kubectl-ballast plan --offline -f data/tidb/shop/cluster.yaml --previous /dev/null | grep -F 'Create shop'

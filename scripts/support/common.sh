@@ -32,5 +32,5 @@ configure_release() {
 build() {
   configure "$1"
   say "building build/$1 (the first time takes some minutes)"
-  quietly ninja -C "build/$1" -j "$(nproc)" "${@:2}"
+  quietly ninja -C "build/$1" -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" "${@:2}"
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "heap.hpp"
 
-#include <malloc.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -9,6 +8,10 @@
 #include <cstdint>
 #include <cstdlib>
 #include <initializer_list>
+
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 
 namespace ballast::cli {
 

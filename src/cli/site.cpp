@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "site.hpp"
 
+#include "../core/portable.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/words.hpp"
 
@@ -75,7 +76,7 @@ std::vector<std::string> misspelt_variables(const std::vector<Option>& table) {
   }
   const std::vector<std::string_view> known(names.begin(), names.end());
   std::vector<std::string> notes;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
+  for (char** entry = process_environment(); *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     const std::string_view name = text.substr(0, text.find('='));
     if (!name.starts_with(kHead) || contains(known, name) || contains(kLookAlikes, name)) continue;

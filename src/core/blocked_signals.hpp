@@ -10,7 +10,7 @@ class BlockedSignals {
  public:
   BlockedSignals() {
     sigset_t all;
-    ::sigfillset(&all);
+    sigfillset(&all);  // This is a macro on macOS.
     ::sigprocmask(SIG_BLOCK, &all, &before_);
   }
   ~BlockedSignals() { ::sigprocmask(SIG_SETMASK, &before_, nullptr); }

@@ -165,10 +165,12 @@ std::string folder_of(const std::string& path) {
 class NewFile {
  public:
   explicit NewFile(const std::string& target) : target_(target), name_(target + ".XXXXXX") {
+#ifdef O_TMPFILE
     // Its name is given by way of /proc.
     if (::access("/proc/self/fd", X_OK) == 0)
       fd_ = ::open(folder_of(target).c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
     if (fd_ >= 0) return;
+#endif
     fd_ = ::mkstemp(name_.data());
     has_name_ = fd_ >= 0;
   }

@@ -13,13 +13,17 @@
 #include <csignal>
 #include <cstring>
 
+#include "../core/portable.hpp"
+
 namespace ballast::kubectl {
 namespace {
 
 class Pipe {
  public:
   Pipe() {
-    if (::pipe2(ends_.data(), O_CLOEXEC) != 0) ends_ = {-1, -1};
+    if (::pipe(ends_.data()) != 0) ends_ = {-1, -1};
+    // No other thread starts a process, so none can inherit the pipe before this.
+    for (const int end : ends_) ::fcntl(end, F_SETFD, FD_CLOEXEC);
   }
   ~Pipe() {
     close_writer();
@@ -53,7 +57,8 @@ Result<pid_t> spawn(std::vector<std::string> arguments, const Pipe& output, cons
     error = posix_spawn_file_actions_adddup2(&actions, errors.writer(), STDERR_FILENO);
   pid_t child = 0;
   if (error == 0)
-    error = posix_spawnp(&child, pointers[0], &actions, nullptr, pointers.data(), environ);
+    error = posix_spawnp(&child, pointers[0], &actions, nullptr, pointers.data(),
+                         process_environment());
   posix_spawn_file_actions_destroy(&actions);
   if (error == ENOENT)
     return fail(fmt::format("{0} was not found in PATH; install {0} first", arguments.front()));

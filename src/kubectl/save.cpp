@@ -15,6 +15,7 @@
 #include <tuple>
 
 #include "../core/blocked_signals.hpp"
+#include "../core/portable.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/sha256.hpp"
@@ -84,11 +85,11 @@ bool has_time_of_save(const Path& file, const doc::Tree& index) {
   const auto own = entry_status(file);
   const auto last = entry_status(file.parent_path() / kSavedIndex);
   if (!start || !own || !last) return false;
+  const timespec written = modification_time(*own);
+  const timespec ended = modification_time(*last);
   // The clock of a file system can lag by one tick.
-  return own->st_mtim.tv_sec >= *start - 1 &&
-         last->st_mtim.tv_sec <= *start + kLongestSaveSeconds &&
-         std::tie(own->st_mtim.tv_sec, own->st_mtim.tv_nsec) <=
-             std::tie(last->st_mtim.tv_sec, last->st_mtim.tv_nsec);
+  return written.tv_sec >= *start - 1 && ended.tv_sec <= *start + kLongestSaveSeconds &&
+         std::tie(written.tv_sec, written.tv_nsec) <= std::tie(ended.tv_sec, ended.tv_nsec);
 }
 
 bool is_as_saved(const Path& file, const doc::Tree& index) {

@@ -7,6 +7,12 @@
 #include <limits>
 #include <optional>
 #include <string_view>
+#include <type_traits>
+
+// The C++ library of macOS has std::from_chars only for integers.
+#ifndef __cpp_lib_to_chars
+#include <fast_float/fast_float.h>
+#endif
 
 namespace ballast {
 
@@ -19,13 +25,33 @@ constexpr double as_double(std::int64_t value) { return static_cast<double>(valu
 /// 0 to 9, whatever the locale.
 constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
+/// std::from_chars, for floating-point types on every system. With `is_fixed`, an exponent is not
+/// part of the number.
+template <class T>
+std::from_chars_result number_from_chars(const char* first, const char* last, T& value,
+                                         bool is_fixed = false) {
+  if constexpr (std::is_integral_v<T>) {
+    return std::from_chars(first, last, value);
+  } else {
+#ifdef __cpp_lib_to_chars
+    namespace library = std;
+#else
+    namespace library = fast_float;
+#endif
+    const auto read = library::from_chars(
+        first, last, value,
+        is_fixed ? library::chars_format::fixed : library::chars_format::general);
+    return {read.ptr, read.ec};
+  }
+}
+
 /// All of `text` as a decimal number; none where anything is left over ("12x", " 1", "+1") or T
 /// cannot hold it.
 template <class T>
 std::optional<T> parse_number(std::string_view text) {
   T value{};
   const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, value);
+  const auto [stop, error] = number_from_chars(text.data(), end, value);
   if (error != std::errc{} || stop != end) return std::nullopt;
   return value;
 }

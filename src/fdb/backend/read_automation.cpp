@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "spec_parts.hpp"
 
 namespace ballast::fdb {
@@ -23,7 +24,7 @@ std::optional<double> parse_duration(std::string_view text) {
   do {
     double value = 0;
     const auto read =
-        std::from_chars(text.data(), text.data() + text.size(), value, std::chars_format::fixed);
+        number_from_chars(text.data(), text.data() + text.size(), value, /*is_fixed=*/true);
     text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
     const auto* unit = find_where(kUnits, [&](const auto& u) { return text.starts_with(u.first); });
     if (read.ec != std::errc() || value < 0 || unit == nullptr) return std::nullopt;

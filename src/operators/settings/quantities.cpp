@@ -140,7 +140,7 @@ std::optional<LeadingNumber> leading_integer(std::string_view text, int base) {
 std::optional<LeadingNumber> leading_decimal(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto [end, error] = number_from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc{} || !std::isfinite(value)) return std::nullopt;
   return LeadingNumber{value, text.substr(static_cast<std::size_t>(end - text.data()))};
 }

@@ -136,7 +136,7 @@ class TextPrinter {
     const int phase = plan_.steps[chunk.first].phase;
     const int last = plan_.steps[chunk.last - 1].phase;
     if (last > phase) return fmt::format("{}s {} to {}: one step each", word, phase, last);
-    const auto count = std::ranges::count(plan_.steps, phase, &plan::Step::phase);
+    const std::int64_t count = std::ranges::count(plan_.steps, phase, &plan::Step::phase);
     return fmt::format("{} {}: {}", word, phase, counted(count, "step"));
   }
   /// False where each step tells for itself what it has.

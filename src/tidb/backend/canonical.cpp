@@ -102,7 +102,7 @@ std::optional<std::int64_t> duration_seconds(std::string_view text) {
   while (!text.empty()) {
     const std::size_t digits = std::min(text.find_first_not_of("0123456789."), text.size());
     double number = 0;
-    const auto [stop, error] = std::from_chars(text.data(), text.data() + digits, number);
+    const auto [stop, error] = number_from_chars(text.data(), text.data() + digits, number);
     if (digits == 0 || error != std::errc{} || stop != text.data() + digits) return std::nullopt;
     text.remove_prefix(digits);
     const std::size_t letters = std::min(text.find_first_of("0123456789."), text.size());

@@ -42,13 +42,13 @@ class ClientCensus {
         named_.insert(library.newest_sample.begin(), library.newest_sample.end());
       }
     }
-    having_at_least = std::max(having_at_least, std::ssize(having));
+    having_at_least = std::max<std::int64_t>(having_at_least, std::ssize(having));
     if (lists_all_having) {
       having_at_most = having_at_least;
       named_.merge(listed_clients);
     }
     std::erase_if(named_, [&](const Client& client) { return having.contains(client); });
-    at_least_ = std::max({all - having_at_most, with_older, std::ssize(named_)});
+    at_least_ = std::max<std::int64_t>({all - having_at_most, with_older, std::ssize(named_)});
     at_most_ = std::max(at_least_, all - having_at_least);
     // These get their new library with the pods, the operator's image or the FoundationDBBackup.
     const auto others = static_cast<std::int64_t>(std::erase_if(named_, [&](const Client& client) {

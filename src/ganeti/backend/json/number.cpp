@@ -184,7 +184,7 @@ double real_value(const Token& token) {
   }
   double value = 0;
   const auto [end, error] =
-      std::from_chars(token.digits.data(), token.digits.data() + token.digits.size(), value);
+      number_from_chars(token.digits.data(), token.digits.data() + token.digits.size(), value);
   return error == std::errc() ? value : far_value(token.digits);
 }
 

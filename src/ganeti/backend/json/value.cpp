@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <limits>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/utf8.hpp"
 #include "ballast/ganeti/backend/json/json.hpp"
@@ -138,7 +139,7 @@ Result<double> to_double(Value value) {
   if (!value.is(Kind::Number)) return fail("Unable to read Double");
   const std::string_view raw = value.raw();
   double result = 0;
-  if (std::from_chars(raw.data(), raw.data() + raw.size(), result).ec ==
+  if (number_from_chars(raw.data(), raw.data() + raw.size(), result).ec ==
       std::errc::result_out_of_range) {
     result =
         std::strtod(std::string(raw).c_str(), nullptr);  // infinite, or as near to 0 as it gets

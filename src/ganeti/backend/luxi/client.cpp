@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/backend/luxi/client.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -43,9 +44,12 @@ Result<LuxiClient> LuxiClient::connect(const std::string& path, std::chrono::sec
                             sizeof address.sun_path - 1));
   }
   target.copy(static_cast<char*>(address.sun_path), target.size());
-  const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  const int descriptor = ::socket(AF_UNIX, SOCK_STREAM, 0);
   if (descriptor < 0) return fail("Network.Socket.socket: " + system_error_text(errno));
   LuxiClient client(descriptor, timeout, most_bytes);
+  if (::fcntl(descriptor, F_SETFD, FD_CLOEXEC) != 0 ||
+      ::fcntl(descriptor, F_SETFL, O_NONBLOCK) != 0)
+    return failed(descriptor, "Network.Socket.socket", errno);
   // A local socket connects at once, or waits for a place in the server's queue.
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   constexpr int kPauseMs = 20;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/backend/transport/http.hpp"
 
-#include <curl/curl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,13 +10,57 @@
 #include <string_view>
 #include <utility>
 
+#ifndef BALLAST_WITHOUT_HTTP
+#include <curl/curl.h>
+#endif
+
 namespace ballast::ganeti {
+namespace {
+
+std::size_t authority_begin(std::string_view url) {
+  const std::size_t scheme = url.find("://");
+  return scheme == std::string_view::npos ? 0 : scheme + 3;
+}
+
+/// A password may hold anything, slashes included: it ends at the last '@' of all (those of node
+/// names further on are escaped). None: the URL has no password of its own.
+std::optional<std::string_view> password_in(std::string_view url) {
+  const std::string_view rest = url.substr(authority_begin(url));
+  const std::size_t at = rest.rfind('@');
+  const std::size_t colon = rest.find(':');
+  if (at == std::string_view::npos || colon == std::string_view::npos || colon > at)
+    return std::nullopt;
+  return rest.substr(colon + 1, at - colon - 1);
+}
+
+/// `url` with another text where its password, a part of it, stands.
+std::string with_password(const std::string& url, std::string_view password,
+                          std::string_view text) {
+  std::string changed = url;
+  return changed.replace(static_cast<std::size_t>(password.data() - url.data()), password.size(),
+                         text);
+}
+
+}  // namespace
+
+#ifdef BALLAST_WITHOUT_HTTP
+
+tl::expected<std::string, HttpError> http_get(const std::string& /*address*/,
+                                              const HttpOptions& /*options*/) {
+  constexpr int kNotBuiltIn = 4;  // libcurl's number for a feature that was left out.
+  const std::string reason =
+      "static builds have no HTTP client; use a Debian package or build from source";
+  return tl::unexpected(HttpError{kNotBuiltIn, "CurlNotBuiltIn (" + reason + ")", reason});
+}
+
+#else
+
 namespace {
 
 constexpr std::chrono::seconds kConnectLimit{15};
 
 /// The reference's names, its spelling included, by libcurl's number.
-constexpr auto kCurlCodeNames = std::to_array<std::pair<int, std::string_view>>({
+constexpr auto kCurlCodeNames = std::to_array<std::pair<int, std::string_view> >({
     {1, "CurlUnspportedProtocol"},  {2, "CurlFailedInit"},          {3, "CurlUrlMalformat"},
     {4, "CurlUrlMalformatUser"},    {5, "CurlCouldntResolveProxy"}, {6, "CurlCouldntResolveHost"},
     {7, "CurlCouldntConnect"},      {8, "CurlFtpWeirdServerReply"}, {9, "CurlFtpAccessDenied"},
@@ -68,34 +111,10 @@ void set_security(CURL* handle, const HttpOptions& options) {
   curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
 }
 
-std::size_t authority_begin(std::string_view url) {
-  const std::size_t scheme = url.find("://");
-  return scheme == std::string_view::npos ? 0 : scheme + 3;
-}
-
 /// The part between "://" and the path.
 std::string_view authority_of(std::string_view url) {
   const std::size_t begin = authority_begin(url);
   return url.substr(begin, url.find('/', begin) - begin);
-}
-
-/// A password may hold anything, slashes included: it ends at the last '@' of all (those of node
-/// names further on are escaped). None: the URL has no password of its own.
-std::optional<std::string_view> password_in(std::string_view url) {
-  const std::string_view rest = url.substr(authority_begin(url));
-  const std::size_t at = rest.rfind('@');
-  const std::size_t colon = rest.find(':');
-  if (at == std::string_view::npos || colon == std::string_view::npos || colon > at)
-    return std::nullopt;
-  return rest.substr(colon + 1, at - colon - 1);
-}
-
-/// `url` with another text where its password, a part of it, stands.
-std::string with_password(const std::string& url, std::string_view password,
-                          std::string_view text) {
-  std::string changed = url;
-  return changed.replace(static_cast<std::size_t>(password.data() - url.data()), password.size(),
-                         text);
 }
 
 /// What ends the user part elsewhere: its name would be taken for the host's, and the rest of the
@@ -160,6 +179,8 @@ tl::expected<std::string, HttpError> http_get(const std::string& address,
   if (code != CURLE_OK) return failed(code, detail.data());
   return std::move(body.text);
 }
+
+#endif
 
 std::string without_password(const std::string& url) {
   const auto password = password_in(url);

@@ -15,7 +15,7 @@ namespace {
 std::string severities_text(std::span<const Finding> findings) {
   std::string text;
   for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
-    const auto count =
+    const std::int64_t count =
         std::count_if(findings.begin(), findings.end(),
                       [severity](const Finding& f) { return f.severity == severity; });
     if (count == 0) continue;

@@ -3,6 +3,7 @@
 
 #include "../field_reader.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/pd_config.hpp"
 #include "pd_output.hpp"
@@ -289,7 +290,7 @@ class PdReader {
 
 std::optional<std::int64_t> pd_size(std::string_view text) {
   double number = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const auto [stop, error] = number_from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc{} || number < 0) return std::nullopt;
   std::string_view unit = text.substr(static_cast<std::size_t>(stop - text.data()));
   while (unit.starts_with(' ')) unit.remove_prefix(1);

@@ -216,7 +216,8 @@ BoundRule ReplicaLayout::bind(const RangedRule& rule) const {
 std::vector<double> ReplicaLayout::shares(const BoundRule& rule,
                                           const std::vector<double>& weights) const {
   std::vector<double> result(stores_.size());
-  const auto replicas = static_cast<double>(std::min(rule.count, std::ssize(rule.holders)));
+  const auto replicas =
+      static_cast<double>(std::min<std::int64_t>(rule.count, std::ssize(rule.holders)));
   spread(rule, rule.holders, replicas, is_isolated_ ? 0 : rule.location_labels.size(), weights,
          result);
   assert(std::abs(sum_of(result) - replicas) < 1e-4);
@@ -225,7 +226,7 @@ std::vector<double> ReplicaLayout::shares(const BoundRule& rule,
 
 std::int64_t ReplicaLayout::voters(std::size_t set) const {
   return sum_of(sets_[set].rules, [](const BoundRule& rule) {
-    return rule.is_voter ? std::min(rule.count, std::ssize(rule.holders)) : 0;
+    return rule.is_voter ? std::min<std::int64_t>(rule.count, std::ssize(rule.holders)) : 0;
   });
 }
 
@@ -235,12 +236,13 @@ std::int64_t ReplicaLayout::most_on(std::size_t set, const std::vector<bool>& ma
   std::vector<bool> is_used(stores_.size());
   for (const BoundRule& rule : sets_[set].rules) {
     if (only_voters && !rule.is_voter) continue;
-    const auto replicas = static_cast<double>(std::min(rule.count, std::ssize(rule.holders)));
+    const auto replicas =
+        static_cast<double>(std::min<std::int64_t>(rule.count, std::ssize(rule.holders)));
     most += most_marked(rule, rule.holders, replicas,
                         is_isolated_ ? 0 : rule.location_labels.size(), marked);
     for (const std::size_t store : rule.holders) is_used[store] = marked[store];
   }
-  return std::min(static_cast<std::int64_t>(most), std::ranges::count(is_used, true));
+  return std::min<std::int64_t>(static_cast<std::int64_t>(most), std::ranges::count(is_used, true));
 }
 
 std::vector<RegionGroup> ReplicaLayout::sample(const std::vector<double>& division) const {

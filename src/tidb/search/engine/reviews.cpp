@@ -133,7 +133,7 @@ class ComponentReview : public ComponentView {
       return step.action == Action::RestartPod && step.object == pod.name;
     });
     if (own == steps.end()) return;
-    const auto before = std::count_if(steps.begin(), own, [&](const Line& step) {
+    const std::int64_t before = std::count_if(steps.begin(), own, [&](const Line& step) {
       return step.component == component_ &&
              (step.action == Action::ScaleIn || step.action == Action::RestartPod);
     });

@@ -58,7 +58,8 @@ std::optional<Violation> update_failure(const GroupState& group, const Instance&
 }
 
 std::optional<Violation> deletion_failure(const GroupState& group) {
-  const auto stores = std::ranges::count_if(group.instances, std::not_fn(&Instance::is_leaving));
+  const std::int64_t stores =
+      std::ranges::count_if(group.instances, std::not_fn(&Instance::is_leaving));
   if (!row_of(group.component).is_store() || stores == 0) return std::nullopt;
   return Violation{"B-DELETE-WITH-STORES", "a group must be scaled to 0 before it is deleted",
                    fmt::format("it has {}. Operator v2.0.0 does not drain the stores of a deleted "
