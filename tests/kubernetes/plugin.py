@@ -57,6 +57,25 @@ def test_documented_role(server, directory):
     print(f"  the audit log has {len(events)} requests: {', '.join(sorted(seen))}")
 
 
+def test_completion(server, _):
+    """kubectl itself calls the script, as it does for a shell."""
+    def offered(*words):
+        path = f"{ROOT / 'completions'}{os.pathsep}{server.environment['PATH']}"
+        *names, directive = server.run("kubectl", "__complete", "ballast", *words, environment={"PATH": path}).stdout.split()
+        assert directive == ":4", (words, directive)
+        return names
+
+    grant(server, [])
+    assert offered("plan", "-n", "kube-s") == offered("plan", "--namespace=kube-s") == ["kube-system"]
+    assert offered("plan", "--context", "l") == ["limited"]
+    assert offered("drain", "--node", "worker-") == databases.NODES
+    in_namespace = offered("analyze", "-n", NAMESPACE, "")
+    assert len(in_namespace) == 3 and {"orders", "shop"} < set(in_namespace), in_namespace
+    assert offered("plan", f"--namespace={NAMESPACE}", "tc/") == ["tc/shop"]
+    assert offered("plan", "-A", "ord") == ["orders"]
+    assert offered("plan", "-n", "kube-system", "") == offered("plan", *LIMITED, "") == offered("plan", "--offline", "-n", NAMESPACE, "") == []
+
+
 def test_denied_reads(server, directory):
     """With nothing but a get of the cluster, the plan is the same and names what it assumes."""
     rule = {"apiGroups": ["pingcap.com"], "resources": ["tidbclusters"], "verbs": ["get"]}
