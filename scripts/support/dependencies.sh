@@ -20,6 +20,7 @@ check_packages=(clang=command:clang++ clang-tidy=command:clang-tidy clang-format
   "libclang-rt-14-dev=file:/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-*.a" python3-venv=python:ensurepip)
 manual_packages=(doxygen=command:doxygen lintian=command:lintian)
 arm64_packages=(g++-aarch64-linux-gnu=command:aarch64-linux-gnu-g++ qemu-user=command:qemu-aarch64)
+release_packages=(mmdebstrap=command:mmdebstrap umoci=command:umoci git=command:git jq=command:jq)
 drbd_cluster_packages=(qemu-system-x86=command:qemu-system-x86_64 qemu-utils=command:qemu-img debootstrap=file:/usr/sbin/debootstrap
   iproute2=file:/sbin/ip openssh-client=command:ssh e2fsprogs=file:/sbin/mke2fs binutils=command:strip "${deb_packages[@]}")
 bench_packages=("$htools_package" hyperfine=command:hyperfine python3=command:python3)
