@@ -160,7 +160,7 @@ class OutagePlanner {
     warn_of_strain(down, margin);
     warn_of_taints();
     const int step = plan_.steps.back().n;
-    const auto all = std::ssize((moves ? *moved : world_).db.coordinators);
+    const std::int64_t all = std::ssize((moves ? *moved : world_).db.coordinators);
     plan_.weakest = {
         {step, "redundancy", listed(stopped_ids(), 3), margin, 0},
         {step, "quorum", counted(all, "coordinator"), down.reachable_coordinators(), all / 2 + 1}};
