@@ -82,7 +82,8 @@ class Layout:
         used, size = int(pod.used * GIB), int((pod.memory or pod.disk) * GIB)
         storage = {"role": "storage", "stored_bytes": used, "kvstore_used_bytes": used, "kvstore_free_bytes": size - used, "kvstore_total_bytes": size,
                    "storage_metadata": {"storage_engine": pod.engine}}
-        locality = {"instance_id": pod.name, "process_id": pod.name + "-1", "zoneid": pod.zone, "machineid": pod.node, "data_hall": pod.hall, "dcid": pod.center}
+        locality = {"instance_id": pod.name, "process_id": pod.name + "-1", "zoneid": pod.zone, "machineid": pod.node,
+                    "data_hall": pod.hall, "dcid": pod.center}
         return {"address": f"{pod.ip}:4501", "class_type": pod.kind, "version": self.version, "uptime_seconds": 90000,
                 "locality": {key: value for key, value in locality.items() if value},
                 "disk": {"free_bytes": int(pod.disk * GIB) - used, "total_bytes": int(pod.disk * GIB)},
@@ -93,7 +94,7 @@ class Layout:
         lost = len({pod.zone for pod in self.pods if pod.is_down and pod.kind == "storage"})
         left = replicas - lost if self.replicas_left is None else self.replicas_left
         logs = replicas + (self.mode == "three_data_hall")
-        stored = sum(pod.used for pod in self.pods if pod.kind == "storage") * GIB
+        size = sum(pod.used for pod in self.pods if pod.kind == "storage") * GIB / replicas / self.configuration.get("usable_regions", 1)
         state = {"healthy": left == replicas, "name": "healthy" if left == replicas else "healing", "min_replicas_remaining": left}
         coordinators = [{"address": f"{pod.ip}:4501", "reachable": not pod.is_down} for pod in self.pods if pod.is_coordinator]
         return {"client": {"timestamp": NOW, "database_status": {"available": True, "healthy": left == replicas},
@@ -101,7 +102,7 @@ class Layout:
                 "cluster": {"configuration": self.configuration, "processes": {pod.name: self.process(pod) for pod in self.pods if not pod.is_down},
                             "recovery_state": {"name": "fully_recovered", "seconds_since_last_recovered": 90000},
                             "logs": [{"log_replication_factor": logs, "log_fault_tolerance": logs - 1}],
-                            "data": {"total_kv_size_bytes": int(stored / replicas / self.configuration.get("usable_regions", 1)), "state": state}} | self.status}
+                            "data": {"total_kv_size_bytes": int(size), "state": state}} | self.status}
 
     def run(self, program, command, *arguments):
         """The JSON document that hfdb prints. Only a drain gets the pods, which it needs to find the nodes."""
