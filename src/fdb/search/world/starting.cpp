@@ -110,14 +110,15 @@ class LocalityNames {
 
  private:
   [[nodiscard]] std::string other(const Localities& now, StartValue Localities::*locality,
-                                  std::string Process::*reported, std::string placeholder) const {
+                                  std::string Process::*reported,
+                                  const std::string& placeholder) const {
     const StartValue& value = now.*locality;
     if (value.is_known() && !value.text.empty()) return value.text;
     const bool is_same = before_ && ((*before_).*locality).source == value.source;
     if (is_same && (!has_moved_ || value.is_known()) && !old_->processes.empty()) {
       if (const std::string& text = old_->processes.front().*reported; !text.empty()) return text;
     }
-    return value.is_known() || !value.text.empty() ? value.text : std::move(placeholder);
+    return value.is_known() || !value.text.empty() ? value.text : placeholder;
   }
 
   const World& world_;
