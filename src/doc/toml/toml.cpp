@@ -46,7 +46,7 @@ Result<Tree> tree_of(const toml::node& node, std::size_t depth) {
 /// Appends the TOML value of `tree`, unless it is null.
 void append_value(const Tree& tree, toml::array& into);
 
-toml::table table_of(const Tree& map) {
+toml::table toml_table_of(const Tree& map) {
   toml::table table;
   for (const auto& [key, value] : map.entries()) {
     toml::array holder;
@@ -58,7 +58,7 @@ toml::table table_of(const Tree& map) {
 
 void append_value(const Tree& tree, toml::array& into) {
   if (tree.is_map()) {
-    into.push_back(table_of(tree));
+    into.push_back(toml_table_of(tree));
   } else if (tree.is_list()) {
     toml::array items;
     for (const Tree& item : tree.items()) append_value(item, items);
@@ -91,7 +91,7 @@ Result<Tree> parse_toml(std::string_view text) {
 }
 
 std::string emit_toml(const Tree& table) {
-  const toml::table root = table_of(table);
+  const toml::table root = toml_table_of(table);
   if (root.empty()) return {};
   std::ostringstream text;
   text << toml::toml_formatter(root, toml::format_flags::allow_unicode_strings) << '\n';

@@ -11,7 +11,6 @@
 namespace ballast::ganeti {
 namespace {
 
-using notation::Record;
 using notation::shown_elements;
 using notation::shown_set;
 
@@ -42,7 +41,7 @@ class ClusterShower {
   }
 
   [[nodiscard]] std::string all() const {
-    return Record("ClusterData")
+    return notation::Record("ClusterData")
         .raw("cdGroups", numbered(cluster_->groups.size(), first_,
                                   [&](std::size_t i) { return shown_of(*cluster_, GroupId(i)); }))
         .raw("cdNodes", numbered(cluster_->nodes.size(), first_,
@@ -91,7 +90,7 @@ class ClusterShower {
   }
 
   [[nodiscard]] std::string node(NodeId id) const {
-    Record record("Node");
+    notation::Record record("Node");
     add_sizes(record, (*cluster_)[id], (*state_)[id]);
     add_holdings(record, id);
     add_fractions(record, (*cluster_)[id], (*state_)[id]);
@@ -99,7 +98,7 @@ class ClusterShower {
     return record.str();
   }
 
-  static void add_sizes(Record& record, const Node& node, const NodeState& state) {
+  static void add_sizes(notation::Record& record, const Node& node, const NodeState& state) {
     record.field("name", node.name)
         .field("alias", node.alias)
         .field("tMem", node.total_mem)
@@ -121,7 +120,7 @@ class ClusterShower {
         .field("fSpindlesForth", state.forth_free_spindles);
   }
 
-  void add_holdings(Record& record, NodeId id) const {
+  void add_holdings(notation::Record& record, NodeId id) const {
     const NodeState& state = (*state_)[id];
     record.raw("pList", instances(state.primaries))
         .raw("pListForth", instances(state.forth_primaries))
@@ -138,7 +137,7 @@ class ClusterShower {
   }
 
   /// The reference keeps no shadow of what an N+1 failure would need: constants.
-  static void add_fractions(Record& record, const Node& node, const NodeState& state) {
+  static void add_fractions(notation::Record& record, const Node& node, const NodeState& state) {
     record.field("rMem", state.reserved_mem)
         .field("rMemForth", 0)
         .field("pMem", state.mem_fraction)
@@ -157,7 +156,7 @@ class ClusterShower {
         .field("instSpindlesForth", state.forth_inst_spindles);
   }
 
-  void add_rules(Record& record, const Node& node, const NodeState& state) const {
+  void add_rules(notation::Record& record, const Node& node, const NodeState& state) const {
     record.field("offline", node.is_offline)
         .field("isMaster", node.is_master)
         .raw("nTags", shown_list(node.tags))
@@ -196,7 +195,7 @@ std::string shown_of(const Cluster& cluster, GroupId id) {
   const Group& group = cluster[id];
   constexpr std::array<std::string_view, 3> kPolicies{"AllocPreferred", "AllocLastResort",
                                                       "AllocUnallocable"};
-  return Record("Group")
+  return notation::Record("Group")
       .field("name", group.name)
       .field("uuid", group.uuid)
       .field("idx", id.value() + cluster.first_node_index)

@@ -14,12 +14,12 @@
 namespace ballast::ganeti {
 namespace {
 
-const PlacementRule* rule_of(const Cluster& cluster, RuleId id) {
+const PlacementRule* placement_rule_of(const Cluster& cluster, RuleId id) {
   return id < 0 ? nullptr : &cluster.rules[id];
 }
 
 std::string name_of_rule(const Cluster& cluster, RuleId id) {
-  const PlacementRule* rule = rule_of(cluster, id);
+  const PlacementRule* rule = placement_rule_of(cluster, id);
   return rule == nullptr ? "rule" : rule->name;
 }
 
@@ -30,7 +30,7 @@ std::int32_t forbidden_by(const Cluster& cluster, NodeId node, StorageKeyId unit
 
 /// "ora1, ora2"
 std::string allowed_text(const Cluster& cluster, RuleId id) {
-  const PlacementRule* rule = rule_of(cluster, id);
+  const PlacementRule* rule = placement_rule_of(cluster, id);
   if (rule == nullptr) return "other nodes";
   std::vector<std::string_view> nodes;
   for (std::size_t n = 0; n < rule->allowed.size(); ++n) {
@@ -60,7 +60,7 @@ std::string parted_text(const Cluster& cluster, const State& state,
 
 /// "n3", or the location that the rule speaks of.
 std::string breach_place_text(const Cluster& cluster, const Breach& breach) {
-  const PlacementRule& rule = *rule_of(cluster, breach.rule);
+  const PlacementRule& rule = *placement_rule_of(cluster, breach.rule);
   const std::string& location = cluster.rules.specs[rule.spec].location;
   if (location.empty()) return cluster[breach.node].alias;
   for (const std::string& tag : cluster[breach.node].tags) {
@@ -118,7 +118,7 @@ std::string rule_text(const Cluster& cluster, const Refusal& refusal, std::strin
       return fmt::format("disk {0} needs {4} MiB of {2}{3}, but that unit is forbidden ({1})",
                          refusal.disk, name, to_string(cluster[refusal.unit]), where, wanted);
     default:
-      if (const PlacementRule* rule = rule_of(cluster, refusal.placement_rule))
+      if (const PlacementRule* rule = placement_rule_of(cluster, refusal.placement_rule))
         return fmt::format("{}: {}", name, kind_of(*rule).complaint);
       return name + ": it must stay" + where;
   }

@@ -29,7 +29,7 @@ std::string bar(double share, int y, std::string_view look) {
 }
 
 /// "60.0 → 28.0 of 64.0 GiB" where the total stays.
-std::string change_text(const FigureSection& section, const FigureRow& row) {
+std::string figure_change_text(const FigureSection& section, const FigureRow& row) {
   const std::string before = big_figure_text(section.is_bytes, row.before);
   const std::string after = big_figure_text(section.is_bytes, row.after);
   const std::size_t of = before.find(" of ");
@@ -45,7 +45,7 @@ std::string gauge_row(const FigureSection& section, const FigureRow& row, const 
   };
   const std::string value =
       fmt::format("{} → <b>{}</b> <span class=\"faint\">({})</span>", shown(before), shown(after),
-                  html_text(change_text(section, row)));
+                  html_text(figure_change_text(section, row)));
   std::string bars = R"(<rect class="track" width="100" height="12"/>)";
   if (before) bars += bar(share_of(*before), 1, "was");
   if (after) bars += bar(share_of(*after), 6, "is");

@@ -235,7 +235,7 @@ std::string budget_text(const World& world, ProcessClass c, const ClassWork& own
       own.valid + tolerance - wanted - own.ongoing);
 }
 
-void hold(World& world, const PerClass<ClassWork>& work, const Admission& admission) {
+void hold_exclusions(World& world, const PerClass<ClassWork>& work, const Admission& admission) {
   const bool is_partial = !admission.chosen.empty();
   std::optional<Time> until;
   bool waits_for_world = false;
@@ -292,7 +292,7 @@ void exclude_processes(World& world) {
   if (admission.held.empty()) return;
   world.delay_pass(admission.chosen.empty() || predates(world.spec, since::kExclusionDelay) ? 2
                                                                                             : 300);
-  hold(world, work, admission);
+  hold_exclusions(world, work, admission);
 }
 
 }  // namespace ballast::fdb

@@ -22,7 +22,7 @@ namespace {
 
 constexpr char kEnd = '\x03';
 
-tl::unexpected<Error> failed(int descriptor, std::string_view operation, int error_number) {
+tl::unexpected<Error> socket_failure(int descriptor, std::string_view operation, int error_number) {
   return fail(
       fmt::format("{}: <socket: {}>: {}", operation, descriptor, system_error_text(error_number)));
 }
@@ -49,7 +49,7 @@ Result<LuxiClient> LuxiClient::connect(const std::string& path, std::chrono::sec
   LuxiClient client(descriptor, timeout, most_bytes);
   if (::fcntl(descriptor, F_SETFD, FD_CLOEXEC) != 0 ||
       ::fcntl(descriptor, F_SETFL, O_NONBLOCK) != 0)
-    return failed(descriptor, "Network.Socket.socket", errno);
+    return socket_failure(descriptor, "Network.Socket.socket", errno);
   // A local socket connects at once, or waits for a place in the server's queue.
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   constexpr int kPauseMs = 20;
@@ -57,7 +57,7 @@ Result<LuxiClient> LuxiClient::connect(const std::string& path, std::chrono::sec
                    reinterpret_cast<const sockaddr*>(&address),  // NOLINT: the interface
                    sizeof address) != 0) {
     if (errno == EINTR) continue;
-    if (errno != EAGAIN) return failed(descriptor, "Network.Socket.connect", errno);
+    if (errno != EAGAIN) return socket_failure(descriptor, "Network.Socket.connect", errno);
     if (std::chrono::steady_clock::now() > deadline)
       return fail("user error (Timeout in creating luxi connection)");
     ::poll(nullptr, 0, kPauseMs);
@@ -95,7 +95,7 @@ Status LuxiClient::wait_for(short event, std::string_view what) {
     const int ready = ::poll(&wanted, 1, static_cast<int>(limit));
     if (ready > 0) return {};
     if (ready == 0) return fail(fmt::format("user error (Timeout in {})", what));
-    if (errno != EINTR) return failed(descriptor_, "poll", errno);
+    if (errno != EINTR) return socket_failure(descriptor_, "poll", errno);
   }
 }
 
@@ -106,7 +106,7 @@ Status LuxiClient::send(std::string_view bytes) {
     if (count >= 0) {
       bytes.remove_prefix(static_cast<std::size_t>(count));
     } else if (errno != EINTR && errno != EAGAIN) {
-      return failed(descriptor_, "sendBuf", errno);
+      return socket_failure(descriptor_, "sendBuf", errno);
     }
   }
   return {};
@@ -124,7 +124,7 @@ Status LuxiClient::receive() {
     }
     if (count == 0)
       return fail(fmt::format("<socket: {}>: hWaitForInput: end of file", descriptor_));
-    if (errno != EINTR && errno != EAGAIN) return failed(descriptor_, "recvBuf", errno);
+    if (errno != EINTR && errno != EAGAIN) return socket_failure(descriptor_, "recvBuf", errno);
   }
 }
 

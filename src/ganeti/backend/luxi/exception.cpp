@@ -103,7 +103,7 @@ constexpr auto kSpecial =
          {"ResolverError", resolver},
          {"JobQueueFull", queue_full}});
 
-Result<std::string> text_of(const std::string& name, Value arguments) {
+Result<std::string> exception_text_of(const std::string& name, Value arguments) {
   for (const auto& [special, convert] : kSpecial) {
     if (special == name) return convert(arguments);
   }
@@ -132,7 +132,7 @@ std::string exception_text(Value result) {
     return fmt::format("{}Invalid exception: expected '(string, [args])'       but got {}'", start,
                        json::pretty(result));
   }
-  const auto text = text_of(result.first().text(), result.first().after());
+  const auto text = exception_text_of(result.first().text(), result.first().after());
   return text ? *text : start + text.error().message;
 }
 

@@ -22,7 +22,7 @@ std::string percent(double share) {
   return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
 }
 
-std::string counted(std::int64_t count, std::string_view one, std::string_view many) {
+std::string counted_as(std::int64_t count, std::string_view one, std::string_view many) {
   return fmt::format("{} {}", count, of_count(count, one, many));
 }
 
@@ -165,7 +165,7 @@ FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSett
   } else {
     const std::string text = fmt::format(
         "Limit of {1}: {0} before, {2} after; the maximum is then {3}.",
-        counted(mended.before.count, "violation", "violations"), limits_text(thresholds),
+        counted_as(mended.before.count, "violation", "violations"), limits_text(thresholds),
         mended.after.count, fullest_text(cluster, mended.plan.state, part, thresholds));
     found.notes.push_back({"ABOVE_THRESHOLD", text});
     found.remark = text + "\n";

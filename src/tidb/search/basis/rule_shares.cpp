@@ -94,7 +94,7 @@ std::vector<Range> ranges_of(const std::vector<Inequality>& inequalities, std::s
 
 /// Projects the division onto one inequality after the other, which converges if they have a
 /// solution.
-void satisfy(const std::vector<Inequality>& inequalities, Division& division) {
+void satisfy(const std::vector<Inequality>& inequalities, DataDivision& division) {
   constexpr int kRounds = 200;
   for (int round = 0; round < kRounds; ++round) {
     for (const auto& [factors, least] : inequalities) {
@@ -113,7 +113,7 @@ void satisfy(const std::vector<Inequality>& inequalities, Division& division) {
 
 }  // namespace
 
-std::vector<Division> divisions_of(const ReplicaLayout& layout, std::optional<double> regions) {
+std::vector<DataDivision> divisions_of(const ReplicaLayout& layout, std::optional<double> regions) {
   const std::size_t count = layout.set_count();
   if (count == 1) return {{1.0}};
   std::vector<Inequality> inequalities = inequalities_of(layout, regions);
@@ -123,9 +123,9 @@ std::vector<Division> divisions_of(const ReplicaLayout& layout, std::optional<do
     inequalities.clear();
     ranges.resize(count);
   }
-  std::vector<Division> divisions{Division(count)};
+  std::vector<DataDivision> divisions{DataDivision(count)};
   for (std::size_t first = 0; first < count; ++first) {
-    Division division = mapped(ranges, &Range::low);
+    DataDivision division = mapped(ranges, &Range::low);
     for (std::size_t i = 0; i < count; ++i) {
       const std::size_t set = (first + i) % count;
       division[set] = std::min(ranges[set].high, division[set] + 1 - sum_of(division));

@@ -11,10 +11,10 @@
 namespace ballast::tidb {
 
 /// The share of all replicas that each rule set has.
-using Division = std::vector<double>;
+using DataDivision = std::vector<double>;
 
 /// The first division is the expected one, and each of the others is an extreme. `regions` is their
 /// total number, if the weights of the stores are their numbers of Regions.
-std::vector<Division> divisions_of(const ReplicaLayout& layout, std::optional<double> regions);
+std::vector<DataDivision> divisions_of(const ReplicaLayout& layout, std::optional<double> regions);
 
 }  // namespace ballast::tidb
