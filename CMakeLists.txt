@@ -17,7 +17,7 @@ set(BALLAST_SANITIZE "" CACHE STRING "Value of -fsanitize=, empty for none")
 list(PREPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(options)    # the target that carries standard, warnings, sanitizers
-include(libraries)  # one library per directory, and who may use whom
+include(libraries)  # one library per module, and who may use whom
 include(tools)      # one executable per file in src/tools
 
 if(PROJECT_IS_TOP_LEVEL OR BALLAST_INSTALL)

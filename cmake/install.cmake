@@ -55,7 +55,7 @@ add_custom_target(installed)  # Builds everything that is installed, and no test
 add_dependencies(installed tools ${libraries})
 set(package "${CMAKE_INSTALL_LIBDIR}/cmake/Ballast")
 install(TARGETS ${libraries} EXPORT BallastTargets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}/ballast" COMPONENT Development)
-install(DIRECTORY "${PROJECT_SOURCE_DIR}/include/ballast" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Development)
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/include/ballast" "${BALLAST_FORWARDERS}/ballast" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Development)
 install(EXPORT BallastTargets NAMESPACE Ballast:: DESTINATION "${package}" COMPONENT Development)
 configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/BallastConfig.cmake.in" "${PROJECT_BINARY_DIR}/generated/BallastConfig.cmake"
   INSTALL_DESTINATION "${package}")

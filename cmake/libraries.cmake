@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# One library target for each directory. The table in src/CMakeLists.txt is the allowed direction of dependencies, and
+# One library target for each module. The table in src/CMakeLists.txt is the allowed direction of dependencies, and
 # tests/support/check_includes.py checks every #include against it.
 find_package(tl-expected REQUIRED)
 find_package(nlohmann_json REQUIRED)
@@ -60,10 +60,7 @@ endfunction()
 function(ballast_library name folder)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp")
   set(archive "${archive_of_ballast_${name}}")
-  if(NOT sources)
-    ballast_bundle(${name} ${ARGN})
-    return()
-  elseif(NOT archive)
+  if(NOT archive)
     message(FATAL_ERROR "Add the library ${name} to a unit in cmake/units.cmake.")
   elseif(archive STREQUAL "ballast_${name}")
     ballast_archive(${archive})
@@ -85,15 +82,7 @@ function(ballast_sources library)
   target_sources(${archive_of_${library}} PRIVATE ${ARGN})
 endfunction()
 
-# ballast_subdirectories(name folder SUBDIRECTORY...): the private files of a large library are grouped in these subdirectories.
-function(ballast_subdirectories name folder)
-  foreach(subdirectory IN LISTS ARGN)
-    file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/${subdirectory}/*.cpp")
-    ballast_sources(ballast_${name} ${sources})
-  endforeach()
-endfunction()
-
-# ballast_bundle(NAME DEPS...): several rooms under one name, for those that use them all.
+# ballast_bundle(NAME DEPS...): a target without sources, which stands for several libraries.
 function(ballast_bundle name)
   add_library(ballast_${name} INTERFACE)
   target_link_libraries(ballast_${name} INTERFACE ${ARGN})
@@ -105,9 +94,28 @@ function(ballast_exported name visibility)
   add_library(Ballast::${name} ALIAS ballast_${name})
   set_target_properties(ballast_${name} PROPERTIES EXPORT_NAME ${name})
   target_include_directories(ballast_${name} ${visibility}
-    "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
+    "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<BUILD_INTERFACE:${BALLAST_FORWARDERS}>" $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
   target_compile_features(ballast_${name} ${visibility} cxx_std_20)
   set_property(GLOBAL APPEND PROPERTY BALLAST_LIBRARIES ballast_${name})
+endfunction()
+
+# Generates the released targets and headers that forwarders.tsv maps to their successors.
+set(BALLAST_FORWARDERS "${PROJECT_BINARY_DIR}/generated/forwarders")
+function(ballast_forwarders)
+  set(table "${PROJECT_SOURCE_DIR}/cmake/forwarders.tsv")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${table}")
+  file(STRINGS "${table}" rows REGEX "^[^#]")
+  foreach(row IN LISTS rows)
+    string(REGEX REPLACE "[\t ]" ";" successors "${row}")
+    list(POP_FRONT successors released)
+    if(released MATCHES "^Ballast::(.+)")
+      set(name "${CMAKE_MATCH_1}")
+      list(TRANSFORM successors REPLACE "^Ballast::" "ballast_")
+      ballast_bundle(${name} ${successors})
+    else()
+      file(CONFIGURE OUTPUT "${BALLAST_FORWARDERS}/${released}" CONTENT "#pragma once\n#include \"@successors@\"\n" @ONLY)
+    endif()
+  endforeach()
 endfunction()
 
 # ballast_hot_loops(SOURCE...): sources below src whose loops decide how long a search takes.

@@ -15,7 +15,7 @@ add_library(ballast_options INTERFACE)
 target_compile_features(ballast_options INTERFACE cxx_std_20)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # Ballast has no modules, and newer CMake would scan every source for them.
-target_include_directories(ballast_options INTERFACE "${PROJECT_SOURCE_DIR}/include")
+target_include_directories(ballast_options INTERFACE "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/src")
 # Scores must equal the reference's to the last bit: no fused multiply-add, no value-changing optimisation.
 target_compile_options(ballast_options INTERFACE -ffp-contract=off)
 # Integers wrap as the reference's do.

@@ -38,6 +38,14 @@ endforeach()
 
 # Any two installed headers can be included together. Each pair occurs in both orders.
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/include/*.hpp")
+# Each also compiles alone, and so does every forwarder, which includes one of them. Only scripts/check builds this target.
+add_library(headers_alone OBJECT EXCLUDE_FROM_ALL)
+foreach(header IN LISTS headers)
+  file(CONFIGURE OUTPUT "alone/${header}.cpp" CONTENT "#include \"${header}\"\n")
+  target_sources(headers_alone PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/alone/${header}.cpp")
+endforeach()
+target_link_libraries(headers_alone PRIVATE Ballast::ganeti Ballast::fdb Ballast::tidb)
+target_compile_options(headers_alone PRIVATE -O0 -g0)
 list(TRANSFORM headers REPLACE "(.+)" "#include \"\\1\"\n")
 add_library(all_headers OBJECT)
 foreach(order forward backward)

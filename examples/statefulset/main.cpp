@@ -7,15 +7,13 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/words.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/kube/objects.hpp"
-#include "ballast/operators/cli/sides.hpp"
+#include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/cli/system.hpp"
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "ballast/operators/plan/kube_gates.hpp"
-#include "ballast/operators/plan/pod_state.hpp"
-#include "ballast/operators/plan/ways_out.hpp"
 
 namespace ballast::statefulset {
 namespace {

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs the linters on the code that CI is responsible for.
 
-tidy:   clang-tidy on every source and header changed since the last release, and on new C++ tests.
+tidy:   clang-tidy on every source and header changed since the last release, and on new C++ tests. Lines that are older than the
+        present modules are left out, because many of them predate the checks.
 python: ruff on new Python files, and mypy on those outside tests/.
 
 A file is new if it was added after these checks were introduced. PATH arguments narrow the selection.
@@ -42,6 +43,17 @@ def last_release() -> str:
     return os.environ.get("BALLAST_BASE") or (releases[-1].read_text().strip() if releases else BEFORE_CHECKS)
 
 
+def regrouping() -> str:
+    """The commit that moved all code into the present modules."""
+    return git("log", "--diff-filter=A", "--format=%H", "--", "cmake/forwarders.tsv")[-1]
+
+
+def newer_lines(file: str, base: str) -> list[list[int]]:
+    """The first and the last number of each run of lines that was written after the commit `base`."""
+    runs = [re.match(r"@@ \S+ \+(\d+)(?:,(\d+))?", line) for line in git("diff", "--unified=0", "--no-renames", base, "--", file)]
+    return [[int(run[1]), int(run[1]) + int(run[2] or 1) - 1] for run in runs if run and run[2] != "0"]
+
+
 def compiler_flags(build: pathlib.Path) -> list[str]:
     """The include paths and definitions of all targets together."""
     flags = {"-std=c++20": None, f"-I{pathlib.Path('tests').resolve()}": None}
@@ -62,12 +74,12 @@ def directory_of(file: str) -> str:
     return os.path.dirname(file.replace("include/ballast/", "src/", 1))
 
 
-def tidy_unit(unit: str, files: list[str], build: pathlib.Path, flags: list[str]) -> bool:
+def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, flags: list[str]) -> bool:
     # The analyzer looks into included sources only if the file's name contains "UnifiedSource".
     joined = build / "tidy" / f"UnifiedSource-{unit.replace('/', '-')}.cpp"
     joined.parent.mkdir(exist_ok=True)
     joined.write_text("".join(f'#include "{pathlib.Path(file).resolve()}"\n' for file in files))
-    only = json.dumps([{"name": file} for file in files])
+    only = json.dumps([{"name": file} | ({"lines": lines[file]} if file in lines else {}) for file in files])
     command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", f"--line-filter={only}", str(joined)]
     done = subprocess.run([*command, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
     if done.returncode != 0:
@@ -75,7 +87,7 @@ def tidy_unit(unit: str, files: list[str], build: pathlib.Path, flags: list[str]
     return done.returncode == 0
 
 
-def lint_cpp(files: list[str], build: pathlib.Path, jobs: int) -> bool:
+def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, jobs: int) -> bool:
     """Files that are compiled together are linted together, because most of the time goes into the headers that they share."""
     compiled = compiled_sources(build)
     position = {source: index for index, source in enumerate(compiled)}
@@ -86,7 +98,7 @@ def lint_cpp(files: list[str], build: pathlib.Path, jobs: int) -> bool:
         units.setdefault(unit, []).append(file)
     flags = compiler_flags(build)
     with ThreadPoolExecutor(jobs) as pool:
-        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], build, flags), units))
+        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags), units))
     print(f"clang-tidy: {len(files)} files in {len(units)} units, of which {sum(results)} passed")
     return all(results)
 
@@ -107,15 +119,21 @@ def main() -> int:
     parser.add_argument("paths", nargs="*", metavar="PATH")
     args = parser.parse_args()
     os.chdir(git("rev-parse", "--show-toplevel")[0])
+    lines: dict[str, list[list[int]]] = {}
     if args.linter == "python":
         files = changed(BEFORE_CHECKS, "A", "*.py")
     else:
         sources = [f"{directory}/*.[ch]pp" for directory in ("src", "include", "examples")]
         files = git("ls-files", *sources) if args.all else changed(last_release(), "d", *sources)
+        if not args.all:
+            moved = regrouping()
+            older = set(git("ls-tree", "-r", "--name-only", moved))
+            lines = {file: newer_lines(file, moved) for file in set(changed(moved, "M", *sources)) & older}
+            files = [file for file in files if lines.get(file) or file not in older]
         files += changed(BEFORE_CHECKS, "A", "tests/*.[ch]pp")
     prefixes = tuple(args.paths) or ("",)
     files = [file for file in files if file.startswith(prefixes) or directory_of(file).startswith(prefixes)]
-    return 0 if (lint_python(files) if args.linter == "python" else lint_cpp(files, args.build, args.jobs)) else 1
+    return 0 if (lint_python(files) if args.linter == "python" else lint_cpp(files, lines, args.build, args.jobs)) else 1
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/cli/option_makers.hpp"
+#include "ballast/cli/option_table.hpp"
 #include "ballast/cli/plan_files.hpp"
 #include "ballast/cli/plan_output.hpp"
 #include "ballast/core/value.hpp"

@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// How a plan is printed, and the files that are written beside it.
 #include "ballast/cli/plan_output.hpp"
-
-#include "../report/review.hpp"
-#include "ballast/cli/option_makers.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/plan/unplanned.hpp"
-#include "ballast/report/plan_json.hpp"
-#include "ballast/report/render.hpp"
-#include "ballast/report/summary.hpp"
-#include "option_table.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>
+
+#include "ballast/cli/option_table.hpp"
+#include "ballast/cli/plan_files.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/plan/estimate.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "cli/option_table.hpp"
+#include "report/checks.hpp"
 
 namespace ballast::cli {
 namespace {
@@ -171,6 +173,76 @@ int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool,
   const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary};
   const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
   return status == kDone ? status_of(plan, output) : status;
+}
+
+OptionTable plan_file_rows(PlanFiles& files, const std::string& planning,
+                           const std::string& gated) {
+  // clang-format off
+  return {
+      TableRow{"save-plan", planning + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.plan, "FILE", "file"),
+       "also save the plan as JSON in FILE"}.for_one_cluster(),
+      TableRow{"metrics", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No, field::text(files.metrics, "FILE", "file"),
+       "write Prometheus metrics to FILE"}.for_one_cluster(),
+      {"quiet-if-nothing", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No, field::flag(files.quiet_if_nothing),
+       "print nothing if there is nothing to do"},
+  };
+  // clang-format on
+}
+
+std::vector<Option> plan_file_options(PlanFiles& files) {
+  return subcommand_options(plan_file_rows(files, "all", "all"));
+}
+
+Status write_plan_files(const plan::Plan& plan, const PlanFiles& files) {
+  if (!files.plan.empty()) {
+    if (auto written = write_file(files.plan, report::plan_to_json(plan)); !written) return written;
+  }
+  if (files.metrics.empty()) return {};
+  return report::write_plan_metrics(plan, files.metrics);
+}
+
+bool is_nothing(const plan::Plan& plan) {
+  return plan.result == plan::Outcome::NoChange && plan.steps.empty() && plan.blocked.empty();
+}
+
+namespace {
+
+std::string text_of(const Value& value) {
+  if (const auto* flag = value.get<bool>()) return *flag ? "true" : "false";
+  if (const auto* integer = value.get<std::int64_t>()) return std::to_string(*integer);
+  if (const auto* number = value.get<double>()) return plain(*number);
+  const auto* text = value.get<std::string>();
+  return text == nullptr ? "" : *text;
+}
+
+void add_option(std::vector<std::string>& words, std::string name, const Value& value) {
+  std::ranges::replace(name, '_', '-');
+  if (const auto* list = value.get<ValueList>()) {
+    for (const Value& item : *list) add_option(words, name, item);
+    return;
+  }
+  const bool is_flag = value == Value(true);
+  words.push_back("--" + name + (is_flag ? "" : "=" + text_of(value)));
+}
+
+bool says_the_wish(const std::string& word) {
+  return word.starts_with("--set=") || word.starts_with("--desired=");
+}
+
+}  // namespace
+
+std::vector<std::string> planner_words(const plan::Plan& plan,
+                                       const std::vector<std::string>& given) {
+  std::vector<std::string> words;
+  if (!plan.profile.empty()) words.push_back("--profile=" + plan.profile);
+  const bool has_wish = std::ranges::any_of(given, says_the_wish);
+  if (const auto* options = plan.options.get<ValueMap>()) {
+    for (const auto& [name, value] : *options) {
+      if (name != "set" || !has_wish) add_option(words, name, value);
+    }
+  }
+  words.insert(words.end(), given.begin(), given.end());
+  return words;
 }
 
 }  // namespace ballast::cli

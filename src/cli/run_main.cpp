@@ -1,28 +1,80 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// What surrounds the run of every tool: its streams, its memory and its busy line.
 #include "ballast/cli/run_main.hpp"
-#include "ballast/core/file.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/core/wrap_width.hpp"
-#include "ballast/report/plan_json.hpp"
-#include "busy_line.hpp"
-#include "heap.hpp"
-
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
+#include <condition_variable>
 #include <csignal>
+#include <cstdint>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <exception>
-#include <fcntl.h>
+#include <initializer_list>
+#include <mutex>
 #include <new>
-#include <unistd.h>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/version.hpp"
+#include "ballast/core/wrap_width.hpp"
+#include "ballast/report/formats.hpp"
 
 namespace ballast::cli {
+
+// A line on the terminal that shows that a silent tool is still computing.
+
+/// While this exists and standard error is a terminal, "TOOL: working, 5 s" appears once the tool
+/// has run for two seconds and computed for one without printing. Waiting for input or for another
+/// program does not count. There is at most one at a time.
+class BusyLine {
+ public:
+  explicit BusyLine(std::string tool);
+  BusyLine(const BusyLine&) = delete;
+  BusyLine& operator=(const BusyLine&) = delete;
+  ~BusyLine();
+
+  /// Call before `text` is written. This erases the line and keeps
+  /// it away while the returned lock is held.
+  [[nodiscard]] static std::unique_lock<std::mutex> make_way(int descriptor, std::string_view text);
+
+ private:
+  void watch();
+  void erase();
+
+  std::string tool_;
+  std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  std::mutex mutex_;  ///< guards the members below
+  std::condition_variable wake_;
+  std::clock_t last_output_ = std::clock();
+  bool is_line_free_ = true;  ///< the last output ended with a newline
+  bool is_shown_ = false;
+  bool is_over_ = false;
+  std::thread watcher_;
+};
+
+// The memory of a whole process: for programs, never for libraries.
+
+/// Asks for huge pages for the heap beyond its first megabytes: a quarter of the time for a large
+/// snapshot goes into getting small ones. Only what is used is taken; where the system or its
+/// library cannot, nothing changes.
+void prefer_huge_pages();
+
 namespace {
 
 /// 0, or errno of the write that failed.
@@ -199,6 +251,107 @@ bool is_colour_wanted() {
   const char* terminal = std::getenv("TERM");
   const bool is_dumb = terminal != nullptr && std::string_view(terminal) == "dumb";
   return ::isatty(STDOUT_FILENO) == 1 && !is_set("NO_COLOR") && !is_dumb;
+}
+
+}  // namespace ballast::cli
+
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
+
+namespace ballast::cli {
+
+void prefer_huge_pages() {
+#if defined(__GLIBC__) && defined(MADV_HUGEPAGE)
+  constexpr std::size_t kPage = std::size_t{2} << 20U;
+  constexpr std::size_t kAhead = 64 * kPage;
+  // Addresses that are taken ahead would count against a limit.
+  for (const auto what : {RLIMIT_AS, RLIMIT_DATA}) {
+    rlimit limit{};
+    if (getrlimit(what, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY) return;
+  }
+  // The heap grows once by that much, and keeps it.
+  if (mallopt(M_MMAP_THRESHOLD, 2 * kPage) == 0 || mallopt(M_TOP_PAD, kAhead) == 0) return;
+  char* const before = static_cast<char*>(sbrk(0));
+  void* const volatile block = std::malloc(kPage);
+  std::free(block);
+  const char* const after = static_cast<char*>(sbrk(0));
+  if (static_cast<std::size_t>(after - before) < kAhead / 2) return;  // another allocator
+  char* const first = before + (2 * kPage - reinterpret_cast<std::uintptr_t>(before) % kPage);
+  static_cast<void>(madvise(first, static_cast<std::size_t>(after - first), MADV_HUGEPAGE));
+#endif
+}
+
+}  // namespace ballast::cli
+
+namespace ballast::cli {
+namespace {
+
+constexpr std::string_view kEraseLine = "\r\x1b[K";
+constexpr std::clock_t kSilentTime = CLOCKS_PER_SEC;
+constexpr std::chrono::seconds kQuietStart{2};
+constexpr std::chrono::milliseconds kRefresh{250};
+
+BusyLine*& current_busy_line() {
+  static BusyLine* line = nullptr;
+  return line;
+}
+
+void show_on_terminal(std::string_view text) {
+  static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
+}
+
+}  // namespace
+
+BusyLine::BusyLine(std::string tool) : tool_(std::move(tool)) {
+  if (::isatty(STDERR_FILENO) != 1) return;
+  try {
+    watcher_ = std::thread([this] { watch(); });
+    current_busy_line() = this;
+  } catch (const std::system_error&) {
+    // The tool works just as well without the line.
+  }
+}
+
+BusyLine::~BusyLine() {
+  if (!watcher_.joinable()) return;
+  current_busy_line() = nullptr;
+  {
+    const std::lock_guard lock(mutex_);
+    is_over_ = true;
+    erase();
+  }
+  wake_.notify_one();
+  watcher_.join();
+}
+
+void BusyLine::erase() {
+  if (std::exchange(is_shown_, false)) show_on_terminal(kEraseLine);
+}
+
+std::unique_lock<std::mutex> BusyLine::make_way(int descriptor, std::string_view text) {
+  BusyLine* line = current_busy_line();
+  if (line == nullptr || text.empty()) return {};
+  std::unique_lock lock(line->mutex_);
+  // A pipe may lead to the same terminal, so any output erases the line.
+  line->erase();
+  line->last_output_ = std::clock();
+  if (::isatty(descriptor) == 1)
+    line->is_line_free_ = text.ends_with('\n') || text.ends_with(kEraseLine);
+  return lock;
+}
+
+void BusyLine::watch() {
+  std::unique_lock lock(mutex_);
+  while (!wake_.wait_for(lock, kRefresh, [this] { return is_over_; })) {
+    const auto elapsed = std::chrono::steady_clock::now() - start_;
+    if (!is_line_free_ || elapsed < kQuietStart || std::clock() - last_output_ < kSilentTime)
+      continue;
+    show_on_terminal(
+        fmt::format("{}{}: working, {} s", kEraseLine, tool_,
+                    std::chrono::duration_cast<std::chrono::seconds>(elapsed).count()));
+    is_shown_ = true;
+  }
 }
 
 }  // namespace ballast::cli

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The first half of reading a command line: words -> which options with which values, and the
-// syntax errors.
+// Reading a command line.
 #pragma once
-
-#include "ballast/cli/options.hpp"
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "ballast/cli/options.hpp"
+
 namespace ballast::cli {
+
+// The first half of reading a command line: words -> which options with which values, and the
+// syntax errors.
 
 /// Every line of Scan::suggestions starts with this.
 inline constexpr std::string_view kSuggestion = "did you mean";
@@ -40,5 +42,10 @@ Scan scan_words(const std::vector<Option>& table, const std::vector<std::string>
 
 /// Whether the subcommand takes the option. An empty `command` takes all of them.
 bool belongs_to(const Option& option, std::string_view command);
+
+/// Parses the command line of a tool that has subcommands, with CLI11. These tools have no
+/// counterpart in Ganeti htools. Every option in `table` must have a long name.
+Scan parse_subcommands(const Usage& usage, const std::vector<Option>& table,
+                       const std::vector<std::string>& words);
 
 }  // namespace ballast::cli

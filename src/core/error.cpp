@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/utf8.hpp"
+#include "ballast/core/terminal_text.hpp"
 
 namespace ballast {
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/core/file.hpp"
-#include "ballast/core/writable.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -17,7 +16,7 @@
 #include <set>
 #include <utility>
 
-#include "blocked_signals.hpp"
+#include "core/portable.hpp"
 
 namespace ballast {
 namespace {

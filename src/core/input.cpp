@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// The input layer of all tools.
 #include "ballast/core/input.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <zlib.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <cstdint>
 #include <cstdlib>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string_view>
 #include <utility>
+
+#include "ballast/core/terminal_text.hpp"
 
 namespace ballast {
 namespace {
@@ -79,6 +86,137 @@ Result<std::string> read_input(const std::string& path) {
   auto text = read_input_raw(path);
   if (!text) return fail(describe_file_error(path, text.error()));
   return std::move(*text);
+}
+
+namespace {
+
+using namespace std::literals;
+using Decoded = tl::expected<std::string, std::string>;
+
+constexpr std::string_view kGzipMagic = "\x1f\x8b";
+constexpr std::string_view kUtf8Bom = "\xef\xbb\xbf";
+
+struct UnsupportedFormat {
+  std::string_view magic;
+  std::string_view cause;
+};
+
+constexpr auto kUnsupportedFormats = std::to_array<UnsupportedFormat>({
+    {"\xff\xfe\0\0"sv, "the file is UTF-32; save it as UTF-8"},
+    {"\0\0\xfe\xff"sv, "the file is UTF-32; save it as UTF-8"},
+    {"\xfd\x37zXZ", "the file is compressed with xz; decompress it first"},
+    {"\x28\xb5\x2f\xfd", "the file is compressed with zstd; decompress it first"},
+    {"BZh91AY&SY", "the file is compressed with bzip2; decompress it first"},
+    {"PK\x03\x04", "the file is a zip archive; extract it first"},
+    {kGzipMagic, "the file is compressed with gzip twice; decompress it first"},
+});
+
+/// Concatenated gzip members are one file, as they are for gunzip.
+Decoded gunzip(std::string bytes, std::size_t max_bytes) {
+  constexpr int kGzipOnly = 16;
+  z_stream stream{};
+  if (inflateInit2(&stream, MAX_WBITS + kGzipOnly) != Z_OK)
+    return tl::unexpected("there is not enough memory to decompress the file"s);
+  const std::unique_ptr<z_stream, int (*)(z_streamp)> closer(&stream, inflateEnd);
+  std::string text;
+  std::array<char, 1U << 16U> buffer{};
+  text.reserve(buffer.size());
+  for (std::size_t offset = 0;;) {
+    const auto offered = static_cast<uInt>(std::min(bytes.size() - offset, buffer.size()));
+    stream.next_in = reinterpret_cast<Bytef*>(bytes.data() + offset);
+    stream.avail_in = offered;
+    stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
+    stream.avail_out = buffer.size();
+    const int status = inflate(&stream, Z_NO_FLUSH);
+    if (status == Z_BUF_ERROR) return tl::unexpected("the gzip data is truncated"s);
+    if (status != Z_OK && status != Z_STREAM_END)
+      return tl::unexpected("the gzip data is damaged"s);
+    offset += offered - stream.avail_in;
+    const std::size_t produced = buffer.size() - stream.avail_out;
+    if (produced > max_bytes - text.size()) {
+      return tl::unexpected(
+          fmt::format("the decompressed file exceeds the input limit of {} MiB; "
+                      "BALLAST_MAX_INPUT_MIB raises it",
+                      max_bytes >> 20U));
+    }
+    text.append(buffer.data(), produced);
+    if (status != Z_STREAM_END) continue;
+    if (offset == bytes.size()) return text;
+    inflateReset(&stream);
+  }
+}
+
+Decoded utf16_to_utf8(std::string_view bytes, bool is_big_endian) {
+  if (bytes.size() % 2 != 0) return tl::unexpected("the UTF-16 text ends in half a character"s);
+  const auto unit = [&](std::size_t at) -> char32_t {
+    const char32_t first = static_cast<unsigned char>(bytes[at]);
+    const char32_t second = static_cast<unsigned char>(bytes[at + 1]);
+    return is_big_endian ? first << 8U | second : second << 8U | first;
+  };
+  std::string text;
+  text.reserve(bytes.size() / 2);
+  for (std::size_t at = 0; at < bytes.size(); at += 2) {
+    char32_t code = unit(at);
+    if ((code & 0xFC00U) == 0xD800U && at + 2 < bytes.size() &&
+        (unit(at + 2) & 0xFC00U) == 0xDC00U) {
+      at += 2;
+      code = 0x10000U + ((code & 0x3FFU) << 10U) + (unit(at) & 0x3FFU);
+    } else if ((code & 0xF800U) == 0xD800U) {
+      return tl::unexpected(fmt::format("line {} of the UTF-16 text has an unpaired surrogate",
+                                        std::ranges::count(text, '\n') + 1));
+    }
+    append_utf8(text, code);
+  }
+  return text;
+}
+
+/// Without a byte order mark, UTF-16 shows itself by the zero bytes of its first ASCII characters.
+bool alternates_with_zeros(std::string_view bytes, std::size_t zero_parity) {
+  constexpr std::size_t kSample = 8;
+  if (bytes.size() < kSample) return false;
+  for (std::size_t i = 0; i < kSample; ++i) {
+    if ((bytes[i] == '\0') != (i % 2 == zero_parity)) return false;
+  }
+  return true;
+}
+
+Decoded to_utf8(std::string bytes) {
+  for (const auto& [magic, cause] : kUnsupportedFormats) {
+    if (bytes.starts_with(magic)) return tl::unexpected(std::string(cause));
+  }
+  if (bytes.starts_with("\xff\xfe") || alternates_with_zeros(bytes, 1))
+    return utf16_to_utf8(bytes, false);
+  if (bytes.starts_with("\xfe\xff") || alternates_with_zeros(bytes, 0))
+    return utf16_to_utf8(bytes, true);
+  return bytes;
+}
+
+/// Drops carriage returns before a line feed, and byte order marks at the start of any line, where
+/// concatenating files leaves them.
+void normalize_lines(std::string& text) {
+  if (text.find('\r') == std::string::npos && text.find(kUtf8Bom) == std::string::npos) return;
+  std::size_t size = 0;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    std::string_view line(text.data() + begin, end - begin);
+    while (line.starts_with(kUtf8Bom)) line.remove_prefix(kUtf8Bom.size());
+    while (end < text.size() && line.ends_with('\r')) line.remove_suffix(1);
+    std::string::traits_type::move(text.data() + size, line.data(), line.size());
+    size += line.size();
+    if (end < text.size()) text[size++] = '\n';
+    begin = end + 1;
+  }
+  text.resize(size);
+}
+
+}  // namespace
+
+Decoded decode_input(std::string bytes, std::size_t max_bytes) {
+  Decoded text = std::move(bytes);
+  if (text->starts_with(kGzipMagic)) text = gunzip(std::move(*text), max_bytes);
+  if (text) text = to_utf8(std::move(*text));
+  if (text) normalize_lines(*text);
+  return text;
 }
 
 }  // namespace ballast

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// Operations on strings, and small pieces of sentences.
 #include "ballast/core/strings.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <array>
 #include <cctype>
+#include <numeric>
+#include <vector>
 
-#include "ballast/core/utf8.hpp"
+#include "ballast/core/terminal_text.hpp"
 
 namespace ballast {
 namespace {
@@ -100,6 +106,79 @@ std::string lower_case(std::string_view text) {
   std::string result(text);
   for (char& c : result) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return result;
+}
+
+bool matches_glob(std::string_view pattern, std::string_view text) {
+  std::size_t p = 0;
+  std::size_t t = 0;
+  std::size_t star = std::string_view::npos;  // the last one met, and where its text ends
+  std::size_t end = 0;
+  while (t < text.size()) {
+    if (p < pattern.size() && pattern[p] == '*') {
+      star = p++;
+      end = t;
+    } else if (p < pattern.size() && (pattern[p] == '?' || pattern[p] == text[t])) {
+      ++p;
+      ++t;
+    } else if (star != std::string_view::npos) {
+      p = star + 1;
+      t = ++end;
+    } else {
+      return false;
+    }
+  }
+  while (p < pattern.size() && pattern[p] == '*') ++p;
+  return p == pattern.size();
+}
+
+std::string counted(std::int64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string key_in_words(std::string_view key) {
+  std::string words(key);
+  std::ranges::replace(words, '_', ' ');
+  return words;
+}
+
+std::size_t edit_distance(std::string_view a, std::string_view b) {
+  std::vector<std::size_t> row(b.size() + 1);
+  std::iota(row.begin(), row.end(), std::size_t{0});
+  for (std::size_t i = 1; i <= a.size(); ++i) {
+    std::size_t diagonal = row[0];
+    row[0] = i;
+    for (std::size_t j = 1; j <= b.size(); ++j) {
+      const std::size_t replaced = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
+      diagonal = row[j];
+      row[j] = std::min({row[j] + 1, row[j - 1] + 1, replaced});
+    }
+  }
+  return row[b.size()];
+}
+
+std::optional<std::string_view> nearest(std::string_view word,
+                                        std::span<const std::string_view> known,
+                                        std::size_t most_changes) {
+  std::optional<std::string_view> best;
+  std::size_t fewest = most_changes + 1;
+  for (const std::string_view candidate : known) {
+    const std::size_t changes = edit_distance(word, candidate);
+    if (changes >= fewest || changes >= candidate.size()) continue;
+    fewest = changes;
+    best = candidate;
+  }
+  return best;
+}
+
+std::string did_you_mean(std::string_view word, std::span<const std::string_view> known) {
+  const auto meant = nearest(word, known);
+  return meant ? fmt::format("; did you mean \"{}\"?", *meant) : "";
+}
+
+std::string listed(std::span<const std::string> names, std::size_t shown) {
+  const std::size_t count = std::min(shown, names.size());
+  std::string text = join(names.first(count), ", ");
+  return count == names.size() ? text : fmt::format("{} and {} more", text, names.size() - count);
 }
 
 }  // namespace ballast

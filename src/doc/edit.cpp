@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// Changes to trees: assignments, patches and differences.
 #include "ballast/doc/edit.hpp"
 
 #include <fmt/format.h>
@@ -282,6 +283,20 @@ Differences differences(const Tree& before, const Tree& after) {
   compare("", before, after, changed, removed);
   std::ranges::move(removed, std::back_inserter(changed));
   return changed;
+}
+
+Tree merged(const Tree& base, const Tree& over) {
+  if (!over.is_map()) return over;
+  Tree result = base.is_map() ? base : Tree::map({}, over.place());
+  for (const auto& [key, value] : over.entries()) {
+    if (value.is_null()) {
+      result.erase(key);
+      continue;
+    }
+    const Tree* old = result.find(key);
+    result.set(key, merged(old == nullptr ? Tree() : *old, value));
+  }
+  return result;
 }
 
 }  // namespace ballast::doc

@@ -5,12 +5,11 @@
 #include <cmath>
 
 #include "ballast/core/contains.hpp"
-#include "ballast/core/decimal.hpp"
-#include "ballast/core/json_string.hpp"
 #include "ballast/core/json_writer.hpp"
-#include "ballast/core/visible.hpp"
-#include "kubectl_scalars.hpp"
-#include "reader.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "doc/manifest.hpp"
+#include "doc/reader.hpp"
 
 namespace ballast::doc {
 namespace {

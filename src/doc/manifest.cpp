@@ -1,13 +1,30 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/manifest.hpp"
+// YAML and JSON as kubectl and Helm read them.
+#include "doc/manifest.hpp"
 
 #include <fmt/format.h>
+#include <yaml-cpp/binary.h>
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/parser.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cmath>
+#include <deque>
+#include <map>
+#include <sstream>
 
-#include "ballast/core/decimal.hpp"
-#include "reader.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/error.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/doc/manifest.hpp"
+#include "ballast/doc/repeated_keys.hpp"
+#include "ballast/doc/tree.hpp"
+#include "doc/reader.hpp"
+#include "doc/yaml_reader.hpp"
 
 namespace ballast::doc {
 namespace {
@@ -95,6 +112,181 @@ Result<std::vector<Tree>> parse_manifests(std::string_view text, const std::stri
 
 Result<std::vector<Tree>> parse_yaml_as_strings(std::string_view text, const std::string& file) {
   return read_yaml(text, file, Dialect::Strings);
+}
+
+namespace {
+
+constexpr auto kYesWords =
+    std::to_array<std::string_view>({"y", "Y", "yes", "Yes", "YES", "on", "On", "ON"});
+constexpr auto kNoWords =
+    std::to_array<std::string_view>({"n", "N", "no", "No", "NO", "off", "Off", "OFF"});
+
+/// An integer literal of Go that fits in 64 bits.
+std::optional<Tree> go_integer(std::string_view text) {
+  const bool is_negative = text.starts_with('-');
+  const bool has_sign = is_negative || text.starts_with('+');
+  if (has_sign) text.remove_prefix(1);
+  int base = 10;
+  if (text.size() > 1 && text[0] == '0') {
+    constexpr std::array kBases{16, 16, 8, 8, 2, 2};
+    const std::size_t prefix = std::string_view("xXoObB").find(text[1]);
+    base = prefix < kBases.size() ? kBases[prefix] : 8;
+    text.remove_prefix(prefix < kBases.size() ? 2 : 1);
+  }
+  std::uint64_t value = 0;
+  const char* end = text.data() + text.size();
+  const auto [stop, error] = std::from_chars(text.data(), end, value, base);
+  constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
+  const bool overflows = has_sign && value > (is_negative ? kSignBit : kSignBit - 1);
+  if (error != std::errc{} || stop != end || overflows) return std::nullopt;
+  return Tree::integer(fmt::format("{}{}", is_negative && value != 0 ? "-" : "", value));
+}
+
+Result<Tree> decode_binary(const std::string& text) {
+  const std::vector<unsigned char> bytes = YAML::DecodeBase64(text);
+  std::string decoded(bytes.begin(), bytes.end());
+  if (decoded.empty() != text.empty() || first_invalid_utf8(decoded) != std::string::npos)
+    return fail("expected UTF-8 text in base64 after the tag !!binary");
+  return Tree::string(std::move(decoded));
+}
+
+}  // namespace
+
+Tree kubectl_plain(const std::string& text) {
+  const std::string_view first = std::string_view(text).substr(0, 1);
+  if (first.find_first_of("yYnNoO") == 0 && (contains(kYesWords, text) || contains(kNoWords, text)))
+    return Tree::boolean(contains(kYesWords, text));
+  const bool may_be_number = first.find_first_of("+-.0123456789") == 0;
+  if (!may_be_number) return resolve_plain(text);
+  std::string digits = text;
+  if (!text.starts_with("._")) std::erase(digits, '_');
+  if (auto integer = go_integer(digits)) return std::move(*integer);
+  // Floats remain, and decimal integers such as 09. Unlike kubectl, we keep all digits of one that
+  // exceeds 64 bits, so that the error about its range can show it.
+  if (digits.find_first_of("xo") != std::string::npos) return Tree::string(text);
+  const Tree number = resolve_plain(std::move(digits));
+  return number.as_double() ? number : Tree::string(text);
+}
+
+Result<Tree> kubectl_tagged(const std::string& tag, const std::string& text) {
+  using Kind = Tree::Kind;
+  if (tag == "?") return kubectl_plain(text);
+  const std::string name = tag.starts_with(kCoreTag) ? tag.substr(kCoreTag.size()) : "";
+  if (name == "binary") return decode_binary(text);
+  Tree node = kubectl_plain(text);
+  if (name == "float" && node.kind() == Kind::Integer) return Tree::floating(node.text());
+  constexpr auto kTyped = std::to_array<std::pair<std::string_view, Kind>>(
+      {{"null", Kind::Null}, {"bool", Kind::Bool}, {"int", Kind::Integer}, {"float", Kind::Float}});
+  for (const auto& [typed, kind] : kTyped) {
+    if (name != typed) continue;
+    if (node.kind() == kind) return node;
+    return fail(fmt::format("the value does not match the tag !!{}", name));
+  }
+  return Tree::string(text);
+}
+
+std::string kubectl_key(const Tree& scalar) {
+  const auto value = scalar.kind() == Tree::Kind::Float ? scalar.as_double() : std::nullopt;
+  if (!value || !std::isfinite(*value)) return scalar.text();
+  std::array<char, 32> buffer{};
+  const auto written = std::to_chars(buffer.data(), buffer.data() + buffer.size(),
+                                     static_cast<float>(*value), std::chars_format::general);
+  return {buffer.data(), written.ptr};
+}
+
+namespace {
+
+/// An entry of a mapping, from its key up to the next key.
+struct OverriddenEntry {
+  std::string key;
+  YAML::Mark start;
+  int end = 0;
+  int overriding_line = 0;
+};
+
+class RepeatFinder : public YAML::EventHandler {
+ public:
+  std::vector<OverriddenEntry> found;
+
+  void OnDocumentStart(const YAML::Mark& mark) override {
+    // After a stray comma, the parser would report empty documents for ever.
+    if (mark.pos <= document_start_) throw YAML::ParserException(mark, "no progress");
+    document_start_ = mark.pos;
+  }
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark& /*mark*/, YAML::anchor_t /*anchor*/) override { starts_key(); }
+  void OnAlias(const YAML::Mark& /*mark*/, YAML::anchor_t /*anchor*/) override { starts_key(); }
+  void OnSequenceStart(const YAML::Mark& /*mark*/, const std::string& /*tag*/,
+                       YAML::anchor_t /*anchor*/, YAML::EmitterStyle::value /*style*/) override {
+    starts_key();
+    open_.emplace_back();
+  }
+  void OnMapStart(const YAML::Mark& /*mark*/, const std::string& /*tag*/, YAML::anchor_t /*anchor*/,
+                  YAML::EmitterStyle::value /*style*/) override {
+    starts_key();
+    open_.emplace_back().is_map = true;
+  }
+  void OnSequenceEnd() override { open_.pop_back(); }
+  void OnMapEnd() override { open_.pop_back(); }
+
+  void OnScalar(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t /*anchor*/,
+                const std::string& text) override {
+    if (!starts_key()) return;
+    Collection& map = open_.back();
+    if (map.last != nullptr) map.last->end = mark.pos;
+    const auto [entry, is_new] = map.entries.try_emplace(text);
+    if (!is_new && text != "<<") {
+      found.push_back(entry->second);
+      found.back().overriding_line = mark.line + 1;
+    }
+    entry->second = {text, mark};
+    map.last = &entry->second;
+  }
+
+ private:
+  struct Collection {
+    bool is_map = false;
+    std::size_t nodes = 0;
+    std::map<std::string, OverriddenEntry> entries;
+    OverriddenEntry* last = nullptr;
+  };
+
+  /// Counts a node. In a mapping, keys and values alternate.
+  bool starts_key() {
+    return !open_.empty() && open_.back().is_map && open_.back().nodes++ % 2 == 0;
+  }
+
+  std::deque<Collection> open_;  ///< a deque does not move its elements, so `last` stays valid
+  int document_start_ = -1;
+};
+
+}  // namespace
+
+std::vector<Remark> drop_repeated_keys(std::string& text, const std::string& file) {
+  const auto strict = parse_documents(text, file);
+  if (strict || !is_duplicate_key(strict.error())) return {};
+  RepeatFinder finder;
+  try {
+    std::istringstream stream(text);
+    YAML::Parser parser(stream);
+    while (parser.HandleNextDocument(finder)) {
+    }
+  } catch (const YAML::Exception&) {
+    return {};
+  }
+  std::string kept = text;
+  std::vector<Remark> assumptions;
+  for (const OverriddenEntry& entry : finder.found) {
+    std::replace_if(
+        kept.begin() + entry.start.pos, kept.begin() + entry.end, [](char c) { return c != '\n'; },
+        ' ');
+    assumptions.push_back(repeated_key(entry.key, file,
+                                       static_cast<std::size_t>(entry.overriding_line),
+                                       static_cast<std::size_t>(entry.start.line) + 1));
+  }
+  if (!parse_documents(kept, file)) return {};
+  text = std::move(kept);
+  return assumptions;
 }
 
 }  // namespace ballast::doc

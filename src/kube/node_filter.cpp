@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "node_filter.hpp"
+#include "kube/node_filter.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,6 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/words.hpp"
 #include "ballast/kube/quantity.hpp"
 
 namespace ballast::kube {

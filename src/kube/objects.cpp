@@ -1,12 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/objects.hpp"
+// Kubernetes objects as kubectl prints them.
+#include "kube/objects.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <iterator>
+#include <span>
 #include <utility>
 
+#include "ballast/core/input.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/doc/manifest.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/kube/objects.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "tree_items.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -222,6 +233,152 @@ Objects read_objects(const std::vector<Tree>& objects, const Complain& complain)
     }
   }
   return result;
+}
+
+namespace {
+
+bool is_list_object(const Tree& document) {
+  const Tree* items = document.find("items");
+  if (items == nullptr || !items->is_list()) return false;
+  const Tree* kind = document.find("kind");
+  return kind == nullptr || kind->text().ends_with("List");
+}
+
+/// metadata.name and metadata.namespace of the object, and of the items where it is a list.
+Status check_object_names(const Tree& document) {
+  for (const std::string_view key : {"name", "namespace"}) {
+    const Tree* name = document.at({"metadata", key});
+    if (name == nullptr || !name->is_scalar() || name->is_null() || name->text().empty()) continue;
+    if (is_object_name(name->text())) continue;
+    return fail(fmt::format(R"(metadata.{}: {}: expected lower case letters, digits, "-" and ".")",
+                            key, quoted(name->text())),
+                name->place());
+  }
+  const Tree* items = document.find("items");
+  if (items == nullptr || !items->is_list()) return {};
+  for (const Tree& item : items->items()) {
+    if (Status status = check_object_names(item); !status) return status;
+  }
+  return {};
+}
+
+/// A saved response often includes what its program wrote to standard error.
+Result<std::vector<Tree>> parse_response(std::string_view text, const std::string& file,
+                                         std::vector<Remark>* repeats) {
+  const auto trimmed = without_notices(text, false);
+  if (trimmed) text = *trimmed;
+  if (const auto error = failed_query(text, file, false)) return fail(*error);
+  auto documents = doc::parse_manifests(text, file, repeats);
+  if (documents) return documents;
+  // kubectl prints the objects that it may read, and then an error about the others.
+  if (const auto error = failed_query(text, file, true)) return fail(*error);
+  const auto rest = without_notices(text, true);
+  return rest ? doc::parse_manifests(*rest, file, repeats) : documents;
+}
+
+}  // namespace
+
+Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file) {
+  return parse_documents(text, file, nullptr);
+}
+
+Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file,
+                                          std::vector<Remark>* repeats) {
+  auto documents = parse_response(text, file, repeats);
+  if (!documents) return documents;
+  for (const Tree& document : *documents) {
+    if (Status status = check_object_names(document); !status) return fail(status.error());
+  }
+  return documents;
+}
+
+Result<std::vector<Tree>> load_documents(const std::string& path) {
+  auto text = read_input(path);
+  if (!text) return fail(text.error());
+  return parse_documents(*text, path == "-" ? "standard input" : path);
+}
+
+std::vector<Tree> flatten_lists(std::vector<Tree> documents) {
+  std::vector<Tree> objects;
+  for (Tree& document : documents) {
+    if (!is_list_object(document)) {
+      objects.push_back(std::move(document));
+      continue;
+    }
+    std::vector<Tree> inner = flatten_lists(std::move(document.find("items")->items()));
+    std::ranges::move(inner, std::back_inserter(objects));
+  }
+  return objects;
+}
+
+namespace {
+
+// In these patterns for the start of a line, "#" stands for a digit.
+constexpr auto kNoticeStarts = std::to_array<std::string_view>(
+    {"Defaulted container ", "Defaulting container name ", "Use 'kubectl describe ",
+     "Warning: ", "WARNING: ", "Unable to use a TTY", "Flag --", "kubectl exec [POD]", "I#### ##:",
+     "W#### ##:", "E#### ##:", "Starting component", "Checking updates for component"});
+constexpr auto kFailureStarts = std::to_array<std::string_view>(
+    {"Error from server", "error: ", "Error: ", "ERROR: ", "The connection to the server ",
+     "Unable to connect ", "No resources found", "command terminated with exit code ",
+     "OCI runtime exec failed", "Failed to ", "Get \"http", "[###] ", "Could not communicate with ",
+     "Unable to read cluster file", "Specified cluster file ", "The database is unavailable"});
+
+bool starts_like(std::string_view line, std::span<const std::string_view> patterns) {
+  const auto matches = [](char wanted, char c) {
+    return wanted == '#' ? c >= '0' && c <= '9' : wanted == c;
+  };
+  return std::ranges::any_of(patterns, [&](std::string_view pattern) {
+    return std::ranges::equal(pattern, line.substr(0, pattern.size()), matches);
+  });
+}
+
+std::string_view line_from(std::string_view text, std::size_t start) {
+  return text.substr(start, text.find('\n', start) - start);
+}
+
+bool is_blank_line(std::string_view line) {
+  return line.find_first_not_of(" \t\r") == std::string_view::npos;
+}
+
+}  // namespace
+
+std::optional<std::string> without_notices(std::string_view text, bool is_anywhere) {
+  std::optional<std::string> rest;
+  std::size_t copied = 0;
+  for (std::size_t start = 0; start < text.size();) {
+    const std::string_view line = line_from(text, start);
+    if (starts_like(line, kNoticeStarts)) {
+      (rest ? *rest : rest.emplace()) += text.substr(copied, start - copied);
+      copied = start + line.size();
+    } else if (!is_anywhere && !is_blank_line(line)) {
+      break;
+    }
+    start += line.size() + 1;
+  }
+  if (rest) *rest += text.substr(copied);
+  return rest;
+}
+
+std::optional<Error> failed_query(std::string_view text, const std::string& file,
+                                  bool is_anywhere) {
+  constexpr std::size_t kLongestQuote = 200;
+  for (std::size_t start = 0, number = 1; start < text.size(); ++number) {
+    const std::string_view line = line_from(text, start);
+    if (starts_like(line, kFailureStarts)) {
+      return Error{fmt::format("the query that wrote this file failed. Repeat it, or leave the "
+                               "file out. It printed: {}",
+                               visible(line.substr(0, std::min(line.find('\r'), kLongestQuote)))),
+                   {file, number, 1},
+                   Fault::Input,
+                   kFailedQuery};
+    }
+    // pd-ctl prints its usage before some errors.
+    is_anywhere = is_anywhere || line.starts_with("Usage:");
+    if (!is_anywhere && !is_blank_line(line)) break;
+    start += line.size() + 1;
+  }
+  return std::nullopt;
 }
 
 }  // namespace ballast::kube

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/scheduler.hpp"
+// The model of kube-scheduler.
+#include "kube/scheduler.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
-#include "node_chooser.hpp"
-#include "node_filter.hpp"
+#include "ballast/kube/scheduler.hpp"
+#include "kube/node_filter.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -276,6 +279,111 @@ std::vector<Remark> Scheduler::assumptions() const {
                   "quotas, LimitRanges, admission webhooks and volume attach limits do not block "
                   "or enlarge the pods"});
   return list;
+}
+
+namespace {
+
+/// Random probes may add this small share to the cost of filtering all nodes.
+constexpr std::size_t kNodesPerProbe = 16;
+
+double free_share(const Machine& node, const NodeLoad& load) {
+  const auto share = [](std::int64_t free, std::int64_t total) {
+    return total > 0 ? static_cast<double>(free) / static_cast<double>(total) : 0.0;
+  };
+  return share(amount_of(load.free, "cpu"), node.cpu_milli) +
+         share(amount_of(load.free, "memory"), node.memory_bytes);
+}
+
+}  // namespace
+
+std::optional<std::size_t> NodeChooser::best(const PodRules& pod, std::optional<std::size_t> former,
+                                             const std::function<bool(std::size_t)>& is_feasible) {
+  if (strategy_ == kSpreadGroup)
+    return former && is_feasible(*former) ? former : order_.best(pod.group, is_feasible);
+  std::optional<std::size_t> chosen;
+  double highest = 0;
+  for (std::size_t node = 0; node < nodes_.size(); ++node) {
+    const double share = free_share(nodes_[node], loads_[node]);
+    const double score = strategy_ == kLeastAllocated ? share : -share;
+    if ((chosen && score <= highest) || !is_feasible(node)) continue;
+    chosen = node;
+    highest = score;
+  }
+  return chosen;
+}
+
+std::optional<std::size_t> NodeChooser::choose(const PodRules& pod, const NodeFilter& filter,
+                                               std::optional<std::size_t> bound,
+                                               std::optional<std::size_t> former) {
+  const bool is_random = strategy_ > kMostAllocated;
+  // An extender compares the feasible nodes with each other, so it needs all of them.
+  if (!bound && !policy_.extender) {
+    if (!is_random) return best(pod, former, [&](std::size_t i) { return filter.accepts(i); });
+    // Rejection sampling gives every feasible node the same chance.
+    for (std::size_t probe = 0; probe < nodes_.size() / kNodesPerProbe; ++probe) {
+      if (const std::size_t node = random_() % nodes_.size(); filter.accepts(node)) return node;
+    }
+  }
+  std::vector<std::size_t> feasible = bound ? std::vector<std::size_t>() : filter.feasible_nodes();
+  if (bound && filter.refusal(*bound).empty()) feasible.push_back(*bound);
+  if (policy_.extender) policy_.extender(nodes_, loads_, feasible);
+  if (feasible.empty()) return std::nullopt;
+  if (is_random) return feasible[random_() % feasible.size()];
+  if (feasible.size() == 1) return feasible.front();
+  std::ranges::sort(feasible);
+  return best(pod, former, [&](std::size_t i) { return std::ranges::binary_search(feasible, i); });
+}
+
+SpreadOrder::Rank SpreadOrder::rank_of(std::size_t node) const {
+  static const std::string kMemory = "memory";
+  static const std::string kCpu = "cpu";
+  const NodeLoad& load = loads_[node];
+  return {amount_of(load.groups, group_), amount_of(load.free, kMemory), amount_of(load.free, kCpu),
+          nodes_[node].name, node};
+}
+
+void SpreadOrder::rank_all() {
+  // Without a key, all nodes are in one domain. A node that lacks the label is its own domain.
+  domain_of_.assign(nodes_.size(), 0);
+  std::map<std::string_view, std::size_t> domains;
+  for (std::size_t i = 0; i < nodes_.size() && !spread_key_.empty(); ++i) {
+    const auto label = nodes_[i].labels.find(spread_key_);
+    const std::string& name = label == nodes_[i].labels.end() ? nodes_[i].name : label->second;
+    domain_of_[i] = domains.try_emplace(name, domains.size()).first->second;
+  }
+  pods_by_domain_.assign(std::max<std::size_t>(domains.size(), 1), 0);
+  ranks_.clear();
+  ranks_.reserve(nodes_.size());
+  for (std::size_t i = 0; i < nodes_.size(); ++i)
+    pods_by_domain_[domain_of_[i]] += ranks_.emplace_back(rank_of(i)).pods;
+  std::stable_sort(ranks_.begin(), ranks_.end());
+}
+
+void SpreadOrder::update(std::size_t node) {
+  if (ranks_.empty()) return;
+  const auto before = std::ranges::find(ranks_, node, &Rank::node);
+  assert(before != ranks_.end());
+  const Rank after = rank_of(node);
+  pods_by_domain_[domain_of_[node]] += after.pods - before->pods;
+  ranks_.erase(before);
+  ranks_.insert(std::lower_bound(ranks_.begin(), ranks_.end(), after), after);
+}
+
+std::optional<std::size_t> SpreadOrder::best(const std::string& group,
+                                             const std::function<bool(std::size_t)>& is_feasible) {
+  if (ranks_.empty() || group != group_) {
+    group_ = group;
+    rank_all();
+  }
+  const auto pods_near = [&](std::size_t node) { return pods_by_domain_[domain_of_[node]]; };
+  const std::int64_t fewest = std::ranges::min(pods_by_domain_);
+  std::optional<std::size_t> chosen;
+  for (const Rank& rank : ranks_) {
+    if ((chosen && pods_near(rank.node) >= pods_near(*chosen)) || !is_feasible(rank.node)) continue;
+    chosen = rank.node;
+    if (pods_near(rank.node) == fewest) break;
+  }
+  return chosen;
 }
 
 }  // namespace ballast::kube

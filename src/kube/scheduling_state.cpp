@@ -5,7 +5,7 @@
 
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "tree_items.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::kube {
 namespace {

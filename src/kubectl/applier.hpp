@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The tool that applies an object's manifests, as the live object reveals it.
+// The tool that applies the manifests, and the fields that it removes.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include "ballast/doc/tree.hpp"
-#include "options.hpp"
+#include "kubectl/options.hpp"
 
 namespace ballast::kubectl {
+
+// The tool that applies an object's manifests, as the live object reveals it.
 
 /// Flux is kustomize-controller, and FluxHelm is helm-controller.
 enum class Tool { Kubectl, Helm, Flux, FluxHelm, ArgoCd };
@@ -66,5 +68,19 @@ bool owns_last_applied(const doc::Tree& entry);
 
 /// Flux reads such a setting from a label or an annotation, and ignores the case of its value.
 bool has_flux_setting(const doc::Tree& object, std::string_view name, std::string_view value);
+
+// Which fields a tool removes because a manifest omits them, judged by metadata.managedFields.
+
+/// The paths of fields in the spec that another field manager has set.
+struct ForeignFields {
+  std::vector<std::string> omitted;      ///< the manifest lacks them, and they stay
+  std::vector<std::string> overwritten;  ///< the manifest has another value
+};
+
+/// Removes fields from the spec, the labels and the annotations of `object`, which is `live` or the
+/// result of a dry run. A dry run of server-side apply has already removed the applier's own
+/// fields, but not those that the tool takes over from other managers in a separate request.
+ForeignFields remove_omitted_fields(const Applier& applier, const doc::Tree& live,
+                                    const doc::Tree& manifest, bool is_dry_run, doc::Tree& object);
 
 }  // namespace ballast::kubectl

@@ -1,13 +1,29 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "capture.hpp"
+// What the plugin has read, and how it is saved.
+#include "kubectl/capture.hpp"
 
 #include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <cerrno>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
+#include <optional>
+#include <tuple>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/sha256.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/object.hpp"
+#include "core/portable.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -61,5 +77,212 @@ TemporaryDirectory::TemporaryDirectory() {
 }
 
 TemporaryDirectory::~TemporaryDirectory() { remove_temporary_directory(); }
+
+namespace {
+
+using Path = std::filesystem::path;
+using operators::kSavedIndex;
+
+constexpr std::string_view kChecksums = "sha256";
+constexpr std::string_view kStagingPrefix = ".ballast-save-";
+
+/// Describes the link itself if `path` is a symbolic link.
+std::optional<struct stat> entry_status(const Path& path) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) != 0) return std::nullopt;
+  return status;
+}
+
+std::optional<std::string> regular_file_text(const Path& path) {
+  const auto status = entry_status(path);
+  if (!status || !S_ISREG(status->st_mode)) return std::nullopt;
+  auto text = read_file_raw(path.string());
+  return text ? std::optional(std::move(*text)) : std::nullopt;
+}
+
+Error system_error_at(const std::string& what, const Path& path) {
+  return {what + ": " + std::strerror(errno), {path.string()}};
+}
+
+Error not_replaceable(const Path& path, const std::string& reason) {
+  return {reason + "; move it away, or save to another directory", {path.string()}};
+}
+
+/// The checksum of the index covers the index without the checksums.
+std::string index_with_checksums(const Capture& capture) {
+  doc::Tree index = doc::parse_json(saved_index(capture.index), "")->front();
+  doc::Tree checksums = doc::Tree::map();
+  checksums.set(kSavedIndex, doc::Tree::string(sha256_hex(doc::emit_json(index))));
+  for (const auto& [name, text] : capture.files)
+    checksums.set(name, doc::Tree::string(sha256_hex(text)));
+  index.set(kChecksums, std::move(checksums));
+  return doc::emit_json(index) + "\n";
+}
+
+/// The index, if its keys and its layout are those that --save writes.
+std::optional<doc::Tree> own_index(const Path& directory) {
+  const std::string text = regular_file_text(directory / kSavedIndex).value_or("");
+  auto documents = doc::parse_json(text, "");
+  if (!documents || documents->size() != 1) return std::nullopt;
+  doc::Tree& index = documents->front();
+  const auto has = [&](const char* key) { return index.find(key) != nullptr; };
+  if (doc::emit_json(index) + "\n" != text || text_at(index, {"format"}) != "1" ||
+      !std::ranges::all_of(std::array{"kind", "time", "files", "set", "assumptions"}, has))
+    return std::nullopt;
+  return std::move(index);
+}
+
+/// Earlier releases recorded no checksums. They wrote the files right after the time in the index,
+/// and the index last, so any other modification time means an edit or a copy.
+bool has_time_of_save(const Path& file, const doc::Tree& index) {
+  constexpr std::int64_t kLongestSaveSeconds = 10;
+  const auto start = kube::parse_time(text_at(index, {"time"}));
+  const auto own = entry_status(file);
+  const auto last = entry_status(file.parent_path() / kSavedIndex);
+  if (!start || !own || !last) return false;
+  const timespec written = modification_time(*own);
+  const timespec ended = modification_time(*last);
+  // The clock of a file system can lag by one tick.
+  return written.tv_sec >= *start - 1 && ended.tv_sec <= *start + kLongestSaveSeconds &&
+         std::tie(written.tv_sec, written.tv_nsec) <= std::tie(ended.tv_sec, ended.tv_nsec);
+}
+
+bool is_as_saved(const Path& file, const doc::Tree& index) {
+  auto text = regular_file_text(file);
+  if (!text) return false;
+  if (index.find(kChecksums) == nullptr) return has_time_of_save(file, index);
+  if (file.filename() == kSavedIndex) {
+    doc::Tree content = index;
+    content.erase(kChecksums);
+    text = doc::emit_json(content);
+  }
+  return sha256_hex(*text) == text_at(index, {kChecksums, file.filename().string()});
+}
+
+/// The files of an earlier save, including its index. Fails if one of them has been changed.
+Result<Words> earlier_files(const Path& directory) {
+  const auto index = own_index(directory);
+  if (!index) {
+    std::error_code error;
+    // A save that was killed can leave its staging directory behind.
+    for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
+      if (!entry.path().filename().string().starts_with(kStagingPrefix))
+        return fail("expected an empty directory, or one that --save has written",
+                    {directory.string()});
+    }
+    return error ? Result<Words>(fail(error.message(), {directory.string()})) : Words();
+  }
+  Words names{std::string(kSavedIndex)};
+  for (const auto& role : doc::entries_of(index->find("files"))) {
+    for (const doc::Tree& name : role.second.items()) {
+      if (entry_status(directory / name.text())) names.push_back(name.text());
+    }
+  }
+  for (const std::string& name : names) {
+    if (!contains(kCaptureFiles, name) || !is_as_saved(directory / name, *index))
+      return fail(not_replaceable(directory, name + " may have changed since --save wrote it"));
+  }
+  return names;
+}
+
+/// While it exists, new files are private, signals wait, and so do other saves to the directory.
+class SaveGuard {
+ public:
+  explicit SaveGuard(const Path& directory)
+      : descriptor_(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)),
+        mask_(::umask(S_IRWXG | S_IRWXO)) {
+    ::flock(descriptor_, LOCK_EX);
+    // Signals are blocked only now, so that the user can interrupt the wait for the lock.
+    blocked_.emplace();
+  }
+  ~SaveGuard() {
+    ::umask(mask_);
+    ::close(descriptor_);
+  }
+  SaveGuard(const SaveGuard&) = delete;
+  SaveGuard(SaveGuard&&) = delete;
+  SaveGuard& operator=(const SaveGuard&) = delete;
+  SaveGuard& operator=(SaveGuard&&) = delete;
+
+ private:
+  int descriptor_;
+  mode_t mask_;
+  std::optional<BlockedSignals> blocked_;
+};
+
+Status stage_files(const Capture& capture, const Path& staging) {
+  const auto write = [&](std::string_view name, std::string_view text) -> Status {
+    const auto written = write_file_raw((staging / name).string(), text);
+    if (written) return {};
+    return fail(describe_file_error((staging.parent_path() / name).string(), written.error()));
+  };
+  for (const auto& [name, text] : capture.files) {
+    if (Status written = write(name, text); !written) return written;
+  }
+  return write(kSavedIndex, index_with_checksums(capture));
+}
+
+/// In this order, the index always describes the files that are present. After a crash, a planner
+/// reports a missing file instead of mixing two captures, and the next save succeeds.
+Status publish_files(const Capture& capture, const Path& staging, const Words& earlier) {
+  const Path directory = staging.parent_path();
+  for (const std::string& name : earlier) {
+    if (name != kSavedIndex && ::unlink((directory / name).c_str()) != 0)
+      return fail(system_error_at("cannot remove the earlier file", directory / name));
+  }
+  const auto move = [&](std::string_view name) -> Status {
+    if (std::rename((staging / name).c_str(), (directory / name).c_str()) == 0) return {};
+    return fail(system_error_at("cannot create the file", directory / name));
+  };
+  Status moved = move(kSavedIndex);
+  for (const auto& file : capture.files) {
+    if (moved) moved = move(file.first);
+  }
+  return moved;
+}
+
+Status replace_files(const Capture& capture, const Path& staging) {
+  if (Status staged = stage_files(capture, staging); !staged) return staged;
+  const Path directory = staging.parent_path();
+  const auto earlier = earlier_files(directory);
+  if (!earlier) return fail(earlier.error());
+  for (const auto& file : capture.files) {
+    if (!contains(*earlier, file.first) && entry_status(directory / file.first))
+      return fail(not_replaceable(directory / file.first, "--save did not write this file"));
+  }
+  return publish_files(capture, staging, *earlier);
+}
+
+}  // namespace
+
+Status write_capture(const Capture& capture, const std::string& directory) {
+  const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
+  if (!is_new && errno != EEXIST)
+    return fail(system_error_at("cannot create the directory", directory));
+  const SaveGuard guard(directory);
+  std::string staging = (Path(directory) / kStagingPrefix).string() + "XXXXXX";
+  if (::mkdtemp(staging.data()) == nullptr)
+    return fail(system_error_at("cannot write to the directory", directory));
+  Status replaced = replace_files(capture, staging);
+  std::error_code ignored;
+  std::filesystem::remove_all(staging, ignored);
+  if (!replaced && is_new) ::rmdir(directory.c_str());
+  return replaced;
+}
+
+Status write_temporary_capture(const Capture& capture, const std::string& directory) {
+  // These files need neither checksums nor a flush to the disk, which cost more than the planning.
+  const auto write = [&](std::string_view name, std::string_view text) {
+    std::FILE* file = std::fopen((Path(directory) / name).c_str(), "wbe");
+    if (file == nullptr) return false;
+    const bool is_whole = std::fwrite(text.data(), 1, text.size(), file) == text.size();
+    return std::fclose(file) == 0 && is_whole;
+  };
+  const auto write_entry = [&](const auto& file) { return write(file.first, file.second); };
+  if (std::ranges::all_of(capture.files, write_entry) &&
+      write(kSavedIndex, saved_index(capture.index)))
+    return {};
+  return fail(system_error_at("cannot write to the directory", directory));
+}
 
 }  // namespace ballast::kubectl

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the plugin has read from the cluster, on its way to the planner's input directory.
+// What the plugin has read, and how it is saved.
 #pragma once
 
 #include <array>
@@ -10,13 +10,15 @@
 #include <string>
 #include <vector>
 
-#include "applier.hpp"
 #include "ballast/operators/input/saved_input.hpp"
-#include "client.hpp"
-#include "cluster_kinds.hpp"
-#include "manifests.hpp"
+#include "kubectl/applier.hpp"
+#include "kubectl/client.hpp"
+#include "kubectl/cluster_kinds.hpp"
+#include "kubectl/manifests.hpp"
 
 namespace ballast::kubectl {
+
+// What the plugin has read from the cluster, on its way to the planner's input directory.
 
 inline constexpr std::array kCaptureFiles{
     "index.json",     "current.json",       "desired.json",      "kube.json",
@@ -149,5 +151,13 @@ class TemporaryDirectory {
  private:
   std::string path_;
 };
+
+/// Writes the files and the index, readable only by their owner. The directory must be new, be
+/// empty, or hold an earlier capture. Only unchanged files of that capture are replaced or removed,
+/// and only after all new files have been written.
+Status write_capture(const Capture& capture, const std::string& directory);
+
+/// Writes the same files into a TemporaryDirectory, where they replace those of the last cluster.
+Status write_temporary_capture(const Capture& capture, const std::string& directory);
 
 }  // namespace ballast::kubectl

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The calls of the user's kubectl. Every call is a read, a server-side dry run or an exec.
+// The calls of the user's kubectl.
 #pragma once
 
+#include <tl/expected.hpp>
+
+#include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -11,14 +15,32 @@
 #include <utility>
 #include <vector>
 
-#include <tl/expected.hpp>
-
 #include "ballast/cli/run_main.hpp"
+#include "ballast/core/result.hpp"
 #include "ballast/doc/tree.hpp"
-#include "cluster_kinds.hpp"
-#include "process.hpp"
+#include "kubectl/cluster_kinds.hpp"
 
 namespace ballast::kubectl {
+
+struct Process {
+  std::vector<std::string> arguments;  ///< the first is looked up in PATH
+  std::function<void(std::string_view)> on_output;
+  /// Called with the standard error so far whenever the process has been silent for a moment.
+  std::function<void(std::string_view)> on_pause{};
+  std::optional<std::chrono::seconds> time_limit{};
+};
+
+struct ProcessEnd {
+  bool succeeded = false;
+  bool has_timed_out = false;
+  std::string errors;  ///< standard error
+};
+
+/// Runs a program without a shell. It inherits standard input, so that it can ask for credentials.
+/// Fails only if the program cannot be started.
+Result<ProcessEnd> run_process(const Process& process);
+
+// The calls of the user's kubectl. Every call is a read, a server-side dry run or an exec.
 
 struct Failure {
   enum class Kind { Denied, UnknownResource, TimedOut, Other };

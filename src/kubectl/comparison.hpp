@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "capture.hpp"
+#include "kubectl/capture.hpp"
 
 namespace ballast::kubectl {
 

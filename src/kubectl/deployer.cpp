@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "deployer.hpp"
+#include "kubectl/deployer.hpp"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/glob.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "cluster_kinds.hpp"
+#include "kubectl/cluster_kinds.hpp"
 
 namespace ballast::kubectl {
 namespace {

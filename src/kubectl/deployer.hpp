@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "applier.hpp"
-#include "client.hpp"
+#include "kubectl/applier.hpp"
+#include "kubectl/client.hpp"
 
 namespace ballast::kubectl {
 

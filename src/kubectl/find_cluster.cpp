@@ -10,11 +10,10 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
-#include "comparison.hpp"
-#include "readers.hpp"
+#include "kubectl/comparison.hpp"
+#include "kubectl/readers.hpp"
 
 namespace ballast::kubectl {
 namespace {

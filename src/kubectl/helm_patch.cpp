@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "helm_patch.hpp"
+#include "kubectl/helm_patch.hpp"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <map>
 
 #include "ballast/doc/access.hpp"
-#include "ballast/doc/merge.hpp"
-#include "ballast/doc/toml/toml.hpp"
+#include "ballast/doc/edit.hpp"
+#include "ballast/doc/toml.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 

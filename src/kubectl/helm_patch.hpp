@@ -4,7 +4,7 @@
 // edit a text, so the changed keys replace the whole configuration.
 #pragma once
 
-#include "manifests.hpp"
+#include "kubectl/manifests.hpp"
 
 namespace ballast::kubectl {
 

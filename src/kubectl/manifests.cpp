@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "manifests.hpp"
+// The user's manifests, and the mistakes in them.
+#include "kubectl/manifests.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
-#include "ballast/kube/documents.hpp"
-#include "cluster_kinds.hpp"
-#include "origins.hpp"
-#include "validation.hpp"
+#include "ballast/kube/objects.hpp"
+#include "kubectl/cluster_kinds.hpp"
+#include "kubectl/origins.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -197,6 +199,110 @@ Result<Input> read_manifests(const Options& options, Client& client) {
           ? "if the change removes the last one, give the base revision with --previous"
           : "give the manifests that " + qualified_name(head.deployers.front().object) +
                 " deploys"));
+}
+
+namespace {
+
+constexpr auto kGroupKinds = std::to_array<std::string_view>(
+    {"PDGroup", "SchedulerGroup", "SchedulingGroup", "TSOGroup", "TiCDCGroup", "TiDBGroup",
+     "TiFlashGroup", "TiKVGroup", "TiProxyGroup"});
+
+constexpr auto kObjectKeys =
+    std::to_array<std::string_view>({"apiVersion", "kind", "metadata", "spec", "status"});
+
+constexpr auto kMetadataKeys = std::to_array<std::string_view>(
+    {"annotations", "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp",
+     "finalizers", "generateName", "generation", "labels", "managedFields", "name", "namespace",
+     "ownerReferences", "resourceVersion", "selfLink", "uid"});
+
+struct MeantType {
+  const ClusterKind* cluster = nullptr;
+  std::string_view kind;
+  std::size_t distance = std::string::npos;
+};
+
+/// The planned kind whose name is closest, regardless of case.
+MeantType nearest_type(const std::string& kind) {
+  MeantType best;
+  const auto consider = [&](const ClusterKind& cluster, std::string_view known) {
+    const std::size_t distance = edit_distance(lower_case(kind), lower_case(known));
+    if (distance < best.distance) best = {&cluster, known, distance};
+  };
+  for (const ClusterKind& cluster : kClusterKinds) {
+    consider(cluster, cluster.kind);
+    if (cluster.owner != Operator::TidbV2) continue;
+    for (const std::string_view group : kGroupKinds) consider(cluster, group);
+  }
+  return best;
+}
+
+bool is_near_operator_group(const std::string& version) {
+  const std::string group = lower_case(version.substr(0, version.find('/')));
+  return group.find("pingcap") != std::string::npos ||
+         group.find("foundationdb") != std::string::npos ||
+         std::ranges::any_of(kClusterKinds, [&](const ClusterKind& one) {
+           return edit_distance(group, one.group) <= 2;
+         });
+}
+
+/// Other projects have kinds such as Cluster and DBCluster, and the operators have other kinds too.
+bool is_near_miss(const doc::Tree& object, const MeantType& meant) {
+  const std::string kind = text_at(object, {"kind"});
+  const std::string version = text_at(object, {"apiVersion"});
+  // A later release of the operator may add groups, which the planner names itself.
+  if (cluster_kind(object) != nullptr) return kind != meant.kind && meant.distance <= 1;
+  if (is_near_operator_group(version)) {
+    return kind != "DMCluster" &&
+           (kind.empty() || meant.distance <= 2 || lower_case(kind).ends_with("cluster"));
+  }
+  return meant.kind != "Cluster" && meant.distance <= (version.empty() ? 2U : 0U) &&
+         (!meant.kind.starts_with("Schedul") || version.empty());
+}
+
+}  // namespace
+
+std::optional<Error> identity_error(const doc::Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  const std::string version = text_at(object, {"apiVersion"});
+  const MeantType meant = nearest_type(kind);
+  if (!is_near_miss(object, meant)) {
+    if (cluster_kind(object) == nullptr || !object_name(object).empty()) return std::nullopt;
+    return Error{"metadata.name is missing", object.place()};
+  }
+  const char* key = kind == meant.kind ? "apiVersion" : "kind";
+  const doc::Tree* value = object.find(key);
+  if (value == nullptr) return Error{fmt::format("{} is missing", key), object.place()};
+  return Error{
+      fmt::format("the apiVersion {} has no kind {}; did you mean {} of {}/{}?", quoted(version),
+                  quoted(kind), meant.kind, meant.cluster->group, meant.cluster->version),
+      value->place()};
+}
+
+std::vector<operators::Violation> crd_violations(const doc::Tree& object) {
+  using Kind = operators::Violation::Kind;
+  // hfdb also reads this old version, whose schema is not built in.
+  if (text_at(object, {"apiVersion"}) == "apps.foundationdb.org/v1beta1") return {};
+  auto found =
+      operators::object_violations(object, operators::schema_named(text_at(object, {"kind"})));
+  const auto check_keys = [&](const doc::Tree& map, const std::string& prefix,
+                              std::span<const std::string_view> known) {
+    for (const auto& [key, value] : map.entries()) {
+      if (!contains(known, key))
+        found.push_back({Kind::Unknown, prefix + key,
+                         "there is no such field" + did_you_mean(key, known), value.key_place()});
+    }
+  };
+  check_keys(object, "", kObjectKeys);
+  check_keys(doc::value_at(object, {"metadata"}), "metadata.", kMetadataKeys);
+  const ClusterKind& kind = *cluster_kind(object);
+  const doc::Tree& version = doc::value_at(object, {"apiVersion"});
+  if (version.text().substr(kind.group.size() + 1) != kind.version) {
+    found.push_back(
+        {Kind::Value, "apiVersion",
+         fmt::format("expected {}/{}, found {}", kind.group, kind.version, quoted(version.text())),
+         version.place()});
+  }
+  return found;
 }
 
 }  // namespace ballast::kubectl

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// The user's manifests, and the mistakes in them.
 #pragma once
 
 #include <optional>
@@ -6,9 +7,10 @@
 #include <vector>
 
 #include "ballast/core/remark.hpp"
-#include "client.hpp"
-#include "deployer.hpp"
-#include "options.hpp"
+#include "ballast/operators/input/schema.hpp"
+#include "kubectl/client.hpp"
+#include "kubectl/deployer.hpp"
+#include "kubectl/options.hpp"
 
 namespace ballast::kubectl {
 
@@ -49,5 +51,14 @@ struct Input {
 
 /// Fails if a file or a kustomization cannot be read at all.
 Result<Input> read_manifests(const Options& options, Client& client);
+
+// The mistakes in a manifest that show without an API server.
+
+/// An error if the object seems to be meant as a cluster or a group, but its apiVersion or kind is
+/// misspelled or missing, or if it has no name.
+std::optional<Error> identity_error(const doc::Tree& object);
+
+/// What the CRD that is built in rejects in a cluster or a group.
+std::vector<operators::Violation> crd_violations(const doc::Tree& object);
 
 }  // namespace ballast::kubectl

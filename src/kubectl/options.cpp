@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "options.hpp"
+// The command line of the plugin.
+#include "kubectl/options.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -8,17 +9,26 @@
 #include <algorithm>
 #include <cctype>
 #include <set>
+#include <string>
 
-#include "../fdb/cli/option_rows.hpp"
-#include "../tidb/cli/option_rows.hpp"
+#include "ballast/cli/options.hpp"
 #include "ballast/core/contains.hpp"
-#include "ballast/core/glob.hpp"
-#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/report/plan_json.hpp"
-#include "help.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/report/formats.hpp"
+#include "fdb/cli/settings.hpp"
+#include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
+
+/// The options of a subcommand that -h lists.
+inline constexpr const char* kCommonGroup = "Common options";
+
+/// The text of --help for the plugin or one of its subcommands, laid out like that of the other
+/// tools. CLI11's own layout changes between its releases. Unless `lists_all`, a subcommand lists
+/// only kCommonGroup.
+std::string help_text(const CLI::App& app, bool lists_all);
+
 namespace {
 
 constexpr const char* kExamples = R"(Examples:
@@ -389,6 +399,46 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   if (options.is_json)
     streams.out(report::error_to_json({problem, {}, Fault::Usage}, kTool, status));
   return status;
+}
+
+namespace {
+
+std::string option_entry(const CLI::Option& option) {
+  std::vector<std::string> names;
+  for (const std::string& name : option.get_snames()) names.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) names.push_back("--" + name);
+  std::string head = (option.get_snames().empty() ? "    " : "") + join(names, ", ");
+  // CLI11 appends a validator's description to the name of the value, after a colon.
+  const std::string type = option.get_type_name();
+  if (option.get_expected_max() > 0) head += "=" + type.substr(0, type.find(':'));
+  return cli::help_entry(head, option.get_description());
+}
+
+}  // namespace
+
+std::string help_text(const CLI::App& app, bool lists_all) {
+  const auto commands = app.get_subcommands([](const CLI::App*) { return true; });
+  std::string text = fmt::format("Usage: kubectl ballast {} [NAME] [OPTION...]\n{}\n",
+                                 commands.empty() ? app.get_name() : "SUBCOMMAND",
+                                 join(wrapped("", app.get_description(), 0), "\n"));
+  if (!commands.empty()) text += "\nSubcommands:\n";
+  for (const CLI::App* command : commands)
+    text += cli::help_entry(command->get_name(), command->get_description());
+  for (const CLI::Option* option : app.get_options()) {
+    if (option->get_positional())
+      text += "\nArgument:\n" + cli::help_entry(option->get_name(), option->get_description());
+  }
+  for (const std::string& group : app.get_groups()) {
+    if (!lists_all && commands.empty() && group != kCommonGroup) continue;
+    text += fmt::format("\n{}:\n", group);
+    for (const CLI::Option* option : app.get_options()) {
+      if (option->nonpositional() && option->get_group() == group) text += option_entry(*option);
+    }
+  }
+  const std::string footer = app.get_footer();
+  for (const std::string_view line : split(footer, '\n'))
+    text += "\n" + (line.starts_with(' ') ? std::string(line) : join(wrapped("", line, 0), "\n"));
+  return text + "\n";
 }
 
 }  // namespace ballast::kubectl

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "origins.hpp"
+#include "kubectl/origins.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,7 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
-#include "ballast/kube/documents.hpp"
+#include "ballast/kube/objects.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "capture.hpp"
+#include "kubectl/capture.hpp"
 
 namespace ballast::kubectl {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "overview.hpp"
+#include "kubectl/overview.hpp"
 
 #include <fmt/format.h>
 
@@ -8,21 +8,18 @@
 #include <cassert>
 #include <tuple>
 
-#include "../operators/cli/health_report.hpp"
-#include "../report/review.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/table.hpp"
-#include "ballast/core/visible.hpp"
-#include "ballast/core/words.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/plan/changed_fields.hpp"
-#include "ballast/report/plan_json.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
-#include "comparison.hpp"
+#include "kubectl/comparison.hpp"
+#include "operators/cli/planner.hpp"
+#include "report/checks.hpp"
 
 namespace ballast::kubectl {
 namespace {

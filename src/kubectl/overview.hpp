@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "ballast/plan/plan.hpp"
-#include "capture.hpp"
-#include "options.hpp"
+#include "kubectl/capture.hpp"
+#include "kubectl/options.hpp"
 
 namespace ballast::kubectl {
 

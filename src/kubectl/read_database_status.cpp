@@ -8,11 +8,11 @@
 #include <optional>
 #include <set>
 
-#include "../tidb/backend/live/pd_output.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/visible.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
-#include "readers.hpp"
+#include "kubectl/readers.hpp"
+#include "tidb/backend/readers.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -8,8 +8,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/scheduling_state.hpp"
-#include "membership.hpp"
-#include "readers.hpp"
+#include "kubectl/readers.hpp"
+#include "kubectl/surroundings.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "capture.hpp"
-#include "manifests.hpp"
-#include "options.hpp"
-#include "surroundings.hpp"
+#include "kubectl/capture.hpp"
+#include "kubectl/manifests.hpp"
+#include "kubectl/options.hpp"
+#include "kubectl/surroundings.hpp"
 
 namespace ballast::kubectl {
 

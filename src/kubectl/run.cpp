@@ -9,23 +9,23 @@
 #include <filesystem>
 #include <utility>
 
-#include "../operators/cli/health_report.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/visible.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/cli/run.hpp"
-#include "ballast/operators/cli/common_settings.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
-#include "ballast/report/plan_json.hpp"
+#include "ballast/operators/cli/settings.hpp"
+#include "ballast/operators/input/map_reader.hpp"
+#include "ballast/report/formats.hpp"
 #include "ballast/tidb/cli/run.hpp"
-#include "comparison.hpp"
-#include "origins.hpp"
-#include "overview.hpp"
-#include "readers.hpp"
-#include "save.hpp"
+#include "kubectl/capture.hpp"
+#include "kubectl/comparison.hpp"
+#include "kubectl/origins.hpp"
+#include "kubectl/overview.hpp"
+#include "kubectl/readers.hpp"
+#include "operators/cli/planner.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/estimate.hpp"
-#include "ballast/core/bytes.hpp"
-#include "ballast/core/words.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/gate.hpp"
 
-#include "ballast/core/json_string.hpp"
-#include "ballast/core/shell.hpp"
+#include "ballast/core/json_writer.hpp"
+#include "ballast/core/terminal_text.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #include "ballast/plan/match.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "equivalence.hpp"
+#include "plan/diff.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -11,8 +11,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/report/words.hpp"
-#include "review.hpp"
-#include "sentences.hpp"
+#include "report/checks.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// What the steps and the figures of a plan say.
 #include "ballast/report/facts.hpp"
-
-#include "ballast/core/collect.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/report/cause_words.hpp"
-#include "ballast/report/checks.hpp"
-#include "ballast/report/figures.hpp"
-#include "ballast/report/words.hpp"
-#include "review.hpp"
-#include "sentences.hpp"
-#include "systems/table.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/report/causes.hpp"
+#include "ballast/report/checks.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/words.hpp"
+#include "report/checks.hpp"
+#include "report/system_table.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {
@@ -177,6 +182,176 @@ std::vector<std::string> change_lines(const plan::Plan& plan) {
     }
   }
   return lines;
+}
+
+// The detail of a step is a column of --format brief, so it has a fixed format for programs.
+// This file spells it out for people.
+
+namespace {
+
+struct DetailRow {
+  std::string_view action;  ///< empty: any action
+  std::string_view start;
+  std::string_view words;  ///< "{}" is the rest; empty if other lines of the step say the same
+};
+
+constexpr auto kDetails = std::to_array<DetailRow>({
+    {"", "bytes ?", "the amount of data is unknown"},
+    {"", "bytes ", ""},
+    {"", "partition ", ""},
+    {"", "evicted, deleted, back", ""},
+    {"", "fields ", "changed fields: {}"},
+    {"kill-processes", "processes ", "restarted processes: {}"},
+    {"create-statefulset", "replicas ", "replicas: {}"},
+    {"failover-clear", "records ", "cleared records: {}"},
+});
+
+/// "+a ~b" becomes "adds the key a, changes the key b".
+std::string config_map_words(std::string_view detail) {
+  std::vector<std::string> parts;
+  for (const std::string_view key : split(detail, ' ')) {
+    if (key.size() < 2 || key.find_first_of("+~-") != 0) return std::string(detail);
+    const std::string_view verb = key[0] == '+' ? "adds" : key[0] == '-' ? "removes" : "changes";
+    parts.push_back(fmt::format("{} the key {}", verb, key.substr(1)));
+  }
+  return join(parts, ", ");
+}
+
+std::string part_words(const plan::Step& step, std::string_view part) {
+  if (step.action.ends_with("-configmap")) return config_map_words(part);
+  if (is_named_wait(step) && part.starts_with(step.reason.code + " ")) return "";
+  const auto* row = std::ranges::find_if(kDetails, [&](const DetailRow& one) {
+    return (one.action.empty() || one.action == step.action) && part.starts_with(one.start);
+  });
+  if (row != kDetails.end())
+    return fmt::format(fmt::runtime(row->words), part.substr(row->start.size()));
+  if (part.find(' ') != std::string_view::npos) return std::string(part);
+  if (step.action == "delete-process-group-resources") return fmt::format("in zone {}", part);
+  if (step.action == "set-maintenance") return fmt::format("for at most {} s", part);
+  return std::string(part);
+}
+
+}  // namespace
+
+bool is_named_wait(const plan::Step& step) {
+  return step.action == "wait" && !step.waits_for.empty() &&
+         step.waits_for.front().gate == step.reason.code;
+}
+
+std::string detail_text(const plan::Step& step) {
+  std::vector<std::string> parts;
+  for (std::string_view part : split(step.detail, ';')) {
+    if (part.starts_with(' ')) part.remove_prefix(1);
+    if (part.empty()) continue;
+    if (std::string words = part_words(step, part); !words.empty())
+      parts.push_back(std::move(words));
+  }
+  return join(parts, "; ");
+}
+
+namespace {
+
+class Collector {
+ public:
+  std::vector<FigureSection> run(const plan::Plan& plan) {
+    collect(plan.before, &FigureRow::before);
+    collect(plan.after, &FigureRow::after);
+    for (FigureSection& section : sections_) section.is_gauge = has_only_gauges(section);
+    return std::move(sections_);
+  }
+
+ private:
+  static bool has_only_gauges(const FigureSection& section) {
+    return std::ranges::all_of(section.rows, [](const FigureRow& row) {
+      return (row.before.is_null() || gauge_of(row.before)) &&
+             (row.after.is_null() || gauge_of(row.after));
+    });
+  }
+
+  void collect(const Value& summary, Value FigureRow::*side) {
+    const auto* names = summary.get<ValueMap>();
+    if (names == nullptr) return;
+    for (const auto& [name, figures] : *names) flatten(name, {}, figures, side);
+  }
+
+  /// The words that lead to a value below its name.
+  struct Path {
+    std::string figure;  ///< metric names derive from it
+    std::string label;
+    std::string unit;
+    bool is_bytes = false;
+  };
+
+  void flatten(const std::string& name, const Path& path, const Value& value,
+               Value FigureRow::*side) {
+    const auto* map = value.get<ValueMap>();
+    if (map == nullptr || gauge_of(value)) {
+      row(path, name).*side = value;
+      return;
+    }
+    for (const auto& [key, item] : *map) {
+      const bool is_key_bytes = key.ends_with(kBytesSuffix);
+      std::string word = key.substr(0, key.size() - (is_key_bytes ? kBytesSuffix.size() : 0));
+      Path below = path;
+      below.is_bytes |= is_key_bytes;
+      if (path.figure.empty()) {
+        // Only our own keys have underscores for blanks; below them stand names of units.
+        below.figure = key_in_words(word);
+        below.label = key_words(key);
+      } else {
+        below.unit += (path.unit.empty() ? "" : " ") + word;
+      }
+      flatten(name, below, item, side);
+    }
+  }
+
+  FigureRow& row(const Path& path, const std::string& name) {
+    const std::string figure = path.figure.empty() ? std::string(kPlainFigure) : path.figure;
+    const std::string label = path.label.empty() ? figure : path.label;
+    const std::string title = path.unit.empty() ? label : label + " " + path.unit;
+    const auto [section, is_new] = section_of_.try_emplace(title, sections_.size());
+    if (is_new) {
+      sections_.push_back({title, figure, path.unit, path.is_bytes, false, {}});
+      rows_of_.emplace_back();
+    }
+    auto& rows = sections_[section->second].rows;
+    const auto [at, is_new_row] = rows_of_[section->second].try_emplace(name, rows.size());
+    if (is_new_row) rows.push_back({name, {}, {}});
+    return rows[at->second];
+  }
+
+  std::vector<FigureSection> sections_;
+  std::unordered_map<std::string, std::size_t> section_of_;
+  std::vector<std::unordered_map<std::string, std::size_t>> rows_of_;
+};
+
+}  // namespace
+
+std::optional<Gauge> gauge_of(const Value& value) {
+  const Value* used = value.find("used");
+  const Value* total = value.find("total");
+  if (used == nullptr || total == nullptr) return std::nullopt;
+  const auto* used_number = used->get<std::int64_t>();
+  const auto* total_number = total->get<std::int64_t>();
+  if (used_number == nullptr || total_number == nullptr) return std::nullopt;
+  return Gauge{*used_number, *total_number};
+}
+
+std::vector<FigureSection> figure_sections(const plan::Plan& plan) { return Collector().run(plan); }
+
+std::string figure_text(bool is_bytes, const Value& value) {
+  const auto number = [&](std::int64_t n) { return is_bytes ? size_text(n) : std::to_string(n); };
+  if (value.is_null()) return "-";
+  if (const auto gauge = gauge_of(value)) {
+    std::string used = number(gauge->used);
+    const std::string total = number(gauge->total);
+    // "60.0 of 64.0 GiB": the unit once, where it is the same.
+    if (is_bytes && used.substr(used.size() - 4) == total.substr(total.size() - 4))
+      used.resize(used.size() - 4);
+    return fmt::format("{} of {}", used, total);
+  }
+  const auto* integer = value.get<std::int64_t>();
+  return integer != nullptr ? number(*integer) : value_text(value);
 }
 
 }  // namespace ballast::report

@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/report/verdict.hpp"
+// The verdict that opens every plan and health report.
+#include "report/verdict.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <cctype>
+#include <utility>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/report/outline.hpp"
+#include "ballast/plan/estimate.hpp"
+#include "ballast/report/facts.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
-#include "effort.hpp"
-#include "review.hpp"
-#include "sentences.hpp"
+#include "report/checks.hpp"
+#include "report/system_table.hpp"
 
 namespace ballast::report {
 namespace {
@@ -202,5 +206,224 @@ Verdict verdict_from(const plan::Plan& plan, const Review& review) {
 }
 
 Verdict verdict_of(const plan::Plan& plan) { return verdict_from(plan, review_of(plan)); }
+
+std::string_view health_word(Health health) {
+  return std::to_array<std::string_view>({"healthy", "unchecked", "caution", "unhealthy"})
+      .at(static_cast<std::size_t>(health));
+}
+
+Health health_of(const Finding& finding) {
+  constexpr auto kFailures = std::to_array<std::string_view>(
+      {"unhealthy", "store-unhealthy", "member-unhealthy", "pod-not-ready"});
+  if (finding.severity == Severity::Error || contains(kFailures, finding.code))
+    return Health::Unhealthy;
+  if (finding.severity == Severity::Warning) return Health::Caution;
+  // The other checks are about a change, and say nothing about the running cluster.
+  constexpr auto kHealthChecks = std::to_array<std::string_view>(
+      {"fault-tolerance", "quorum", "replicas", "service", "input"});
+  const CodeRow* row = code_row(finding.code);
+  const bool is_open =
+      row != nullptr &&
+      (row->effect == Effect::Unchecked || row->effect == Effect::Assumes ||
+       row->effect == Effect::Denied || row->effect == Effect::Lacks) &&
+      std::ranges::any_of(kHealthChecks, [&](std::string_view check) {
+        return affects(*row, plan::System::Fdb, check) || affects(*row, plan::System::Tidb, check);
+      });
+  return is_open ? Health::Unchecked : Health::Healthy;
+}
+
+bool needs_attention(const Finding& finding) {
+  // The operator's status stands in for these inputs, which a read-only account may never have.
+  constexpr auto kOptional = std::to_array<std::string_view>(
+      {"A-NO-DATABASE-STATUS", "A-PODS", "database-assumed", "pods-assumed"});
+  return health_of(finding) != Health::Healthy && !contains(kOptional, finding.code);
+}
+
+namespace {
+
+std::vector<std::string> work_counts(const plan::Plan& plan) {
+  const plan::Totals& totals = plan.totals;
+  std::vector<std::string> parts;
+  const auto add = [&](std::int64_t count, std::string_view noun, std::string_view verb) {
+    if (count > 0) parts.push_back(fmt::format("{} {}", counted(count, noun), verb));
+  };
+  if (plan::parallel_copies(plan) > 0) return {counted(plan.steps.size(), "step")};
+  if (!has_operator(plan.system)) {
+    return {fmt::format("{} in {}", counted(plan.steps.size(), "step"),
+                        counted(phases_of(plan).size(), phase_word(plan.system)))};
+  }
+  // hfdb counts a process group as replaced once it is marked, which a block may prevent.
+  if (totals.replaced && !plan.blocked.empty())
+    return {counted(plan.steps.size(), "operator action") + " before the block"};
+  // A replacement counts as added and as removed too.
+  const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));
+  const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {
+    return std::max(count.value_or(0), replaced) - replaced;
+  };
+  const std::string_view noun = table_of(plan.system).member_noun;
+  add(replaced, noun, "replaced");
+  add(beyond_replaced(totals.added), noun, "added");
+  add(beyond_replaced(totals.removed), noun, "removed");
+  if (replaced == 0) add(totals.restarted.value_or(0), noun, "restarted");
+  add(totals.recreated.value_or(0), "pod", "recreated");
+  if (parts.empty()) parts.push_back(counted(plan.steps.size(), "operator action"));
+  return parts;
+}
+
+/// FoundationDB moves some data to new storage servers by itself, and no step shows that data.
+std::string rebalancing_text(const plan::Plan& plan) {
+  if (plan.system != plan::System::Fdb) return "";
+  const std::int64_t total = plan.totals.bytes.value_or(0);
+  std::int64_t rest = total;
+  for (const plan::Step& step : plan.steps)
+    rest -= std::clamp<std::int64_t>(step.cost.bytes.value_or(0), 0, rest);
+  if (rest == total) return " by rebalancing";
+  return rest > total / 100 ? fmt::format(" ({} of it by rebalancing)", size_text(rest)) : "";
+}
+
+}  // namespace
+
+bool is_estimated_in_full(const plan::Plan& plan) {
+  return !has_operator(plan.system) && plan::is_paced(plan) &&
+         !contains(plan.assumptions, "REBOOT", &plan::CodedText::code);
+}
+
+bool has_uncounted_bytes(const plan::Plan& plan) {
+  // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
+  // moves to new stores in the background.
+  return plan.system == plan::System::Tidb &&
+         (contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
+          std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
+}
+
+std::string effort_of(const plan::Plan& plan) {
+  if (plan.steps.empty()) return "";
+  const auto& bytes = plan.totals.bytes;
+  const bool is_partial = has_uncounted_bytes(plan);
+  const bool has_bytes = bytes.value_or(0) > 0;
+  const bool is_unknown = !has_bytes && table_of(plan.system).tracks_data && (!bytes || is_partial);
+  std::vector<std::string> parts = work_counts(plan);
+  if (has_bytes) {
+    parts.push_back(fmt::format("{}{} to copy{}", is_partial ? "at least " : "", size_text(*bytes),
+                                rebalancing_text(plan)));
+  } else {
+    parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
+  }
+  // Only --rate or a rate limit gives a duration to a step that copies. A wait has one of its own.
+  const bool has_rate = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
+    return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
+  });
+  const bool omits_copying = is_unknown || (has_bytes && !has_rate);
+  const bool is_estimate =
+      !omits_copying &&
+      (has_operator(plan.system) ? plan::is_paced(plan) : is_estimated_in_full(plan));
+  const std::string work = join(parts, ", ");
+  if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
+    return fmt::format("{}. {} {}{}.", work, is_estimate ? "About" : "At least",
+                       duration_text(seconds), omits_copying ? ", plus copying" : "");
+  }
+  return work + (has_bytes ? ". Add --rate to estimate the time." : ". The time is not estimated.");
+}
+
+namespace {
+
+void note_fill(const std::string& resource, const std::string& node, const Value* value,
+               NodeFill Fullest::*side, std::vector<Fullest>& all) {
+  const auto gauge = value == nullptr ? std::nullopt : gauge_of(*value);
+  if (!gauge || gauge->total <= 0) return;
+  const double percent = 100 * static_cast<double>(gauge->used) / static_cast<double>(gauge->total);
+  Fullest* known = find_by(all, resource, &Fullest::resource);
+  NodeFill& fullest =
+      (known == nullptr ? all.emplace_back(Fullest{resource, {}, {}}) : *known).*side;
+  const NodeFill fill{node, static_cast<int>(std::clamp(percent, 0.0, 999.0))};
+  if (fullest.node.empty() || fill.percent > fullest.percent) fullest = fill;
+}
+
+void note_fills(const Value& nodes, NodeFill Fullest::*side, std::vector<Fullest>& all) {
+  const auto* map = nodes.get<ValueMap>();
+  if (map == nullptr) return;
+  for (const auto& [name, node] : *map) {
+    if (node.find("offline") != nullptr) continue;
+    note_fill("memory", name, node.find("memory_bytes"), side, all);
+    const Value* storage = node.find("storage_bytes");
+    if (const auto* units = storage == nullptr ? nullptr : storage->get<ValueMap>()) {
+      for (const auto& [unit, gauge] : *units) note_fill(unit, name, &gauge, side, all);
+    } else {
+      note_fill("disk", name, node.find("disk_bytes"), side, all);
+    }
+  }
+}
+
+}  // namespace
+
+bool has_storage_units(const plan::Plan& plan) {
+  const auto* nodes = plan.before.get<ValueMap>();
+  return nodes != nullptr && std::ranges::any_of(*nodes, [](const auto& node) {
+           return node.second.find("storage_bytes") != nullptr;
+         });
+}
+
+std::vector<Fullest> fullest_nodes(const plan::Plan& plan) {
+  std::vector<Fullest> all;
+  if (plan.steps.empty() || plan.before == plan.after) return all;
+  note_fills(plan.before, &Fullest::before, all);
+  note_fills(plan.after, &Fullest::after, all);
+  std::erase_if(all, [](const Fullest& one) { return one.after.node.empty(); });
+  return all;
+}
+
+std::string joined_with_and(std::span<const std::string> parts) {
+  if (parts.size() < 2) return join(parts, "");
+  return join(parts.first(parts.size() - 1), ", ") + " and " + parts.back();
+}
+
+std::string kind_noun(std::string_view kind) {
+  if (kind == "claim") return "PVC";
+  if (kind == "statefulset") return "StatefulSet";
+  return kind == "config_map" || kind == "configmap" ? "ConfigMap" : key_in_words(kind);
+}
+
+std::string member_noun(std::string_view component) {
+  constexpr auto kNouns = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"pd", "PD member"},
+      {"tikv", "TiKV store"},
+      {"tidb", "TiDB server"},
+      {"tiflash", "TiFlash store"},
+      {"ready pods", "pod"},
+  });
+  for (const auto& [name, noun] : kNouns) {
+    if (name == component) return std::string(noun);
+  }
+  return std::string(component) + " pod";
+}
+
+std::string stay_up(std::int64_t count, std::string_view component) {
+  return fmt::format("at least {} {} up", counted(count, member_noun(component)),
+                     of_count(count, "stays", "stay"));
+}
+
+std::string first_clause(std::string text) {
+  constexpr std::size_t kLongestClause = 200;
+  text.resize(std::min({text.find(". "), text.find("; "), text.size()}));
+  if (const std::size_t open = text.rfind(" (");
+      open != std::string::npos && text.find(')', open) == std::string::npos)
+    text.resize(open);
+  if (text.ends_with('.')) text.pop_back();
+  if (text.size() > kLongestClause) {
+    const std::size_t space = text.rfind(' ', kLongestClause);
+    text = space == std::string::npos ? "see below" : text.substr(0, space) + " ...";
+  }
+  for (const std::string_view start : {"The ", "A ", "All ", "No ", "There ", "These "}) {
+    if (text.starts_with(start)) text[0] = static_cast<char>(std::tolower(text[0]));
+  }
+  return text;
+}
+
+std::string deadlock_text(const plan::Blocked& blocked) {
+  std::string text = "Deadlock: " + blocked.cycle.front();
+  for (std::size_t i = 1; i <= blocked.cycle.size(); ++i)
+    text += (i == 1 ? " needs " : ", which needs ") + blocked.cycle[i % blocked.cycle.size()];
+  return text;
+}
 
 }  // namespace ballast::report

@@ -1,21 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// How values and names read in every rendering for people.
 #include "ballast/report/words.hpp"
-
-#include "ballast/core/collect.hpp"
-#include "ballast/core/decimal.hpp"
-#include "ballast/core/error.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/plan/changed_fields.hpp"
-#include "ballast/plan/unplanned.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/report/document_words.hpp"
-
-#include "ballast/core/visible.hpp"
-#include "effort.hpp"
-#include "exposures.hpp"
-#include "sentences.hpp"
-#include "systems/table.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -23,6 +8,19 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/error.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/report/document.hpp"
+#include "ballast/report/formats.hpp"
+#include "report/facts.hpp"
+#include "report/system_table.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {
@@ -421,6 +419,49 @@ std::string severity_word(Severity severity) {
       return "error";
   }
   return "note";
+}
+
+ShortNames::ShortNames(const std::vector<std::string>& names) {
+  if (names.size() < 2) return;
+  std::string_view common = names.front();
+  for (const std::string_view name : names) {
+    std::size_t length = 0;
+    while (length < common.size() && length < name.size() &&
+           common[common.size() - 1 - length] == name[name.size() - 1 - length])
+      ++length;
+    common.remove_prefix(common.size() - length);
+  }
+  const std::size_t dot = common.find('.');
+  if (dot == std::string_view::npos) return;
+  common.remove_prefix(dot);
+  // A name that is nothing but the ending keeps it.
+  if (std::ranges::any_of(names, [&](const std::string& name) { return name == common; })) return;
+  ending_ = common;
+}
+
+std::string_view ShortNames::shown(std::string_view name) const {
+  if (!ending_.empty() && name.size() > ending_.size() && name.ends_with(ending_))
+    name.remove_suffix(ending_.size());
+  return name;
+}
+
+std::string ShortNames::shorten(std::string text) const {
+  if (ending_.empty()) return text;
+  const auto goes_on = [&](std::size_t at) {
+    // A dot continues the name only if another label follows. Otherwise it ends the sentence.
+    if (at < text.size() && text[at] == '.') ++at;
+    const char next = at < text.size() ? text[at] : ' ';
+    return next == '-' || (next >= '0' && next <= '9') || (next >= 'a' && next <= 'z') ||
+           (next >= 'A' && next <= 'Z');
+  };
+  for (std::size_t at = text.find(ending_); at != std::string::npos; at = text.find(ending_, at)) {
+    if (at == 0 || text[at - 1] == ' ' || goes_on(at + ending_.size())) {
+      ++at;
+    } else {
+      text.erase(at, ending_.size());
+    }
+  }
+  return text;
 }
 
 }  // namespace ballast::report

@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // hbal: the moves that balance a Ganeti cluster.
-#include "ballast/core/decimal.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
-#include "ballast/ganeti/cli/balance/better_plan.hpp"
-#include "ballast/ganeti/cli/balance/drain_warning.hpp"
-#include "ballast/ganeti/cli/balance/mending.hpp"
-#include "ballast/ganeti/cli/balance/report.hpp"
-#include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/execute/execute.hpp"
-#include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/sources/saving.hpp"
-#include "ballast/ganeti/cli/tables/listing.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/driver/delivery.hpp"
+#include "ballast/ganeti/driver/execute.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/plan/estimate.hpp"
 
-#include "ballast/ganeti/cli/balance/settings.hpp"
-#include "ganeti/cli/options/rows.hpp"
+#include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
 #include <fmt/format.h>

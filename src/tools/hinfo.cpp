@@ -5,18 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/decimal.hpp"
-#include "ballast/core/table.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/ganeti/cli/delivery/document_delivery.hpp"
-#include "ballast/ganeti/cli/health/cluster_documents.hpp"
-#include "ballast/ganeti/cli/health/health.hpp"
-#include "ballast/ganeti/cli/health/page.hpp"
-#include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/tables/listing.hpp"
-#include "ballast/ganeti/cli/tables/unit_table.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/ganeti/cli/hcheck.hpp"
+#include "ballast/ganeti/driver/delivery.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
-#include "ganeti/cli/options/rows.hpp"
+#include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hinfo {

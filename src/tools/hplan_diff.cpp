@@ -3,12 +3,11 @@
 
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/cli/options/start.hpp"
-#include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/search/planning/builder.hpp"
-#include "ballast/report/diff.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/driver/output.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/report/document_page.hpp"
-#include "ballast/report/plan_json.hpp"
+#include "ballast/report/formats.hpp"
 
 #include "tools/hplan_states.hpp"
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_operators.hpp"
 
-#include "ballast/cli/planner_words.hpp"
+#include "ballast/cli/plan_files.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
-#include "ballast/core/visible.hpp"
-#include "ballast/fdb/cli/plan_source.hpp"
-#include "ballast/plan/changed_fields.hpp"
+#include "ballast/fdb/cli/run.hpp"
+#include "ballast/plan/changes.hpp"
 #include "ballast/report/words.hpp"
-#include "ballast/tidb/cli/plan_source.hpp"
-#include "fdb/cli/option_rows.hpp"
-#include "tidb/cli/option_rows.hpp"
+#include "ballast/tidb/cli/run.hpp"
+#include "fdb/cli/settings.hpp"
+#include "tidb/cli/settings.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -3,9 +3,9 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/doc/tree.hpp"
-#include "ballast/fdb/cli/plan_source.hpp"
-#include "ballast/kube/documents.hpp"
-#include "ballast/tidb/cli/plan_source.hpp"
+#include "ballast/fdb/cli/run.hpp"
+#include "ballast/kube/objects.hpp"
+#include "ballast/tidb/cli/run.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

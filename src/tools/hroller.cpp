@@ -7,19 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/listed.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/maintenance/reboot_report.hpp"
-#include "ballast/ganeti/cli/maintenance/settings.hpp"
-#include "ballast/ganeti/cli/maintenance/stuck_text.hpp"
-#include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/sources/saving.hpp"
-#include "ballast/ganeti/model/ids_of.hpp"
-#include "ballast/ganeti/rules/placement_rules.hpp"
-#include "ballast/ganeti/search/reboot/reboot.hpp"
-#include "ballast/ganeti/search/reboot/steps.hpp"
-#include "ganeti/cli/options/rows.hpp"
+#include "ballast/ganeti/cli/maintenance.hpp"
+#include "ballast/ganeti/driver/delivery.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/maintenance/reboot.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hroller {

@@ -5,17 +5,16 @@
 #include <algorithm>
 #include <optional>
 
-#include "ballast/core/utf8.hpp"
-#include "ballast/ganeti/backend/json/json.hpp"
-#include "ballast/ganeti/backend/rapi/rapi.hpp"
-#include "ballast/ganeti/backend/storage/query.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
-#include "ballast/ganeti/cli/health/scan_report.hpp"
-#include "ballast/ganeti/cli/health/settings.hpp"
-#include "ballast/ganeti/cli/sources/live_source.hpp"
-#include "ballast/ganeti/cli/tables/listing.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/ganeti/backend/json.hpp"
+#include "ballast/ganeti/backend/rapi.hpp"
+#include "ballast/ganeti/backend/storage_query.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/cli/hcheck.hpp"
+#include "ballast/ganeti/driver/sources.hpp"
+#include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ganeti/cli/options/rows.hpp"
+#include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hscan {

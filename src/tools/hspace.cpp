@@ -6,14 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/decimal.hpp"
-#include "ballast/ganeti/cli/capacity/forecast.hpp"
-#include "ballast/ganeti/cli/capacity/run.hpp"
-#include "ballast/ganeti/cli/capacity/settings.hpp"
-#include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/tables/listing.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/ganeti/cli/hspace.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
-#include "ganeti/cli/options/rows.hpp"
+#include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hspace {

@@ -6,16 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "ballast/ganeti/cli/delivery/plan_delivery.hpp"
-#include "ballast/ganeti/cli/execute/execute.hpp"
-#include "ballast/ganeti/cli/maintenance/settings.hpp"
-#include "ballast/ganeti/cli/maintenance/squeeze_report.hpp"
-#include "ballast/ganeti/cli/sources/load.hpp"
-#include "ballast/ganeti/cli/sources/saving.hpp"
-#include "ballast/ganeti/search/planning/balance_replay.hpp"
-#include "ballast/ganeti/search/squeeze/squeeze.hpp"
-#include "ballast/ganeti/search/squeeze/steps.hpp"
-#include "ganeti/cli/options/rows.hpp"
+#include "ballast/ganeti/cli/maintenance.hpp"
+#include "ballast/ganeti/driver/delivery.hpp"
+#include "ballast/ganeti/driver/execute.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hsqueeze {

@@ -3,7 +3,7 @@
 """Checks that the public surface does not grow by accident.
 
 Every header in include/ must be API (api_headers.txt, which lists the entry headers and all that they include) or frozen (part of a
-recorded release).
+recorded release, or the successor of such a header in cmake/forwarders.tsv).
 """
 import pathlib
 import re
@@ -16,8 +16,7 @@ ENTRY_HEADERS = {"ballast/fdb.hpp", "ballast/ganeti.hpp", "ballast/tidb.hpp"}
 INTERNAL_HEADERS = {
     "ballast/core/wrap_width.hpp",
     "ballast/doc/manifest.hpp",
-    "ballast/ganeti/backend/luxi/master.hpp",
-    "ballast/ganeti/backend/luxi/mirrors.hpp",
+    "ballast/ganeti/backend/master.hpp",
     "ballast/operators/input/schema.hpp",
     "ballast/operators/input/stored_values.hpp",
     "ballast/report/checks.hpp",
@@ -37,8 +36,12 @@ def main():
     present = {path.relative_to(INCLUDE).as_posix() for path in INCLUDE.rglob("*") if path.is_file()}
     listed = set((HERE / "api_headers.txt").read_text().split())
     api = reached_from(ENTRY_HEADERS)
-    frozen = set().union(*map(includes_of, HERE.glob("releases/*/*.inc")))
+    rows = [line.split("\t") for line in (INCLUDE.parent / "cmake/forwarders.tsv").read_text().splitlines() if line.startswith("ballast/")]
+    forwarders = dict(rows)
+    frozen = {forwarders.get(header, header) for record in HERE.glob("releases/*/*.inc") for header in includes_of(record)}
     faults = {
+        "is released or the successor of a forwarder, but is missing": (frozen | set(forwarders.values())) - present,
+        "hides the forwarder of the same name": present & forwarders.keys(),
         "is neither API nor frozen; put it in src/": present - api - frozen - INTERNAL_HEADERS,
         "is included by the API, but is not in tests/compat/api_headers.txt": api - listed,
         "is in tests/compat/api_headers.txt, but no entry header includes it": listed - api,

@@ -9,11 +9,10 @@
 #include <string>
 
 #include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/cli/groups_report.hpp"
-#include "ballast/fdb/cli/spread_report.hpp"
-#include "ballast/fdb/search/check/second_opinion.hpp"
-#include "ballast/fdb/search/pass/reconcilers.hpp"
-#include "ballast/fdb/search/plan/planner.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/checks/replay.hpp"
+#include "ballast/fdb/cli/reports.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
 
 namespace {
 

@@ -4,11 +4,10 @@
 #include <cstdint>
 #include <string>
 
-#include "ballast/ganeti/backend/iallocator/iallocator.hpp"
-#include "ballast/ganeti/report/explain/allocation.hpp"
-#include "ballast/ganeti/report/explain/evacuation_plan.hpp"
-#include "ballast/ganeti/search/allocate/allocator.hpp"
-#include "ballast/ganeti/shown/shown.hpp"
+#include "ballast/ganeti/allocate/allocator.hpp"
+#include "ballast/ganeti/backend/iallocator.hpp"
+#include "ballast/ganeti/explain/allocation.hpp"
+#include "ballast/ganeti/model/verbose.hpp"
 
 namespace {
 

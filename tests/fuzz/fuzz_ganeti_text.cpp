@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/moves/kinds.hpp"
+#include "ballast/ganeti/model/move.hpp"
 
 namespace {
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 
 #include "ballast/doc/tree.hpp"
-#include "ballast/kube/documents.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/kube/objects.hpp"
 
 namespace {
 

@@ -5,10 +5,9 @@
 #include <cstdlib>
 
 #include "ballast/plan/estimate.hpp"
+#include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
-#include "ballast/plan/shape.hpp"
-#include "ballast/report/plan_json.hpp"
-#include "ballast/report/render.hpp"
+#include "ballast/report/formats.hpp"
 
 namespace {
 

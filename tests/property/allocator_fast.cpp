@@ -7,12 +7,12 @@
 #include <cstdlib>
 #include <string>
 
-#include "../../src/ganeti/search/allocate/pairs.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/allocate/engine.hpp"
+#include "ballast/ganeti/allocate/evacuate.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/search/allocate/evacuate.hpp"
-#include "ballast/ganeti/search/allocate/singles.hpp"
-#include "ballast/ganeti/search/redundancy/emptying_check.hpp"
+#include "ganeti/allocate/pairs.hpp"
 #include "support/random_cluster.hpp"
 
 namespace {

@@ -9,13 +9,13 @@
 #include <string>
 
 #include "ballast/core/random.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/moves/ends.hpp"
-#include "ballast/ganeti/moves/move.hpp"
+#include "ballast/ganeti/model/move.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
-#include "ballast/ganeti/search/balance/candidates.hpp"
-#include "ballast/ganeti/search/balance/step_finder.hpp"
 
 using namespace ballast;
 using namespace ballast::ganeti;

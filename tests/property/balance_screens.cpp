@@ -7,15 +7,14 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
+#include "ballast/ganeti/balance/move_bounds.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/moves/ends.hpp"
-#include "ballast/ganeti/rules/prices.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
-#include "ballast/ganeti/search/balance/candidates.hpp"
-#include "ballast/ganeti/search/balance/joint_move.hpp"
-#include "ballast/ganeti/search/balance/move_bounds.hpp"
-#include "ballast/ganeti/search/balance/step_finder.hpp"
 #include "support/random_cluster.hpp"
 
 using namespace ballast;

@@ -7,12 +7,11 @@
 #include <cstdlib>
 #include <string>
 
-#include "../../src/ganeti/search/capacity/equal_nodes.hpp"
-#include "../../src/ganeti/search/capacity/finder.hpp"
-#include "../../src/ganeti/search/redundancy/failure_check.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/search/redundancy/nplus1.hpp"
+#include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/capacity/classes.hpp"
 #include "support/random_cluster.hpp"
 
 namespace {

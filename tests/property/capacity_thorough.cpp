@@ -4,11 +4,10 @@
 // no node that fails leaves more instances without a place than before.
 #include <algorithm>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/allocate/what_if.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/capacity/capacity.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/search/capacity/thorough.hpp"
-#include "ballast/ganeti/search/capacity/why_full.hpp"
-#include "ballast/ganeti/search/redundancy/what_if.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

@@ -10,10 +10,10 @@
 #include <exception>
 #include <string>
 
-#include "../../src/ganeti/search/capacity/thorough.hpp"
-#include "../../src/ganeti/search/redundancy/down_together.hpp"
-#include "../../src/ganeti/search/redundancy/failure_steps.hpp"
-#include "ballast/ganeti/search/redundancy/what_if.hpp"
+#include "ballast/ganeti/allocate/what_if.hpp"
+#include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/allocate/what_if.hpp"
+#include "ganeti/capacity/capacity.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/random_cluster.hpp"
 

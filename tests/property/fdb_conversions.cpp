@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "ballast/core/random.hpp"
-#include "ballast/fdb/search/check/second_opinion.hpp"
-#include "ballast/fdb/search/plan/planner.hpp"
-#include "ballast/fdb/search/simulate/parts.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/checks/replay.hpp"
+#include "ballast/fdb/simulation/simulate.hpp"
 
 #include "support/each_seed.hpp"
 #include "support/fdb_cases.hpp"

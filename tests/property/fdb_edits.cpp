@@ -10,8 +10,8 @@
 
 #include "ballast/doc/edit.hpp"
 #include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/search/check/second_opinion.hpp"
-#include "ballast/fdb/search/plan/planner.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/checks/replay.hpp"
 
 #include "support/fdb_files.hpp"
 

@@ -13,11 +13,11 @@
 
 #include "ballast/core/random.hpp"
 #include "ballast/fdb/backend/readers.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/checks/replay.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/identity.hpp"
-#include "ballast/fdb/search/check/second_opinion.hpp"
-#include "ballast/fdb/search/plan/planner.hpp"
-#include "ballast/fdb/search/spread/packing.hpp"
+#include "ballast/fdb/model/names.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 
 #include "support/fdb_cases.hpp"
 

@@ -6,12 +6,12 @@
 #include <fstream>
 #include <functional>
 
-#include "ballast/ganeti/model/unit_resolver.hpp"
-#include "ballast/ganeti/moves/trial_state.hpp"
-#include "ballast/ganeti/search/balance/candidates.hpp"
-#include "ballast/ganeti/search/mend/mend.hpp"
-#include "ballast/ganeti/search/planning/balance_replay.hpp"
-#include "ballast/ganeti/search/room/make_room.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
+#include "ballast/ganeti/repair/make_room.hpp"
+#include "ballast/ganeti/repair/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/tight_cluster.hpp"

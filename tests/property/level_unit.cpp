@@ -6,11 +6,11 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/score/node_values.hpp"
-#include "ballast/ganeti/search/improve/level_unit.hpp"
-#include "ballast/ganeti/search/order/order.hpp"
+#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ballast/ganeti/optimizer/order.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

@@ -6,13 +6,13 @@
 #include <iostream>
 #include <map>
 
-#include "../../src/ganeti/search/balance/arrays/demands.hpp"
-#include "../../src/ganeti/search/limits/headroom.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/ids_of.hpp"
-#include "ballast/ganeti/moves/node_ops.hpp"
-#include "ballast/ganeti/score/node_values.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/node_ops.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/balance/arrays.hpp"
+#include "ganeti/balance/limits.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

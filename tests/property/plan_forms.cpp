@@ -2,8 +2,7 @@
 // property_plan_forms [SEEDS] [FIRST_SEED]: text, Markdown, HTML, shell and JSON of one plan say
 // the same. Each fact of a random plan gets a mark of its own, and every mark must be found in
 // every form.
-#include "ballast/report/plan_json.hpp"
-#include "ballast/report/render.hpp"
+#include "ballast/report/formats.hpp"
 
 #include "support/plan_generator.hpp"
 

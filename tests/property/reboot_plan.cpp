@@ -11,8 +11,8 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/search/planning/replay.hpp"
-#include "ballast/ganeti/search/reboot/steps.hpp"
+#include "ballast/ganeti/maintenance/reboot.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/random_cluster.hpp"
 

@@ -6,13 +6,13 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/allocate/allocator.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/rules/placement_rules.hpp"
-#include "ballast/ganeti/search/allocate/allocator.hpp"
-#include "ballast/ganeti/search/improve/improve.hpp"
-#include "ballast/ganeti/search/mend/left.hpp"
-#include "ballast/ganeti/search/squeeze/squeeze.hpp"
+#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ballast/ganeti/repair/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

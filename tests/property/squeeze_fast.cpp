@@ -8,11 +8,11 @@
 #include <iostream>
 
 #include "ballast/core/random.hpp"
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/ids_of.hpp"
-#include "ballast/ganeti/search/balance/step_finder.hpp"
-#include "ballast/ganeti/search/squeeze/squeeze.hpp"
+#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
 #include "support/random_cluster.hpp"
 
 using namespace ballast;

@@ -9,8 +9,8 @@
 #include <cstdlib>
 
 #include "ballast/core/random.hpp"
-#include "ballast/ganeti/search/planning/replay.hpp"
-#include "ballast/ganeti/search/squeeze/steps.hpp"
+#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
 #include "support/ganeti_text.hpp"
 
 namespace {

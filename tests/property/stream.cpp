@@ -4,13 +4,13 @@
 // administrators.
 #include <set>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/rules/placement_rules.hpp"
-#include "ballast/ganeti/search/balance/balance.hpp"
-#include "ballast/ganeti/search/mend/mend.hpp"
-#include "ballast/ganeti/search/planning/builder.hpp"
-#include "ballast/ganeti/search/planning/move_step.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+#include "ballast/ganeti/planning/move_step.hpp"
+#include "ballast/ganeti/repair/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

@@ -9,13 +9,13 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/explain/allocation.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/report/explain/evacuation_plan.hpp"
-#include "ballast/ganeti/rules/placement_rules.hpp"
-#include "ballast/ganeti/search/planning/replay.hpp"
-#include "ballast/ganeti/search/reboot/steps.hpp"
-#include "ballast/ganeti/search/squeeze/steps.hpp"
+#include "ballast/ganeti/maintenance/reboot.hpp"
+#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

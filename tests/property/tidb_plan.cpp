@@ -2,11 +2,10 @@
 // Random pairs of clusters: every plan holds on replay, is the same twice, and leaves nothing to do
 // for the wished side against itself; values survive the list form; the last stage means the wished
 // file. A failure prints its seed and a smaller pair.
-#include "ballast/plan/shape.hpp"
-#include "ballast/tidb/backend/list_form.hpp"
-#include "ballast/tidb/backend/stages.hpp"
-#include "ballast/tidb/cli/to_plan.hpp"
-#include "ballast/tidb/search/replay/replay.hpp"
+#include "ballast/plan/replay.hpp"
+#include "ballast/tidb/backend/writers.hpp"
+#include "ballast/tidb/checks/replay.hpp"
+#include "ballast/tidb/cli/run.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"

@@ -9,7 +9,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-TABLE = ROOT / "include/ballast/ganeti/metrics/table.hpp"
+TABLE = ROOT / "include/ballast/plan/ganeti_metrics.hpp"
 PAGE = ROOT / "man/ballast-score.7"
 PLACES = ("include/ballast/ganeti", "include/ballast/report", "include/ballast/cli", "src/ganeti", "src/report", "src/cli", "src/tools")
 
@@ -30,7 +30,7 @@ RULES = [
     ("the weights of offline nodes", re.compile(r"(?<![\w.])(?:16|4) \* static_cast<double>\(\w+\.(?:primaries|attached|residents)")),
 ]
 # Constants that are no weights, though called like one.
-NOT_METRICS = {"src/ganeti/search/ends/end_state.cpp": {"kFailingShare"}}
+NOT_METRICS = {"src/ganeti/optimizer/end_state.cpp": {"kFailingShare"}}
 
 MUST_FIND = ["auto m = static_cast<MetricId>(3);", "detail.values[14]", "kMetrics[1].weight", "constexpr std::size_t kDiskMetric = 1;",
              "constexpr double kOfflinePrimary = 16;", "inline constexpr double kReservedPrice = 0.25;", "return 0.25 * (a - b);", "d.weight = 0.5;",

@@ -50,7 +50,7 @@ def sources_of_units():
     """The sources of each unit, in the order in which the compiler reads them."""
     table = (ROOT / "src/CMakeLists.txt").read_text()
     sources = collections.defaultdict(list)
-    for path in sorted((ROOT / "src").rglob("*.cpp"), key=lambda path: (len(path.parts), path)):
+    for path in sorted((ROOT / "src").rglob("*.cpp"), key=str):
         sources[folder_of(path.relative_to(ROOT / "src").as_posix())].append(path)
     for unit in re.findall(r"^ballast_unit\(\w+ ([^)]*)\)", (ROOT / "cmake/units.cmake").read_text(), re.M):
         yield [path for name, folder, _ in LIBRARY.findall(table) if name in unit.split() for path in sources[folder]]

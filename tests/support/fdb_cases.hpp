@@ -12,7 +12,7 @@
 
 #include "ballast/core/random.hpp"
 #include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/names.hpp"
 
 namespace ballast::fdb_cases {
 

@@ -14,8 +14,8 @@
 
 #include "ballast/core/random.hpp"
 #include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/cli/state_files.hpp"
-#include "ballast/fdb/search/pass/reconcilers.hpp"
+#include "ballast/fdb/cli/run.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb_files {
 

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/score/node_values.hpp"
 
 namespace ballast::test {
 

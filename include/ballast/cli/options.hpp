@@ -3,8 +3,8 @@
 // a site's file, the environment and the tests that hold the manual pages against them read the
 // same table. The grammar is the reference's (which no general option library has): unique prefixes
 // of long names, an optional value only attached (-pX, --name=X), -xyz as -x -yz, options and
-// arguments mixed. What it reads goes through CLI11 (src/cli/option_set.cpp), which puts the site's
-// file and the environment below it and says what does not go together.
+// arguments mixed. What it reads goes through CLI11 (src/cli/configuration.cpp), which puts the
+// site's file and the environment below it and says what does not go together.
 #pragma once
 
 #include "ballast/core/result.hpp"

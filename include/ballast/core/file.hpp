@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// Reading and writing files.
 #pragma once
 
 #include <string>
@@ -46,5 +47,9 @@ Error describe_file_error(const std::string& path, const FileError& error);
 /// kept is written in place.
 Status write_file(const std::string& path, std::string_view content);
 tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content);
+
+/// Fails if `path` is a directory, a read-only file, or an input of this run (see guard_inputs).
+/// It writes nothing, so a caller can check several files before it replaces the first.
+Status check_writable(const std::string& path);
 
 }  // namespace ballast

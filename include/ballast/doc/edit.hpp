@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// --set PATH=VALUE and the difference of two specs.
+// Changes to trees: assignments, patches and differences.
 #pragma once
 
 #include <string>
@@ -9,6 +9,8 @@
 #include "ballast/doc/tree.hpp"
 
 namespace ballast::doc {
+
+// --set PATH=VALUE and the difference of two specs.
 
 /// Applies `PATH=VALUE` to a document. PATH: keys joined by dots, list elements as [INDEX] or
 /// [key=value] (the element whose `key` has that value), a dot, bracket, equals sign or backslash
@@ -33,5 +35,10 @@ struct Difference {
 /// are compared by index. Where the kinds differ, or a side is an empty map or list, that is one
 /// difference. Paths are written as set_path reads them.
 std::vector<Difference> differences(const Tree& before, const Tree& after);
+
+/// `over` laid over `base` as a JSON merge patch (RFC 7386): mappings merge key by key, null
+/// removes the key, everything else is replaced. Helm's -f files and kubectl patch --type merge do
+/// the same.
+Tree merged(const Tree& base, const Tree& over);
 
 }  // namespace ballast::doc

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What YAML and JSON documents become: a tree that knows where each part stood.
+// The tree that a document becomes.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <memory>
 #include <optional>
@@ -16,6 +17,8 @@
 #include "ballast/core/value.hpp"
 
 namespace ballast::doc {
+
+// What YAML and JSON documents become: a tree that knows where each part stood.
 
 /// A line and a column, both from 1 (columns count bytes); 0 is "not known".
 struct Position {
@@ -135,5 +138,21 @@ std::string emit_yaml(const Tree& node);
 /// JSON on one line, without a line break at its end. Infinities and NaN, which JSON lacks, become
 /// texts.
 std::string emit_json(const Tree& node);
+
+// Trees in the one form in which they are compared and hashed.
+
+/// What does not tell two trees apart, besides the order of keys and keys with null.
+struct Canonical {
+  bool drops_empty = false;             ///< maps and lists without anything in them count as null
+  std::string_view amounts_below = {};  ///< the key below which texts are amounts
+  std::string (*amount)(std::string_view text) = nullptr;  ///< the one form of an amount
+};
+Tree canonical(const Tree& tree, const Canonical& rules);
+
+/// Every scalar that is not null, and every map or list with nothing in it, by the path below
+/// `path`: "containers[0].image". `by_name`: elements that have a name go by it,
+/// "containers[web].image".
+void each_leaf(const Tree& tree, const std::string& path, bool by_name,
+               const std::function<void(const std::string& path, const Tree& leaf)>& take);
 
 }  // namespace ballast::doc

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Objects of Kubernetes as kubectl prints them, as far as planners look at them.
+// Kubernetes objects as kubectl prints them.
 #pragma once
 
 #include <cstdint>
@@ -10,10 +10,13 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/core/remark.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/object.hpp"
 
 namespace ballast::kube {
+
+// Objects of Kubernetes as kubectl prints them, as far as planners look at them.
 
 /// A part of an object that cannot be read.
 struct Unreadable {
@@ -122,5 +125,19 @@ Budget read_budget(const doc::Tree& object);
 std::optional<std::int64_t> ordinal_of(std::string_view pod);
 
 Objects read_objects(const std::vector<doc::Tree>& objects, const Complain& complain);
+
+// Files of Kubernetes objects.
+
+/// doc::parse_manifests, and names of objects are names (is_object_name). Absent or empty ones are
+/// nobody's error here.
+Result<std::vector<doc::Tree>> parse_documents(std::string_view text, const std::string& file);
+Result<std::vector<doc::Tree>> parse_documents(std::string_view text, const std::string& file,
+                                               std::vector<Remark>* repeats);
+
+/// The same of a file ("-" is standard input).
+Result<std::vector<doc::Tree>> load_documents(const std::string& path);
+
+/// Documents flattened to objects: a List (kind ends with "List", or `items`) gives its items.
+std::vector<doc::Tree> flatten_lists(std::vector<doc::Tree> documents);
 
 }  // namespace ballast::kube

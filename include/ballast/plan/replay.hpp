@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The frame of replay: steps of a plan applied one by one to a state, with the system's rules
-// checked at each.
+// The replay of a plan, and the invariants of every plan.
 #pragma once
-
-#include "ballast/plan/plan.hpp"
 
 #include <cstddef>
 #include <optional>
@@ -11,7 +8,12 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/plan/plan.hpp"
+
 namespace ballast::plan {
+
+// The frame of replay: steps of a plan applied one by one to a state, with the system's rules
+// checked at each.
 
 enum class ProblemKind {
   UnknownName,  ///< the step speaks of something that is not there
@@ -132,5 +134,19 @@ std::optional<Weakest> least_redundancy(const Plan& plan);
 
 /// Least redundancy, where there is any loss of it, and after it the margins that a replay found.
 std::vector<Weakest> weakest_moments(const Plan& plan, std::vector<Weakest> margins);
+
+// What holds for every plan of every system, whatever its steps mean.
+
+struct Flaw {
+  std::optional<std::size_t> step;  ///< index (from 0) in Plan::steps; none: the plan itself
+  std::string key;                  ///< of that step or of the plan, as in the JSON form
+  std::string text;
+  friend bool operator==(const Flaw&, const Flaw&) = default;
+};
+
+/// Steps are numbered from 1, phases start at 1 or later and never go back; waits name earlier
+/// steps, other references existing ones; actions and subjects have names; totals count the steps;
+/// a plan without change has none.
+std::vector<Flaw> find_flaws(const Plan& plan);
 
 }  // namespace ballast::plan

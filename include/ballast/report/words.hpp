@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// How values read, in every rendering for people.
+// How values and names read in every rendering for people.
 #pragma once
-
-#include "ballast/core/units.hpp"
-#include "ballast/core/value.hpp"
-#include "ballast/plan/plan.hpp"
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/value.hpp"
+#include "ballast/plan/plan.hpp"
+
 namespace ballast::report {
+
+// How values read, in every rendering for people.
 
 using ballast::duration_text;
 using ballast::size_text;
@@ -75,5 +77,19 @@ std::string score_text(double score);
 /// Control characters of names and texts must not reach a terminal or a script: each becomes a
 /// blank, line breaks too.
 std::string one_line(std::string_view text);
+
+/// Names without the ending, from a dot on, that all of them have.
+class ShortNames {
+ public:
+  explicit ShortNames(const std::vector<std::string>& names);
+  [[nodiscard]] std::string_view shown(std::string_view name) const;
+  /// A text in which the ending is left out wherever a name ends.
+  [[nodiscard]] std::string shorten(std::string text) const;
+  /// ".example.com"; empty: none.
+  [[nodiscard]] const std::string& ending() const { return ending_; }
+
+ private:
+  std::string ending_;
+};
 
 }  // namespace ballast::report

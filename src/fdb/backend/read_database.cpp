@@ -11,7 +11,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/names.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -5,14 +5,13 @@
 #include <array>
 #include <utility>
 
-#include "../../core/trimmed.hpp"
-#include "../model/operator_release.hpp"
 #include "ballast/core/contains.hpp"
-#include "ballast/fdb/backend/canonical.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "crd.hpp"
-#include "object_fields.hpp"
+#include "core/strings.hpp"
+#include "fdb/backend/crd.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {
 namespace {

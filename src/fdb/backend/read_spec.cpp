@@ -1,21 +1,29 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `spec` of a FoundationDBCluster.
+// The spec of a FoundationDBCluster.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <array>
+#include <charconv>
 #include <optional>
+#include <string_view>
 #include <utility>
 
-#include "../model/operator_release.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/canonical.hpp"
+#include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/kube/objects.hpp"
-#include "crd.hpp"
-#include "object_fields.hpp"
-#include "spec_parts.hpp"
+#include "fdb/backend/crd.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {
+
+// `spec` of a FoundationDBCluster.
+
 namespace {
 
 constexpr std::int64_t kMostOfARole = 10'000;  ///< processes; more no plan can be read for
@@ -305,6 +313,199 @@ ClusterSpec read_spec(const doc::Tree* node, const std::string& cluster_name, bo
   reader.finish();
   if (node != nullptr) spec.fields = spec_fields(*node);
   return spec;
+}
+
+// `spec.automationOptions`.
+
+namespace {
+
+const std::vector<std::string_view> kModes = {"All", "Zone", "ProcessGroup", "None"};
+
+/// The seconds of a text such as 5m, 1h30m, 90s.
+std::optional<double> parse_duration(std::string_view text) {
+  constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>(
+      {{"ms", 0.001}, {"h", 3600}, {"m", 60}, {"s", 1}});
+  double total = 0;
+  do {
+    double value = 0;
+    const auto read =
+        number_from_chars(text.data(), text.data() + text.size(), value, /*is_fixed=*/true);
+    text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
+    const auto* unit = find_where(kUnits, [&](const auto& u) { return text.starts_with(u.first); });
+    if (read.ec != std::errc() || value < 0 || unit == nullptr) return std::nullopt;
+    total += value * unit->second;
+    text.remove_prefix(unit->first.size());
+  } while (!text.empty());
+  return total;
+}
+
+/// Nanoseconds as a whole number, or a duration as text.
+void read_duration(MapReader& reader, std::string_view key, std::int64_t& seconds) {
+  const Tree* node = reader.raw(key);
+  if (node == nullptr) return;
+  if (const auto nanos = node->as_int()) {
+    seconds = *nanos / 1'000'000'000;
+  } else if (const auto total = parse_duration(node->text()); total && *total < 1e12) {
+    seconds = static_cast<std::int64_t>(*total);
+  } else {
+    reader.reject("F015", key,
+                  quoted(node->text()) + ": expected a duration such as 5m, or nanoseconds");
+  }
+}
+
+/// A number of fault domains, or a share of them such as 10%.
+void read_taint_limit(MapReader& reader, Replacements& rules) {
+  constexpr std::string_view kKey = "maxFaultDomainsWithTaintedProcessGroups";
+  const Tree* node = reader.raw(kKey);
+  if (node == nullptr) return;
+  std::string_view text = node->is_scalar() ? std::string_view(node->text()) : std::string_view();
+  rules.max_tainted_is_percent = text.ends_with('%');
+  if (rules.max_tainted_is_percent) text.remove_suffix(1);
+  const auto value = whole_number(text);
+  if (!value || *value < 0 || *value > 1'000'000) {
+    reader.reject("F015", kKey,
+                  quoted(node->text()) + ": expected a number of fault domains or a percentage");
+    return;
+  }
+  rules.max_tainted_domains = static_cast<int>(*value);
+}
+
+void read_replacements(MapReader reader, Replacements& rules, bool is_v1beta1) {
+  if (is_v1beta1) rules.enabled = false;
+  rules.is_default = !reader.has("enabled");
+  reader.boolean("enabled", rules.enabled);
+  reader.integer("maxConcurrentReplacements", rules.max_concurrent, 0);
+  reader.boolean("faultDomainBasedReplacements", rules.by_fault_domain);
+  reader.integer("failureDetectionTimeSeconds", rules.failure_seconds, 0);
+  reader.integer("taintReplacementTimeSeconds", rules.taint_seconds, 0);
+  read_taint_limit(reader, rules);
+  for (MapReader& option : reader.maps("taintReplacementOptions")) {
+    TaintOption taint;
+    option.text("key", taint.key);
+    option.integer("durationInSeconds", taint.seconds, 0);
+    option.finish();
+    rules.taints.push_back(std::move(taint));
+  }
+  reader.finish();
+}
+
+}  // namespace
+
+void read_automation(MapReader reader, Automation& options, bool is_v1beta1) {
+  if (is_v1beta1) {
+    options.use_localities = false;
+    options.update_strategy = UpdateStrategy::Delete;
+  }
+  reader.boolean("configureDatabase", options.configure_database);
+  reader.boolean("killProcesses", options.kill_processes);
+  reader.choice("podUpdateStrategy", {"Replace", "ReplaceTransactionSystem", "Delete"},
+                options.update_strategy);
+  reader.choice("deletionMode", kModes, options.deletion_mode);
+  reader.choice("removalMode", kModes, options.removal_mode);
+  reader.integer("waitBetweenRemovalsSeconds", options.wait_between_removals_seconds);
+  if (options.wait_between_removals_seconds < 0) options.wait_between_removals_seconds = 60;
+  reader.integer("maxConcurrentReplacements", options.max_concurrent_replacements, 0);
+  read_replacements(reader.map("replacements"), options.replacements, is_v1beta1);
+  reader.boolean("useLocalitiesForExclusion", options.use_localities);
+  reader.boolean("useNonBlockingExcludes", options.non_blocking_excludes);
+  read_duration(reader, "ignorePendingPodsDuration", options.ignore_pending_seconds);
+  reader.integer("ignoreMissingProcessesSeconds", options.ignore_missing_seconds, 0);
+  reader.integer("ignoreTerminatingPodsSeconds", options.ignore_terminating_seconds, 0);
+  reader.integer("failedPodDurationSeconds", options.failed_pod_seconds, 0);
+  MapReader maintenance = reader.map("maintenanceModeOptions");
+  maintenance.boolean("UseMaintenanceModeChecker", options.use_maintenance_checker);
+  maintenance.boolean("useMaintenanceModeChecker", options.use_maintenance_checker);
+  maintenance.boolean("resetMaintenanceMode", options.reset_maintenance);
+  maintenance.integer("maintenanceModeTimeSeconds", options.maintenance_seconds, 0);
+  maintenance.finish();
+  reader.choice("synchronizationMode", {"local", "global"}, options.is_global);
+  reader.one_of("databaseInteractionMode", {"fdbcli", "managementapi"});
+  reader.texts("ignoreLogGroupsForUpgrade", options.ignored_log_groups);
+  reader.ignore({"cacheDatabaseStatusForReconciliation", "useManagementAPI"});
+  reader.finish();
+}
+
+// Where pods stand and how they are found: fault domain, routing, labels.
+
+void read_fault_domain(MapReader reader, ClusterSpec& spec) {
+  FaultDomain& domain = spec.fault_domain;
+  const Redundancy redundancy = spec.redundancy();
+  reader.text("key", domain.key);
+  reader.text("value", domain.value);
+  reader.text("valueFrom", domain.value_from);
+  reader.integer("zoneCount", domain.zone_count, 1);
+  reader.integer("zoneIndex", domain.zone_index);
+  const Tree* given = reader.raw("distribution");
+  Tree lower = Tree::map();
+  if (given != nullptr && given->is_map()) {
+    // Keys of the design document begin with a capital.
+    for (const auto& [key, value] : given->entries()) {
+      std::string name = key;
+      if (!name.empty() && name[0] >= 'A' && name[0] <= 'Z')
+        name[0] = static_cast<char>(name[0] - 'A' + 'a');
+      lower.set(name, value);
+    }
+  }
+  MapReader packing(given == nullptr || given->is_map() ? &lower : given,
+                    reader.path_of("distribution"), reader.context());
+  packing.boolean("enabled", domain.distribution.enabled);
+  domain.distribution.domains = redundancy.minimum_domains;
+  const Tree* wanted = packing.raw("desiredFaultDomains");
+  packing.integer("desiredFaultDomains", domain.distribution.domains);
+  packing.choice("mode", {"preferred", "required"}, domain.distribution.is_required);
+  packing.finish();
+  reader.finish();
+  if (given == nullptr || !domain.distribution.enabled) return;
+  const Tree& place = wanted != nullptr ? *wanted : *given;
+  if (domain.distribution.domains < std::max(1, redundancy.minimum_domains)) {
+    packing.complain(
+        "F014", place, "desiredFaultDomains",
+        fmt::format(
+            "\"{}\": expected at least {}, the number of zones that redundancy mode {} needs",
+            domain.distribution.domains, std::max(1, redundancy.minimum_domains),
+            spec.database.redundancy_mode));
+  }
+  if (domain.key == "foundationdb.org/none" ||
+      domain.key == "foundationdb.org/kubernetes-cluster") {
+    packing.complain(
+        "F014", place, "",
+        quoted(domain.key) + ": this fault domain key defines the zones itself; use another key");
+  }
+}
+
+void read_routing(MapReader reader, Routing& routing, bool has_old_defaults) {
+  if (has_old_defaults) routing.dns_in_cluster_file = false;
+  reader.choice("publicIPSource", {"pod", "service"}, routing.public_ip_source);
+  std::int64_t family = 0;
+  reader.integer("podIPFamily", family);
+  if (family != 0 && family != 4 && family != 6) {
+    reader.reject("F009", "podIPFamily", fmt::format("\"{}\": expected 4 or 6", family));
+    family = 0;
+  }
+  routing.ip_family = static_cast<int>(family);
+  reader.boolean("useDNSInClusterFile", routing.dns_in_cluster_file);
+  routing.dns_localities = false;
+  routing.headless_service = false;
+  reader.boolean("defineDNSLocalityFields", routing.dns_localities);
+  reader.boolean("headlessService", routing.headless_service);
+  routing.dns_localities = routing.dns_localities || routing.dns_in_cluster_file;
+  routing.headless_service = routing.headless_service || routing.dns_localities;
+  reader.text("dnsDomain", routing.dns_domain);
+  reader.finish();
+}
+
+void read_labels(MapReader reader, ClusterSpec& spec, const std::string& name) {
+  reader.pairs("matchLabels", spec.match_labels);
+  if (spec.match_labels.empty()) spec.match_labels = {{"foundationdb.org/fdb-cluster-name", name}};
+  reader.texts("processGroupIDLabels", spec.id_labels);
+  if (spec.id_labels.empty()) spec.id_labels = {"foundationdb.org/fdb-process-group-id"};
+  reader.texts("processClassLabels", spec.class_labels);
+  if (spec.class_labels.empty()) spec.class_labels = {"foundationdb.org/fdb-process-class"};
+  reader.boolean("filterOnOwnerReference", spec.filter_on_owner);
+  reader.pairs("resourceLabels", spec.resource_labels);
+  for (const auto& [key, value] : spec.resource_labels)
+    spec.config_map_metadata["labels." + key] = value;
+  reader.finish();
 }
 
 }  // namespace ballast::fdb

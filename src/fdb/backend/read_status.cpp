@@ -9,11 +9,10 @@
 
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/address.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/names.hpp"
 #include "ballast/kube/object.hpp"
-#include "object_fields.hpp"
+#include "fdb/backend/readers.hpp"
 
 namespace ballast::fdb {
 namespace {

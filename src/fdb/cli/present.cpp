@@ -1,28 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <set>
 
-#include "present.hpp"
+#include "fdb/cli/present.hpp"
 
 #include <fmt/format.h>
 
-#include "../../operators/cli/health_report.hpp"
-#include "../search/plan/outage.hpp"
-#include "../search/world/availability.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
-#include "ballast/core/listed.hpp"
-#include "ballast/core/shell.hpp"
-#include "ballast/core/visible.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/fdb/cli/drain_report.hpp"
-#include "ballast/fdb/cli/groups_report.hpp"
-#include "ballast/fdb/cli/spread_report.hpp"
-#include "ballast/fdb/search/ask/drain.hpp"
-#include "ballast/fdb/search/pass/reconcilers.hpp"
-#include "ballast/fdb/search/simulate/simulate.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/fdb/checks/drain.hpp"
+#include "ballast/fdb/cli/reports.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "ballast/fdb/simulation/simulate.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/simulation/replication.hpp"
+#include "operators/cli/planner.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// The subcommands, and the plans that they make.
 #include "ballast/fdb/cli/run.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/version.hpp"
 #include "ballast/fdb.hpp"
-#include "ballast/fdb/cli/plan_source.hpp"
+#include "ballast/fdb/checks/drain.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/checks/replay.hpp"
 #include "ballast/fdb/cli/settings.hpp"
-#include "ballast/operators/cli/embedding.hpp"
-#include "present.hpp"
+#include "ballast/fdb/simulation/simulate.hpp"
+#include "ballast/operators/cli/planner.hpp"
+#include "fdb/cli/present.hpp"
+#include "fdb/cli/settings.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -83,6 +93,197 @@ OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool 
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {
   return operators::plan_request(request, plan_from_words);
+}
+
+namespace {
+
+using Lines = std::vector<std::string>;
+
+/// The way back from a plan that does nothing, blocked or not.
+plan::Plan nothing_to_take_back(plan::Plan plan) {
+  plan::Plan back;
+  back.system = plan.system;
+  back.tool = std::move(plan.tool);
+  back.tool_version = std::move(plan.tool_version);
+  back.cluster = std::move(plan.cluster);
+  back.profile = std::move(plan.profile);
+  back.now = std::move(plan.now);
+  back.fingerprint = std::move(plan.fingerprint);
+  back.result = plan::Outcome::NoChange;
+  back.headline = "Nothing to do: the saved plan has no steps to undo.";
+  return back;
+}
+
+tl::expected<plan::Plan, Lines> plan_of_several(const Settings& settings, bool is_way_back) {
+  if (is_way_back)
+    return tl::unexpected(Lines{
+        "undo cannot plan several clusters together; run it for each cluster, without --peer"});
+  const auto objects = load_together(requests_of(settings));
+  if (!objects) return tl::unexpected(operators::lines_of(objects.error()));
+  auto joint = checked_plan(*objects, settings.plan);
+  if (!joint) return tl::unexpected(operators::broken_lines(joint.error()));
+  return std::move(joint->plan);
+}
+
+}  // namespace
+
+OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
+  settle(settings);
+  if (settings.load.current.empty())
+    return tl::unexpected(
+        Lines{"--current is required: give the file with the FoundationDBCluster"});
+  if (!settings.peers.empty()) return plan_of_several(settings, is_rollback);
+  const auto loaded = load(settings.load);
+  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
+  if (settings.is_temporary) {
+    if (is_rollback)
+      return tl::unexpected(
+          Lines{"a temporary drain changes no spec; uncordon the nodes to end it"});
+    return temporary_drain(*loaded, settings).map_error(operators::lines_of);
+  }
+  const auto drained = groups_of(select_groups(loaded->snapshot, settings.drain, settings.plan));
+  auto planned = checked_plan(loaded->snapshot, with_removals(loaded->desired, drained),
+                              settings.plan, loaded->desired_generation);
+  if (planned && is_rollback) {
+    if (planned->plan.steps.empty()) return nothing_to_take_back(std::move(planned->plan));
+    Cluster end = end_of(loaded->snapshot, planned->simulation.world);
+    end.rejected_fields.clear();
+    // The status is simulated too, so it is not stale.
+    if (end.database.timestamp) end.database.timestamp = end.now;
+    planned = checked_plan(end, loaded->snapshot.spec, settings.plan, loaded->desired_generation);
+  }
+  if (!planned) return tl::unexpected(operators::broken_lines(planned.error()));
+  return std::move(planned->plan);
+}
+
+std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
+  const auto has = [&](std::string_view action) {
+    return contains(plan.steps, action, &plan::Step::action);
+  };
+  std::vector<plan::CodedText> texts;
+  if (has("mark-for-removal")) {
+    texts.push_back({"MARKS_STAY",
+                     "process groups that are marked for removal stay marked, and new ones "
+                     "replace them"});
+  }
+  if (has("delete-process-group-resources")) {
+    texts.push_back(
+        {"VOLUMES_GONE",
+         "the volumes of removed process groups are deleted, so their data is copied again"});
+  }
+  return texts;
+}
+
+namespace {
+
+/// Writes the three files of the state after the wished step.
+tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
+                                                        const ClusterSpec& desired,
+                                                        const Settings& settings,
+                                                        const Simulation& simulation) {
+  const auto is_step = [](const TraceStep& step) { return step.action != Action::Blocked; };
+  const std::vector<int> serials = filtered(simulation.steps, is_step, &TraceStep::serial);
+  if (settings.stop_after > std::ssize(serials)) {
+    return operators::refusal({"F018", "--stop-after",
+                               fmt::format("{}: the plan has {}", *settings.stop_after,
+                                           counted(serials.size(), "step"))});
+  }
+  World state = simulation.world;
+  settle_restarts(state);
+  if (settings.stop_after) {
+    const int serial = serials.at(static_cast<std::size_t>(*settings.stop_after) - 1);
+    state = *simulate(loaded.snapshot, desired, settings.plan, {serial})
+                 .world.captures.taken.at(serial);
+  }
+  const StateFiles files = state_files(loaded, state);
+  const Status written =
+      operators::write_folder(settings.write_state, {{"cluster.yaml", files.cluster},
+                                                     {"kube.json", files.objects},
+                                                     {"status.json", files.database}});
+  if (written) return {};
+  return operators::refusal(
+      {"F001", "--write-state", written.error().message, written.error().place});
+}
+
+/// With one of these, "nothing to do" rests on doubtful input, so cron must still send a mail.
+constexpr auto kInputWarnings =
+    std::to_array<std::string_view>({"stale-snapshot", "status-disagrees", "W-INPUT-OUTDATED",
+                                     "no-pods-listed", "reported-unhealthy", "not-in-crd"});
+
+Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std::string& opening,
+               const Settings& settings, cli::Streams& streams) {
+  plan.tool_version = kVersion;
+  plan.options = shaping_options(settings);
+  operators::OwnForms own;
+  own.opening = opening;
+  if (trace != nullptr) own.brief = [trace] { return to_brief(*trace); };
+  own.tells_dangers = true;
+  own.needs_attention = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
+    return contains(kInputWarnings, warning.code);
+  });
+  return operators::present(kProgram, settings, plan, own, streams);
+}
+
+}  // namespace
+
+OrLines<Planned> checked_plan(const Cluster& snapshot, const ClusterSpec& desired,
+                              const PlanOptions& options, std::int64_t generation) {
+  Planned planned = make_plan(snapshot, desired, options, generation);
+  auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
+  if (!problems.empty()) return tl::unexpected(std::move(problems));
+  return planned;
+}
+
+OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOptions& options) {
+  const auto wishes = mapped(objects, [](const Loaded& loaded) {
+    return ObjectWish{&loaded.snapshot, loaded.desired, loaded.desired_generation};
+  });
+  JointPlan joint = plan_together(wishes, options);
+  if (!joint.problems.empty()) return tl::unexpected(std::move(joint.problems));
+  return joint;
+}
+
+Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Settings& settings,
+                    const Preface& preface, cli::Streams& streams) {
+  auto checked = checked_plan(loaded.snapshot, desired, settings.plan, loaded.desired_generation);
+  if (!checked) return operators::refuse_broken(kProgram, settings, checked.error(), streams);
+  Planned& planned = *checked;
+  if (!settings.write_state.empty()) {
+    if (auto written = write_state(loaded, desired, settings, planned.simulation); !written)
+      return tl::unexpected(written.error());
+  }
+  const Opening opening = preface ? preface(planned.simulation.steps) : Opening{};
+  if (!opening.goal.empty())
+    set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
+  append_all(planned.plan.notes, opening.notes);
+  planned.plan.start_commands = opening.commands;
+  return present(planned.plan, &planned.simulation.steps, opening.text, settings, streams);
+}
+
+Answer present_without_trace(plan::Plan& plan, const Settings& settings, cli::Streams& streams) {
+  return present(plan, nullptr, "", settings, streams);
+}
+
+std::vector<LoadRequest> requests_of(const Settings& settings) {
+  LoadRequest request = settings.load;
+  request.has_peers = true;
+  std::vector<LoadRequest> requests = {request};
+  request.sets = settings.peer_sets;
+  request.is_peer = true;
+  request.name.clear();
+  request.name_space.clear();
+  for (const std::string& peer : settings.peers) {
+    request.current = peer;
+    requests.push_back(request);
+  }
+  return requests;
+}
+
+Answer present_plan_together(const std::vector<Loaded>& objects, const Settings& settings,
+                             cli::Streams& streams) {
+  auto joint = checked_plan(objects, settings.plan);
+  if (!joint) return operators::refuse_broken(kProgram, settings, joint.error(), streams);
+  return present(joint->plan, &joint->trace, "", settings, streams);
 }
 
 }  // namespace ballast::fdb

@@ -5,11 +5,11 @@
 
 #include <array>
 
-#include "../../operators/cli/common_rows.hpp"
-#include "../search/step/operator_flags.hpp"
-#include "ballast/cli/values.hpp"
+#include "ballast/cli/option_table.hpp"
 #include "ballast/core/collect.hpp"
-#include "option_rows.hpp"
+#include "fdb/cli/settings.hpp"
+#include "fdb/simulation/operator_flags.hpp"
+#include "operators/cli/settings.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -9,11 +9,11 @@
 
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/fdb/cli/state_files.hpp"
-#include "ballast/fdb/model/identity.hpp"
-#include "ballast/fdb/model/release.hpp"
-#include "ballast/fdb/search/world/commands.hpp"
-#include "ballast/kube/write.hpp"
+#include "ballast/fdb/cli/run.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/names.hpp"
+#include "ballast/fdb/simulation/pods.hpp"
+#include "ballast/kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// What follows from a spec: process counts and the database's configuration.
 #include "ballast/fdb/model/counts.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/model/release.hpp"
-#include "go_string.hpp"
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <string>
+
+#include "ballast/core/find.hpp"
+#include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -246,6 +249,210 @@ std::string configure_text(const DatabaseConfiguration& c, bool is_new) {
     if (key != "log_spill" && key != "log_version") text += " " + key + "=" + value;
   }
   return text;
+}
+
+namespace {
+
+using Priorities = std::map<std::string, int>;  ///< of main data centers
+
+void set_priority(Region& region, int priority) {
+  if (DataCenter* dc = main_of(region)) dc->priority = priority;
+}
+
+Priorities priorities_of(const std::vector<Region>& regions) {
+  Priorities priorities;
+  for (const Region& region : regions) {
+    if (main_of(region) != nullptr) priorities[main_id(region)] = main_priority(region);
+  }
+  return priorities;
+}
+
+/// The wanted region of that main data center; the bare data center where none is wanted.
+Region wanted_region(const std::vector<Region>& wanted, const std::string& id, int priority) {
+  const auto found = std::ranges::find(wanted, id, &main_id);
+  Region region = found == wanted.end() ? Region{{{id, 0, false}}, 0, ""} : *found;
+  set_priority(region, priority);
+  return region;
+}
+
+/// The one with the highest priority; of equal ones the first by name.
+Priorities::const_iterator highest(const Priorities& priorities) {
+  return std::max_element(priorities.begin(), priorities.end(),
+                          [](const auto& a, const auto& b) { return a.second < b.second; });
+}
+
+class Stage {
+ public:
+  Stage(const DatabaseConfiguration& live, const DatabaseConfiguration& wanted)
+      : live_(live),
+        wanted_(wanted),
+        next_(live),
+        current_(priorities_of(live.regions)),
+        final_(priorities_of(wanted.regions)) {}
+
+  DatabaseConfiguration run() {
+    take_satellites();
+    if (add_regions() || retire_region() || change_priorities()) return std::move(next_);
+    if (live_.usable_regions != wanted_.usable_regions) {
+      next_.usable_regions = wanted_.usable_regions;
+    } else {
+      next_.regions = wanted_.regions;
+    }
+    return std::move(next_);
+  }
+
+ private:
+  /// Every stage brings the wanted satellites of the regions that are there.
+  void take_satellites() {
+    for (Region& region : next_.regions) {
+      if (main_of(region) != nullptr)
+        region = wanted_region(wanted_.regions, main_id(region), main_priority(region));
+    }
+  }
+
+  /// New regions come all at once, up to two, and without a say unless they are the first.
+  bool add_regions() {
+    bool has_added = false;
+    while (next_.regions.size() < 2) {
+      Priorities missing = final_;
+      for (const Region& region : next_.regions) missing.erase(main_id(region));
+      if (missing.empty()) break;
+      const int priority = next_.regions.empty() ? 1 : -1;
+      next_.regions.push_back(wanted_region(wanted_.regions, highest(missing)->first, priority));
+      has_added = true;
+    }
+    return has_added;
+  }
+
+  /// A region that is not wanted first loses its say, then its data, then its place.
+  bool retire_region() {
+    if (live_.regions.size() < 2 || wanted_.regions.empty()) return false;
+    std::string active;
+    for (const Region& region : live_.regions) {
+      const std::string id = main_id(region);
+      if (final_.contains(id)) continue;
+      if (main_priority(region) < 0) {
+        remove(id);
+        return true;
+      }
+      const bool is_only_copy = main_priority(region) > 0 && live_.usable_regions < 2;
+      if (active.empty() && !is_only_copy) active = id;
+    }
+    if (active.empty()) return false;
+    bool has_other_primary = false;
+    for (Region& region : next_.regions) {
+      if (main_id(region) == active) set_priority(region, -1);
+      has_other_primary = has_other_primary || main_priority(region) > 0;
+    }
+    for (Region& region : next_.regions) {
+      if (!has_other_primary && main_id(region) != active) set_priority(region, 1);
+    }
+    return true;
+  }
+
+  void remove(const std::string& id) {
+    const int left = static_cast<int>(next_.regions.size()) - 1;
+    if (next_.usable_regions != left) {
+      next_.usable_regions = left;
+    } else {
+      std::erase_if(next_.regions, [&](const Region& region) { return main_id(region) == id; });
+    }
+  }
+
+  /// Priorities change only while all regions hold the data; somebody always stays primary.
+  bool change_priorities() {
+    Priorities next = final_;
+    for (const auto& [id, priority] : current_) next.try_emplace(id, -1);
+    Priorities current = current_;
+    for (const auto& [id, priority] : next) current.try_emplace(id, -1);
+    if (current.empty()) return false;
+    if (highest(next)->second < 0) {
+      const auto& [id, priority] = *highest(current);
+      next[id] = priority;
+    }
+    if (current == next) return false;
+    const int regions = static_cast<int>(live_.regions.size());
+    if (live_.usable_regions != regions) {
+      next_.usable_regions = regions;
+      return true;
+    }
+    for (Region& region : next_.regions) set_priority(region, next[main_id(region)]);
+    return true;
+  }
+
+  const DatabaseConfiguration& live_;
+  const DatabaseConfiguration& wanted_;
+  DatabaseConfiguration next_;
+  Priorities current_;
+  Priorities final_;
+};
+
+}  // namespace
+
+DatabaseConfiguration next_configuration(const DatabaseConfiguration& live,
+                                         const DatabaseConfiguration& wanted) {
+  return live.regions == wanted.regions ? wanted : Stage(live, wanted).run();
+}
+
+namespace {
+
+// The facts come from DatabaseConfiguration::toJSON, configForToken and checkExclusion at the
+// release tags. The recovery age, locality and tester columns are what the operator assumes.
+// clang-format off
+constexpr auto kReleases = std::to_array<Release>({
+    // since     split  migr.  age    local. tester space rule                 Redwood                       RocksDB                     memory      radix tree
+    {{0, 0, 0},  false, false, false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-experimental",   "ssd-rocksdb-experimental", "memory-2", "memory-radixtree-beta"},
+    {{7, 0, 0},  true,  true,  false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-experimental",   "ssd-rocksdb-experimental", "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 0},  true,  true,  false, false, false, SpaceRule::FullestDisk,    "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 22}, true,  true,  true,  false, false, SpaceRule::FullestDisk,    "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 24}, true,  true,  true,  false, false, SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 42}, true,  true,  true,  true,  false, SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 1, 55}, true,  true,  true,  true,  true,  SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 2, 0},  true,  true,  true,  false, true,  SpaceRule::Totals,         "ssd-redwood-1-experimental", "ssd-rocksdb-v1",           "memory-2", "memory-radixtree-beta"},
+    {{7, 3, 0},  true,  true,  true,  false, false, SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
+    {{7, 3, 26}, true,  true,  true,  true,  false, SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
+    {{7, 3, 35}, true,  true,  true,  true,  true,  SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree-beta"},
+    {{7, 4, 0},  true,  true,  true,  true,  true,  SpaceRule::TotalsReusable, "ssd-redwood-1",              "ssd-rocksdb-v1",           "memory",   "memory-radixtree"},
+});
+// clang-format on
+
+}  // namespace
+
+const Release& release_of(const Version& version) {
+  const auto* const next = std::ranges::upper_bound(kReleases, version, {}, &Release::since);
+  return next == kReleases.begin() ? *next : *std::prev(next);
+}
+
+std::string reported_engine(std::string_view engine, const Version& version) {
+  if (engine.empty() || engine == "ssd") return "ssd-2";
+  for (const auto column :
+       {&Release::redwood, &Release::rocksdb, &Release::memory, &Release::radix_tree}) {
+    if (contains(kReleases, engine, column)) return std::string(release_of(version).*column);
+  }
+  return std::string(engine);
+}
+
+bool is_same_engine(std::string_view a, std::string_view b) {
+  const Version& newest = kReleases.back().since;
+  return reported_engine(a, newest) == reported_engine(b, newest);
+}
+
+DatabaseConfiguration with_all_proxies(DatabaseConfiguration configuration) {
+  constexpr int kProxiesPerGrv = 4;
+  constexpr int kMostGrv = 4;
+  if (configuration.commit_proxies > 0 && configuration.grv_proxies > 0) {
+    configuration.proxies = configuration.commit_proxies + configuration.grv_proxies;
+  } else if (configuration.proxies > 1) {
+    configuration.grv_proxies = std::clamp(configuration.proxies / kProxiesPerGrv, 1, kMostGrv);
+    configuration.commit_proxies = configuration.proxies - configuration.grv_proxies;
+  }
+  return configuration;
+}
+
+DatabaseConfiguration as_reported(DatabaseConfiguration configuration, const Version& version) {
+  configuration.storage_engine = reported_engine(configuration.storage_engine, version);
+  if (release_of(version).splits_proxies) return with_all_proxies(std::move(configuration));
+  return configuration;
 }
 
 }  // namespace ballast::fdb

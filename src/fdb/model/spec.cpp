@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/model/spec.hpp"
+// The spec of a FoundationDBCluster.
+#include "fdb/model/spec.hpp"
 
 #include <algorithm>
 
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/server_config.hpp"
-#include "operator_release.hpp"
+#include "ballast/fdb/model/spec.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -134,6 +135,23 @@ PerClass<bool> changed_beyond_version(const ClusterSpec& before, ClusterSpec aft
   after.main_image = before.main_image;
   after.sidecar_image = before.sidecar_image;
   return changed_pod_shapes(before, after);
+}
+
+std::vector<FieldChange> changed_fields(const ClusterSpec& before, const ClusterSpec& after) {
+  std::vector<FieldChange> changes;
+  if (!before.fields.by_path || !after.fields.by_path) return changes;
+  const auto& old_fields = *before.fields.by_path;
+  const auto& new_fields = *after.fields.by_path;
+  for (const auto& [path, field] : new_fields) {
+    const auto old = old_fields.find(path);
+    const SpecField* previous = old == old_fields.end() ? nullptr : &old->second;
+    if (previous == nullptr || *previous != field) changes.push_back({path, previous, &field});
+  }
+  for (const auto& [path, field] : old_fields) {
+    if (!new_fields.contains(path)) changes.push_back({path, &field, nullptr});
+  }
+  std::ranges::sort(changes, {}, &FieldChange::path);
+  return changes;
 }
 
 }  // namespace ballast::fdb

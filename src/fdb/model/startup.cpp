@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "startup.hpp"
+#include "fdb/model/startup.hpp"
 
 #include <fmt/format.h>
 

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/loading/pipeline.hpp"
+// From what a backend has read to a cluster that can be searched.
+#include "ganeti/loading/pipeline.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <unordered_map>
 #include <unordered_set>
 
-#include "../model/release.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/units_of.hpp"
-#include "steps.hpp"
+#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/node_ops.hpp"
+#include "ganeti/model/ganeti_release.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -193,6 +196,183 @@ void set_min_disk(Snapshot& snapshot, double ratio) {
 
 void set_max_cpu(Snapshot& snapshot, double ratio) {
   for (Node& node : snapshot.cluster.nodes) node.vcpu_ratio = ratio;
+}
+
+namespace {
+
+void set_location_score(const Cluster& cluster, Placement& placement) {
+  const bool has_both = !placement.secondary.is_none();
+  placement.location_score =
+      has_both ? common_location_tags(cluster[placement.primary], cluster[placement.secondary]) : 0;
+}
+
+/// Who is on each node, ascending. As in the reference, an instance whose two nodes are one is only
+/// that node's secondary.
+struct Attached {
+  InstanceId instance;
+  bool is_primary;
+};
+std::vector<std::vector<Attached>> attached_by_node(const Snapshot& snapshot) {
+  std::vector<std::vector<Attached>> by_node(snapshot.cluster.nodes.size());
+  for (auto& one : by_node) one.reserve(3 * snapshot.cluster.instances.size() / by_node.size());
+  for (const InstanceId id : instance_ids(snapshot.cluster)) {
+    const Placement& placement = snapshot.state[id];
+    if (placement.primary != placement.secondary)
+      by_node[placement.primary.index()].push_back({id, true});
+    if (!placement.secondary.is_none()) by_node[placement.secondary.index()].push_back({id, false});
+  }
+  return by_node;
+}
+
+/// Node by node: what is read and written then stays near. Loading appends to the node's lists,
+/// which have the newest first.
+void attach(Snapshot& snapshot, NodeId node, const std::vector<Attached>& attached) {
+  const Cluster& cluster = snapshot.cluster;
+  NodeState& state = snapshot.state[node];
+  const auto primaries =
+      static_cast<std::size_t>(std::ranges::count(attached, true, &Attached::is_primary));
+  for (auto* list : {&state.primaries, &state.forth_primaries}) list->reserve(primaries);
+  for (auto* list : {&state.secondaries, &state.forth_secondaries})
+    list->reserve(attached.size() - primaries);
+  state.peers.reserve(attached.size() - primaries);
+  for (const auto& [id, is_primary] : attached) {
+    const InstanceRef ref{id, &cluster[id], snapshot.state[id], false};
+    is_primary ? load_primary(cluster, node, state, ref)
+               : load_secondary(cluster, node, state, ref);
+  }
+  for (auto* list :
+       {&state.primaries, &state.secondaries, &state.forth_primaries, &state.forth_secondaries})
+    std::ranges::reverse(*list);
+}
+
+/// A node's instances lie anywhere among many: waiting for each in turn is most of attaching them.
+void fetch_ahead(const Snapshot& snapshot, const std::vector<Attached>& attached) {
+  for (const Attached& one : attached) {
+    const Instance& instance = snapshot.cluster[one.instance];
+    for (const void* part : std::initializer_list<const void*>{
+             &instance.memory_mib, &instance.load, &instance.is_forthcoming,
+             &instance.exclusion_tags, &instance.rules, &snapshot.state[one.instance]})
+      __builtin_prefetch(part);
+  }
+}
+
+/// From the first attached to the last; an entry is made even for an amount of 0.
+void build_peers(const Snapshot& snapshot, const Node& node, NodeState& state) {
+  state.peers.clear();
+  for (std::size_t i = state.secondaries.size(); i-- > 0;) {
+    const InstanceId id = state.secondaries[i];
+    const Instance& instance = snapshot.cluster[id];
+    const bool reserves = instance.uses_secondary_memory() && !instance.is_forthcoming;
+    const NodeId primary = snapshot.state[id].primary;
+    set_peer(state, primary, peer_memory(state, primary) + (reserves ? instance.memory_mib : 0));
+  }
+  state.reserved_mem = state.peers.empty() ? 0 : state.peers.front().second;
+  state.reserved_fraction = static_cast<double>(state.reserved_mem) / node.total_mem;
+  state.fails_n1 = node.free_mem < state.reserved_mem;
+}
+
+}  // namespace
+
+void attach_instances(Snapshot& snapshot) {
+  Cluster& cluster = snapshot.cluster;
+  for (Placement& placement : snapshot.state.placements) set_location_score(cluster, placement);
+  const auto attached = attached_by_node(snapshot);
+  for (std::size_t i = 0; i < cluster.nodes.size(); ++i) {
+    if (i + 1 < attached.size()) fetch_ahead(snapshot, attached[i + 1]);
+    attach(snapshot, NodeId(i), attached[i]);
+    Node& node = cluster.nodes[i];
+    const InstancePolicy& policy = cluster[node.group].policy;
+    node.high_spindles = policy.spindle_ratio * static_cast<double>(node.total_spindles);
+    node.vcpu_ratio = policy.vcpu_ratio;
+    build_peers(snapshot, node, snapshot.state.nodes[i]);
+  }
+  for (std::size_t i = 0; i < cluster.instances.size(); ++i) {
+    const Placement& placement = snapshot.state.placements[i];
+    if (placement.secondary.is_none()) continue;
+    if (cluster[placement.primary].group != cluster[placement.secondary].group)
+      cluster.instances[i].is_movable = false;
+  }
+}
+
+namespace {
+
+/// The largest single disk per group, by unit; key none: on the node's own disk.
+using LargestDisks = std::map<std::pair<GroupId, StorageKeyId>, std::int64_t>;
+
+LargestDisks largest_disks(const Snapshot& snapshot) {
+  LargestDisks largest;
+  const Cluster& cluster = snapshot.cluster;
+  for (const InstanceId id : instance_ids(cluster)) {
+    const Instance& instance = cluster[id];
+    const GroupId group = cluster[snapshot.state[id].primary].group;
+    for (const Disk& disk : instance.disks) {
+      std::int64_t& by_unit = largest[{group, disk.unit}];
+      by_unit = std::max(by_unit, disk.taken_mib);
+      if (!uses_local_disk(instance.disk_template)) continue;
+      std::int64_t& on_node = largest[{group, StorageKeyId()}];
+      on_node = std::max(on_node, disk.taken_mib);
+    }
+  }
+  return largest;
+}
+
+const Reserve* reserve_for(const std::vector<Reserve>& reserves, const StorageKey* key) {
+  const Reserve* general = nullptr;
+  const Reserve* named = nullptr;
+  for (const Reserve& reserve : reserves) {
+    if (!reserve.unit) general = &reserve;
+    if (reserve.unit && key != nullptr && *reserve.unit == *key) named = &reserve;
+  }
+  return named != nullptr ? named : general;
+}
+
+Status check_reserved_units(const Cluster& cluster, const std::vector<Reserve>& reserves) {
+  for (const Reserve& reserve : reserves) {
+    if (!reserve.unit) continue;
+    const bool is_held =
+        std::any_of(cluster.nodes.begin(), cluster.nodes.end(), [&](const Node& node) {
+          return std::any_of(node.units.begin(), node.units.end(), [&](const StorageUnit& unit) {
+            return cluster[unit.key] == *reserve.unit;
+          });
+        });
+    if (!is_held)
+      return fail(
+          fmt::format("--reserve: no node has a storage unit {}", to_string(*reserve.unit)));
+  }
+  return {};
+}
+
+}  // namespace
+
+Status set_reserves(Snapshot& snapshot, const std::vector<Reserve>& given) {
+  Cluster& cluster = snapshot.cluster;
+  std::vector<Reserve> reserves = given;
+  for (Reserve& reserve : reserves) {
+    if (reserve.unit) reserve.unit->type = canonical_storage_type(reserve.unit->type);
+  }
+  if (Status status = check_reserved_units(cluster, reserves); !status) return status;
+  const LargestDisks largest = largest_disks(snapshot);
+  const auto amount = [&](const Reserve& reserve, GroupId group,
+                          StorageKeyId unit) -> std::int64_t {
+    if (reserve.size_mib) return *reserve.size_mib;
+    const auto place = largest.find({group, unit});
+    return place == largest.end() ? 0 : place->second;
+  };
+  for (std::size_t i = 0; i < cluster.nodes.size(); ++i) {
+    Node& node = cluster.nodes[i];
+    const Reserve* on_node = reserve_for(reserves, nullptr);
+    node.disk_reserve = on_node == nullptr ? 0 : amount(*on_node, node.group, StorageKeyId());
+    std::vector<Capacity>& capacities = snapshot.state.nodes[i].capacities;
+    for (Capacity& capacity : capacities) capacity.reserve_mib = 0;
+    for (const StorageUnit& unit : node.units) {
+      if (capacities.empty()) break;
+      const Reserve* reserve = reserve_for(reserves, &cluster[unit.key]);
+      if (reserve == nullptr) continue;
+      Capacity& capacity = capacities[static_cast<std::size_t>(unit.capacity)];
+      capacity.reserve_mib = std::max(capacity.reserve_mib, amount(*reserve, node.group, unit.key));
+    }
+  }
+  return {};
 }
 
 }  // namespace ballast::ganeti

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/ganeti/model/fingerprint.hpp"
 
-#include "ballast/core/decimal.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/ids_of.hpp"
-#include "ballast/ganeti/model/unit_rules.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
 
 #include <fmt/format.h>
 

@@ -6,9 +6,9 @@
 #include <limits>
 #include <utility>
 
-#include "ballast/ganeti/model/tag_conflicts.hpp"
+#include "ballast/ganeti/model/tags.hpp"
 
-#include "ballast/ganeti/model/units_of.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti {
 

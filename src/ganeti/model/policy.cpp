@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/decimal.hpp"
+#include "ballast/core/numbers.hpp"
 
 namespace ballast::ganeti {
 namespace {

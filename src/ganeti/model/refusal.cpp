@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// Requests to the allocator, and the reasons why something does not fit.
 #include "ballast/ganeti/model/refusal.hpp"
 
 #include <array>
 #include <cstddef>
+
+#include "ballast/ganeti/model/request.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -63,5 +66,14 @@ std::string_view text_of(FailReason reason) {
 }
 
 std::string_view name_of(Rule rule) { return kRuleNames[static_cast<std::size_t>(rule)]; }
+
+std::vector<Instance*> new_instances(Request& request) {
+  std::vector<Instance*> found;
+  if (auto* one = std::get_if<AllocateRequest>(&request)) found.push_back(&one->wanted.instance);
+  if (auto* several = std::get_if<MultiAllocateRequest>(&request)) {
+    for (NewInstance& wanted : several->wanted) found.push_back(&wanted.instance);
+  }
+  return found;
+}
 
 }  // namespace ballast::ganeti

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/score/sheet.hpp"
+// The exact score of a set of nodes.
+#include "ganeti/score/sheet.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,12 +8,10 @@
 #include <cmath>
 #include <utility>
 
-#include "ballast/ganeti/score/node_values.hpp"
-#include "panel.hpp"
-#include "sheet_layout.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
+#include "ballast/ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
-
 namespace {
 
 constexpr bool is_whole_count(MetricId id) {
@@ -239,6 +238,122 @@ Running ScoreSheet::running() const {
   }
   for (const MetricId k : kCountMetrics) all[ScoreColumns::column_of(k)].sum = counts_sum_[k];
   return {columns_, std::move(all), tag_pairs_};
+}
+
+// The score with a few nodes changed.
+
+namespace {
+
+std::vector<ChangedNode> last_of_each(std::span<const ChangedNode> changed) {
+  std::vector<ChangedNode> result;
+  result.reserve(changed.size());
+  for (std::size_t i = 0; i < changed.size(); ++i) {
+    const auto later = changed.subspan(i + 1);
+    if (std::ranges::find(later, changed[i].node, &ChangedNode::node) == later.end())
+      result.push_back(changed[i]);
+  }
+  return result;
+}
+
+std::vector<ChangedNode> pointers_to(std::span<const MoveEffect::Changed> changed) {
+  std::vector<ChangedNode> pointers;
+  pointers.reserve(changed.size());
+  for (const MoveEffect::Changed& one : changed) pointers.push_back({one.node, &one.state});
+  return pointers;
+}
+
+}  // namespace
+
+ScoreSheet::Variant ScoreSheet::variant_of(std::span<const ChangedNode> all) const {
+  const std::vector<ChangedNode> changed = last_of_each(all);
+  Variant variant{counts_sum_, std::vector<double>(changed.size() * panels_ * kPanel), {}, 0};
+  for (std::size_t i = 0; i < changed.size(); ++i) {
+    const NodeId node = changed[i].node;
+    const auto slot = slot_of(node);
+    if (!slot) continue;
+    double* row = &variant.values[i * panels_ * kPanel];
+    recount(variant.counts, slots_[*slot].counts, fill_row(node, *changed[i].state, row));
+    if (const auto position = slots_[*slot].position) variant.rows.push_back({*position, row});
+  }
+  std::ranges::sort(variant.rows, {}, &Row::position);
+  variant.tag_pair_conflicts = tag_pair_conflicts_with(changed);
+  return variant;
+}
+
+ScoreSheet::Variant ScoreSheet::variant_of(std::span<const MoveEffect::Changed> changed) const {
+  return variant_of(pointers_to(changed));
+}
+
+double ScoreSheet::total_with(std::span<const MoveEffect::Changed> changed) const {
+  return total_with(pointers_to(changed));
+}
+
+double ScoreSheet::total_with(std::span<const ChangedNode> all) const {
+  if (online_ == 0) return 0;
+  const Variant variant = variant_of(all);
+  return total_of(variant, [&](std::size_t panel) { return sums_of(panel, variant.rows); });
+}
+
+double ScoreSheet::total_of(const Variant& variant, const SumsByPanel& sums) const {
+  const ColumnValues values = results(variant.counts, variant.tag_pair_conflicts, sums);
+  return columns_->score([&](std::size_t column) { return values[column]; });
+}
+
+PrefixSums::PrefixSums(std::vector<double> terms)
+    : index_(terms.size() + 1), terms_(std::move(terms)) {
+  std::uint32_t count = 0;
+  for (std::size_t position = 0; position < terms_.size(); ++position) {
+    const double term = terms_[count] = terms_[position];
+    index_[position + 1] = count += term != 0 ? 1U : 0U;
+  }
+  terms_.resize(count);
+  before_.resize(terms_.size() + 1);
+  double sum = 0;
+  for (std::size_t i = 0; i < count; ++i) before_[i + 1] = sum += terms_[i];
+  for (std::uint32_t i = 0; i < count; ++i) {
+    const double bottom = binade_of(before_[i]);
+    if (terms_[i] < 0 || !is_in_binade(before_[i + 1], bottom)) {
+      crossings_.push_back(i);
+    } else if (std::abs(terms_[i] - (before_[i + 1] - before_[i])) == half_unit_of(bottom)) {
+      halves_.push_back(i);
+    }
+  }
+  crossings_.push_back(count);
+  halves_.push_back(count);
+}
+
+double PrefixSums::sum_with(std::span<const Replacement> replacements) const {
+  double sum = 0;
+  std::size_t from = 0;
+  for (const auto& [position, term] : replacements) {
+    sum = continued(sum, from, index_[position]) + term;
+    from = index_[position + 1];
+  }
+  return continued(sum, from, terms_.size());
+}
+
+double PrefixSums::continued(double sum, std::size_t from, std::size_t to) const {
+  while (sum != before_[from]) {
+    if (const std::size_t end = end_of_leap(sum, from, to); end > from) {
+      sum = before_[end] + (sum - before_[from]);
+      from = end;
+    }
+    if (from == to) return sum;
+    sum += terms_[from++];
+  }
+  return before_[to];
+}
+
+// How far `sum` keeps its distance from the plain one.
+std::size_t PrefixSums::end_of_leap(double sum, std::size_t from, std::size_t to) const {
+  const double plain = before_[from];
+  const double bottom = binade_of(plain);
+  if (plain < 0 || !is_in_binade(sum, bottom)) return from;
+  std::size_t end = std::min(to, *std::ranges::lower_bound(crossings_, from));
+  if (has_odd_units(sum) != has_odd_units(plain))
+    end = std::min(end, *std::ranges::lower_bound(halves_, from));
+  while (!is_in_binade(before_[end] + (sum - plain), bottom)) --end;
+  return end;
 }
 
 }  // namespace ballast::ganeti

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "evidence.hpp"
+// Whether the inputs describe one cluster at one moment.
+#include "operators/input/evidence.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <cstdlib>
 #include <set>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/listed.hpp"
-#include "ballast/core/visible.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
 
 namespace ballast::operators {
@@ -147,6 +152,254 @@ std::vector<Remark> InputEvidence::assumptions() const {
   std::vector<Remark> list;
   append_remarks(list, kStatusBehind, lags_);
   return list;
+}
+
+namespace {
+
+using doc::Tree;
+
+/// deletionTimestamp is not among them, because it lies in the future during the grace period.
+constexpr auto kPastTimeKeys = std::to_array<std::string_view>(
+    {"createdAt", "exclusionTimestamp", "finishedAt", "lastHeartbeatTime", "lastTransitionTime",
+     "lastUpdateTime", "removalTimestamp", "startedAt", "timestamp"});
+
+/// By default, a kubelet reports an unchanged status every 5 minutes. Some clusters raise that.
+constexpr std::int64_t kNodeReportSeconds = 3600;
+
+std::optional<std::int64_t> stated_time(const Tree& node) {
+  return node.as_int() ? node.as_int() : kube::parse_time(node.text());
+}
+
+void record_time(const Tree& node, InputEvidence& evidence) {
+  if (const auto time = stated_time(node)) evidence.mentions(*time, node.place());
+}
+
+void record_status_times(const Tree& node, InputEvidence& evidence) {
+  for (const Tree& item : node.items()) record_status_times(item, evidence);
+  for (const auto& [key, value] : node.entries()) {
+    if (!value.is_scalar()) {
+      record_status_times(value, evidence);
+    } else if (contains(kPastTimeKeys, key)) {
+      record_time(value, evidence);
+    }
+  }
+}
+
+const Tree& ready_condition(const Tree& object) {
+  return or_null(find_by(items_of(object.at({"status", "conditions"})), "Ready",
+                         [](const Tree& one) { return text_at(one, {"type"}); }));
+}
+
+bool has_kind(const Tree& object, std::string_view kind) {
+  return value_at(object, {"kind"}).text() == kind;
+}
+
+std::string metadata_text(const Tree& object, std::string_view key) {
+  return text_at(object, {"metadata", key});
+}
+
+std::string kind_and_name(const Tree& object) {
+  return text_at(object, {"kind"}) + " " + metadata_text(object, "name");
+}
+
+bool is_being_deleted(const Tree& object) {
+  return object.at({"metadata", "deletionTimestamp"}) != nullptr;
+}
+
+/// The parts of an object that change when it fails, moves or is edited. An abridged copy leaves
+/// some of them empty.
+std::array<std::string, 8> object_state(const Tree& object) {
+  const auto part = [&](std::string_view label, const std::string& value) {
+    return value.empty() ? "" : fmt::format("{} {}", label, value);
+  };
+  const bool is_cordoned = is_true(object.at({"spec", "unschedulable"}));
+  return {part("UID", metadata_text(object, "uid")),
+          part("generation", metadata_text(object, "generation")),
+          part("replicas", text_at(object, {"spec", "replicas"})),
+          part("node", text_at(object, {"spec", "nodeName"})),
+          part("phase", text_at(object, {"status", "phase"})),
+          part("Ready", text_at(ready_condition(object), {"status"})),
+          is_cordoned ? "unschedulable true" : "unschedulable false",
+          is_being_deleted(object) ? "a deletion time" : "no deletion time"};
+}
+
+Statement statement_of_copy(const Tree& object, const std::string& state) {
+  const std::string ready = text_at(ready_condition(object), {"status"});
+  const std::string phase = text_at(object, {"status", "phase"});
+  const bool is_worse = (!ready.empty() && ready != "True") ||
+                        is_true(object.at({"spec", "unschedulable"})) || is_being_deleted(object) ||
+                        (!phase.empty() && phase != "Running" && phase != "Available");
+  return {object.place(), "the object with " + state, is_worse ? 1 : 0};
+}
+
+bool prefers_second_copy(const Tree& first, const Tree& second, InputEvidence& evidence) {
+  // Each of these only grows, but a generation starts again when the object is recreated.
+  const auto order_of = [](const Tree& object) {
+    return std::array{parse_count<std::int64_t>(metadata_text(object, "resourceVersion")),
+                      kube::parse_time(metadata_text(object, "creationTimestamp")),
+                      value_at(object, {"metadata", "generation"}).as_int(),
+                      stated_time(value_at(ready_condition(object), {"lastTransitionTime"}))};
+  };
+  const auto difference = [](const auto& a, const auto& b, const auto& absent) {
+    return std::ranges::mismatch(
+        a, b, [&](const auto& x, const auto& y) { return x == y || x == absent || y == absent; });
+  };
+  const std::array orders{order_of(first), order_of(second)};
+  const auto order = difference(orders[0], orders[1], std::nullopt);
+  const bool is_ordered = order.in1 != orders[0].end();
+  const std::array states{object_state(first), object_state(second)};
+  const auto state = difference(states[0], states[1], "");
+  if (state.in1 == states[0].end()) return is_ordered && *order.in2 > *order.in1;
+  std::array said{statement_of_copy(first, *state.in1), statement_of_copy(second, *state.in2)};
+  if (is_ordered) std::tie(said[0].revision, said[1].revision) = std::tie(*order.in1, *order.in2);
+  // Copies with equal harm are two states of the object, not one failure.
+  if (said[0].harm == said[1].harm) said[0].harm = said[1].harm = 0;
+  return evidence.prefers_second(kind_and_name(first), said[0], said[1]);
+}
+
+/// Collects values by file, so that each file is identified as a whole.
+class ValuesByFile {
+ public:
+  void add(const Tree& object, std::string value) {
+    if (value.empty()) return;
+    const Place place = object.place();
+    if (files_.empty() || files_.back().first.file != place.file) files_.push_back({place, {}});
+    files_.back().second.push_back(std::move(value));
+  }
+  [[nodiscard]] bool empty() const { return files_.empty(); }
+
+  void identify_each(std::string_view key, InputEvidence& evidence) const {
+    for (const auto& [place, values] : files_) evidence.identify(key, place, values);
+  }
+  /// For lists that a user may split into several files, such as the nodes of two pools.
+  void identify_together(std::string_view key, InputEvidence& evidence) const {
+    std::vector<std::string> all;
+    for (const auto& [place, values] : files_) append_all(all, values);
+    if (!empty()) evidence.identify(key, files_.front().first, std::move(all));
+  }
+
+ private:
+  std::vector<std::pair<Place, std::vector<std::string>>> files_;
+};
+
+/// A namesake in another Kubernetes cluster, or one that was deleted, has another UID.
+void relate_owners(const Tree& resource, const ObjectLists& lists, InputEvidence& evidence) {
+  const std::string name = kind_and_name(resource);
+  const std::string name_space = metadata_text(resource, "namespace");
+  ValuesByFile uids;
+  for (const auto objects : {lists.resources, lists.kube}) {
+    for (const Tree& object : objects) {
+      if (&object == &resource || is_being_deleted(object) ||
+          metadata_text(object, "namespace") != name_space)
+        continue;
+      for (const Tree& owner : items_of(object.at({"metadata", "ownerReferences"}))) {
+        if (text_at(owner, {"kind"}) + " " + text_at(owner, {"name"}) == name)
+          uids.add(object, text_at(owner, {"uid"}));
+      }
+      if (kind_and_name(object) != name) continue;
+      uids.add(object, metadata_text(object, "uid"));
+      const auto generation = [](const Tree& one) {
+        return value_at(one, {"metadata", "generation"}).as_int();
+      };
+      if (generation(resource) && generation(object) && generation(object) != generation(resource))
+        evidence.contradict(fmt::format("{} has the generation {} in {}, but {} in {}", name,
+                                        *generation(resource), resource.place().file,
+                                        *generation(object), object.place().file));
+    }
+  }
+  const std::string key = name + " with the UID";
+  evidence.identify(key, resource.place(), {metadata_text(resource, "uid")});
+  uids.identify_each(key, evidence);
+}
+
+void relate_nodes(const ObjectLists& lists, InputEvidence& evidence) {
+  ValuesByFile of_pods;
+  for (const Tree& pod : lists.kube) {
+    // A pod that is not Ready may outlive its node.
+    if (has_kind(pod, "Pod") && text_at(ready_condition(pod), {"status"}) == "True")
+      of_pods.add(pod, text_at(pod, {"spec", "nodeName"}));
+  }
+  ValuesByFile listed;
+  std::map<std::string, std::pair<std::optional<std::int64_t>, Place>> heartbeats;
+  for (const Tree& node : lists.nodes) {
+    if (!has_kind(node, "Node")) continue;
+    listed.add(node, metadata_text(node, "name"));
+    const Tree& ready = ready_condition(node);
+    if (text_at(ready, {"status"}) != "True") continue;
+    const Tree& heartbeat = value_at(ready, {"lastHeartbeatTime"});
+    auto& newest = heartbeats[node.place().file];
+    if (const auto time = stated_time(heartbeat); time > newest.first)
+      newest = {time, heartbeat.place()};
+  }
+  of_pods.identify_together("nodes", evidence);
+  listed.identify_together("nodes", evidence);
+  for (const auto& [file, newest] : heartbeats) {
+    if (newest.first) evidence.taken_at(*newest.first, newest.second, kNodeReportSeconds);
+  }
+}
+
+void relate_volumes(const ObjectLists& lists, InputEvidence& evidence) {
+  ValuesByFile of_claims;
+  std::map<std::string, const Tree*> claims;
+  for (const Tree& claim : lists.kube) {
+    if (!has_kind(claim, "PersistentVolumeClaim")) continue;
+    of_claims.add(claim, text_at(claim, {"spec", "volumeName"}));
+    if (text_at(claim, {"status", "phase"}) == "Bound")
+      claims.emplace(text_at(claim, {"spec", "volumeName"}), &claim);
+  }
+  ValuesByFile bound;
+  for (const Tree& volume : lists.volumes) {
+    if (!has_kind(volume, "PersistentVolume")) continue;
+    const std::string name = metadata_text(volume, "name");
+    const std::string phase = text_at(volume, {"status", "phase"});
+    const Tree* claim = lookup(claims, name);
+    if (phase == "Bound" || claim != nullptr) bound.add(volume, name);
+    if (phase == "Available" && claim != nullptr && !evidence.are_simultaneous())
+      evidence.contradict(fmt::format("volume {} is Available in {}, but bound to {} in {}", name,
+                                      volume.place().file, metadata_text(*claim, "name"),
+                                      claim->place().file));
+  }
+  of_claims.identify_together("bound volumes", evidence);
+  bound.identify_together("bound volumes", evidence);
+}
+
+void record_times(std::span<const Tree> objects, InputEvidence& evidence) {
+  for (const Tree& object : objects) {
+    record_time(value_at(object, {"metadata", "creationTimestamp"}), evidence);
+    for (const Tree& manager : items_of(object.at({"metadata", "managedFields"})))
+      record_time(value_at(manager, {"time"}), evidence);
+    record_status_times(value_at(object, {"status"}), evidence);
+  }
+}
+
+}  // namespace
+
+std::vector<Tree> newest_copies(std::vector<Tree> objects, InputEvidence& evidence) {
+  std::vector<Tree> kept;
+  std::map<std::pair<std::string, std::string>, std::size_t> positions;
+  for (Tree& object : objects) {
+    const auto [known, is_new] = positions.try_emplace(
+        {metadata_text(object, "namespace"), kind_and_name(object)}, kept.size());
+    if (is_new || metadata_text(object, "name").empty()) {
+      kept.push_back(std::move(object));
+    } else if (prefers_second_copy(kept[known->second], object, evidence)) {
+      kept[known->second] = std::move(object);
+    }
+  }
+  return kept;
+}
+
+void relate_objects(const ObjectLists& lists, InputEvidence& evidence) {
+  record_times(lists.resources, evidence);
+  record_times(lists.kube, evidence);
+  for (const auto list : {lists.nodes, lists.volumes}) {
+    if (list.data() != lists.kube.data()) record_times(list, evidence);
+  }
+  for (const Tree& resource : lists.resources) relate_owners(resource, lists, evidence);
+  // The plugin reads these from one API server, where the only node or volume may just have gone.
+  if (evidence.are_simultaneous()) return;
+  relate_nodes(lists, evidence);
+  relate_volumes(lists, evidence);
 }
 
 }  // namespace ballast::operators

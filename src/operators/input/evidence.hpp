@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Decides whether the inputs describe one cluster at one moment, and which to use if they disagree.
-// The readers of each operator report what their inputs state. All times are Unix seconds.
+// Whether the inputs describe one cluster at one moment.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "ballast/core/remark.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/doc/tree.hpp"
+#include "ballast/operators/input/map_reader.hpp"
 
 namespace ballast::operators {
+
+// Decides whether the inputs describe one cluster at one moment, and which to use if they disagree.
+// The readers of each operator report what their inputs state. All times are Unix seconds.
 
 /// What one input says about one thing, such as the state of a store.
 struct Statement {
@@ -81,5 +85,19 @@ class InputEvidence {
   std::vector<Moment> taken_;
   std::vector<std::string> outdated_, conflicts_, lags_;
 };
+
+// The identities and times that Kubernetes objects state, for any operator.
+
+/// Keeps one copy of each object, in the position of the first. Exports often overlap, such as
+/// those of one namespace and of all.
+std::vector<doc::Tree> newest_copies(std::vector<doc::Tree> objects, InputEvidence& evidence);
+
+struct ObjectLists {
+  std::span<const doc::Tree> resources;             ///< the custom resources of the planned cluster
+  std::span<const doc::Tree> kube, nodes, volumes;  ///< each may also contain other kinds
+};
+
+/// Reports the times of all objects, and compares the lists by the references between them.
+void relate_objects(const ObjectLists& lists, InputEvidence& evidence);
 
 }  // namespace ballast::operators

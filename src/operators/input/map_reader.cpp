@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// Typed reading of a mapping, and its diagnostics.
 #include "ballast/operators/input/map_reader.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,10 @@
 #include <cassert>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/operators/input/missing.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -217,6 +219,98 @@ void MapReader::missing(std::string_view code, std::initializer_list<std::string
       *context_.errors,
       {std::string(code), path_.empty() ? "-" : path_, std::move(message), std::move(advice)},
       or_null(node_), keys);
+}
+
+void Diagnostics::add(std::string code, std::string path, std::string message, Place place) {
+  const bool is_first = place.line == 0 ||
+                        placed_.emplace(code, message, place.file, place.line, place.column).second;
+  if (!is_first) return;
+  rank(place.file);
+  all_.push_back({std::move(code), std::move(path), std::move(message), std::move(place)});
+}
+
+void Diagnostics::rank(const std::string& file) {
+  if (!file.empty() && !contains(files_, file)) files_.push_back(file);
+}
+
+std::size_t Diagnostics::rank_of(const std::string& file) const {
+  if (file.empty()) return 0;
+  return static_cast<std::size_t>(std::ranges::find(files_, file) - files_.begin()) + 1;
+}
+
+std::vector<Diagnostic> Diagnostics::sorted() const {
+  std::vector<Diagnostic> result = all_;
+  std::ranges::stable_sort(result, [this](const Diagnostic& a, const Diagnostic& b) {
+    const auto key = [this](const Diagnostic& d) {
+      return std::tuple(rank_of(d.place.file), d.place.line, d.place.column,
+                        std::string_view(d.code), std::string_view(d.path),
+                        std::string_view(d.message));
+    };
+    return key(a) < key(b);
+  });
+  result.erase(std::unique(result.begin(), result.end()), result.end());
+  return result;
+}
+
+std::vector<Diagnostic> Diagnostics::told() const {
+  std::vector<Diagnostic> result = sorted();
+  if (result.size() <= kMostTold) return result;
+  const std::size_t more = result.size() - kMostTold;
+  result.resize(kMostTold);
+  result.push_back({"MORE", "-", fmt::format("{} more errors are not listed", more)});
+  return result;
+}
+
+std::string to_string(const Diagnostic& diagnostic) {
+  Place place = diagnostic.place;
+  if (place.file == "-") place.file = "standard input";
+  std::string head = to_string(place);
+  head += (head.empty() ? "" : ": ") + diagnostic.code;
+  if (!diagnostic.path.empty() && diagnostic.path != "-") head += " " + diagnostic.path;
+  // Keys and texts of the input are part of it: one line, whatever is in them.
+  return visible(fmt::format("{}: {}", head, diagnostic.message));
+}
+
+std::vector<std::string> lines_of(const std::vector<Diagnostic>& diagnostics) {
+  return mapped(diagnostics, [](const Diagnostic& one) { return to_string(one); });
+}
+
+std::string blamed_on(const std::string& assignment, const std::string& message) {
+  return fmt::format("--set {}: {}", quoted(assignment), message);
+}
+
+bool is_slip_for(std::string_view written, std::string_view meant) {
+  return written != meant && edit_distance(written, meant) < 3;
+}
+
+void add_missing(Diagnostics& errors, Missing missing, const doc::Tree& where, std::string_view key,
+                 const std::function<bool(std::string_view)>& is_known) {
+  if (where.is_map()) {
+    for (const auto& [written, value] : where.entries()) {
+      if (!is_slip_for(written, key) || (is_known && is_known(written))) continue;
+      errors.add(std::move(missing.code),
+                 missing.path == "-" ? written : fmt::format("{}.{}", missing.path, written),
+                 fmt::format("{}: {} is not a key, did you mean {}?", missing.said, quoted(written),
+                             quoted(std::string(key))),
+                 value.key_place());
+      return;
+    }
+  }
+  errors.add(std::move(missing.code), std::move(missing.path), missing.said + missing.otherwise,
+             where.place());
+}
+
+void add_missing_at(Diagnostics& errors, Missing missing, const doc::Tree& where,
+                    std::initializer_list<std::string_view> keys) {
+  const doc::Tree* at = &where;
+  for (const std::string_view key : keys) {
+    const doc::Tree* inner = at->is_map() ? at->find(key) : nullptr;
+    const bool is_last = key.data() == std::prev(keys.end())->data();
+    if (inner == nullptr || is_last || inner->is_null())
+      return add_missing(errors, std::move(missing), *at, key);
+    missing.path = missing.path == "-" ? std::string(key) : fmt::format("{}.{}", missing.path, key);
+    at = inner;
+  }
 }
 
 }  // namespace ballast::operators

@@ -1,19 +1,32 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Reads the notation of crd_schemas.hpp.
-#include "ballast/operators/input/schema.hpp"
+// The schemas of the custom resources, and their uses.
+#include "operators/input/schema.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <deque>
 #include <limits>
 #include <map>
+#include <set>
 #include <stdexcept>
+#include <utility>
 
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "crd_schemas.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/doc/manifest.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "ballast/operators/input/schema.hpp"
+#include "operators/input/crd_schemas.hpp"
 
 namespace ballast::operators {
+
+// Reads the notation of crd_schemas.hpp.
+
 namespace {
 
 class SchemaTable {
@@ -122,6 +135,370 @@ const Schema* Schema::find(std::string_view key) const {
 const Schema& schema_named(std::string_view name) {
   static const SchemaTable kTable;
   return kTable.named(name);
+}
+
+namespace {
+
+/// The length of `text` up to the first of `ends` that no backslash escapes.
+std::size_t length_until(std::string_view text, std::string_view ends) {
+  std::size_t at = 0;
+  while (at < text.size() && ends.find(text[at]) == std::string_view::npos)
+    at += text[at] == '\\' ? 2U : 1U;
+  return std::min(at, text.size());
+}
+
+std::string with_escaped_dots(std::string_view key) {
+  if (key.size() > 2 && key.starts_with('"') && key.ends_with('"'))
+    key = key.substr(1, key.size() - 2);
+  std::string escaped;
+  for (std::size_t dot = length_until(key, "."); dot < key.size(); dot = length_until(key, ".")) {
+    escaped.append(key.substr(0, dot)).append("\\.");
+    key.remove_prefix(dot + 1);
+  }
+  return escaped.append(key);
+}
+
+/// `written` is the same value as `value`, but with each scalar as the string that was typed.
+void give_types(doc::Tree& value, const doc::Tree& written, const Schema* schema) {
+  using Type = Schema::Type;
+  if (schema == nullptr || value.is_null()) return;
+  if (value.is_list()) {
+    for (std::size_t i = 0; i < value.items().size(); ++i)
+      give_types(value.items()[i], written.items()[i], schema->element);
+  } else if (value.is_map()) {
+    for (auto& [key, child] : value.entries())
+      give_types(child, *written.find(key), schema->find(key));
+  } else if (schema->type == Type::Boolean || schema->type == Type::Integer) {
+    const auto read = doc::parse_manifests(written.text(), "");
+    if (read && read->size() == 1 && (read->front().as_bool() || read->front().as_int()))
+      value = read->front();
+  } else if (schema->type == Type::String || schema->type == Type::Quantity ||
+             schema->type == Type::IntOrString) {
+    const bool is_decimal = value.as_int() && value.text() == written.text();
+    if (schema->type == Type::String || !is_decimal) value = doc::Tree::string(written.text());
+  }
+}
+
+std::string typed_value(const Schema* schema, std::string_view text) {
+  if (schema == nullptr || schema->type == Schema::Type::Any) return std::string(text);
+  auto values = doc::parse_yaml(text, "");
+  const auto written = doc::parse_yaml_as_strings(text, "");
+  const bool is_one = values && written && values->size() == 1 && written->size() == 1;
+  const bool is_bare = text.find_first_of("\"'[{") != text.find_first_not_of(' ');
+  // A string such as "*" or "a: b" needs no quotes of its own.
+  if (schema->type == Schema::Type::String && is_bare &&
+      (!values || (is_one && !values->front().is_scalar())))
+    return doc::emit_json(doc::Tree::string(std::string(text)));
+  if (!is_one || (is_bare && !values->front().is_scalar())) return std::string(text);
+  doc::Tree typed = values->front();
+  give_types(typed, written->front(), schema);
+  return typed == values->front() ? std::string(text) : doc::emit_json(typed);
+}
+
+}  // namespace
+
+std::string typed_assignment(const Schema& root, std::string_view assignment) {
+  std::string path;
+  std::string_view rest = assignment;
+  const Schema* schema = &root;
+  while (schema != nullptr && !rest.empty() && rest.front() != '=') {
+    if (rest.front() == '[') {
+      const std::string_view index = rest.substr(0, length_until(rest, "]") + 1);
+      path += index;
+      rest.remove_prefix(index.size());
+      schema = schema->element;
+      continue;
+    }
+    if (rest.front() == '.') {
+      path += '.';
+      rest.remove_prefix(1);
+    }
+    const bool is_last =
+        schema->type == Schema::Type::Map && schema->element->type != Schema::Type::Object;
+    const std::string_view key = rest.substr(0, length_until(rest, is_last ? "[=" : ".[="));
+    path += is_last ? with_escaped_dots(key) : std::string(key);
+    rest.remove_prefix(key.size());
+    schema = schema->find(key);
+  }
+  if (!rest.starts_with('=')) return path.append(rest);
+  return path + "=" + typed_value(schema, rest.substr(1));
+}
+
+// Compares a value with its schema, as the API server does.
+
+namespace {
+
+/// What the schema expects instead of `value`; empty if the type is right.
+std::string_view expected_type(const doc::Tree& value, const Schema& schema) {
+  using Node = doc::Tree::Kind;
+  const bool is_string = value.kind() == Node::String;
+  const bool is_integer = value.kind() == Node::Integer;
+  switch (schema.type) {
+    case Schema::Type::Any:
+      return "";
+    case Schema::Type::String:
+      return is_string ? "" : "a string";
+    case Schema::Type::Boolean:
+      return value.kind() == Node::Bool ? "" : "true or false";
+    case Schema::Type::Integer:
+      return is_integer ? "" : "a whole number";
+    case Schema::Type::IntOrString:
+      return is_integer || is_string ? "" : "a whole number or a string";
+    case Schema::Type::Quantity:
+      return is_string || value.as_double() ? "" : "a quantity";
+    case Schema::Type::Number:
+      return value.as_double() ? "" : "a number";
+    case Schema::Type::List:
+      return value.is_list() ? "" : "a list";
+    case Schema::Type::Map:
+      return value.is_map() ? "" : "a mapping";
+    case Schema::Type::Object:
+      return value.is_map() || (value.is_list() && schema.element != nullptr) ? "" : "a mapping";
+  }
+  return "";
+}
+
+/// What the schema expects instead of `value`, which has the right type; empty if it is valid.
+std::string expected_value(const doc::Tree& value, const Schema& schema) {
+  const auto number = value.as_int();
+  if (schema.type == Schema::Type::Integer &&
+      (!number || *number < schema.least || *number > schema.most))
+    return fmt::format("a number from {} to {}", schema.least, schema.most);
+  if (schema.type == Schema::Type::Quantity) {
+    if (value.kind() == doc::Tree::Kind::Float) return "a whole number, or a quantity in quotes";
+    return kube::parse_quantity(value.text()) ? "" : "a quantity such as 500m or 2Gi";
+  }
+  std::vector<std::string_view> choices = split(schema.choices, '|');
+  if (choices.empty() || contains(choices, value.text())) return "";
+  std::erase(choices, "");
+  return fmt::format("{}", fmt::join(choices, " or "));
+}
+
+std::string described(const doc::Tree& value) {
+  if (value.is_null()) return "null";
+  if (!value.is_scalar()) return fmt::format("a {}", to_string(value.kind()));
+  if (value.as_string()) return "the string " + quoted(value.text());
+  return fmt::format("the {} {}", value.as_bool() ? "boolean" : "number", value.text());
+}
+
+class Validator {
+ public:
+  std::vector<Violation> found;
+
+  void check(const doc::Tree& value, const Schema& schema, const std::string& path) {
+    if (schema.type == Schema::Type::Any) return;
+    if (const std::string_view type = expected_type(value, schema); !type.empty()) {
+      const bool lacks_quotes =
+          schema.type == Schema::Type::String && value.is_scalar() && !value.is_null();
+      found.push_back({lacks_quotes ? Violation::Kind::Unquoted : Violation::Kind::Type, path,
+                       fmt::format("expected {}, found {}{}", type, described(value),
+                                   lacks_quotes ? "; put the value in quotes" : ""),
+                       value.place()});
+    } else if (value.is_map()) {
+      check_entries(value, schema, path.empty() ? path : path + ".");
+    } else if (value.is_list()) {
+      for (std::size_t i = 0; i < value.items().size(); ++i)
+        check(value.items()[i], *schema.element, fmt::format("{}[{}]", path, i));
+    } else if (const std::string valid = expected_value(value, schema); !valid.empty()) {
+      found.push_back({Violation::Kind::Value, path,
+                       fmt::format("expected {}, found {}", valid, described(value)),
+                       value.place()});
+    }
+  }
+
+ private:
+  void check_entries(const doc::Tree& map, const Schema& schema, const std::string& prefix) {
+    for (const auto& [key, value] : map.entries()) {
+      if (value.is_null()) continue;
+      if (const Schema* field = schema.find(key)) {
+        check(value, *field, prefix + key);
+        continue;
+      }
+      found.push_back({Violation::Kind::Unknown, prefix + key,
+                       "the CRD has no such field" +
+                           did_you_mean(key, mapped(schema.fields, &Schema::Field::name)),
+                       value.key_place()});
+    }
+    for (const Schema::Field& field : schema.fields) {
+      if (!field.is_required || !value_at(map, {field.name}).is_null()) continue;
+      found.push_back({Violation::Kind::Missing, prefix + std::string(field.name),
+                       "the CRD requires this field", map.place()});
+    }
+  }
+};
+
+}  // namespace
+
+std::vector<Violation> violations(const doc::Tree& value, const Schema& schema,
+                                  const std::string& path) {
+  Validator validator;
+  if (!value.is_null()) validator.check(value, schema, path);
+  return std::move(validator.found);
+}
+
+std::vector<Violation> object_violations(const doc::Tree& object, const Schema& spec) {
+  auto found = violations(value_at(object, {"metadata"}), schema_named("Metadata"), "metadata");
+  // The schema lists only the metadata that people write.
+  std::erase_if(found, [](const Violation& one) { return !one.is_wrong_type(); });
+  append_all(found, violations(value_at(object, {"spec"}), spec, "spec"));
+  return found;
+}
+
+namespace {
+
+/// A mapping of the manifest, or one that the schema allows.
+struct Level {
+  const Schema* schema;
+  std::string path;
+};
+
+/// The shallowest path at which `key` is a field, at or below `start`. Empty if there is none.
+std::string path_of_field(const Level& start, std::string_view key) {
+  std::deque<Level> queue{start};
+  std::set<const Schema*> seen;
+  for (; !queue.empty(); queue.pop_front()) {
+    const auto [schema, path] = queue.front();
+    if (!seen.insert(schema).second) continue;
+    if (schema->type == Schema::Type::List) queue.push_back({schema->element, path + "[]"});
+    for (const Schema::Field& field : schema->fields) {
+      std::string inner = fmt::format("{}.{}", path, field.name);
+      if (field.name == key) return inner;
+      // The only maps of objects are those of the process classes.
+      const bool is_map = field.schema->type == Schema::Type::Map;
+      queue.push_back(is_map ? Level{field.schema->element, inner + ".general"}
+                             : Level{field.schema, inner});
+    }
+  }
+  return "";
+}
+
+class Pruner {
+ public:
+  explicit Pruner(bool (*keep)(const UnknownField&)) : keep_(keep) {}
+
+  std::vector<UnknownField> found;
+
+  void visit(doc::Tree& value, const Schema& schema, const std::string& path) {
+    if (value.is_list() && schema.element != nullptr && schema.type != Schema::Type::Map) {
+      for (std::size_t i = 0; i < value.items().size(); ++i)
+        visit(value.items()[i], *schema.element, fmt::format("{}[{}]", path, i));
+    }
+    if (!value.is_map() ||
+        (schema.type != Schema::Type::Object && schema.type != Schema::Type::Map))
+      return;
+    levels_.push_back({&schema, path});
+    std::vector<std::string> unknown;
+    for (auto& [key, inner] : value.entries()) {
+      keys_.push_back(key);
+      if (const Schema* known = schema.find(key)) {
+        visit(inner, *known, fmt::format("{}.{}", path, key));
+      } else if (!inner.is_null()) {
+        UnknownField field{keys_, fmt::format("{}.{}", path, key), inner, advice(key, inner)};
+        if (keep_ == nullptr || !keep_(field)) {
+          found.push_back(std::move(field));
+          unknown.push_back(key);
+        }
+      }
+      keys_.pop_back();
+    }
+    for (const std::string& key : unknown) value.erase(key);
+    levels_.pop_back();
+  }
+
+ private:
+  /// A field is misspelled, wrapped in a mapping that it does not need, or at the wrong level.
+  [[nodiscard]] std::string advice(const std::string& key, const doc::Tree& value) const {
+    const Level& parent = levels_.back();
+    std::string near = did_you_mean(key, mapped(parent.schema->fields, &Schema::Field::name));
+    if (!near.empty()) return near;
+    const auto fits = [&](const doc::Tree::Entry& entry) {
+      return parent.schema->find(entry.first) != nullptr;
+    };
+    if (!value.entries().empty() && std::ranges::all_of(value.entries(), fits))
+      return fmt::format("; did you mean {}.{}?", parent.path, value.entries().front().first);
+    for (auto level = levels_.rbegin(); level != levels_.rend(); ++level) {
+      if (level->schema->type == Schema::Type::Object && level->schema->find(key) != nullptr)
+        return fmt::format("; did you mean {}.{}?", level->path, key);
+    }
+    // A pod's ephemeral volumes have the fields of a PVC too, but those are rarely meant.
+    const std::string from_root = path_of_field(levels_.front(), key);
+    std::string below = path_of_field(parent, key);
+    if (below.empty() || below.find("[]") != std::string::npos) below = from_root;
+    return below.empty() ? "" : fmt::format("; did you mean {}?", below);
+  }
+
+  bool (*keep_)(const UnknownField&);
+  std::vector<Level> levels_;
+  std::vector<std::string> keys_;
+};
+
+bool is_same_place(const Place& a, const Place& b) {
+  return a.line != 0 && a.line == b.line && a.column == b.column && a.file == b.file;
+}
+
+class Corrector {
+ public:
+  explicit Corrector(const std::vector<Diagnostic>& errors) : errors_(errors) {}
+
+  std::vector<Remark> assumptions;
+
+  void visit(doc::Tree& current, const doc::Tree& desired) {
+    if (current.is_map()) {
+      for (auto& [key, value] : current.entries()) correct(value, value_at(desired, {key}));
+      std::erase_if(current.entries(), [](const auto& entry) { return entry.second.is_null(); });
+    } else if (current.is_list()) {
+      for (std::size_t i = 0; i < current.items().size(); ++i) {
+        doc::Tree& item = current.items()[i];
+        const bool has_peer = !item.is_scalar() && i < desired.items().size();
+        if (!contains(desired.items(), item))
+          correct(item, has_peer ? desired.items()[i] : doc::Tree());
+      }
+      std::erase_if(current.items(), [](const doc::Tree& item) { return item.is_null(); });
+    }
+  }
+
+ private:
+  /// A mapping that the edit keeps is never replaced as a whole, because that would hide the edit.
+  void correct(doc::Tree& value, const doc::Tree& desired) {
+    if (value == desired) return;
+    const Diagnostic* error = find_where(errors_, [&](const Diagnostic& one) {
+      return is_same_place(one.place, value.place()) || is_same_place(one.place, value.key_place());
+    });
+    if (error == nullptr || (!value.is_scalar() && value.kind() == desired.kind()))
+      return visit(value, desired);
+    assumptions.push_back(
+        desired.is_null()
+            ? Remark{"A-INVALID-REMOVED",
+                     fmt::format("the invalid {} of the current manifest never took effect ({})",
+                                 error->path, error->message)}
+            : Remark{"A-INVALID-CURRENT",
+                     fmt::format("the cluster already runs with the desired {}, because the "
+                                 "current value is invalid ({})",
+                                 error->path, error->message)});
+    value = desired;
+  }
+
+  const std::vector<Diagnostic>& errors_;
+};
+
+}  // namespace
+
+std::vector<UnknownField> prune(doc::Tree& value, const Schema& schema, const std::string& path,
+                                bool (*keep)(const UnknownField&)) {
+  Pruner pruner(keep);
+  pruner.visit(value, schema, path);
+  return std::move(pruner.found);
+}
+
+const UnknownField* same_field(const std::vector<UnknownField>& fields, const UnknownField& like) {
+  return find_by(fields, like.keys, &UnknownField::keys);
+}
+
+std::vector<Remark> take_corrections(doc::Tree& current, const doc::Tree& desired,
+                                     const std::vector<Diagnostic>& errors) {
+  Corrector corrector(errors);
+  corrector.visit(current, desired);
+  return std::move(corrector.assumptions);
 }
 
 }  // namespace ballast::operators

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/backend/load.hpp"
 
-#include "../../operators/input/pruning.hpp"
-#include "../model/release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/words.hpp"
 #include "ballast/operators/input/stored_values.hpp"
-#include "ballast/tidb/backend/spec_reader.hpp"
-#include "edits/edits.hpp"
-#include "live/builder.hpp"
-#include "manifests/manifests.hpp"
-#include "manifests/validation.hpp"
+#include "ballast/tidb/backend/readers.hpp"
+#include "operators/input/schema.hpp"
+#include "tidb/backend/edits.hpp"
+#include "tidb/backend/live_builder.hpp"
+#include "tidb/backend/manifests.hpp"
+#include "tidb/model/spec.hpp"
 
 #include <fmt/format.h>
 

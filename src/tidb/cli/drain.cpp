@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "drain.hpp"
+#include "tidb/cli/drain.hpp"
 
 #include <fmt/format.h>
 
@@ -7,18 +7,17 @@
 #include <map>
 #include <set>
 
-#include "../model/pd_scheduling.hpp"
-#include "../search/basis/store_changes.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/listed.hpp"
-#include "ballast/core/shell.hpp"
-#include "ballast/core/words.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/operators/plan/kube_gates.hpp"
-#include "ballast/plan/changed_fields.hpp"
+#include "ballast/plan/changes.hpp"
 #include "ballast/plan/gate.hpp"
-#include "ballast/tidb/search/placement/capacity.hpp"
-#include "option_rows.hpp"
-#include "parts.hpp"
+#include "ballast/tidb/simulation/scheduling.hpp"
+#include "tidb/cli/parts.hpp"
+#include "tidb/cli/settings.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/simulation/forecast.hpp"
 
 namespace ballast::tidb {
 namespace {

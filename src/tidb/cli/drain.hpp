@@ -8,7 +8,7 @@
 #include "ballast/core/result.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/cli/settings.hpp"
-#include "ballast/tidb/search/basis/input.hpp"
+#include "ballast/tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

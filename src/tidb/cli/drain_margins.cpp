@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What is left of PD, TiKV and the other components while the pods of a drained node are down.
-#include "drain.hpp"
+#include "tidb/cli/drain.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
-#include "../search/basis/checks.hpp"
-#include "../search/basis/forecast.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/listed.hpp"
-#include "ballast/core/words.hpp"
+#include "ballast/core/strings.hpp"
+#include "tidb/simulation/forecast.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {

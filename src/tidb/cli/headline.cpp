@@ -1,14 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "parts.hpp"
-
-#include "../model/pd_scheduling.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/listed.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/words.hpp"
-#include "ballast/tidb/search/remedy/parts.hpp"
-
+// The headline of a plan.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,8 +8,16 @@
 #include <string_view>
 #include <vector>
 
-namespace ballast::tidb {
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/cli/parts.hpp"
+#include "tidb/model/live.hpp"
 
+namespace ballast::tidb {
 namespace {
 
 constexpr std::size_t kMostNames = 4;  // in one line
@@ -311,6 +310,126 @@ std::string headline(const Input& input, const Outcome& outcome, const plan::Pla
   return fmt::format(
       "No changes. Nothing to do: the cluster {}.",
       contains(suspended, true) ? "is suspended, as its spec says" : "matches the desired state");
+}
+
+namespace {
+
+/// Components that go from one version to another.
+struct VersionMove {
+  std::string from;
+  std::string to;
+  std::vector<std::string> components;
+};
+
+/// From the specs and not from the steps, so a blocked upgrade is named too.
+std::vector<VersionMove> version_moves(const Input& input) {
+  std::vector<VersionMove> moves;
+  for (const LiveSet& set : all_sets(input.live)) {
+    const SetSpec* desired = input.desired.find(set.component, set.name);
+    if (desired == nullptr) continue;
+    const std::string from = version_in(set.spec);
+    const std::string to = version_in(*desired);
+    if (from.empty() || to.empty() || from == to) continue;
+    auto move = std::ranges::find_if(
+        moves, [&](const VersionMove& known) { return known.from == from && known.to == to; });
+    if (move == moves.end()) move = moves.insert(moves.end(), {from, to, {}});
+    append_once(move->components, std::string(name_of(set.component)));
+  }
+  return moves;
+}
+
+std::string summary_label(const SetSummary& set) {
+  const std::string component(name_of(set.component));
+  return set.set == "default" || set.set == component ? component : component + "/" + set.set;
+}
+
+/// Whether the set changes its size only because failover adds or removes pods.
+bool is_failover_size(const Input& input, const SetSummary& set) {
+  const LiveSet* live = input.live.find(set.component, set.set);
+  const SetSpec* current = input.current ? input.current->find(set.component, set.set) : nullptr;
+  const SetSpec* desired = input.desired.find(set.component, set.set);
+  return live != nullptr && current != nullptr && desired != nullptr &&
+         current->replicas == desired->replicas &&
+         (!live->failures.empty() || set.wished > desired->replicas);
+}
+
+/// "tikv pods 3 -> 5", or "3 tikv" for a new cluster.
+std::vector<std::string> size_changes(const Input& input, const Outcome& outcome) {
+  std::vector<std::string> parts;
+  for (const SetSummary& set : outcome.summary) {
+    if (set.now == set.wished || is_failover_size(input, set)) continue;
+    parts.push_back(input.live.exists
+                        ? fmt::format("{} pods {} -> {}", summary_label(set), set.now, set.wished)
+                        : fmt::format("{} {}", set.wished, summary_label(set)));
+  }
+  return parts;
+}
+
+/// If no setting explains the plan, the reason of its first step does.
+std::string first_reason(const Outcome& outcome) {
+  for (const Line& line : outcome.steps) {
+    if (is_step(line) && !line.reason.empty())
+      return fmt::format("{}: {}", line.object, line.reason);
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
+  constexpr std::size_t kMostSets = 4;
+  const std::string cluster = plan::cluster_label(plan);
+  const std::string sizes = listed(size_changes(input, outcome), kMostSets);
+  if (!input.live.exists)
+    return fmt::format("Create {}{}.", cluster, sizes.empty() ? "" : " with these pods: " + sizes);
+  std::vector<std::string> suspended;
+  for (const Line& line : outcome.steps) {
+    if (line.reason_code == "SUSPENDED" && line.component)
+      append_once(suspended, std::string(name_of(*line.component)));
+  }
+  if (!suspended.empty()) return fmt::format("Suspend {} in {}.", join(suspended, ", "), cluster);
+  const std::vector<VersionMove> moves = version_moves(input);
+  std::vector<plan::Change> fields = plan::changed_fields(plan);
+  if (fields.empty() && !plan.blocked.empty()) {
+    const plan::Subject& subject = plan.blocked.front().subject;
+    if (subject.kind == "field" && moves.empty() && sizes.empty())
+      return fmt::format("Change {} of {}.", subject.name, cluster);
+  }
+  std::erase_if(fields, [&](const plan::Change& change) {
+    const bool is_tag = change.path.ends_with("version") ||
+                        (change.path.ends_with("image") && !change.path.ends_with("helper.image"));
+    return (change.path.ends_with(".replicas") &&
+            change.path.find("config") == std::string::npos) ||
+           (!moves.empty() && is_tag);
+  });
+  for (plan::Change& change : fields) {
+    // One line of a file means little without the others, so only the file is named.
+    if (const std::size_t line = change.path.find(kLineMark); line != std::string::npos)
+      change = {change.path.substr(0, line), "", ""};
+    for (const std::string_view rules : {".affinity", ".tolerations"}) {
+      if (const std::size_t at = change.path.find(rules); at != std::string::npos)
+        change = {change.path.substr(0, at + rules.size()), "", ""};
+    }
+  }
+  std::string changes = plan::changes_in_short(fields);
+  changes = sizes + (sizes.empty() || changes.empty() ? "" : "; ") + changes;
+  if (!moves.empty()) {
+    const auto parts = mapped(moves, [](const VersionMove& move) {
+      return fmt::format("from {} to {} ({})", move.from, move.to, join(move.components, ", "));
+    });
+    const auto has_warning = [&](std::string_view code) {
+      return contains(plan.warnings, code, &plan::Warning::code);
+    };
+    const char* verb = has_warning("W-DOWNGRADE")         ? "Downgrade"
+                       : has_warning("W-VERSION-UNKNOWN") ? "Switch"
+                                                          : "Upgrade";
+    return fmt::format("{} {} {}.{}", verb, cluster, listed(parts, 2),
+                       changes.empty() ? "" : " Also: " + changes + ".");
+  }
+  if (!changes.empty()) return fmt::format("Change {}: {}.", cluster, changes);
+  const std::string reason = first_reason(outcome);
+  return reason.empty() ? fmt::format("Reconcile {} with its spec.", cluster)
+                        : fmt::format("Reconcile {}, starting with {}.", cluster, reason);
 }
 
 }  // namespace ballast::tidb

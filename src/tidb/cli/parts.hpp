@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "../rules/rules.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/result.hpp"
 #include "ballast/core/value.hpp"
@@ -17,8 +16,8 @@
 #include "ballast/report/document.hpp"
 #include "ballast/tidb/backend/load.hpp"
 #include "ballast/tidb/cli/settings.hpp"
-#include "ballast/tidb/search/basis/input.hpp"
-#include "ballast/tidb/search/basis/outcome.hpp"
+#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/checks/rules.hpp"
 
 namespace ballast::tidb {
 

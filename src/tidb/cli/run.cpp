@@ -1,30 +1,35 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// The subcommands, and the inputs that they load.
 #include "ballast/tidb/cli/run.hpp"
-
-#include "../../operators/cli/health_report.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/visible.hpp"
-#include "ballast/operators/cli/embedding.hpp"
-#include "ballast/operators/cli/system.hpp"
-#include "ballast/tidb.hpp"
-#include "ballast/tidb/cli/plan_source.hpp"
-#include "ballast/tidb/cli/settings.hpp"
-#include "ballast/tidb/cli/to_plan.hpp"
-#include "ballast/tidb/cli/write_state.hpp"
-#include "ballast/tidb/search/answer/search.hpp"
-#include "ballast/tidb/search/replay/after_steps.hpp"
-#include "ballast/tidb/search/replay/replay.hpp"
-#include "drain.hpp"
-#include "option_rows.hpp"
-#include "parts.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <string>
 #include <utility>
+#include <vector>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/input.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/operators/cli/planner.hpp"
+#include "ballast/operators/cli/system.hpp"
+#include "ballast/operators/input/saved_input.hpp"
+#include "ballast/report/document.hpp"
+#include "ballast/tidb.hpp"
+#include "ballast/tidb/backend/readers.hpp"
+#include "ballast/tidb/backend/writers.hpp"
+#include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/tidb/checks/replay.hpp"
+#include "ballast/tidb/cli/settings.hpp"
+#include "operators/cli/planner.hpp"
+#include "tidb/cli/drain.hpp"
+#include "tidb/cli/parts.hpp"
+#include "tidb/cli/settings.hpp"
 
 namespace ballast::tidb {
-
 namespace {
 
 using operators::Answer;
@@ -213,6 +218,221 @@ OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool 
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {
   return operators::plan_request(request, plan_from_words);
+}
+
+namespace {
+
+bool is_store_removal(const plan::Step& step) {
+  const Value* component = step.system.find("component");
+  return step.action == "scale-in" && component != nullptr && *component == Value("tikv");
+}
+
+}  // namespace
+
+bool makes_cluster(const plan::Plan& plan) {
+  return std::ranges::any_of(
+      plan.steps, [](const plan::Step& step) { return step.reason.code == "NEW_CLUSTER"; });
+}
+
+std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
+  std::vector<plan::CodedText> texts;
+  if (std::ranges::any_of(plan.steps, is_store_removal)) {
+    texts.push_back({"TOMBSTONES",
+                     "the stores of removed TiKV pods are Tombstone, so pods that are added again "
+                     "get empty stores, and their data is copied again"});
+  }
+  const auto is_deletion = [](const plan::Step& step) {
+    return step.action == "delete-statefulset" && step.reason.code != "SUSPENDED";
+  };
+  if (std::ranges::any_of(plan.steps, is_deletion)) {
+    texts.push_back({"SETS_DELETED",
+                     "deleted sets are created again; their old volumes are reused only if the "
+                     "PVCs have the same names"});
+  }
+  return texts;
+}
+
+namespace {
+
+/// With --json, the result is summary.object: the object itself, or a List of several.
+report::Document converted(const std::string& format, const Conversion& result) {
+  report::Document document;
+  document.tool = "htidb";
+  document.options.set("to", format);
+  const doc::Tree& first = result.objects.front();
+  if (const doc::Tree* name = first.at({"metadata", "name"}))
+    document.summary.set("cluster", name->text());
+  document.summary.set("object",
+                       (format == "list" ? first : kube::list_of(result.objects)).to_value());
+  return document;
+}
+
+}  // namespace
+
+operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
+  Diagnostics errors;
+  const SpecOptions options = selection_of(settings.load);
+  const Documents& side = loaded.desired_documents;
+  const std::string& format = settings.convert_to;
+  const Conversion result = format == "clusters" ? to_clusters(side, options, errors)
+                            : format == "groups"
+                                ? to_groups(side, options, errors)
+                                : Conversion{{list_form(side, options, errors)}, {}};
+  const Documents stored = stored_objects(loaded.current_documents);
+  for (const doc::Tree& object : result.objects) check_output(object, stored, errors);
+  if (!errors.empty()) return tl::unexpected(errors.told());
+  for (const std::string& path : result.dropped)
+    streams.err(
+        fmt::format("htidb: warning: {} has no equivalent and is left out\n", visible(path)));
+  if (settings.is_json()) {
+    streams.out(report::document_to_json(converted(format, result)));
+    return cli::kDone;
+  }
+  for (const doc::Tree& object : result.objects)
+    streams.out((&object == result.objects.data() ? "" : "---\n") + doc::emit_yaml(object));
+  return cli::kDone;
+}
+
+namespace {
+
+/// Replaces a directory that kubectl ballast saved by its files. The user's own options win.
+std::optional<Error> expand_saved_input(Settings& settings) {
+  if (settings.current.size() != 1 || !operators::is_saved_input(settings.current.front()))
+    return std::nullopt;
+  auto saved = operators::read_saved_input(settings.current.front());
+  if (!saved) return saved.error();
+  if (saved->kind != "TidbCluster" && saved->kind != "Cluster") {
+    return Error{fmt::format("this directory holds a {}; use hfdb for it", quoted(saved->kind)),
+                 {settings.current.front(), 0, 0}};
+  }
+  settings.current = saved->current;
+  settings.load.is_one_capture = true;
+  if (settings.desired.empty()) {
+    settings.load.is_accepted = true;
+    settings.desired = saved->desired;
+    settings.sets.insert(settings.sets.begin(), saved->sets.begin(), saved->sets.end());
+  }
+  for (auto [own, from] : {std::pair{&settings.kube, &saved->kube},
+                           {&settings.pd, &saved->pd},
+                           {&settings.nodes, &saved->nodes},
+                           {&settings.volumes, &saved->volumes}}) {
+    if (own->empty()) {
+      *own = *from;
+    } else {
+      settings.load.is_one_capture = false;
+    }
+  }
+  if (settings.name.empty()) settings.name = saved->name;
+  if (settings.name_space.empty()) settings.name_space = saved->name_space;
+  if (!settings.now) settings.now = saved->now;
+  for (const auto& one : saved->assumptions) settings.assumptions.push_back({one.code, one.text});
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Error> read_files(Settings& settings) {
+  const std::vector<std::string> own_sets = settings.sets;
+  if (auto error = expand_saved_input(settings)) return error;
+  LoadRequest& load = settings.load;
+  // The directory's own assignments are recorded from CommonSettings::saved_sets.
+  load.sets = std::exchange(settings.sets, own_sets);
+  load.object_name = settings.name;
+  load.ns = settings.name_space;
+  settings.plan.assume_healthy = settings.assume_healthy;
+  settings.plan.allow_unsafe = settings.allow_unsafe;
+  settings.plan.rate_mib = settings.rate_mib;
+  settings.plan.parallel = settings.parallel;
+  for (auto [files, into] : {std::pair{&settings.current, &load.current},
+                             {&settings.desired, &load.desired},
+                             {&settings.kube, &load.kube},
+                             {&settings.pd, &load.pd},
+                             {&settings.nodes, &load.nodes},
+                             {&settings.volumes, &load.volumes}}) {
+    for (const std::string& file : *files) {
+      auto text = read_input(file);
+      if (!text) return text.error();
+      into->push_back({file == "-" ? "(standard input)" : file, std::move(*text)});
+    }
+  }
+  return std::nullopt;
+}
+
+tl::expected<Loaded, std::vector<Diagnostic>> load_files(Settings& settings, bool is_rollback) {
+  auto loaded = is_rollback ? load_way_back(settings.load) : load(settings.load);
+  if (!loaded) return loaded;
+  const Documents& written = is_rollback ? loaded->current_documents : loaded->desired_documents;
+  for (const auto& one : written.repeated_keys)
+    settings.assumptions.push_back({one.code, one.text});
+  for (const auto& one : loaded->assumptions) settings.assumptions.push_back({one.code, one.text});
+  return loaded;
+}
+
+Input input_of(const Loaded& loaded, const Settings& settings) {
+  Input input;
+  input.current = loaded.current;
+  input.desired = loaded.desired;
+  input.live = loaded.live;
+  input.options = settings.plan;
+  input.options.profile = loaded.profile;
+  input.options.names = loaded.style;
+  for (const Component c : kComponents) {
+    if (!loaded.order[index_of(c)].empty()) input.options.order[c] = loaded.order[index_of(c)];
+  }
+  input.max_replicas = loaded.max_replicas;
+  input.options.now = settings.now.value_or(input.live.newest);
+  if (!settings.now && input.options.now == 0) input.options.now = operators::system_clock();
+  return input;
+}
+
+namespace {
+
+/// Sets that change, in plan order. Labels and services of TiDB sets are no change of the set
+/// itself.
+std::vector<std::pair<Component, std::string>> order_of(const Outcome& outcome) {
+  std::vector<std::pair<Component, std::string>> order;
+  for (const Line& step : outcome.steps) {
+    const bool aside = step.action == Action::LabelPods || step.action == Action::CreateService ||
+                       step.action == Action::DeleteService ||
+                       step.action == Action::FailoverMark ||
+                       step.action == Action::FailoverReplace;
+    if (step.component && !step.set.empty() && !aside)
+      append_once(order, {*step.component, step.set});
+  }
+  // Groups of a component proceed together, so the plan may list a shrinking one first.
+  const auto shrinks = [&](const std::pair<Component, std::string>& key) {
+    return std::ranges::any_of(outcome.steps, [&](const Line& step) {
+      return step.phase > 0 && step.action == Action::ScaleIn && step.component == key.first &&
+             step.set == key.second;
+    });
+  };
+  std::stable_partition(order.begin(), order.end(), std::not_fn(shrinks));
+  return order;
+}
+
+}  // namespace
+
+tl::expected<void, std::vector<Diagnostic>> write_stages(const std::string& directory,
+                                                         const Outcome& outcome,
+                                                         const Documents& current,
+                                                         const Documents& desired,
+                                                         const LoadRequest& request) {
+  Diagnostics errors;
+  const auto stages =
+      make_stages(current, desired, selection_of(request), order_of(outcome), errors);
+  const Documents stored = stored_objects(current);
+  for (const Stage& stage : stages) check_output(stage.document, stored, errors);
+  if (!errors.empty()) return tl::unexpected(errors.told());
+  operators::Files files;
+  for (const Stage& stage : stages) {
+    const std::string comment =
+        stage.command.empty()
+            ? ""
+            : "# kubectl apply deletes nothing. When the pods are gone, run: " + stage.command +
+                  "\n";
+    files.emplace_back(stage.name + ".yaml", comment + doc::emit_yaml(stage.document));
+  }
+  return write_files("--stages", directory, files);
 }
 
 }  // namespace ballast::tidb

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/cli/settings.hpp"
 
-#include "../../operators/cli/common_rows.hpp"
-#include "../model/release.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
-#include "option_rows.hpp"
+#include "operators/cli/settings.hpp"
+#include "tidb/cli/settings.hpp"
+#include "tidb/model/spec.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/cli/write_state.hpp"
+#include "ballast/tidb/cli/run.hpp"
 
-#include "../backend/manifests/manifests.hpp"
-#include "ballast/tidb/backend/keys.hpp"
-#include "ballast/tidb/backend/list_form.hpp"
-#include "ballast/tidb/backend/live_dump.hpp"
-#include "ballast/tidb/backend/released_forms.hpp"
+#include "ballast/tidb/backend/fields.hpp"
+#include "ballast/tidb/backend/readers.hpp"
+#include "ballast/tidb/backend/writers.hpp"
+#include "tidb/backend/manifests.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/tidb/backend/blocks.hpp"
+#include "ballast/tidb/backend/documents.hpp"
 #include <algorithm>
 
 namespace ballast::tidb {

@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/model/live.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/tidb/model/names.hpp"
+// The running state, and PD's rules.
+#include "tidb/model/live.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cassert>
+#include <tuple>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/tidb/model/live.hpp"
+#include "ballast/tidb/model/spec.hpp"
 
 namespace ballast::tidb {
-
 namespace {
 
 /// In the order of StoreState.
@@ -178,6 +184,159 @@ std::optional<std::pair<std::string, std::int64_t>> split_pod_name(std::string_v
   const auto ordinal = parse_count<std::int64_t>(pod.substr(hyphen + 1));
   if (!ordinal) return std::nullopt;
   return std::pair{std::string(pod.substr(0, hyphen)), *ordinal};
+}
+
+// The order and the overrides of rules follow pkg/schedule/placement in tikv/pd.
+
+namespace {
+
+bool satisfies(const StoreLabels& labels, const Requirement& constraint) {
+  const auto label = labels.find(constraint.key);
+  const bool exists = label != labels.end();
+  const bool is_in = exists && contains(constraint.values, label->second);
+  if (constraint.op == Requirement::Op::Exists) return exists;
+  if (constraint.op == Requirement::Op::DoesNotExist) return !exists;
+  return is_in == (constraint.op == Requirement::Op::In);
+}
+
+bool is_for_tiflash(const RangedRule& rule) {
+  return std::ranges::any_of(rule.constraints, [](const Requirement& one) {
+    return one.key == "engine" && one.op == Requirement::Op::In && contains(one.values, "tiflash");
+  });
+}
+
+/// Rules with the same signature place their replicas in the same way.
+std::string signature_of(const RangedRule& rule) {
+  const auto text_of = [](const Requirement& one) {
+    return fmt::format("{} {} {}", one.key, static_cast<int>(one.op), joined(one.values, ","));
+  };
+  return fmt::format("{} {} {} {} [{}] [{}]", rule.count, rule.is_voter, rule.may_lead,
+                     rule.isolation.size(), joined(rule.location_labels, ","),
+                     joined(rule.constraints, ";", text_of));
+}
+
+struct GroupedRule {
+  RangedRule rule;
+  RuleGroup group;
+  bool is_guessed = false;
+};
+
+/// The rules in the order in which PD applies them.
+std::vector<GroupedRule> ordered_rules(const Live& live) {
+  const PdScheduling& pd = pd_scheduling_of(live);
+  std::vector<RangedRule> rules = pd.rules;
+  // A program that builds its own Live can give only rules for the whole key space.
+  if (rules.empty()) {
+    for (const PlacementRule& rule : live.placement_rules) rules.push_back({rule, rule.isolation});
+  }
+  // The list of the rules and that of the bundles can both have a rule.
+  std::set<std::string> names;
+  std::erase_if(rules, [&](const RangedRule& rule) { return !names.insert(rule.name).second; });
+  std::set<std::string> with_voters;
+  for (const RangedRule& rule : rules) {
+    if (rule.is_voter) with_voters.insert(rule.group);
+  }
+  auto ordered = mapped(rules, [&](const RangedRule& rule) -> GroupedRule {
+    if (pd.are_groups_known || pd.groups.contains(rule.group))
+      return {rule, lookup(pd.groups, rule.group)};
+    // TiDB gives its groups the index of their rules, and makes those of its policies override.
+    if (rule.group.starts_with("TiDB_") || rule.group == "tiflash")
+      return {rule, {std::max<std::int64_t>(1, rule.index), rule.group != "tiflash"}};
+    // PD rejects an override that leaves no voter.
+    const bool may_override =
+        rule.group != "pd" && !rule.group.empty() && with_voters.contains(rule.group);
+    return {rule, {may_override ? 1 : 0, may_override}, may_override};
+  });
+  std::ranges::stable_sort(ordered, {}, [](const GroupedRule& one) {
+    return std::tie(one.group.index, one.rule.group, one.rule.index, one.rule.name);
+  });
+  return ordered;
+}
+
+/// Drops the rules that a later rule of their group, or a later group, overrides.
+std::vector<const RangedRule*> applied(const std::vector<const GroupedRule*>& rules,
+                                       std::set<std::string>& guessed_groups) {
+  std::vector<const RangedRule*> kept;
+  for (const GroupedRule* one : rules) {
+    const auto dropped = std::erase_if(kept, [&](const RangedRule* earlier) {
+      return earlier->group == one->rule.group ? one->rule.overrides : one->group.overrides;
+    });
+    if (one->is_guessed && dropped > 0) guessed_groups.insert(one->rule.group);
+    kept.push_back(&one->rule);
+  }
+  return kept;
+}
+
+}  // namespace
+
+const PdScheduling& pd_scheduling_of(const Live& live) {
+  static const PdScheduling kUnknown;
+  return live.pd_scheduling ? *live.pd_scheduling : kUnknown;
+}
+
+bool is_evicted(const Live& live, const Store& store) {
+  const PdScheduling& pd = pd_scheduling_of(live);
+  if (!pd.evicted_stores.empty()) return pd.evicted_stores.contains(store.id);
+  return pd.has_evictions == true && !store.tiflash && store.leaders == 0 && store.regions != 0;
+}
+
+std::vector<std::string> unstarted_members(const Live& live) {
+  return filtered(pd_scheduling_of(live).unstarted_members,
+                  [&](const std::string& host) { return live.member_of(host) == nullptr; });
+}
+
+std::int64_t leader_priority(const Live& live, const Member& member) {
+  return lookup(pd_scheduling_of(live).leader_priorities,
+                member.pd_name.empty() ? member.name : member.pd_name);
+}
+
+/// PD reserves a store with an exclusive label for the rules that name that label.
+bool matches(const PlacementRule& rule, const StoreLabels& labels) {
+  for (const auto& [key, value] : labels) {
+    const bool is_exclusive = key == "engine" || key == "exclusive" || key.starts_with('$');
+    if (is_exclusive && !contains(rule.constraints, key, &Requirement::key)) return false;
+  }
+  return std::ranges::all_of(rule.constraints,
+                             [&](const Requirement& one) { return satisfies(labels, one); });
+}
+
+EffectiveRules effective_rules(const Live& live, bool for_tiflash) {
+  const std::vector<GroupedRule> rules = ordered_rules(live);
+  // At each of these keys, the listed rules start or stop to apply.
+  std::map<std::string, std::vector<const GroupedRule*>> boundaries;
+  for (const GroupedRule& one : rules) {
+    const bool has_end = !one.rule.end_key.empty();
+    if (has_end && one.rule.end_key <= one.rule.start_key) continue;
+    boundaries[one.rule.start_key].push_back(&one);
+    if (has_end) boundaries[one.rule.end_key].push_back(&one);
+  }
+  EffectiveRules result;
+  std::set<const GroupedRule*> active;
+  std::set<std::multiset<std::string>> seen;
+  for (const auto& [key, changed] : boundaries) {
+    for (const GroupedRule* one : changed) {
+      if (active.erase(one) == 0) active.insert(one);
+    }
+    RuleSet set;
+    std::multiset<std::string> signatures;
+    for (const RangedRule* rule : applied({active.begin(), active.end()}, result.guessed_groups)) {
+      if (rule->count <= 0 || is_for_tiflash(*rule) != for_tiflash) continue;
+      set.push_back(*rule);
+      signatures.insert(signature_of(*rule));
+    }
+    if (!set.empty() && seen.insert(signatures).second) result.sets.push_back(std::move(set));
+  }
+  return result;
+}
+
+std::int64_t voters_of(const RuleSet& rules) {
+  return sum_of(rules, [](const RangedRule& rule) { return rule.is_voter ? rule.count : 0; });
+}
+
+std::int64_t fewest_voters(const Live& live, std::int64_t max_replicas) {
+  std::vector<std::int64_t> counts = mapped(effective_rules(live, false).sets, voters_of);
+  std::erase(counts, 0);
+  return counts.empty() ? max_replicas : std::ranges::min(counts);
 }
 
 }  // namespace ballast::tidb

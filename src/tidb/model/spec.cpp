@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/model/spec.hpp"
+// The desired state of a TiDB cluster, and the names in it.
+#include "tidb/model/spec.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 
@@ -90,6 +96,84 @@ bool adds_tidb_cluster(const ClusterSpec& spec) {
 std::string_view new_set_noun(const ClusterSpec& spec) {
   if (spec.form == Form::Groups) return "group";
   return adds_tidb_cluster(spec) ? "heterogeneous TidbCluster" : "set";
+}
+
+std::string statefulset_name(std::string_view cluster, Component component, std::string_view set,
+                             DefaultName style) {
+  if (set == kDefaultSet && style == DefaultName::Plain) {
+    return fmt::format("{}-{}", cluster, name_of(component));
+  }
+  return fmt::format("{}-{}-{}", cluster, name_of(component), set);
+}
+
+std::string config_map_name(std::string_view cluster, Component component, std::string_view set,
+                            NameStyle style) {
+  if (style.config_map == ConfigMapName::Short) {
+    return fmt::format("{}-{}", set, name_of(component));
+  }
+  return statefulset_name(cluster, component, set, style.default_name);
+}
+
+std::string default_image(Component component) {
+  const ComponentRow& row = row_of(component);
+  return row.image.empty() ? fmt::format("pingcap/{}", row.name) : std::string(row.image);
+}
+
+std::optional<std::string> image_tag(std::string_view image) {
+  const std::size_t last = image.find_last_of(":/");
+  if (last == std::string_view::npos || image[last] == '/') return std::nullopt;
+  return std::string(image.substr(last + 1));
+}
+
+std::string pod_name(std::string_view statefulset, std::int64_t ordinal) {
+  return fmt::format("{}-{}", statefulset, ordinal);
+}
+
+std::string claim_name(std::string_view claim_template, std::string_view pod) {
+  return fmt::format("{}-{}", claim_template, pod);
+}
+
+std::string peer_service(std::string_view cluster, Component component) {
+  return fmt::format("{}-{}-peer", cluster, name_of(component));
+}
+
+std::string client_service(std::string_view cluster, Component component) {
+  return fmt::format("{}-{}", cluster, name_of(component));
+}
+
+std::string set_service(std::string_view cluster, std::string_view set) {
+  return fmt::format("{}-tidb-{}", cluster, set);
+}
+
+bool is_dns_label(std::string_view name) {
+  const auto alphanumeric = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); };
+  return !name.empty() && name.size() <= 63 && alphanumeric(name.front()) &&
+         alphanumeric(name.back()) &&
+         std::ranges::all_of(name, [&](char c) { return alphanumeric(c) || c == '-'; });
+}
+
+std::optional<Release> parse_release(std::string_view text) {
+  if (text.starts_with('v')) text.remove_prefix(1);
+  const auto parts = split(text, '.');
+  Release release{};
+  if (parts.size() < 2 || parts.size() > release.size()) return std::nullopt;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const char* end = parts[i].data() + parts[i].size();
+    const auto [stop, error] = std::from_chars(parts[i].data(), end, release.at(i));
+    if (error != std::errc{} || stop != end) return std::nullopt;
+  }
+  return release;
+}
+
+bool is_modelled_release(std::string_view version, Profile profile) {
+  const auto [major, minor, patch] = parse_release(version).value_or(Release{});
+  if (profile == Profile::V16) return major == 1 && minor >= 4 && minor <= 6;
+  return major == (profile == Profile::V2 ? 2 : 1) && minor == 0;
+}
+
+bool predates(const Live& live, const Release& release) {
+  return is_modelled_release(live.operator_version, Profile::V16) &&
+         parse_release(live.operator_version) < release;
 }
 
 }  // namespace ballast::tidb

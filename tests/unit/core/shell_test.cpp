@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/shell.hpp"
-#include "ballast/core/visible.hpp"
+#include "ballast/core/terminal_text.hpp"
 
 #include <doctest/doctest.h>
 

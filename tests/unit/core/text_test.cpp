@@ -4,9 +4,7 @@
 #include "ballast/core/error.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/table.hpp"
-#include "ballast/core/utf8.hpp"
-#include "ballast/core/words.hpp"
+#include "ballast/core/terminal_text.hpp"
 
 using namespace ballast;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/search/ask/drain.hpp"
+#include "ballast/fdb/checks/drain.hpp"
 
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/cli/drain_report.hpp"
+#include "ballast/fdb/cli/reports.hpp"
 #include "support/fdb_steps.hpp"
 
 using namespace ballast::fdb;

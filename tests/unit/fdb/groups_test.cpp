@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/cli/groups_report.hpp"
-#include "ballast/fdb/model/identity.hpp"
-#include "ballast/fdb/search/ask/drain.hpp"
-#include "ballast/fdb/search/world/group_table.hpp"
+#include "ballast/fdb/checks/drain.hpp"
+#include "ballast/fdb/cli/reports.hpp"
+#include "ballast/fdb/model/names.hpp"
+#include "ballast/fdb/simulation/pods.hpp"
 
 using namespace ballast::fdb;
 

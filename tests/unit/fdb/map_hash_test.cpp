@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The config map as the operator writes it, and the hash of what a pod copies from it.
-#include "ballast/fdb/model/map_hash.hpp"
+#include "ballast/fdb/model/server_config.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/backend/canonical.hpp"
-#include "ballast/fdb/model/address.hpp"
+#include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/condition.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/model/version.hpp"
-#include "ballast/fdb/search/spread/choose.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 #include "ballast/kube/quantity.hpp"
 
 namespace {

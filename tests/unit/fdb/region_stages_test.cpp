@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/model/region_stages.hpp"
+#include "ballast/fdb/model/counts.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 #include <vector>
-
-#include "ballast/fdb/model/counts.hpp"
 
 using namespace ballast::fdb;
 

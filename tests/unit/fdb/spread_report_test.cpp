@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/cli/spread_report.hpp"
+#include "ballast/fdb/cli/reports.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 
-#include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/names.hpp"
 
 using namespace ballast::fdb;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/search/spread/spread.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ballast/fdb/model/identity.hpp"
+#include "ballast/fdb/model/names.hpp"
 
 using namespace ballast::fdb;
 

@@ -6,14 +6,13 @@
 #include <map>
 #include <string>
 
-#include "ballast/fdb/model/map_hash.hpp"
-#include "ballast/fdb/search/check/second_opinion.hpp"
-#include "ballast/fdb/search/moments/weak_moments.hpp"
-#include "ballast/fdb/search/pass/reconcilers.hpp"
-#include "ballast/fdb/search/plan/planner.hpp"
-#include "ballast/fdb/search/world/coordinator_servers.hpp"
-#include "ballast/fdb/search/world/coordinators.hpp"
-#include "ballast/fdb/search/world/world.hpp"
+#include "ballast/fdb/checks/margins.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/checks/replay.hpp"
+#include "ballast/fdb/model/server_config.hpp"
+#include "ballast/fdb/simulation/coordinators.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "ballast/fdb/simulation/world.hpp"
 
 #include "support/fdb_cases.hpp"
 #include "support/fdb_steps.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../src/kube/node_chooser.hpp"
+#include "kube/scheduler.hpp"
 
 #include <doctest/doctest.h>
 

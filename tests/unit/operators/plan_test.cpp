@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/operators/plan/pod_state.hpp"
-#include "ballast/operators/plan/trace.hpp"
-#include "ballast/operators/plan/ways_out.hpp"
+#include "ballast/operators/plan/journal.hpp"
+#include "ballast/operators/plan/kube_gates.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

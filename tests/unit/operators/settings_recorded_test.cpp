@@ -4,11 +4,11 @@
 
 #include <filesystem>
 
-#include "../../../src/operators/settings/settings.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/doc/toml/toml.hpp"
+#include "ballast/doc/toml.hpp"
+#include "operators/rules/settings.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "../../../src/core/trimmed.hpp"
-#include "../../../src/operators/settings/reading.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
+#include "operators/rules/reading.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../src/operators/settings/settings.hpp"
+#include "operators/rules/settings.hpp"
 
 #include <doctest/doctest.h>
 
 #include <array>
 
 #include "ballast/core/collect.hpp"
-#include "ballast/doc/toml/toml.hpp"
+#include "ballast/doc/toml.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

@@ -3,7 +3,6 @@
 #include "ballast/plan/estimate.hpp"
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
-#include "ballast/plan/shape.hpp"
 
 #include "support/plan_generator.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/report/plan_json.hpp"
+#include "ballast/report/formats.hpp"
 
 #include "support/plan_generator.hpp"
 

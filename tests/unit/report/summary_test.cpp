@@ -4,9 +4,9 @@
 #include <doctest/doctest.h>
 
 #include "ballast/core/strings.hpp"
-#include "ballast/plan/exposure.hpp"
-#include "ballast/plan/unplanned.hpp"
-#include "ballast/report/short_names.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/plan/effects.hpp"
+#include "ballast/report/words.hpp"
 #include "support/plan_generator.hpp"
 #include "support/sample_plans.hpp"
 

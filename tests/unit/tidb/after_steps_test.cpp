@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/search/replay/after_steps.hpp"
+#include "ballast/tidb/checks/replay.hpp"
 
 #include "support/tidb_cluster.hpp"
 

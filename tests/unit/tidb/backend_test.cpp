@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/merge.hpp"
+#include "ballast/doc/edit.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/pd_config.hpp"
-#include "ballast/tidb/backend/pd_dump.hpp"
-#include "ballast/tidb/backend/stages.hpp"
+#include "ballast/tidb/backend/readers.hpp"
+#include "ballast/tidb/backend/writers.hpp"
 
 #include "support/tidb_cluster.hpp"
 

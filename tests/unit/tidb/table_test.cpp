@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What must be true for every row of the component table, so that a new row is never skipped.
-#include "ballast/tidb/components/table.hpp"
-#include "ballast/tidb/backend/keys.hpp"
+#include "ballast/tidb/backend/fields.hpp"
+#include "ballast/tidb/model/components.hpp"
 
 #include "support/tidb_cluster.hpp"
 

@@ -10,7 +10,7 @@
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/model/cluster.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/operators/input/map_reader.hpp"
 
 namespace ballast::fdb {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What servers are started with, and the config map that tells them.
+// The configuration files of the servers.
 #pragma once
 
 #include <map>
@@ -9,6 +9,8 @@
 #include "ballast/fdb/model/cluster.hpp"
 
 namespace ballast::fdb {
+
+// What servers are started with, and the config map that tells them.
 
 /// What a start command depends on, apart from the pod itself.
 struct CommandInputs {
@@ -64,5 +66,21 @@ std::vector<Address> addresses_of(const RequiredAddresses& required, const std::
                                   int process);
 /// `host:port` of process i as a public address of the wanted kinds, TLS first.
 std::string public_address(const RequiredAddresses& required, const std::string& host, int process);
+
+// The hash that the operator notes in a pod once its files are copies of the config map.
+
+/// SHA-256 of the JSON of those entries of the map's `data` that pods of this kind use.
+std::string config_map_hash(const std::map<std::string, std::string>& data, ProcessClass c,
+                            ImageType image, int density);
+
+/// The hash for the map that spec and status ask for. Never that of a pod with other files; a pod
+/// with these files may have another one where the map says something that is not rendered here
+/// (addresses of a wished IP family).
+std::string wished_map_hash(const CommandInputs& inputs, ProcessClass c, ImageType image,
+                            int density);
+
+/// What the map holds for the monitor of such pods: a section for each server, or for the unified
+/// image a JSON object for all of them.
+std::string monitor_text(const CommandInputs& inputs, ProcessClass c, ImageType image, int density);
 
 }  // namespace ballast::fdb

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The wish: `spec` of a FoundationDBCluster, defaults filled in, older names resolved.
+// The spec of a FoundationDBCluster.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,13 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/model/condition.hpp"
+#include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/model/process_class.hpp"
-#include "ballast/fdb/model/redundancy.hpp"
 #include "ballast/fdb/model/version.hpp"
 
 namespace ballast::fdb {
+
+// The wish: `spec` of a FoundationDBCluster, defaults filled in, older names resolved.
 
 enum class ImageType : std::uint8_t { Split, Unified };
 enum class IpSource : std::uint8_t { Pod, Service };
@@ -304,5 +306,23 @@ std::string pod_shape(const ClusterSpec& spec, ProcessClass c);
 /// The classes whose pod_shape differs, apart from settings that never reach a pod.
 /// Plan fingerprints keep using pod_shape, so that stored plans still match their inputs.
 PerClass<bool> changed_pod_shapes(const ClusterSpec& before, const ClusterSpec& after);
+
+// The fields that an edit changes, as they were written.
+
+/// The pointers refer to the compared specs. One is null if the field was added or removed.
+struct FieldChange {
+  std::string path;
+  const SpecField* before = nullptr;
+  const SpecField* after = nullptr;
+};
+
+/// Whether `path` is `field` or lies below it.
+inline bool is_within(std::string_view path, std::string_view field) {
+  return path.starts_with(field) &&
+         (path.size() == field.size() || path[field.size()] == '.' || path[field.size()] == '[');
+}
+
+/// Sorted by path. Empty if either spec was not read from a document.
+std::vector<FieldChange> changed_fields(const ClusterSpec& before, const ClusterSpec& after);
 
 }  // namespace ballast::fdb

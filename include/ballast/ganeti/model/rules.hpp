@@ -26,7 +26,8 @@ enum class RuleKind : std::uint8_t {
   ReserveMemory,  ///< memory that stays unallocated
 };
 
-/// The kinds that become a PlacementRule. Each has a row in the table of rules/check.cpp.
+/// The kinds that become a PlacementRule. Each has a row in the table of
+/// ganeti/model/placement_rules.cpp.
 inline constexpr std::initializer_list<RuleKind> kPlacementKinds{RuleKind::Pin, RuleKind::Apart,
                                                                  RuleKind::Together};
 

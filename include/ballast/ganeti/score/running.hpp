@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The score by running sums: the allocator's own update rule. For pairs its last bits are part of
-// the answers, for others it is a screen, which knows how far it can be off.
+// The score by running sums, and its bounds.
 #pragma once
 
 #include <cmath>
@@ -8,10 +7,12 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/score/columns.hpp"
-#include "ballast/ganeti/score/tag_pairs.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
+
+// The score by running sums: the allocator's own update rule. For pairs its last bits are part of
+// the answers, for others it is a screen, which knows how far it can be off.
 
 class Running {
  public:
@@ -99,6 +100,31 @@ constexpr double growth(double scaled, double twice_sum, double change, double s
 constexpr double grown(double variance, double by, double count_squared) {
   const double after = variance + by / count_squared;
   return 0 <= after ? after : 0;
+}
+
+// Bounds for standard deviations that are known by a variance: docs/internals/screens.md proves
+// them.
+
+/// How far the root of a running variance can be from the exact deviation; infinite where nothing
+/// can be said. `fall`: by how much the deviation may fall by updates that are still to come.
+double deviation_error(const Running::Aggregate& aggregate, double fall = 0);
+double sum_error(const Running::Aggregate& aggregate);
+
+/// Slope of the line through weight * sqrt(x) where the roots are `low` and `high`, which the root,
+/// being concave, is nowhere below between them; 0 where both are 0.
+constexpr double chord_of_roots(double weight, double low, double high) {
+  return low + high == 0 ? 0 : weight / (low + high);
+}
+/// The same of sqrt(base + x) for x = low and x = high. base + low is not below 0, base + high
+/// above.
+double chord_slope(double base, double low, double high);
+
+/// Among so many online nodes, more reserved memory on one adds more to the sum of all than it can
+/// take off their deviation. So a bound may leave out what a secondary reserves for the same
+/// primary already.
+constexpr bool is_more_reserve_worse(double nodes) {
+  constexpr double kRatio = weight_of(MetricId::ReservedMem) / weight_of(MetricId::ReservedTotal);
+  return nodes >= kRatio * kRatio;
 }
 
 }  // namespace ballast::ganeti

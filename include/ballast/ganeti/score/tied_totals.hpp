@@ -3,7 +3,6 @@
 // means, so each column is added up once for each mean instead of once for each candidate.
 #pragma once
 
-#include "ballast/ganeti/score/prefix_sums.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {

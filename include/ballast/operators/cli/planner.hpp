@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The frame of a planner's program: command line, refusals, renderings, exit statuses.
+// The frame of a planner's program, and its output.
 #pragma once
+
+#include <tl/expected.hpp>
 
 #include <functional>
 #include <string>
@@ -8,15 +10,18 @@
 #include <utility>
 #include <vector>
 
-#include <tl/expected.hpp>
-
 #include "ballast/cli/run_main.hpp"
-#include "ballast/operators/cli/common_settings.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/core/result.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/version.hpp"
+#include "ballast/operators/cli/settings.hpp"
+#include "ballast/operators/input/map_reader.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/plan/replay.hpp"
 
 namespace ballast::operators {
+
+// The frame of a planner's program: command line, refusals, renderings, exit statuses.
 
 /// An exit status, or what is wrong with the question.
 using Answer = tl::expected<int, std::vector<Diagnostic>>;
@@ -101,5 +106,24 @@ std::vector<std::string> broken_lines(std::vector<std::string> problems);
 /// mistyped must not grow a tree.
 using Files = std::vector<std::pair<std::string, std::string>>;
 Status write_folder(const std::string& folder, const Files& files);
+
+// What ballast/fdb.hpp and ballast/tidb.hpp share: they run the planner's own command line.
+
+/// Plans a ChangeRequest. The error message has one line for each problem.
+template <class Request, class PlanFromWords>
+Result<plan::Plan> plan_request(const Request& request, PlanFromWords plan_from_words) {
+  std::vector<std::string> words = request.options;
+  const auto add = [&](const std::string& option, const std::vector<std::string>& values) {
+    for (const std::string& value : values) words.insert(words.end(), {option, value});
+  };
+  add("--current", request.current);
+  add("--desired", request.desired);
+  add("--set", request.set);
+  add("--kube", request.kube);
+  auto planned = plan_from_words(words, /*is_way_back=*/false);
+  if (!planned) return tl::unexpected(Error{join(planned.error(), "\n"), {}});
+  planned->tool_version = kVersion;
+  return std::move(*planned);
+}
 
 }  // namespace ballast::operators

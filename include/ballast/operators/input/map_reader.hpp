@@ -1,24 +1,73 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Typed reading of a mapping. The strict functions report each wrong value, and finish() reports
-// the keys that none of them read. The lenient functions treat a wrong value as absent.
+// Typed reading of a mapping, and its diagnostics.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
+#include "ballast/core/error.hpp"
 #include "ballast/core/remark.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/tree.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
 
 namespace ballast::operators {
+
+// What is wrong with an input, all of it at once.
+
+struct Diagnostic {
+  std::string code;  ///< the tool's own: "F004", "E009"
+  std::string path;  ///< "spec.replicas"; "-" or empty: none
+  std::string message;
+  Place place = {};  ///< empty file: none
+  Fault fault = Fault::Input;
+  friend bool operator==(const Diagnostic&, const Diagnostic&) = default;
+};
+
+/// Collects; reading goes on as far as it makes sense, so that all is reported at once. What is
+/// said twice of one place (several parts may inherit it) is kept once.
+class Diagnostics {
+ public:
+  static constexpr std::size_t kMostTold = 20;
+
+  void add(std::string code, std::string path, std::string message, Place place = {});
+  [[nodiscard]] bool empty() const { return all_.empty(); }
+  /// What has no place first; then by file in the order in which files were first named (to rank()
+  /// or by a diagnostic), line, column, code, path and message.
+  [[nodiscard]] std::vector<Diagnostic> sorted() const;
+  /// For people: of more than kMostTold the first, and one that counts the rest.
+  [[nodiscard]] std::vector<Diagnostic> told() const;
+  void rank(const std::string& file);
+
+ private:
+  [[nodiscard]] std::size_t rank_of(const std::string& file) const;
+
+  std::vector<Diagnostic> all_;
+  std::vector<std::string> files_;
+  /// What was told with its place: code, message, file, line, column.
+  std::set<std::tuple<std::string, std::string, std::string, std::size_t, std::size_t>> placed_;
+};
+
+/// "FILE:LINE:COL: CODE PATH: MESSAGE", with "-" for a place or path that there is not.
+std::string to_string(const Diagnostic& diagnostic);
+std::vector<std::string> lines_of(const std::vector<Diagnostic>& diagnostics);
+
+/// What an assignment of --set made wrong is told of it, not of the file around it.
+std::string blamed_on(const std::string& assignment, const std::string& message);
+
+// Typed reading of a mapping. The strict functions report each wrong value, and finish() reports
+// the keys that none of them read. The lenient functions treat a wrong value as absent.
 
 /// A key that nobody knows, and the known one beside it that it may be meant to be.
 struct UnknownKey {
@@ -135,5 +184,25 @@ class MapReader {
   ReadContext context_;
   std::vector<std::string> known_;  ///< stays empty unless reports_unknown_keys()
 };
+
+/// Whether `written` looks like a slip of the pen for the key `meant`.
+bool is_slip_for(std::string_view written, std::string_view meant);
+
+/// What is said of a needed key that is absent.
+struct Missing {
+  std::string code;
+  std::string path;       // of the mapping; "-": of the document
+  std::string said;       // "replicas is missing"
+  std::string otherwise;  // what follows it where no other key looks like a slip for it
+};
+
+/// Adds an error. Where a key of `where` looks like a slip of the pen for `key`, it stands at that
+/// key and names both. `is_known`: keys that mean something else, however near they are.
+void add_missing(Diagnostics& errors, Missing missing, const doc::Tree& where, std::string_view key,
+                 const std::function<bool(std::string_view)>& is_known = nullptr);
+
+/// The same for a key in a mapping: of the first of `keys` that is absent on the way.
+void add_missing_at(Diagnostics& errors, Missing missing, const doc::Tree& where,
+                    std::initializer_list<std::string_view> keys);
 
 }  // namespace ballast::operators

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "ballast/core/remark.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/operators/input/map_reader.hpp"
 
 namespace ballast::operators {
 

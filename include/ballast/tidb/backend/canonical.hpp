@@ -3,7 +3,7 @@
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/objects.hpp"
-#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/operators/input/map_reader.hpp"
 #include "ballast/tidb/model/spec.hpp"
 
 #include <cstdint>

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
-#include "ballast/operators/input/diagnostics.hpp"
+#include "ballast/operators/input/map_reader.hpp"
 #include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/spec_reader.hpp"
+#include "ballast/tidb/backend/readers.hpp"
 #include "ballast/tidb/model/live.hpp"
-#include "ballast/tidb/model/names.hpp"
 #include "ballast/tidb/model/spec.hpp"
 
 #include <tl/expected.hpp>

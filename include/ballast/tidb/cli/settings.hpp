@@ -3,7 +3,7 @@
 
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/search/basis/input.hpp"
+#include "ballast/tidb/simulation/input.hpp"
 
 #include <optional>
 #include <string>

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// The desired state of a TiDB cluster, and the names in it.
 #pragma once
-
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/pod_rules.hpp"
 
 #include <array>
 #include <cstdint>
@@ -13,7 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/tidb/components/table.hpp"
+#include "ballast/doc/tree.hpp"
+#include "ballast/kube/pod_rules.hpp"
+#include "ballast/tidb/model/components.hpp"
 
 namespace ballast::tidb {
 
@@ -245,5 +245,35 @@ std::vector<std::string> restart_fields(const SetSpec& now, const SetSpec& wishe
 
 /// Whether the change gives a group a new revision that the operator applies without restarts.
 bool is_reloaded(const SetSpec& now, const SetSpec& desired);
+
+enum class DefaultName : std::uint8_t { Plain, Suffixed };
+enum class ConfigMapName : std::uint8_t { StatefulSet, Short };
+
+struct NameStyle {
+  DefaultName default_name = DefaultName::Plain;
+  ConfigMapName config_map = ConfigMapName::StatefulSet;
+};
+
+inline constexpr std::string_view kDefaultSet = "default";
+inline constexpr std::size_t kLongestStatefulSet =
+    52;  // a label holds its name and a hash of 11 more
+
+std::string statefulset_name(std::string_view cluster, Component component, std::string_view set,
+                             DefaultName style);
+std::string config_map_name(std::string_view cluster, Component component, std::string_view set,
+                            NameStyle style);
+/// The image of a component whose spec names none, without a tag.
+std::string default_image(Component component);
+/// The tag of an image, without the colon. The port of a registry is not a tag.
+std::optional<std::string> image_tag(std::string_view image);
+std::string pod_name(std::string_view statefulset, std::int64_t ordinal);
+std::string claim_name(std::string_view claim_template, std::string_view pod);
+std::string peer_service(std::string_view cluster, Component component);
+std::string client_service(std::string_view cluster, Component component);
+/// The TiDB Service of one set; there is one per set from two sets on.
+std::string set_service(std::string_view cluster, std::string_view set);
+
+/// A DNS label: lower case letters, digits and hyphens, alphanumeric at both ends, at most 63.
+bool is_dns_label(std::string_view name);
 
 }  // namespace ballast::tidb

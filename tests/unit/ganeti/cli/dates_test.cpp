@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../../src/ganeti/cli/capacity/dates.hpp"
+#include "ganeti/cli/hspace.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../../src/ganeti/cli/capacity/instance_size.hpp"
+#include "ganeti/cli/hspace.hpp"
 
 #include <doctest/doctest.h>
 

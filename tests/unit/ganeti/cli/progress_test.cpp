@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../../src/ganeti/cli/balance/progress.hpp"
+#include "ganeti/driver/hbal.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "../../../../src/ganeti/cli/options/rows.hpp"
+#include "ganeti/driver/options.hpp"
 
-#include "../../../../src/ganeti/cli/delivery/recorded_options.hpp"
 #include "ballast/core/contains.hpp"
-#include "ballast/ganeti/cli/allocate/allocator_plan.hpp"
-#include "ballast/ganeti/cli/balance/better_plan.hpp"
-#include "ballast/ganeti/cli/capacity/settings.hpp"
-#include "ballast/ganeti/cli/health/settings.hpp"
-#include "ballast/ganeti/cli/maintenance/settings.hpp"
+#include "ballast/ganeti/cli/hail.hpp"
+#include "ballast/ganeti/cli/hcheck.hpp"
+#include "ballast/ganeti/cli/hspace.hpp"
+#include "ballast/ganeti/cli/maintenance.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ganeti/driver/plan_check.hpp"
 
 #include <doctest/doctest.h>
 

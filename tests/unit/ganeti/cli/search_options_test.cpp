@@ -5,8 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/ganeti/cli/balance/better_plan.hpp"
-#include "ballast/ganeti/cli/balance/mending.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "ballast/ganeti/moves/node_ops.hpp"
+#include "ballast/ganeti/model/node_ops.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/moves/node_ops.hpp"
+#include "ballast/ganeti/model/node_ops.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>

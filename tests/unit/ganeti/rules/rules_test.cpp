@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/moves/move.hpp"
-#include "ballast/ganeti/rules/placement_rules.hpp"
-#include "ballast/ganeti/rules/prices.hpp"
+#include "ballast/ganeti/model/move.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
 
 #include <doctest/doctest.h>
 

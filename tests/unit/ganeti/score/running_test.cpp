@@ -6,10 +6,10 @@
 #include <cmath>
 #include <numeric>
 
-#include "../../../../src/ganeti/score/column_deviations.hpp"
 #include "ballast/core/random.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/ganeti/score/tied_totals.hpp"
+#include "ganeti/score/sheet.hpp"
 #include "support/plain_score.hpp"
 
 using namespace ballast::ganeti;

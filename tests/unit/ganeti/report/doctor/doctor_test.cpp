@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/report/doctor/doctor.hpp"
+#include "ballast/ganeti/cli/doctor.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/report/explain/allocation.hpp"
+#include "ballast/ganeti/explain/allocation.hpp"
 
 #include <doctest/doctest.h>
 

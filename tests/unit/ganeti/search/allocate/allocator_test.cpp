@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/allocate/allocator.hpp"
+#include "ballast/ganeti/allocate/allocator.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/balance/balance.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-#include "ballast/ganeti/backend/text/text.hpp"
+#include "ballast/ganeti/backend/text.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/search/balance/step_finder.hpp"
 
 using namespace ballast;
 using namespace ballast::ganeti;

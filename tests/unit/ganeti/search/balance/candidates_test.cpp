@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/balance/candidates.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
 
 #include <doctest/doctest.h>
 

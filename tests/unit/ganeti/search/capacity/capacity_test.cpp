@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/capacity/capacity.hpp"
+#include "ballast/ganeti/capacity/capacity.hpp"
 
 #include <doctest/doctest.h>
 
-#include "../../../../../src/ganeti/search/capacity/filler.hpp"
-#include "../../../../../src/ganeti/search/capacity/finder.hpp"
+#include "ganeti/capacity/classes.hpp"
+#include "ganeti/capacity/filler.hpp"
 
 using namespace ballast::ganeti;
 namespace alloc = ballast::ganeti::alloc;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "../../../../../src/ganeti/search/redundancy/failure_check.hpp"
-#include "ballast/ganeti/search/redundancy/nplus1.hpp"
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/failure_check.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast::ganeti;

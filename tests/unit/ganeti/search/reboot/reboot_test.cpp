@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/search/reboot/reboot.hpp"
+#include "ballast/ganeti/maintenance/reboot.hpp"
 
 #include <doctest/doctest.h>
 
@@ -7,8 +7,6 @@
 #include <set>
 #include <string>
 
-#include "ballast/ganeti/search/reboot/graph.hpp"
-#include "ballast/ganeti/search/reboot/steps.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The readers of each kind of input.
+#pragma once
+
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/doc/tree.hpp"
+#include "ballast/fdb/backend/load.hpp"
+#include "ballast/fdb/backend/readers.hpp"
+#include "ballast/fdb/model/cluster.hpp"
+#include "ballast/kube/object.hpp"
+#include "operators/input/evidence.hpp"
+
+namespace ballast::fdb {
+
+// A stand-in for the status of a cluster of which only the manifest is known.
+
+/// Gives the cluster the process groups and coordinators that its spec asks for. Groups that
+/// `desired` newly lists for removal are among them.
+void assume_running(Cluster& cluster, const ClusterSpec& desired);
+
+// Compares the status of the FoundationDBCluster with its pods and with the database's status.
+
+struct InputDocuments {
+  const doc::Tree& resource;
+  std::span<const doc::Tree> objects;
+  const doc::Tree* status;  ///< null if none was given
+};
+
+/// Reports the identity that the database's status states. `cluster` holds what the readers found,
+/// without any assumption.
+void identify_database(const Cluster& cluster, const InputDocuments& documents,
+                       operators::InputEvidence& evidence);
+
+/// Changes `cluster` on each point for which `evidence` prefers the operator's status.
+void reconcile_inputs(Cluster& cluster, const InputDocuments& documents,
+                      operators::InputEvidence& evidence);
+
+// Which release of the operator runs the cluster, which one carries out the plan, and how it is
+// deployed.
+
+/// Both are unknown if nothing contradicts the newest release.
+struct OperatorVersions {
+  Version running;
+  Version planned;
+};
+
+/// `object` is the FoundationDBCluster. Adds to `cluster` what is assumed or not modelled.
+OperatorVersions find_operator_versions(const LoadRequest& request, const doc::Tree& object,
+                                        const std::vector<doc::Tree>& objects, Cluster& cluster);
+
+/// Sets Cluster::operator_process from the operator's Deployment, or else from its pods.
+void read_operator_process(const std::vector<doc::Tree>& objects, Cluster& cluster);
+
+// Parts of read_spec, each for one mapping of the spec. A mapping that is absent leaves the
+// defaults.
+
+/// A path below `spec`, or a --set assignment, with a renamed first key replaced.
+std::string current_path(const std::string& path);
+
+void read_automation(MapReader reader, Automation& options, bool is_v1beta1);
+/// Needs the redundancy mode, which the number of domains defaults to.
+void read_fault_domain(MapReader reader, ClusterSpec& spec);
+void read_routing(MapReader reader, Routing& routing, bool has_old_defaults);
+void read_labels(MapReader reader, ClusterSpec& spec, const std::string& name);
+
+// Labels, annotations and texts of Kubernetes objects, and the pod that an object describes.
+
+constexpr std::string_view kPrefix = "foundationdb.org/";
+
+/// An annotation of the operator; empty where there is none.
+inline std::string annotation(const kube::ObjectMeta& metadata, std::string_view key) {
+  return lookup(metadata.annotations, std::string(kPrefix) + std::string(key));
+}
+
+/// Today's label, or the older one that stood for it.
+inline std::string label(const kube::ObjectMeta& metadata, const std::string& key,
+                         const std::string& older) {
+  return lookup(metadata.labels, key, lookup(metadata.labels, older));
+}
+
+/// Reports a name that is no process class as an error about `key`, at the node `at`.
+inline std::optional<ProcessClass> read_class(const std::string& name, const MapReader& reader,
+                                              std::string_view key, const doc::Tree& at) {
+  const auto c = parse_process_class(name);
+  if (!c) reader.complain("F008", at, key, quoted(name) + ": expected a process class");
+  return c;
+}
+
+/// The fields of a volume claim's spec, in the order in which the operator hashes them.
+inline const std::vector<std::string_view> kClaimKeys{
+    "accessModes", "selector",         "resources",
+    "volumeName",  "storageClassName", "volumeMode",
+    "dataSource",  "dataSourceRef",    "volumeAttributesClassName"};
+
+/// Reads the containers and the security context of a pod spec into a Pod or a PodTemplate.
+template <class Target>
+void read_pod_spec(const MapReader& spec, Target& target) {
+  const auto containers = [&](std::string_view key) {
+    return read_containers(spec.find(key), spec.path_of(key), spec.context());
+  };
+  target.containers = containers("containers");
+  target.init_containers = containers("initContainers");
+  const MapReader security = spec.child("securityContext");
+  target.run_as_user = security.value("runAsUser").as_int();
+  target.run_as_group = security.value("runAsGroup").as_int();
+  target.fs_group = security.value("fsGroup").as_int();
+  target.fs_group_change_policy = security.string("fsGroupChangePolicy");
+}
+
+/// The pod that the object describes. Values that cannot be read are reported through `object`.
+Pod pod_of(const MapReader& object, const kube::ObjectMeta& metadata, ProcessClass c);
+
+}  // namespace ballast::fdb

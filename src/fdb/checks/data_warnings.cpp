@@ -1,0 +1,451 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The warnings about losing data or running out of space.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/fdb/checks/warnings.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/names.hpp"
+#include "ballast/fdb/simulation/exclude.hpp"
+#include "ballast/fdb/simulation/space.hpp"
+#include "fdb/simulation/space.hpp"
+
+namespace ballast::fdb {
+
+// Edits that take away a whole class, copies of the data, or every server: nothing of that comes
+// back by putting the spec back.
+
+namespace {
+
+struct Present {
+  std::size_t groups = 0;
+  std::int64_t stored_bytes = 0;
+};
+
+Present present(const WarningList& list, ProcessClass c) {
+  Present sum;
+  for (const ProcessGroup& group : list.snapshot.groups) {
+    if (group.process_class != c || group.is_marked()) continue;
+    ++sum.groups;
+    sum.stored_bytes += group.stored_bytes().value_or(0);
+  }
+  return sum;
+}
+
+std::string consequence(ProcessClass c, std::int64_t stored_bytes) {
+  if (c == ProcessClass::Storage) {
+    return stored_bytes > 0
+               ? fmt::format(
+                     "they hold all the data ({} with all replicas), and no process is left to "
+                     "take it",
+                     size_text(stored_bytes))
+               : std::string("they hold all the data, and no process is left to take it");
+  }
+  if (is_log_class(c)) return "their logs move to other log processes or to storage processes";
+  return "their roles move to processes of other classes, if any are eligible";
+}
+
+void warn_of_lost_classes(WarningList& list) {
+  const PerClass<int> wanted = wanted_pods(list.desired);
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    const ProcessClass c = class_at(i);
+    const Present now = present(list, c);
+    const auto takes_over = [&](const ForeignProcess& other) {
+      return !other.is_assumed && other.process.process_class == c && !other.process.is_excluded &&
+             other.process.data_center == list.desired.data_center;
+    };
+    if (now.groups == 0 || wanted[i] != 0 ||
+        std::ranges::any_of(list.simulation.world.db.foreign, takes_over))
+      continue;
+    list.add("class-removed",
+             is_stateful(c) && !is_log_class(c) ? plan::Severity::Danger : plan::Severity::Warning,
+             fmt::format("The spec has no process group of class {}, so {} would be removed; {}",
+                         name(c), counted(now.groups, "group"), consequence(c, now.stored_bytes)),
+             list.steps_with([c](const TraceStep& step) {
+               return (step.classes & class_bit(c)) != 0 &&
+                      (step.action == Action::MarkForRemoval || step.action == Action::Exclude ||
+                       step.action == Action::DeleteResources);
+             }));
+  }
+}
+
+std::set<std::string> region_ids(const DatabaseConfiguration& configuration) {
+  std::set<std::string> ids;
+  for (const Region& region : configuration.regions) {
+    for (const DataCenter& dc : region.data_centers) {
+      if (!dc.is_satellite) ids.insert(dc.id);
+    }
+  }
+  return ids;
+}
+
+void warn_of_fewer_copies(WarningList& list) {
+  const auto steps = list.steps_of(Action::ConfigureDatabase);
+  const auto& live = list.snapshot.database.configuration;
+  if (steps.empty() || !live) return;
+  const DatabaseConfiguration& wanted = list.desired.database;
+  const int before = total_replicas(*live);
+  const int after = total_replicas(wanted);
+  if (after < before) {
+    const bool is_last = redundancy_of(wanted.redundancy_mode).fault_tolerance == 0;
+    list.add("fewer-copies", is_last ? plan::Severity::Danger : plan::Severity::Warning,
+             fmt::format("The number of replicas falls from {} to {}{}.", before, after,
+                         is_last ? ", so the loss of any zone loses data" : ""),
+             steps);
+  }
+  const std::set<std::string> kept = region_ids(wanted);
+  for (const std::string& id : region_ids(*live)) {
+    if (kept.contains(id)) continue;
+    list.warn("region-dropped", fmt::format("Region {} is dropped with all its data.", id), steps);
+  }
+}
+
+/// Pods whose data was not moved away before they are deleted for good, in more zones than may
+/// fail.
+void warn_of_lost_data(WarningList& list) {
+  std::set<std::string> zones;
+  std::vector<std::string> ids;
+  for (const auto& [id, step] : unemptied_removals(list)) {
+    const ProcessGroup* group = list.snapshot.find(id);
+    if (group == nullptr || !is_stateful(group->process_class)) continue;
+    if (group->processes.empty() && group->addresses.empty()) continue;  // it never ran
+    ids.push_back(id);
+    zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
+  }
+  const int tolerance = list.desired.redundancy().fault_tolerance;
+  if (static_cast<int>(zones.size()) <= tolerance) return;
+  list.warn("data-loss",
+            fmt::format("{} in {} are deleted before their data has moved, but the fault tolerance "
+                        "is {}. Data that has no replica elsewhere is lost.",
+                        fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance),
+            list.steps_of(Action::DeleteResources));
+}
+
+/// A block may come before the deletions. They follow as soon as it is resolved.
+void warn_of_blocked_loss(WarningList& list) {
+  if (list.simulation.ending != Ending::Blocked || !unemptied_removals(list).empty()) return;
+  std::set<std::string> zones;
+  std::vector<std::string> ids;
+  for (const std::string& id : list.desired.groups_to_remove_without_exclusion) {
+    const ProcessGroup* group = list.snapshot.find(id);
+    if (group == nullptr || !is_stateful(group->process_class) || group->excluded ||
+        group->processes.empty())
+      continue;
+    ids.push_back(id);
+    zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
+  }
+  const int tolerance = list.desired.redundancy().fault_tolerance;
+  if (static_cast<int>(zones.size()) <= tolerance) return;
+  list.warn(
+      "data-loss",
+      fmt::format("The spec removes {} in {} without exclusion, but the fault tolerance is {}. "
+                  "Once the block is resolved, data that has no replica elsewhere is lost.",
+                  fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance));
+}
+
+void warn_of_stopped_servers(WarningList& list) {
+  const Buggify& buggify = list.desired.buggify;
+  if (buggify.empty_monitor_conf) {
+    list.warn("servers-stop",
+              "With buggify.emptyMonitorConf, no pod starts a process, so the database stops. The "
+              "plan treats the processes as running.");
+  }
+  if (contains(buggify.crash_loop, "*")) {
+    list.warn("servers-stop",
+              "buggify.crashLoop names all pods, so every recreated pod crashes. The plan treats "
+              "them as running.");
+  }
+}
+
+}  // namespace
+
+void warn_of_destruction(WarningList& list) {
+  warn_of_lost_classes(list);
+  warn_of_lost_data(list);
+  warn_of_blocked_loss(list);
+  warn_of_fewer_copies(list);
+  warn_of_stopped_servers(list);
+}
+
+// Groups that leave without their data being moved away, or that nobody asked to leave.
+
+namespace {
+
+std::string age(std::int64_t seconds) {
+  return seconds < 7200 ? fmt::format("{} s", seconds) : fmt::format("{} h", seconds / 3600);
+}
+
+void warn_without_exclusion(WarningList& list, const std::string& id, int step) {
+  const ProcessGroup* group = list.snapshot.find(id);
+  std::string text = id + " is removed without being excluded";
+  if (group != nullptr && group->addresses.empty())
+    text += ", because it has never had an address and cannot be excluded by address";
+  if (group != nullptr && has_unchecked_exclusion(list.snapshot.database, *group))
+    text +=
+        ", because the status records an exclusion that the database does not have. Exclude it "
+        "manually";
+  if (group != nullptr && group->addresses.empty() &&
+      group->conditions.has(Condition::PodPending)) {
+    text += fmt::format(". It has been Pending for {} s, and the operator removes it after 3600 s",
+                        list.snapshot.now - group->conditions.since(Condition::PodPending));
+  }
+  if (group != nullptr) {
+    const auto& without = list.desired.groups_to_remove_without_exclusion;
+    const auto left = std::ranges::count_if(list.snapshot.groups, [&](const ProcessGroup& other) {
+      return other.process_class == group->process_class && !other.is_marked() &&
+             !contains(without, other.id);
+    });
+    text += fmt::format(". Remaining {1} process groups: {0}; the fault tolerance is {2}", left,
+                        name(group->process_class), list.desired.redundancy().fault_tolerance);
+  }
+  if (group != nullptr && group->addresses.empty() &&
+      supports_locality_exclusion(list.snapshot.status.running_version) &&
+      !list.desired.automation.use_localities) {
+    text += ". With automationOptions.useLocalitiesForExclusion=true, it would be excluded first";
+  }
+  list.warn("removal-without-exclusion", text, {step}, id);
+}
+
+/// It is a tester, which holds nothing, or the snapshot has its exclusion and the operator waits
+/// for the end of that.
+bool needs_no_exclude(const WarningList& list, const std::string& id) {
+  const ProcessGroup* group = list.snapshot.find(id);
+  if (group == nullptr) return class_of_id(id) == ProcessClass::Test;
+  if (group->process_class == ProcessClass::Test) return true;
+  const Database& db = list.snapshot.database;
+  if (group->exclusion_skipped || has_unchecked_exclusion(db, *group)) return false;
+  if (group->excluded) return true;
+  if (contains(list.desired.groups_to_remove_without_exclusion, id)) return false;
+  return has_exclusion(db, *group) || group->has_excluded_process();
+}
+
+/// The operator repeats the exclusion of a silent group until no data is assigned to it. That ends
+/// if every shard and log still has a replica, and the other servers have the space.
+bool can_be_emptied(const Database& db, const ProcessGroup& group, const TraceStep& step) {
+  if (group.process_class == ProcessClass::Storage) {
+    return step.free_share && db.replicas_remaining && !db.replicas_remaining->empty() &&
+           std::ranges::min(*db.replicas_remaining) > 0;
+  }
+  return db.is_available && db.recovery_state == "fully_recovered";
+}
+
+/// The database cannot tell whether a server that it does not see has been emptied.
+void unseen_exclusions(WarningList& list) {
+  if (!list.snapshot.given.database) return;
+  for (const TraceStep& step : list.simulation.steps) {
+    if (!excludes_servers(step)) continue;
+    for (const std::string& id : step.targets) {
+      const ProcessGroup* group = list.snapshot.find(id);
+      if (group == nullptr || !group->processes.empty() ||
+          can_be_emptied(list.snapshot.database, *group, step))
+        continue;
+      list.warn("exclusion-unverified",
+                id + " does not report to the database, so the operator cannot see that its "
+                     "exclusion is complete and repeats it before the removal",
+                {list.number_of(step)}, id);
+    }
+  }
+}
+
+/// Why the shrink should not have taken this group; empty if it is a good choice.
+std::string shrink_danger(const WarningList& list, const std::string& id) {
+  const ProcessGroup* group = list.snapshot.find(id);
+  if (group == nullptr) {
+    return id +
+           " is new and does not report yet, so shrinking another class marks it for "
+           "removal. Make the two changes one after the other";
+  }
+  const bool shrinks = wanted_pods(list.desired)[index(group->process_class)] <
+                       unmarked_counts(list.snapshot.groups)[index(group->process_class)];
+  if (!shrinks) {
+    std::string text = fmt::format(
+        "{} is marked for removal although class {} does not shrink, because it has not reported "
+        "to the database",
+        id, name(group->process_class));
+    if (group->conditions.has(Condition::MissingProcesses)) {
+      text += fmt::format(
+          " for {}", age(list.snapshot.now - group->conditions.since(Condition::MissingProcesses)));
+    }
+    return text + ". Wait until it reports before you shrink the cluster";
+  }
+  if (group->conditions.any()) return {};
+  for (const ProcessGroup& sick : list.snapshot.groups) {
+    if (sick.process_class != group->process_class || sick.is_marked()) continue;
+    if (list.simulation.world.find(sick.id) == nullptr) continue;
+    for (const Condition c : sick.conditions.list()) {
+      if (!triggers_replacement(c)) continue;
+      const auto bytes = group->stored_bytes();
+      return fmt::format(
+          "{} (healthy, {} to move) is removed, while {} ({} for {}) stays. To remove "
+          "the unhealthy one instead, add processGroupsToRemove: [{}] to the same edit",
+          id, bytes ? size_text(*bytes) : "an unknown amount of data", sick.id, name(c),
+          age(list.snapshot.now - sick.conditions.since(c)), sick.id);
+    }
+  }
+  return {};
+}
+
+/// The database has given the group up and is moving its data, so an exclusion takes nothing away.
+bool is_being_healed(const WarningList& list, const std::string& id) {
+  const ProcessGroup* group = list.snapshot.find(id);
+  return list.snapshot.database.is_healing && group != nullptr &&
+         group->process_class == ProcessClass::Storage && group->processes.empty() &&
+         group->conditions.has(Condition::MissingProcesses);
+}
+
+void shrink_silent(WarningList& list) {
+  for (const TraceStep& step : list.simulation.steps) {
+    if (step.action != Action::MarkForRemoval || step.reason != "shrink") continue;
+    for (const std::string& id : step.targets) {
+      if (is_being_healed(list, id)) continue;
+      // A new group holds no data, so its removal only wastes work.
+      const auto severity =
+          list.snapshot.find(id) == nullptr ? plan::Severity::Warning : plan::Severity::Danger;
+      if (const std::string text = shrink_danger(list, id); !text.empty())
+        list.add("shrink-marks-silent", severity, text, {list.number_of(step)}, id);
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<UnemptiedRemoval> unemptied_removals(const WarningList& list) {
+  std::vector<UnemptiedRemoval> found;
+  std::set<std::string> excluded;  // so far: the exclude that follows a deletion saves nothing
+  for (const TraceStep& step : list.simulation.steps) {
+    if (excludes_servers(step)) excluded.insert(step.targets.begin(), step.targets.end());
+    if (step.action != Action::DeleteResources) continue;
+    for (const std::string& id : step.targets) {
+      if (!excluded.contains(id) && !needs_no_exclude(list, id))
+        found.push_back({id, list.number_of(step)});
+    }
+  }
+  return found;
+}
+
+void warn_of_removals(WarningList& list) {
+  for (const auto& [id, step] : unemptied_removals(list)) warn_without_exclusion(list, id, step);
+  unseen_exclusions(list);
+  shrink_silent(list);
+}
+
+// Room on disks: refused, tight, uneven, or scarce already.
+
+namespace {
+
+// The data distributor aims to keep 30 per cent free; from 85 per cent in use on, nothing is left
+// to react with.
+constexpr double kComfort = 0.3;
+constexpr double kDanger = 1 - kDangerousShare;
+
+plan::Severity severity_of(double free_share) {
+  return free_share < kDanger ? plan::Severity::Danger : plan::Severity::Warning;
+}
+
+void warn_of_moves(WarningList& list) {
+  for (const TraceStep& step : list.simulation.steps) {
+    if (is_block(step, "no-space")) list.warn("no-space", step.observed);
+    if (list.number_of(step) == 0 || !step.free_share || *step.free_share >= kComfort) continue;
+    list.add("tight-space", severity_of(*step.free_share),
+             fmt::format("After the exclusion, {}.", step.checks.front()), {list.number_of(step)});
+  }
+}
+
+/// Servers that are nearly full before anything moves, and what the database says of it.
+void warn_of_scarcity(WarningList& list) {
+  const std::vector<std::string> scarce = nearly_full_groups(list.snapshot);
+  if (!scarce.empty()) {
+    list.add("tight-space", plan::Severity::Warning,
+             fmt::format("these processes already have less than 10 % of free space: {}",
+                         fmt::join(scarce, ", ")));
+  }
+  const std::string& limit = list.snapshot.database.limited_by;
+  if (limit.find("min_free_space") != std::string::npos) {
+    list.add("tight-space", plan::Severity::Danger,
+             "the database is throttled because it is low on space: " + limit);
+  }
+}
+
+void report_unknown_fit(WarningList& list, std::string_view missing) {
+  list.warn("space-unchecked",
+            fmt::format("Whether the data fits afterwards was not checked: {}.", missing));
+}
+
+/// Whether the edit asks for more space although it may exclude nothing.
+bool needs_more_space(const WarningList& list, const DatabaseConfiguration& live,
+                      const DatabaseConfiguration& last) {
+  const auto memory_of = [](const ClusterSpec& spec) {
+    return spec.parameter(ProcessClass::Storage, "storage_memory", "");
+  };
+  return total_replicas(last) > total_replicas(live) ||
+         (final_engine(last).starts_with("memory") &&
+          (!final_engine(live).starts_with("memory") ||
+           memory_of(list.snapshot.spec) != memory_of(list.desired)));
+}
+
+/// Neither the operator nor `configure` looks at the space that the replicas need in the end.
+void warn_of_final_fit(WarningList& list, const DatabaseConfiguration& live,
+                       const DatabaseConfiguration& last) {
+  const World& world = list.simulation.world;
+  const auto fit = storage_fit(world, last, workers_of(world));
+  const bool needs_more = needs_more_space(list, live, last);
+  if (!fit && needs_more) report_unknown_fit(list, fit.error().message);
+  if (!fit) return;
+  const auto has_sizes = [](const TraceStep& step) { return step.free_share.has_value(); };
+  if (fit->has_unknown_places && (needs_more || !list.steps_with(has_sizes).empty()))
+    report_unknown_fit(list, "without --nodes, the data halls or centers of new pods are unknown");
+  const double free = 1 - fit->share();
+  if (free >= kComfort) return;
+  constexpr double kRounding = 1e-3;
+  const auto before = storage_fit(list.start(), live, workers_of(list.start()));
+  const auto reports_it = [&](const TraceStep& step) {
+    return step.free_share.value_or(1) < free + kRounding;
+  };
+  if (!needs_more && ((before && fit->share() < before->share() + kRounding) ||
+                      std::ranges::any_of(list.simulation.steps, reports_it)))
+    return;
+  const auto steps = list.steps_with([](const TraceStep& step) {
+    return step.action == Action::ConfigureDatabase || step.action == Action::KillProcesses;
+  });
+  list.add(free < kDanger ? "replicas-do-not-fit" : "tight-space", severity_of(free),
+           fmt::format("Afterwards {}. Add storage first, because FoundationDB stops accepting "
+                       "writes when it runs out of space.",
+                       fit->text()),
+           steps);
+}
+
+/// Logs hold no lasting data, so their present use says little. Ratekeeper lets each queue grow to
+/// TARGET_BYTES_PER_TLOG.
+void warn_of_small_log_volumes(WarningList& list) {
+  constexpr std::int64_t kQueueBytes = 2'400'000'000;
+  for (const ProcessClass c : {ProcessClass::Log, ProcessClass::Transaction}) {
+    const std::int64_t bytes = list.desired.of(c).volume.bytes;
+    if (list.snapshot.groups.empty() || list.simulation.world.wanted[index(c)] <= 0 ||
+        bytes >= list.snapshot.spec.of(c).volume.bytes ||
+        bytes >= kQueueBytes * list.desired.density(c))
+      continue;
+    list.add_for(list.steps_of(Action::Exclude), "tight-space", plan::Severity::Danger,
+                 fmt::format("The new {} volumes have {}, but the queue of each log server can "
+                             "grow to 2.4 GB.",
+                             name(c), size_text(bytes)));
+  }
+}
+
+}  // namespace
+
+void warn_of_space(WarningList& list) {
+  const auto& live = list.snapshot.database.configuration;
+  const auto& last = list.simulation.world.db.configuration;
+  if (live && last && !list.simulation.steps.empty()) warn_of_final_fit(list, *live, *last);
+  warn_of_moves(list);
+  warn_of_small_log_volumes(list);
+  warn_of_scarcity(list);
+}
+
+}  // namespace ballast::fdb

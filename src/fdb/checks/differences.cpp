@@ -1,0 +1,616 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "fdb/checks/warnings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/sha256.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/fdb/model/cluster.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/spec.hpp"
+#include "ballast/plan/changes.hpp"
+#include "fdb/model/spec.hpp"
+#include "fdb/model/startup.hpp"
+#include "fdb/simulation/pod_settings.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+using operators::Differences;
+using operators::overlaps;
+using plan::Coverage;
+
+struct FieldRule {
+  std::string_view paths;  ///< below `spec`, separated by spaces
+  Coverage coverage;
+  /// With Coverage::Reported, the simulation lacks the effect that this sentence describes.
+  std::string_view reason{};
+};
+
+constexpr std::string_view kOperatorOnly = "it changes how the operator works";
+
+// The first row that matches counts. tests/operator/fdb_fields.json records what the operator does
+// with every field of the CRD. A field that has an effect there is simulated, or Reported here.
+constexpr auto kFieldRules = std::to_array<FieldRule>({
+    {"buggify.emptyMonitorConf", Coverage::Reported,
+     "The operator rewrites the monitor configuration, which stops or starts every fdbserver "
+     "process."},
+    {"labels.matchLabels", Coverage::Reported,
+     "The operator finds its pods and PVCs by these labels, and may lose track of existing ones."},
+    {"labels.processClassLabels", Coverage::Reported,
+     "The operator relabels pods and PVCs, and may replace or recreate pods."},
+    {"labels.processGroupIDLabels", Coverage::Reported,
+     "The operator relabels pods and PVCs, and may lose track of existing ones."},
+    {"labels.resourceLabels", Coverage::Reported,
+     "The labels override those by which the operator finds its pods and PVCs."},
+    {"lockOptions.lockKeyPrefix", Coverage::Reported,
+     "Operators with different prefixes no longer share a lock."},
+    {"configMap.data.cluster-file", Coverage::Reported,
+     "This overrides the connection string that the operator writes."},
+    {"configMap.data.fdbmonitor-conf", Coverage::Reported,
+     "This overrides the monitor configuration that the operator writes."},
+    {"databaseConfiguration.log_spill databaseConfiguration.log_version", Coverage::Unchecked,
+     "it changes the files of the logs"},
+    {"databaseConfiguration.excluded_servers mainContainer.enableLivenessProbe "
+     "mainContainer.enableReadinessProbe",
+     Coverage::NoEffect, "the operator does not apply it"},
+    {"partialConnectionString", Coverage::NoEffect, "it is read only when the database is created"},
+    {"routing.dnsDomain routing.useDNSInClusterFile routing.podIPFamily routing.publicIPSource",
+     Coverage::Unchecked, "the processes and the clients must reach the new addresses"},
+    {"automationOptions buggify ignoreUpgradabilityChecks labels.filterOnOwnerReference "
+     "lockOptions maxZonesWithUnavailablePods minimumUptimeSecondsForBounce "
+     "replaceInstancesWhenResourcesChange skip",
+     Coverage::Planned, kOperatorOnly},
+    {"configMap.metadata.annotations configMap.metadata.labels coordinatorSelection "
+     "databaseConfiguration faultDomain.distribution logGroup logServersPerPod processCounts "
+     "processGroupIDPrefix processGroupsToRemove processGroupsToRemoveWithoutExclusion "
+     "routing.defineDNSLocalityFields routing.headlessService "
+     "sidecarContainer.enableLivenessProbe sidecarContainer.enableReadinessProbe "
+     "storageServersPerPod version",
+     Coverage::Planned},
+});
+
+/// The image without the spec's version, so that an upgrade alone does not change it.
+std::string image_pattern(std::string image, const ClusterSpec& spec) {
+  const std::string version = ":" + to_string(spec.version);
+  if (const std::size_t at = image.rfind(version); at != std::string::npos)
+    image.replace(at, version.size(), ":VERSION");
+  return image;
+}
+
+bool has_official_images(const ClusterSpec& spec) {
+  constexpr auto kImages = std::to_array<std::string_view>(
+      {"foundationdb/foundationdb:VERSION", "foundationdb/foundationdb-kubernetes:VERSION",
+       "foundationdb/fdb-kubernetes-monitor:VERSION",
+       "foundationdb/foundationdb-kubernetes-sidecar:VERSION-1"});
+  const auto is_official = [&](const std::string& image) {
+    return contains(
+        kImages, image_pattern(image.starts_with("docker.io/") ? image.substr(10) : image, spec));
+  };
+  return is_official(spec.main_image) && is_official(spec.sidecar_image);
+}
+
+Value text_unless_empty(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
+/// The fields outside `processes` that have a default, or whose value follows from others.
+std::map<std::string, Value> effective_fields(const ClusterSpec& spec) {
+  const Automation& automation = spec.automation;
+  const Replacements& replacements = automation.replacements;
+  const bool is_split = spec.image_type == ImageType::Split;
+  std::map<std::string, Value> fields{
+      {"mainContainer.imageConfigs", image_pattern(spec.main_image, spec)},
+      {"mainContainer.enableTls", spec.enable_tls},
+      {"sidecarContainer.imageConfigs",
+       text_unless_empty(is_split ? image_pattern(spec.sidecar_image, spec) : "")},
+      {"storageServersPerPod", spec.density(ProcessClass::Storage)},
+      {"logServersPerPod", spec.density(ProcessClass::Log)},
+      {"labels.matchLabels", ValueMap(spec.match_labels.begin(), spec.match_labels.end())},
+      {"labels.processClassLabels", text_list(spec.class_labels)},
+      {"labels.processGroupIDLabels", text_list(spec.id_labels)},
+      {"labels.filterOnOwnerReference", spec.filter_on_owner},
+      {"lockOptions.disableLocks", !spec.uses_locks},
+      {"lockOptions.lockDurationMinutes", spec.lock_minutes},
+      {"minimumUptimeSecondsForBounce", spec.minimum_uptime_seconds},
+      {"ignoreUpgradabilityChecks", spec.ignore_upgradability},
+      {"buggify.emptyMonitorConf", spec.buggify.empty_monitor_conf},
+      {"processGroupsToRemove", text_list(spec.groups_to_remove)},
+      {"processGroupsToRemoveWithoutExclusion", text_list(spec.groups_to_remove_without_exclusion)},
+      {"trustedCAs",
+       fmt::format("{} (SHA-256 {:.8})", counted(spec.trusted_cas.size(), "certificate"),
+                   sha256_hex(join(spec.trusted_cas, "\n")))},
+      {"automationOptions.configureDatabase", automation.configure_database},
+      {"automationOptions.killProcesses", automation.kill_processes},
+      {"automationOptions.useLocalitiesForExclusion", automation.use_localities},
+      {"automationOptions.useNonBlockingExcludes", automation.non_blocking_excludes},
+      {"automationOptions.waitBetweenRemovalsSeconds", automation.wait_between_removals_seconds},
+      {"automationOptions.replacements.enabled", replacements.enabled},
+      {"automationOptions.replacements.failureDetectionTimeSeconds", replacements.failure_seconds},
+      {"automationOptions.replacements.taintReplacementTimeSeconds", replacements.taint_seconds},
+  };
+  for (PodSetting& setting : pod_settings(spec)) {
+    constexpr std::string_view kSpec = "spec.";
+    if (setting.is_effective)
+      fields.emplace(setting.path.substr(kSpec.size()), std::move(setting.value));
+  }
+  const PerClass<int> pods = wanted_pods(spec);
+  for (std::size_t i = 0; i < kClassCount; ++i)
+    fields[fmt::format("processCounts.{}", name(class_at(i)))] = pods[i];
+  for (const auto& [key, text] : configuration_fields(normalised_configuration(spec))) {
+    const auto number = parse_number<std::int64_t>(text);
+    fields["databaseConfiguration." + key] = number ? Value(*number) : Value(text);
+  }
+  return fields;
+}
+
+Value written_value(const SpecField* field) {
+  if (field == nullptr) return {};
+  if (field->json == "true" || field->json == "false") return field->json == "true";
+  if (const auto number = parse_number<std::int64_t>(field->json)) return *number;
+  return field->json.starts_with('"') ? field->json.substr(1, field->json.size() - 2) : field->json;
+}
+
+template <class Leaves>
+doc::Tree leaves_as_tree(const Leaves& leaves) {
+  doc::Tree tree = doc::Tree::map();
+  for (const auto& [path, text] : leaves)
+    tree.entries().emplace_back(path, doc::Tree::string(text));
+  return tree;
+}
+
+/// "spec.processes.log.podTemplate" for any path below it; empty outside `processes`.
+std::string part_of_class(const std::string& path) {
+  const auto keys = split(path, '.');
+  if (keys.size() < 4 || keys[1] != "processes") return "";
+  return fmt::format("spec.processes.{}.{}", keys[2], keys[3].substr(0, keys[3].find('[')));
+}
+
+bool is_of_init_container(const std::string& path) {
+  return path.find("initContainers[foundationdb-kubernetes-init]") != std::string::npos;
+}
+
+/// Whether every process would get its present localities again in a new pod on its node.
+bool keeps_localities(const Cluster& snapshot, const ClusterSpec& desired) {
+  const std::set<std::string> injected = injected_variables(snapshot);
+  return std::ranges::all_of(snapshot.groups, [&](const ProcessGroup& group) {
+    if (!group.pod) return true;
+    ProcessGroup next = group;
+    next.pod = templated_pod(desired, snapshot.name, group);
+    next.pod->node = group.pod->node;
+    const Localities before =
+        localities_of(snapshot.spec, {snapshot, snapshot.spec, group, &injected});
+    const Localities after = localities_of(desired, {snapshot, desired, next, &injected});
+    const auto stays = [&](StartValue Localities::*locality) {
+      const StartValue& a = before.*locality;
+      const StartValue& b = after.*locality;
+      return a.is_known() && b.is_known() ? a.text == b.text
+                                          : a.state == b.state && a.source == b.source;
+    };
+    return stays(&Localities::zone) && stays(&Localities::data_hall) &&
+           stays(&Localities::data_center);
+  });
+}
+
+class DifferenceReview {
+ public:
+  DifferenceReview(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan)
+      : snapshot_(snapshot), old_(snapshot.spec), desired_(desired), plan_(plan) {}
+
+  void run() {
+    const PerClass<int> pods = wanted_pods(desired_);
+    if (exists()) compare_cluster_fields();
+    for (std::size_t i = 0; i < kClassCount; ++i) {
+      if (pods[i] <= 0) continue;
+      compare_parameters(class_at(i));
+      if (exists()) compare_templates(class_at(i));
+    }
+    if (exists()) {
+      add_other_written_fields();
+      add_pending_changes();
+      check_version();
+    }
+    const bool does_nothing = plan_.result == plan::Outcome::NoChange;
+    for (plan::Difference& one : found_) {
+      apply_rules(one);
+      // The simulation follows the operator for every field that is not Reported.
+      if (does_nothing)
+        operators::claim(one, Coverage::NoEffect, "the operator has nothing to update");
+    }
+    // The headline names the first differences.
+    std::ranges::stable_sort(found_, {}, [](const plan::Difference& one) {
+      return std::pair(one.coverage == Coverage::NoEffect,
+                       is_within(one.change.path, "spec.automationOptions"));
+    });
+    plan_.differences = std::move(found_);
+    flag_fields_outside_crd();
+  }
+
+ private:
+  [[nodiscard]] bool exists() const { return !snapshot_.groups.empty(); }
+
+  [[nodiscard]] bool lists(std::string_view path) const {
+    return std::ranges::any_of(found_,
+                               [&](const auto& one) { return overlaps(one.change.path, path); });
+  }
+
+  /// Classes that share a template have the same differences. A doubt for one of them stays.
+  void add(const Differences& differences) {
+    for (const plan::Difference& one : differences) {
+      plan::Difference* known = find_by(found_, one.change, &plan::Difference::change);
+      if (known == nullptr) {
+        found_.push_back(one);
+      } else if (one.coverage == Coverage::Unchecked) {
+        *known = one;
+      }
+    }
+  }
+
+  void flag_unmodelled(std::string_view path, std::string_view effect) {
+    if (desired_.skip) return;
+    append_once(
+        plan_.warnings,
+        plan::unplanned_change("not-modelled", std::string(path),
+                               fmt::format("The change to {} is not modelled. {}", path, effect)));
+  }
+
+  void compare_cluster_fields() {
+    const auto before = effective_fields(old_);
+    effective_ = effective_fields(desired_);
+    for (const auto& [path, value] : before) effective_.try_emplace(path);
+    // Each image type has official images of its own.
+    const bool keeps_images = has_official_images(old_) && has_official_images(desired_) &&
+                              old_.image_type != desired_.image_type;
+    for (const auto& [path, value] : effective_) {
+      if (keeps_images && path.ends_with("imageConfigs")) continue;
+      if (Value from = lookup(before, path); from != value)
+        found_.push_back({{"spec." + path, std::move(from), value}});
+    }
+  }
+
+  /// Where a part of a class's settings is written: in its own entry on either side, or in general.
+  [[nodiscard]] std::string path_of(ProcessClass c, std::string_view part) const {
+    const std::string own = fmt::format("spec.processes.{}.{}", name(c), part);
+    const auto has_own = [&](const ClusterSpec* spec) {
+      if (!spec->fields.by_path) return false;
+      const auto next = spec->fields.by_path->lower_bound(own);
+      return next != spec->fields.by_path->end() && is_within(next->first, own);
+    };
+    return has_own(&old_) || has_own(&desired_) ? own
+                                                : fmt::format("spec.processes.general.{}", part);
+  }
+
+  /// The processes can still run with the parameters of an earlier spec.
+  [[nodiscard]] operators::Configuration running_settings(ProcessClass c,
+                                                          const doc::Tree& desired) const {
+    operators::Configuration running = server_settings(old_, c);
+    if (const Version& version = snapshot_.status.running_version; version.is_known())
+      running.version = to_string(version);
+    const std::string prefix = fmt::format("fdbserver of {} --", name(c));
+    for (const plan::Step& step : plan_.steps) {
+      for (const plan::Change& change : step.changes) {
+        if (!change.path.starts_with(prefix)) continue;
+        const std::string key = change.path.substr(prefix.size());
+        const auto* text = change.from.get<std::string>();
+        // The operator passes other arguments too, and replaces the variables in a value.
+        const bool is_pending =
+            doc::value_at(running.settings, {key}) == doc::value_at(desired, {key}) &&
+            text_at(desired, {key}).find('$') == std::string::npos;
+        if (!is_pending || (desired.find(key) == nullptr && !key.starts_with("knob"))) continue;
+        running.settings.erase(key);
+        if (text != nullptr) running.settings.set(key, doc::Tree::string(*text));
+      }
+    }
+    return running;
+  }
+
+  void compare_parameters(ProcessClass c) {
+    const operators::Configuration after = server_settings(desired_, c);
+    const operators::Configuration before =
+        exists() ? running_settings(c, after.settings)
+                 : operators::Configuration{after.server, after.version, {}};
+    const std::string path = path_of(c, "customParameters");
+    Differences own =
+        exists() ? operators::diff(before.settings, after.settings, path) : Differences();
+    operators::claim_settings(before, after, path, own, plan_);
+    add(own);
+  }
+
+  template <class Leaves>
+  void compare_leaves(ProcessClass c, const Leaves& before, const Leaves& after,
+                      const std::string& path, bool has_effect = true) {
+    if (before == after) return;
+    Differences own = operators::diff(leaves_as_tree(before), leaves_as_tree(after), path);
+    // The paths of a list item's other fields already have its name.
+    if (own.size() > 1)
+      std::erase_if(own, [](const auto& one) { return one.change.path.ends_with("].name"); });
+    // A class that has no pods yet loses nothing.
+    if (!contains(snapshot_.groups, c, &ProcessGroup::process_class))
+      std::erase_if(own, [](const auto& one) { return one.change.to.is_null(); });
+    for (plan::Difference& one : own) {
+      const std::string& field = one.change.path;
+      if (!has_effect) {
+        operators::claim(one, Coverage::NoEffect,
+                         "the operator overwrites it, or uses it by default");
+      } else if ((field.ends_with(".runAsUser") || field.ends_with(".runAsGroup") ||
+                  field.ends_with(".fsGroup")) &&
+                 one.change.to.is_null() && !is_stateful(c) && !desired_.enable_tls) {
+        operators::claim(one, Coverage::Planned, "the pods have no volume and no certificate");
+      }
+    }
+    add(own);
+  }
+
+  void compare_templates(ProcessClass c) {
+    const ProcessSettings& before = old_.of(c);
+    const ProcessSettings& after = desired_.of(c);
+    const auto compare_metadata = [&](const auto& a, const auto& b, const std::string& path) {
+      compare_leaves(c, a.labels, b.labels, path + ".metadata.labels");
+      compare_leaves(c, a.annotations, b.annotations, path + ".metadata.annotations");
+    };
+    // The operator adds its init container to the pods of the split image.
+    const auto leaves_of = [&](const PodTemplate& of) {
+      auto leaves = of.fields;
+      std::erase_if(leaves, [&](const auto& leaf) {
+        return old_.image_type != desired_.image_type && is_of_init_container(leaf.first);
+      });
+      return leaves;
+    };
+    const std::string pod = path_of(c, "podTemplate");
+    const bool changes_pod = before.pod.effective != after.pod.effective;
+    compare_metadata(before.pod, after.pod, pod);
+    compare_leaves(c, leaves_of(before.pod), leaves_of(after.pod), pod + ".spec", changes_pod);
+    if (changes_pod && before.pod.fields == after.pod.fields &&
+        before.pod.canonical != after.pod.canonical)
+      add({{{pod + ".spec", {}, "its lists in another order"}}});
+    if (!is_stateful(c)) return;
+    const std::string volume = path_of(c, "volumeClaimTemplate");
+    compare_metadata(before.volume, after.volume, volume);
+    compare_leaves(c, before.volume.fields, after.volume.fields, volume + ".spec",
+                   before.volume.hash != after.volume.hash);
+  }
+
+  /// The fields that are edited, but that the comparison of effective values has not listed.
+  void add_other_written_fields() {
+    Differences rest;
+    for (const FieldChange& edit : changed_fields(old_, desired_)) {
+      const auto covers = [&](const std::string& path) { return is_within(edit.path, path); };
+      if (const std::string* unknown = find_where(snapshot_.unknown_fields, covers)) {
+        flag_unmodelled(*unknown, "The CRD of operator 2.33 has no such field.");
+        continue;
+      }
+      if (std::ranges::any_of(snapshot_.dropped_fields, covers)) continue;
+      const std::string part = part_of_class(edit.path);
+      if (lists(part.empty() ? edit.path : part)) continue;
+      plan::Difference one{{edit.path, written_value(edit.before), written_value(edit.after)}};
+      const bool is_compared = std::ranges::any_of(
+          effective_, [&](const auto& field) { return covers("spec." + field.first); });
+      if (edit.path.find("imageConfigs") != std::string::npos && old_.version != desired_.version) {
+        operators::claim(one, Coverage::Planned);
+      } else if (!part.empty()) {
+        operators::claim(one, Coverage::NoEffect, "the pods and volumes stay the same");
+      } else if (is_compared) {
+        operators::claim(one, Coverage::NoEffect, "the effective value stays the same");
+      } else if (edit.path.starts_with("spec.sidecar") && desired_.image_type != ImageType::Split) {
+        operators::claim(one, Coverage::NoEffect, "only the split image uses it");
+      }
+      rest.push_back(std::move(one));
+    }
+    append_all(found_, rest);
+  }
+
+  /// The steps also roll out earlier edits, which the current spec already has.
+  void add_pending_changes() {
+    const auto below_class = [](const std::string& path) {
+      const std::string part = part_of_class(path);
+      return part.empty() ? path : path.substr(part.rfind('.'));
+    };
+    const bool edits_images = lists("spec.imageType") || lists("spec.mainContainer.imageConfigs") ||
+                              lists("spec.sidecarContainer.imageConfigs");
+    for (const plan::Step& step : plan_.steps) {
+      for (plan::Change change : step.changes) {
+        if (change.path.starts_with("databaseConfiguration.")) change.path.insert(0, "spec.");
+        const auto repository = [](const Value& image) {
+          return image.is_string() ? operators::image_repository(*image.get<std::string>()) : "";
+        };
+        const bool is_other_image = change.path.starts_with("image of ") && !edits_images &&
+                                    repository(change.from) != repository(change.to);
+        if (!change.path.starts_with("spec.") && !is_other_image) continue;
+        // A change of the image type also adds or removes the operator's init container.
+        if (edits_images && is_of_init_container(change.path)) continue;
+        const std::string end = below_class(change.path);
+        if (end.ends_with("].name")) continue;
+        const auto is_known = [&](const plan::Difference& one) {
+          return overlaps(below_class(one.change.path), end);
+        };
+        if (std::ranges::none_of(found_, is_known)) found_.push_back({std::move(change)});
+      }
+    }
+  }
+
+  void check_version() {
+    const Version& running = snapshot_.status.running_version;
+    operators::check_upgrade(operators::Server::Fdbserver,
+                             to_string(running.is_known() ? running : old_.version),
+                             to_string(desired_.version), plan_);
+    // The new binaries come from the image, so an image that stays the same cannot bring them.
+    const auto is_pinned = [&](const std::string& old_image, const std::string& image) {
+      return old_image == image && image == image_pattern(image, desired_);
+    };
+    if (old_.version != desired_.version &&
+        (is_pinned(old_.main_image, desired_.main_image) ||
+         is_pinned(old_.sidecar_image, desired_.sidecar_image))) {
+      flag_unmodelled("spec.version",
+                      "imageConfigs pins the image tag, so the pods may never get the new "
+                      "binaries. Change the tag in the same edit.");
+    }
+  }
+
+  void claim_image(plan::Difference& one) const {
+    const bool has_account = std::ranges::any_of(desired_.processes, [](const auto& settings) {
+      return settings.pod.fields.contains("serviceAccountName");
+    });
+    const bool becomes_unified = one.change.to == Value("unified");
+    if (!has_official_images(desired_)) {
+      operators::claim(one, Coverage::Unchecked, "the image is not an official release");
+    } else if (becomes_unified && !has_account) {
+      operators::claim(one, Coverage::Unchecked, "the pods need the right to update themselves");
+    } else {
+      operators::claim(one, Coverage::Planned);
+    }
+  }
+
+  /// The operator keeps track of its resources if they already have the labels that it selects by.
+  [[nodiscard]] bool keeps_resources_selected() const {
+    return std::ranges::all_of(snapshot_.groups, [&](const ProcessGroup& group) {
+      const ResourceLabels selecting = selecting_labels(desired_, group);
+      return std::ranges::includes(all_resource_labels(old_, group), selecting) &&
+             std::ranges::includes(all_resource_labels(desired_, group), selecting);
+    });
+  }
+
+  /// Claims a field that decides how the processes start. Returns false for any other field.
+  bool claim_start(plan::Difference& one) {
+    const std::string& path = one.change.path;
+    const bool is_watch = path.find("[foundationdb].env[ENABLE_NODE_WATCH]") != std::string::npos;
+    if (is_watch && !one.change.to.is_null() && one.change.to != Value("false")) {
+      operators::claim(one, Coverage::Unchecked, "the pods need the right to watch their nodes");
+    } else if (path == "spec.trustedCAs") {
+      const bool only_adds =
+          !old_.trusted_cas.empty() &&
+          std::ranges::includes(trusted_certificates(desired_), trusted_certificates(old_));
+      only_adds ? operators::claim(one, Coverage::Planned, "every CA that was trusted stays")
+                : operators::claim(one, Coverage::Unchecked,
+                                   "the remaining CAs must have signed every certificate in use");
+    } else if (is_watch || is_within(path, "spec.sidecarVariables") ||
+               path == "spec.faultDomain.key" || path.starts_with("spec.faultDomain.value")) {
+      if (contains(plan_.blocked, "variable-missing", &plan::Blocked::code)) {
+        operators::claim(one, Coverage::Reported);
+        return true;
+      }
+      if (!keeps_localities_) keeps_localities_ = keeps_localities(snapshot_, desired_);
+      *keeps_localities_
+          ? operators::claim(one, Coverage::Planned, "the processes keep their localities")
+          : operators::claim(one, Coverage::Unchecked,
+                             "the database must move replicas to suit the new localities");
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /// A new user cannot read the old files, but fsGroup lets it write to an empty volume.
+  [[nodiscard]] bool replaces_for_new_owner(const std::string& path) const {
+    const auto has_fs_group = [&](const ProcessGroup& group) {
+      return !is_stateful(group.process_class) ||
+             desired_.of(group.process_class).pod.fields.contains("securityContext.fsGroup");
+    };
+    return (path.ends_with(".runAsUser") || path.ends_with(".runAsGroup") ||
+            path.ends_with(".fsGroup")) &&
+           !desired_.enable_tls && std::ranges::all_of(snapshot_.groups, has_fs_group) &&
+           contains(plan_.steps, "security-context",
+                    [](const plan::Step& step) { return step.reason.code; });
+  }
+
+  /// Why the field is harmless in this plan, although it is not in every plan; null if it is not.
+  [[nodiscard]] const char* harmless_here(const plan::Change& change) const {
+    const std::string& path = change.path;
+    if (path == "spec.seedConnectionString" && change.to.is_null() && exists())
+      return "the status has the connection string";
+    if (path.ends_with(".annotations.foundationdb.org/delay-shutdown"))
+      return "the pods take longer to terminate";
+    if (path.find(".spec.securityContext.") != std::string::npos && replaces_for_new_owner(path))
+      return "the new pods get new volumes";
+    return is_within(path, "spec.labels") && keeps_resources_selected() ? "" : nullptr;
+  }
+
+  void apply_rules(plan::Difference& one) {
+    const std::string& path = one.change.path;
+    if (one.coverage != Coverage::Unchecked || claim_start(one)) return;
+    if (const char* reason = harmless_here(one.change))
+      return operators::claim(one, Coverage::Planned, reason);
+    if (path == "spec.imageType" || path.ends_with(".imageConfigs")) return claim_image(one);
+    if (const std::string part = part_of_class(path); !part.empty()) {
+      if (part.ends_with("Template"))
+        operators::claim_pod_field(one, std::string_view(path).substr(part.size()));
+      return;
+    }
+    for (const FieldRule& rule : kFieldRules) {
+      for (const std::string_view field : split(rule.paths, ' ')) {
+        // The keys of the monitor configuration continue with the process class.
+        const bool is_match = field.ends_with("-conf")
+                                  ? path.starts_with(fmt::format("spec.{}", field))
+                                  : is_within(path, fmt::format("spec.{}", field));
+        if (!is_match) continue;
+        if (rule.coverage == Coverage::Reported)
+          flag_unmodelled(fmt::format("spec.{}", field), rule.reason);
+        return operators::claim(one, rule.coverage,
+                                rule.coverage == Coverage::Reported ? "" : rule.reason);
+      }
+    }
+  }
+
+  void flag_fields_outside_crd() {
+    for (const auto& [path, advice] : snapshot_.rejected_fields)
+      plan_.warnings.push_back(operators::rejected_field("unknown-field", path, advice));
+    for (const Remark& note : snapshot_.notes) {
+      if (note.code == "not-in-crd" && !snapshot_.is_v1beta1)
+        operators::warn_once(plan_, note.code, note.text);
+    }
+    if (!desired_.uses_distribution()) return;
+    plan_.warnings.insert(plan_.warnings.begin(),
+                          {"proposal",
+                           plan::Severity::Warning,
+                           "Logical fault domains are a proposal. The CRD of operator 2.33 has no "
+                           "faultDomain.distribution or distributionConfig, so the API server "
+                           "rejects or drops the field.",
+                           {},
+                           {}});
+  }
+
+  const Cluster& snapshot_;
+  const ClusterSpec& old_;
+  const ClusterSpec& desired_;
+  plan::Plan& plan_;
+  std::map<std::string, Value> effective_;  ///< of the desired spec, with the keys of both sides
+  Differences found_;
+  std::optional<bool> keeps_localities_;
+};
+
+}  // namespace
+
+operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c) {
+  doc::Tree settings = doc::Tree::map();
+  for (const std::string& parameter : spec.of(c).custom_parameters) {
+    const std::size_t equals = parameter.find('=');
+    settings.set(
+        parameter.substr(0, equals),
+        doc::Tree::string(equals == std::string::npos ? "" : parameter.substr(equals + 1)));
+  }
+  return {operators::Server::Fdbserver, to_string(spec.version), std::move(settings)};
+}
+
+std::set<std::string> trusted_certificates(const ClusterSpec& spec) {
+  constexpr std::string_view kEnd = "-----ENDCERTIFICATE-----";
+  std::set<std::string> certificates;
+  for (std::string text : spec.trusted_cas) {
+    std::erase_if(text, [](unsigned char c) { return std::isspace(c) != 0; });
+    for (std::size_t start = 0; start < text.size();) {
+      const std::size_t end = std::min(text.find(kEnd, start), text.size());
+      certificates.insert(text.substr(start, end - start));
+      start = end + kEnd.size();
+    }
+  }
+  return certificates;
+}
+
+void review_differences(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan) {
+  DifferenceReview(snapshot, desired, plan).run();
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// One line that says what changes.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+#include <vector>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/fdb/checks/planner.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/model/spec.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "ballast/plan/changes.hpp"
+#include "operators/rules/diff.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+std::string times(double ratio, std::string_view doubled, std::string_view halved) {
+  if (ratio == 2) return std::string(doubled);
+  if (ratio == 0.5) return std::string(halved);
+  return ratio < 1 ? fmt::format("divided by {:.3g}", 1 / ratio)
+                   : fmt::format("multiplied by {:.3g}", ratio);
+}
+
+struct Density {
+  int groups = 0;
+  int before = 0;
+  int after = 0;
+  int processes_before = 0;
+  int processes_after = 0;
+  int pods_after = 0;
+};
+
+Density density_of(const Cluster& snapshot, const ClusterSpec& desired, ProcessClass c) {
+  Density density;
+  density.after = desired.density(c);
+  for (const ProcessGroup& group : snapshot.groups) {
+    if (group.process_class != c || group.is_marked()) continue;
+    ++density.groups;
+    const int servers = group.pod ? group.pod->servers : 1;
+    density.processes_before += servers;
+    density.before = std::max(density.before, servers);
+  }
+  density.pods_after = wanted_pods(desired)[index(c)];
+  density.processes_after = density.pods_after * density.after;
+  return density;
+}
+
+/// What the main container requests.
+std::int64_t request_of(const ProcessSettings& settings, std::int64_t Container::*request) {
+  return sum_of(settings.pod.containers, [&](const Container& container) {
+    return container.name == "foundationdb" ? container.*request : 0;
+  });
+}
+
+std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, ProcessClass c,
+                         const Density& density) {
+  const ProcessSettings& old = snapshot.spec.processes[index(c)];
+  const ProcessSettings& wanted = desired.processes[index(c)];
+  std::string text =
+      fmt::format("{} processes {} -> {}, pods {} -> {}", name(c), density.processes_before,
+                  density.processes_after, density.groups, density.pods_after);
+  if (old.volume.bytes == wanted.volume.bytes) {
+    text += density.groups == density.pods_after
+                ? ", usable disk unchanged"
+                : fmt::format(", total disk {} -> {}", size_text(old.volume.bytes * density.groups),
+                              size_text(old.volume.bytes * density.pods_after));
+  } else {
+    text += fmt::format(", disk {} -> {} per pod", size_text(old.volume.bytes),
+                        size_text(wanted.volume.bytes));
+  }
+  const auto cpu_of = [](const auto& of) { return request_of(of, &Container::cpu_milli); };
+  const auto memory_of = [](const auto& of) { return request_of(of, &Container::memory_bytes); };
+  const double share = static_cast<double>(density.before) / std::max(1, density.after);
+  if (cpu_of(old) == cpu_of(wanted) && memory_of(old) == memory_of(wanted)) {
+    if (share != 1) text += ", CPU and memory per process " + times(share, "doubled", "halved");
+  } else {
+    text += fmt::format(", requests per pod {} CPU {} -> {} CPU {}", kube::format_cpu(cpu_of(old)),
+                        size_text(memory_of(old)), kube::format_cpu(cpu_of(wanted)),
+                        size_text(memory_of(wanted)));
+  }
+  return text;
+}
+
+/// A single leaf of a placement rule, such as the value of a label, does not say what was edited.
+void name_whole_rules(std::vector<plan::Change>& changes) {
+  for (plan::Change& change : changes) {
+    for (const std::string_view rule :
+         {".podAntiAffinity", ".podAffinity", ".nodeAffinity", ".topologySpreadConstraints"}) {
+      if (change.path.find(rule) != std::string::npos)
+        change = {std::string(rule.substr(1)), Value::map(), Value::map()};
+    }
+  }
+}
+
+/// What the user edited besides the version, followed by its effects. Empty if nothing changes.
+std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
+                         const plan::Plan& plan) {
+  const std::vector<FieldChange> edits = changed_fields(snapshot.spec, desired);
+  std::vector<std::string> parts;
+  std::vector<std::string> effects;
+  for (const ProcessClass c :
+       {ProcessClass::Storage, ProcessClass::Log, ProcessClass::Transaction}) {
+    const Density density = density_of(snapshot, desired, c);
+    if (density.groups == 0 || density.before == density.after || density.pods_after == 0) continue;
+    parts.push_back(
+        fmt::format("{} servers per pod {} -> {}", name(c), density.before, density.after));
+    effects.push_back(density_text(snapshot, desired, c, density));
+  }
+  const bool has_density = !parts.empty();
+  const PerClass<int> wanted = wanted_pods(desired);
+  const PerClass<int> now = unmarked_counts(snapshot.groups);
+  for (std::size_t i = 0; i < kClassCount && !has_density; ++i) {
+    if (now[i] == wanted[i]) continue;
+    const std::string path = fmt::format("spec.processCounts.{}", name(class_at(i)));
+    (contains(edits, path, &FieldChange::path) ? parts : effects)
+        .push_back(fmt::format("{} pods {} -> {}", name(class_at(i)), now[i], wanted[i]));
+  }
+  std::vector<plan::Change> fields = plan::changed_fields(plan);
+  std::erase_if(fields, [&](const plan::Change& change) {
+    // The other parts of the headline have these.
+    return change.path == "spec.version" || change.path.starts_with("spec.processGroupsToRemove") ||
+           is_within(change.path, "spec.processCounts") ||
+           (has_density && change.path.ends_with("ServersPerPod"));
+  });
+  name_whole_rules(fields);
+  if (!fields.empty()) parts.push_back(plan::changes_in_short(fields));
+  return join(parts, "; ") + (parts.empty() || effects.empty() ? "" : ". Result: ") +
+         join(effects, "; ");
+}
+
+/// If no setting explains the plan, the reason of its first real step does.
+std::string cause_text(const std::string& cluster, const Simulation& simulation,
+                       const std::vector<FieldChange>& edits) {
+  for (const TraceStep& step : simulation.steps) {
+    if (step.action != Action::MarkForRemoval || step.because.empty()) continue;
+    return fmt::format("Replace {} in {}: {}.", listed(step.targets, 3), cluster, step.because);
+  }
+  for (const TraceStep& step : simulation.steps) {
+    if (step.action != Action::Exclude && step.action != Action::DeleteResources) continue;
+    return fmt::format("Finish the removal of {} from {}.", listed(step.targets, 3), cluster);
+  }
+  for (const TraceStep& step : simulation.steps) {
+    const bool is_minor = step.action == Action::Wait || step.action == Action::Blocked ||
+                          step.action == Action::SetStatus ||
+                          step.action == Action::UpdateConfigMap;
+    if (!is_minor && !step.because.empty())
+      return fmt::format("Reconcile {}: {}.", cluster, step.because);
+  }
+  if (edits.empty()) return fmt::format("Reconcile {} with its spec.", cluster);
+  return fmt::format("Change {} of {}.", listed(mapped(edits, &FieldChange::path), 2), cluster);
+}
+
+std::string skipped_text(const std::string& cluster, const ClusterSpec& now,
+                         const ClusterSpec& desired) {
+  std::vector<std::string> paths = mapped(changed_fields(now, desired), &FieldChange::path);
+  std::erase(paths, "spec.skip");
+  if (paths.empty())
+    return fmt::format("nothing to do: the operator skips {} because spec.skip is true.", cluster);
+  return fmt::format(
+      "Nothing happens now: the operator skips {} because spec.skip is true. The change to {} "
+      "starts when that is cleared. Add --set skip=false to see whether it is safe.",
+      cluster, listed(paths, 2));
+}
+
+/// Empty if no setting explains the plan.
+std::string edit_text(const Cluster& snapshot, const ClusterSpec& desired,
+                      const Simulation& simulation, const plan::Plan& plan) {
+  const std::string cluster = plan::cluster_label(plan);
+  if (simulation.ending == Ending::Skipped) return skipped_text(cluster, snapshot.spec, desired);
+  // Scripts search for this lower-case start.
+  if (simulation.steps.empty()) return fmt::format("nothing to do: {} matches its spec.", cluster);
+  const std::string changes = changes_text(snapshot, desired, plan);
+  if (snapshot.groups.empty()) {
+    const PerClass<int> pods = wanted_pods(desired);
+    return fmt::format("Create {} with {}; it ends at version {}.", cluster,
+                       counted(std::accumulate(pods.begin(), pods.end(), std::int64_t{0}), "pod"),
+                       to_string(desired.version));
+  }
+  const auto& running = snapshot.status.running_version.is_known() ? snapshot.status.running_version
+                                                                   : snapshot.spec.version;
+  if (running != desired.version) {
+    return fmt::format("{} {} from {} to {}.{}",
+                       desired.version < running ? "Downgrade" : "Upgrade", cluster,
+                       to_string(running), to_string(desired.version),
+                       changes.empty() ? "" : " Also: " + changes + ".");
+  }
+  return changes.empty() ? "" : fmt::format("Change {}: {}.", cluster, changes);
+}
+
+}  // namespace
+
+std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
+                     const Simulation& simulation, const plan::Plan& plan) {
+  const std::string edit = edit_text(snapshot, desired, simulation, plan);
+  return edit.empty() ? cause_text(plan::cluster_label(plan), simulation,
+                                   changed_fields(snapshot.spec, desired))
+                      : edit;
+}
+
+void set_headline(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,
+                  const std::string& goal, plan::Plan& plan) {
+  const std::string own =
+      (goal.empty() ? headline : edit_text)(snapshot, desired, simulation, plan);
+  plan.headline = goal + (goal.empty() || own.empty() ? "" : " ") + own;
+  if (const Version& old = snapshot.spec.operator_version; old != desired.operator_version) {
+    const std::string releases =
+        fmt::format("from {} to {}.", to_string(old), to_string(desired.operator_version));
+    // Scripts search for "nothing to do" at the start.
+    plan.headline = simulation.steps.empty()
+                        ? plan.headline + " The operator changes " + releases
+                        : "Change the operator " + releases + " " + plan.headline;
+  }
+  plan::flag_unplanned_changes(plan);
+  operators::flag_rejected_fields(plan);
+  if (desired.uses_distribution())
+    plan.headline.insert(0, "Proposal (operator 2.33 has no faultDomain.distribution): ");
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,440 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "fdb/checks/planner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/fdb/checks/warnings.hpp"
+#include "ballast/fdb/simulation/coordinators.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
+#include "ballast/operators/plan/kube_gates.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/plan/effects.hpp"
+#include "ballast/plan/gate.hpp"
+#include "ballast/report/summary.hpp"
+#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/space.hpp"
+#include "report/system_table.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+struct UnitRow {
+  FailureUnit unit;
+  const char* key;  ///< in the JSON
+  const char* noun;
+  int most;  ///< what the configuration promises
+};
+
+class OutagePlanner {
+ public:
+  OutagePlanner(const Cluster& snapshot, const Outage& outage, const PlanOptions& options)
+      : snapshot_(snapshot),
+        outage_(outage),
+        options_(options),
+        world_(make_world(snapshot, snapshot.spec, options)),
+        redundancy_(redundancy_of(live_configuration(world_.db, world_.spec).redundancy_mode)),
+        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {
+    if (!snapshot.scheduling) return;
+    for (const kube::Machine& node : snapshot.scheduling->nodes) {
+      if (!node.ready) failed_nodes_.insert(node.name);
+    }
+  }
+
+  plan::Plan run() {
+    const Availability now = before(world_);
+    const std::string cluster = plan::cluster_label(plan_);
+    for (const Worker& worker : now.workers()) {
+      if (stops(worker) && worker.process != nullptr) stopped_.push_back(worker);
+    }
+    if (snapshot_.database.is_available) report_tolerance(now);
+    if (!snapshot_.database.is_available) {
+      block("unavailable", unavailable_text(snapshot_.database), "repair the database first");
+    } else if (!stopped_.empty()) {
+      plan_steps();
+    }
+    plan_.headline =
+        stopped_.empty() && plan_.blocked.empty()
+            ? fmt::format("nothing to do: no process of {} runs on {}.", cluster, outage_.subject)
+            : fmt::format("Take {} down temporarily for {}{}.", outage_.subject, cluster,
+                          stopped_.empty() ? "" : ": stop " + listed(stopped_ids(), 3));
+    judge_inputs();
+    plan_.totals.steps = plan_.totals.phases = std::ssize(plan_.steps);
+    plan_.result = plan::outcome_of(plan_);
+    return std::move(plan_);
+  }
+
+ private:
+  [[nodiscard]] bool stops(const Worker& worker) const {
+    return outage_.nodes.contains(std::string(node_of(worker))) ||
+           outage_.groups.contains(std::string(worker.id));
+  }
+
+  [[nodiscard]] std::vector<std::string> stopped_ids() const {
+    std::vector<std::string> ids;
+    for (const Worker& worker : stopped_) {
+      if (worker.owns_disk) ids.emplace_back(worker.id.empty() ? worker.zone : worker.id);
+    }
+    return ids;
+  }
+
+  /// The status lists a process for a while after its pod or node has failed, and the storage
+  /// servers of a zone under maintenance may stop at any moment.
+  [[nodiscard]] bool is_failing(const Worker& worker) const {
+    if (worker.process_class == ProcessClass::Storage && worker.zone == world_.db.maintenance_zone)
+      return true;
+    if (worker.group != nullptr && worker.group->pod &&
+        (worker.group->pod->terminating_since || worker.group->pod->phase != Phase::Running))
+      return true;
+    return failed_nodes_.contains(std::string(node_of(worker)));
+  }
+
+  [[nodiscard]] Availability before(const World& world) const {
+    return Availability(world).without([&](const Worker& worker) { return is_failing(worker); });
+  }
+
+  [[nodiscard]] Availability during(const World& world) const {
+    return before(world).without([&](const Worker& worker) { return stops(worker); });
+  }
+
+  /// The zones that may fail next; -1 if the database is not available.
+  [[nodiscard]] int margin_of(const Availability& state) const {
+    if (!state.loss().empty()) return -1;
+    return state.recovered().tolerated(FailureUnit::Zone, redundancy_.fault_tolerance);
+  }
+
+  /// The world with coordinators that the operator would accept, if there are any. If it can, the
+  /// choice spares the outage, and otherwise only the processes that are failing.
+  [[nodiscard]] std::optional<World> with_other_coordinators() const {
+    for (const bool spares_outage : {true, false}) {
+      std::set<std::string_view> avoided;
+      for (const Worker& worker : workers_of(world_)) {
+        if (is_failing(worker) || (spares_outage && stops(worker))) avoided.insert(worker.id);
+      }
+      // The choice skips excluded processes.
+      World rest = world_;
+      for (Member& group : rest.groups) {
+        for (Process& process : group.processes) process.is_excluded |= avoided.contains(group.id);
+      }
+      for (ForeignProcess& other : rest.db.foreign)
+        other.process.is_excluded |= avoided.contains(other.group);
+      const auto choice = choose_coordinators(rest);
+      if (!choice) continue;
+      World moved = world_;
+      set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
+                       "too many of the current ones would be down");
+      return moved;
+    }
+    return std::nullopt;
+  }
+
+  void plan_steps() {
+    Availability down = during(world_);
+    int margin = margin_of(down);
+    const auto moved = with_other_coordinators();
+    // A change of the coordinators causes a recovery, so it must gain something. If the database is
+    // down anyway, the cause that would remain is the one to report.
+    const bool moves =
+        moved && (margin_of(during(*moved)) > margin || (margin < 0 && !options_.allow_unsafe));
+    if (moves) {
+      down = during(*moved);
+      margin = margin_of(down);
+    }
+    if (margin < 0 && !options_.allow_unsafe) {
+      return block("outage", "the database would not be available: " + down.loss(),
+                   "take fewer nodes down at a time, wait until no replica is missing, or omit "
+                   "--temporary to move the processes away first");
+    }
+    cordon();
+    if (moves) change_coordinators(*moved);
+    prepare_storage(down);
+    stop_pods();
+    warn_of_strain(down, margin);
+    warn_of_taints();
+    const int step = plan_.steps.back().n;
+    const std::int64_t all = std::ssize((moves ? *moved : world_).db.coordinators);
+    plan_.weakest = {
+        {step, "redundancy", listed(stopped_ids(), 3), margin, 0},
+        {step, "quorum", counted(all, "coordinator"), down.reachable_coordinators(), all / 2 + 1}};
+    if (contains(stopped_, true,
+                 [](const Worker& one) { return is_transaction_system(one.process_class); }) ||
+        moves)
+      plan_.weakest.push_back({step, "availability", "a recovery", "a pause of a few seconds", {}});
+    if (margin < 0) return warn("outage", "The database is not available: " + down.loss() + ".");
+    plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
+    plan_.notes.insert(
+        plan_.notes.begin(),
+        {"outage-margin",
+         fmt::format("the database stays available, and then tolerates {}",
+                     margin == 0 ? "no further zone failure"
+                                 : counted(std::int64_t{margin}, "more zone failure"))});
+  }
+
+  plan::Step& add_step(std::string action, const char* kind, const std::vector<std::string>& names,
+                       std::string reason, const std::string& command = "") {
+    plan::Step& step = plan_.steps.emplace_back();
+    step.n = step.phase = static_cast<int>(plan_.steps.size());
+    step.action = std::move(action);
+    GroupClasses classes(snapshot_);
+    step.targets = mapped(names, [&](const std::string& name) {
+      return plan::Subject{kind, name,
+                           kind == std::string_view("process_group") ? classes.of(name) : ""};
+    });
+    step.subject = step.targets.front();
+    step.targets.erase(step.targets.begin());
+    step.reason.code = "NODE_DRAINED";
+    step.reason.text = std::move(reason);
+    // The commands of a step would be shown as those that the operator runs.
+    if (command.empty()) return step;
+    plan_.start_commands.push_back(command);
+    note("drain-start", std::string(report::kStartNote) + command);
+    return step;
+  }
+
+  void cordon() {
+    if (outage_.nodes.empty()) return;
+    const std::string nodes = joined(outage_.nodes, " ", shell_word);
+    add_step("cordon-node", "node", {outage_.nodes.begin(), outage_.nodes.end()},
+             "no pod may be scheduled there", "kubectl cordon " + nodes)
+        .done_when = {plan::json_gate("the nodes are cordoned",
+                                      "kubectl get node " + nodes + " -o json",
+                                      "all((.items // [.])[]; .spec.unschedulable == true)")};
+    afterwards_.push_back("kubectl uncordon " + nodes);
+  }
+
+  void change_coordinators(const World& moved) {
+    const TraceStep& change = moved.steps.back();
+    add_step("change-coordinators", "process_group",
+             mapped(moved.db.coordinators, &CoordinatorState::held_by), change.because,
+             "fdbcli --exec " + shell_quoted(change.commands.front()))
+        .done_when = {plan::json_gate(
+        "the coordinators have changed", "fdbcli --exec 'status json'",
+        fmt::format(".cluster.connection_string as $s | all({}[]; inside($s))",
+                    plan::jq_list(mapped(moved.db.coordinators, [](const auto& one) {
+                      return to_string(one.address);
+                    }))))};
+  }
+
+  /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
+  void prepare_storage(const Availability& down) {
+    const auto holds_data = [](const Worker& one) {
+      return one.process_class == ProcessClass::Storage;
+    };
+    if (std::ranges::none_of(stopped_, holds_data)) return;
+    const std::vector<std::string> zones = down.degraded_zones();
+    if (zones.size() > 1) return warn_of_copies(down, zones);
+    if (zones.empty() || zones.front() == world_.db.maintenance_zone) return;
+    constexpr int kSeconds = 3600;
+    // fdbcli splits words and commands outside of double quotes.
+    const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
+    const std::string command = fmt::format(
+        "maintenance on {} {}", is_plain ? zones.front() : plan::jq_text(zones.front()), kSeconds);
+    add_step("start-maintenance", "zone", zones,
+             "otherwise the database copies the data of the stopped servers after a minute",
+             "fdbcli --exec " + shell_quoted(command))
+        .done_when = {
+        plan::json_gate("the zone is under maintenance", "fdbcli --exec 'status json'",
+                        ".cluster.maintenance_zone == " + plan::jq_text(zones.front()))};
+    afterwards_.emplace_back("when all processes are back, fdbcli --exec 'maintenance off'");
+    const Automation& automation = snapshot_.spec.automation;
+    if (automation.use_maintenance_checker || automation.reset_maintenance) {
+      warn("maintenance-reset",
+           "The operator ends a maintenance that it has not started. Set UseMaintenanceModeChecker "
+           "and resetMaintenanceMode in automationOptions.maintenanceModeOptions to false first.");
+    }
+  }
+
+  void warn_of_copies(const Availability& down, const std::vector<std::string>& zones) {
+    const DatabaseConfiguration& live = live_configuration(world_.db, world_.spec);
+    const Workers running = filtered(down.workers(), [&](const Worker& worker) {
+      return worker.process != nullptr && !stops(worker);
+    });
+    // Without a complete team, the data distributor has nowhere to copy to.
+    const ReplicaPool pool = pools_of(live, world_.db).front();
+    if (filled_places(pool, pool.policy, running, std::not_fn(&Worker::is_excluded)) <
+        pool.policy.places)
+      return;
+    const std::string text = fmt::format(
+        "Storage servers of {} would be down ({}), but maintenance mode covers only one. After a "
+        "minute, the database copies their data to the other servers",
+        counted(zones.size(), "zone"), listed(zones, 3));
+    const auto fit = storage_fit(world_, live, running);
+    if (!fit) return warn("space-unchecked", text + "; " + fit.error().message + ".");
+    if (fit->share() < kDangerousShare) return warn("outage-copies", text + ".");
+    warn("replicas-do-not-fit", text + ", where " + fit->text() + ".");
+    plan_.warnings.back().severity = plan::Severity::Danger;
+  }
+
+  /// While storage servers are down, the others must serve their reads, and the logs keep their
+  /// writes.
+  void warn_of_strain(const Availability& down, int margin) {
+    constexpr double kMostLag = 60;
+    if (!contains(stopped_, ProcessClass::Storage, &Worker::process_class)) return;
+    const auto add = [&](const char* code, bool is_danger, std::string text) {
+      plan_.warnings.push_back({code,
+                                is_danger ? plan::Severity::Danger : plan::Severity::Warning,
+                                std::move(text),
+                                {plan_.steps.back().n},
+                                {}});
+    };
+    if (const double lag = world_.db.data_lag_seconds.value_or(0); lag > kMostLag) {
+      add("outage-lag", margin <= 0,
+          fmt::format("A storage server lags by {:.0f} s, so it cannot serve reads for the stopped "
+                      "ones. Wait until it has caught up.",
+                      lag));
+    }
+    const auto is_full_log = [&](const Worker& worker) {
+      return worker.process != nullptr && !stops(worker) && is_log_class(worker.process_class) &&
+             free_share(*worker.process).value_or(1) < 1 - kDangerousShare;
+    };
+    const auto full = filtered(down.workers(), is_full_log,
+                               [](const Worker& one) { return std::string(one.id); });
+    if (!full.empty()) {
+      add("tight-space", true,
+          fmt::format("The disks of {} are over {:.0f} % full, and must keep all writes for the "
+                      "stopped storage servers.",
+                      listed(full), 100 * kDangerousShare));
+    }
+  }
+
+  /// Kubernetes taints a node that is cordoned, and one that is down.
+  void warn_of_taints() {
+    const Replacements& rules = snapshot_.spec.automation.replacements;
+    std::optional<std::int64_t> soonest;
+    for (const char* key : {"node.kubernetes.io/unschedulable", "node.kubernetes.io/unreachable",
+                            "node.kubernetes.io/not-ready"}) {
+      const TaintOption* rule = find_by(rules.taints, key, &TaintOption::key);
+      if (rule == nullptr) rule = find_by(rules.taints, "*", &TaintOption::key);
+      if (rule != nullptr && rule->seconds < rules.failure_seconds - rules.taint_seconds)
+        soonest = std::min(soonest.value_or(rule->seconds), rule->seconds);
+    }
+    if (!rules.enabled || !soonest || outage_.nodes.empty()) return;
+    warn("outage-taint",
+         fmt::format("Under taintReplacementOptions, the operator replaces the process groups of a "
+                     "cordoned or failed node after {}.",
+                     duration_text(*soonest + rules.taint_seconds)));
+  }
+
+  void stop_pods() {
+    const operators::KubeGates kube(snapshot_.name_space);
+    plan::Step& step =
+        add_step("stop-processes", "process_group", stopped_ids(), "their nodes go down");
+    for (const Worker& worker : stopped_) {
+      if (!worker.owns_disk || worker.group == nullptr || host_of(*worker.group).empty()) continue;
+      const Pod& pod = *worker.group->pod;
+      step.done_when.push_back(plan::json_gate(fmt::format("{} has left {}", pod.name, pod.node),
+                                               kube.get("pod", pod.name),
+                                               ".spec.nodeName != " + plan::jq_text(pod.node)));
+    }
+    plan_.totals.restarted = std::ssize(step.targets) + 1;
+    plan_.totals.bytes = 0;
+    if (!outage_.nodes.empty()) {
+      // The operator gives every pod emptyDir volumes for its binaries and trace logs.
+      note("N-DRAIN",
+           fmt::format("then run: kubectl drain {} --ignore-daemonsets --delete-emptydir-data. "
+                       "This also deletes the emptyDir volumes of other applications",
+                       joined(outage_.nodes, " ", shell_word)));
+    }
+    afterwards_.emplace_back("wait until hfdb analyze reports a healthy cluster");
+    const Replacements& replacements = snapshot_.spec.automation.replacements;
+    note("N-AFTER-DRAIN",
+         "afterwards: " + joined(afterwards_, "; ") +
+             (replacements.enabled
+                  ? fmt::format(". The operator replaces process groups that are down for {} min",
+                                replacements.failure_seconds / 60)
+                  : ""));
+  }
+
+  /// The units that this database can lose as a whole.
+  [[nodiscard]] std::vector<UnitRow> units() const {
+    const int most = redundancy_.fault_tolerance;
+    std::vector<UnitRow> rows = {{FailureUnit::Node, "nodes", "node", most},
+                                 {FailureUnit::Zone, "zones", "zone", most}};
+    if (redundancy_.is_three_data_hall)
+      rows.push_back({FailureUnit::Hall, "data_halls", "data hall", 1});
+    if (live_configuration(world_.db, world_.spec).usable_regions > 1)
+      rows.push_back({FailureUnit::Center, "data_centers", "data center", 1});
+    return rows;
+  }
+
+  /// Appends "any 2 nodes" and the like to `phrases`, if that is given.
+  [[nodiscard]] Value tolerance_of(const Availability& state,
+                                   std::vector<std::string>* phrases = nullptr) const {
+    Value counts = Value::map();
+    for (const UnitRow& row : units()) {
+      const int count = state.loss().empty() ? state.tolerated(row.unit, row.most) : 0;
+      counts.set(row.key, count);
+      if (phrases != nullptr && count > 0)
+        phrases->push_back("any " + counted(std::int64_t{count}, row.noun));
+    }
+    return counts;
+  }
+
+  void report_tolerance(const Availability& now) {
+    std::vector<std::string> phrases;
+    plan_.before = ValueMap{{"tolerance", tolerance_of(now, &phrases)}};
+    note("outage-tolerance",
+         phrases.empty() ? "some nodes cannot go down without preparation, so check each one"
+                         : "you can take down " + joined(phrases, " or ") + " at a time");
+  }
+
+  /// The checks of the inputs are those of any plan that stops pods.
+  void judge_inputs() {
+    Simulation simulation{world_, Ending::Reconciled, {}, {}, {}, 0};
+    if (!plan_.steps.empty()) simulation.steps.emplace_back();
+    WarningList list(snapshot_, snapshot_.spec, options_, simulation);
+    warn_of_snapshot(list);
+    append_all(plan_.warnings, list.take());
+    plan_.assumptions = list_assumptions(snapshot_, options_, simulation);
+    std::erase_if(plan_.assumptions,
+                  [](const auto& one) { return one.code == "optimistic-world"; });
+    if (plan_.steps.empty()) return;
+    const auto stops_processes = [&](const TraceStep& step) {
+      return step.action == Action::KillProcesses || step.action == Action::DeletePod;
+    };
+    const auto pending = simulate(snapshot_, snapshot_.spec, options_).steps;
+    if (std::ranges::any_of(pending, stops_processes)) {
+      warn("outage-overlap",
+           "The operator has yet to restart processes or recreate pods, which would add to the "
+           "outage. Run hfdb plan to see its steps, and wait until it has finished.");
+    }
+  }
+
+  void note(const char* code, std::string text) { plan_.notes.push_back({code, std::move(text)}); }
+
+  void warn(const std::string& code, std::string text) {
+    plan_.warnings.push_back({code, report::severity_in_table(code), std::move(text), {}, {}});
+  }
+
+  void block(const char* code, std::string text, std::string remedy) {
+    plan::Blocked& blocked = plan_.blocked.emplace_back();
+    blocked.code = code;
+    blocked.text = std::move(text);
+    blocked.subject = {"cluster", snapshot_.name, ""};
+    blocked.remedies.push_back({std::move(remedy), {}, {}});
+  }
+
+  const Cluster& snapshot_;
+  const Outage& outage_;
+  const PlanOptions& options_;
+  const World world_;
+  const Redundancy redundancy_;
+  plan::Plan plan_;
+  std::set<std::string> failed_nodes_;
+  Workers stopped_;
+  std::vector<std::string> afterwards_;  ///< what ends the maintenance
+};
+
+}  // namespace
+
+plan::Plan plan_outage(const Cluster& snapshot, const Outage& outage, const PlanOptions& options) {
+  return OutagePlanner(snapshot, outage, options).run();
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,426 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The questions besides an edit: `analyze`, `drain` and `fix-addresses`.
+#include "ballast/fdb/checks/queries.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <tuple>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/fdb/checks/drain.hpp"
+#include "ballast/fdb/model/names.hpp"
+#include "ballast/fdb/simulation/coordinators.hpp"
+#include "ballast/fdb/simulation/exclude.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "ballast/fdb/simulation/space.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
+#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/space.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+std::vector<ClassHealth> classes_of(const World& world) {
+  PerClass<ClassHealth> all{};
+  PerClass<std::set<std::string>> zones;
+  for (const Member& group : world.groups) {
+    ClassHealth& own = all[index(group.process_class)];
+    add_known(own.stored_bytes, group.stored_bytes());
+    if (group.is_marked()) {
+      ++own.leaving;
+      continue;
+    }
+    ++own.groups;
+    own.unhealthy += group.conditions.any() ? 1 : 0;
+    if (!group.fault_domain.empty()) zones[index(group.process_class)].insert(group.fault_domain);
+  }
+  std::vector<ClassHealth> rows;
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    ClassHealth& own = all[i];
+    own.process_class = class_at(i);
+    own.wanted = world.wanted[i];
+    own.zones = static_cast<int>(zones[i].size());
+    if (own.wanted > 0 || own.groups > 0 || own.leaving > 0) rows.push_back(own);
+  }
+  return rows;
+}
+
+std::vector<RunningExclusion> exclusions_of(const World& world) {
+  std::vector<RunningExclusion> list;
+  for (const Member& group : world.groups) {
+    if (!is_excluded_already(world.db, group) || group.exclusion_skipped) continue;
+    RunningExclusion exclusion{group.id, group.is_marked(), false, std::nullopt};
+    if (world.db.is_given) {
+      exclusion.is_complete = std::ranges::none_of(group.processes, &Process::has_role);
+      exclusion.bytes_left =
+          exclusion.is_complete ? std::optional<std::int64_t>(0) : group.stored_bytes();
+    }
+    list.push_back(std::move(exclusion));
+  }
+  return list;
+}
+
+std::vector<TerminatingResource> terminating_of(const World& world) {
+  std::vector<TerminatingResource> list;
+  const std::int64_t patience = world.spec.automation.ignore_terminating_seconds;
+  for (const Member& group : world.groups) {
+    const auto since = group.conditions.has(Condition::ResourcesTerminating)
+                           ? std::optional(group.conditions.since(Condition::ResourcesTerminating))
+                           : std::nullopt;
+    const auto add = [&](const char* what, std::optional<Time> from) {
+      list.push_back({group.id, what, from, from && world.now - *from > patience});
+    };
+    if (group.pod && group.pod->terminating_since) add("pod", group.pod->terminating_since);
+    if (group.volume && group.volume->is_terminating) add("volume claim", since);
+  }
+  return list;
+}
+
+void add_backup_problems(const Backups& backups, std::vector<Remark>& found) {
+  // The agents save the mutation log about every 20 s.
+  constexpr std::int64_t kMostBackupLag = 600;
+  for (const BackupTag& tag : backups.tags) {
+    const bool lags = tag.seconds_behind.value_or(0) > kMostBackupLag;
+    if (!tag.has_failed && !(tag.is_running && (lags || backups.is_paused))) continue;
+    std::string text = fmt::format("the backup {} {}", tag.name,
+                                   tag.has_failed      ? "has failed"
+                                   : backups.is_paused ? "is paused"
+                                                       : "lags");
+    if (lags)
+      text += fmt::format("; its last restorable version is {} old",
+                          duration_text(*tag.seconds_behind));
+    found.push_back({"backup-lag", std::move(text)});
+  }
+}
+
+std::vector<Remark> problems_of(const Cluster& cluster) {
+  constexpr double kMostLag = 60;  // seconds; above it, the operator does not configure
+  const Database& db = cluster.database;
+  std::vector<Remark> found;
+  if (const auto full = nearly_full_groups(cluster); !full.empty())
+    found.push_back({"low-space", "less than 10 % of the space is free on " + listed(full)});
+  if (!db.limited_by.empty() && db.limited_by != "workload")
+    found.push_back({"throttled", "the transaction rate is limited by " + db.limited_by});
+  const double lag =
+      std::max(db.data_lag_seconds.value_or(0), db.durability_lag_seconds.value_or(0));
+  if (lag > kMostLag)
+    found.push_back({"lag", fmt::format("a storage server lags by {:.0f} s", lag)});
+  if (db.datacenter_lag_seconds > kMostLag)
+    found.push_back(
+        {"lag", fmt::format("the remote region lags by {:.0f} s", db.datacenter_lag_seconds)});
+  if (db.is_available && !db.recovery_state.empty() && db.recovery_state != "fully_recovered")
+    found.push_back({"recovery-state", "the recovery state is " + db.recovery_state});
+  if (db.degraded_processes > 0)
+    found.push_back(
+        {"status-message",
+         fmt::format("processes that are degraded or report errors: {}", db.degraded_processes)});
+  if (contains(cluster.disagreements, "no-pods-listed", &Remark::code))
+    found.push_back({"no-pods-listed", "the given Kubernetes objects include no pods"});
+  for (const Remark& doubt : cluster.disagreements) {
+    if (doubt.code == "W-INPUT-OUTDATED") found.push_back(doubt);
+  }
+  if (std::string low = low_zone_tolerance(cluster); !low.empty())
+    found.push_back({"degraded", std::move(low)});
+  add_backup_problems(db.backups, found);
+  if (db.is_locked) found.push_back({"locked", "the database is locked"});
+  if (!db.data_is_healthy) found.push_back({"data-unhealthy", "data distribution is not healthy"});
+  if (!db.messages.empty())
+    found.push_back({"status-message", "the status reports " + joined(db.messages, ", ")});
+  return found;
+}
+
+std::vector<Remark> stalled_conversion(const World& world) {
+  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
+  const int left = unconverted_servers(live, workers_of(world));
+  if (left == 0 || migration_type(live, live) == "aggressive") return {};
+  const std::string obstacle = has_wiggle(live) ? wiggle_obstacle(world) : "it is turned off";
+  if (obstacle.empty()) return {};
+  return {{"wiggle-paused",
+           fmt::format("the storage wiggle has {} left to convert to {}, and does not run: {}",
+                       counted(std::int64_t{left}, "server"), final_engine(live), obstacle)}};
+}
+
+}  // namespace
+
+Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options) {
+  World world = make_world(snapshot, desired, options);
+  update_status(world);
+  Analysis result;
+  result.is_known = snapshot.database.is_given;
+  result.is_available = snapshot.database.is_available;
+  result.primary = snapshot.database.active_primary;
+  if (result.is_known) {
+    result.replication = lacks_fault_tolerance(world).value_or("");
+  } else if (!snapshot.database.full_replication.value_or(true)) {
+    result.replication = "not fully replicated";
+  }
+  result.coordinators_total = static_cast<int>(snapshot.database.coordinators.size());
+  result.coordinators_reachable = static_cast<int>(
+      std::ranges::count(snapshot.database.coordinators, true, &CoordinatorState::is_reachable));
+  if (snapshot.database.coordinators_given) result.coordinators = check_coordinators(world).problem;
+  for (const Member& group : world.groups) {
+    if (!group.is_marked() && group.conditions.any())
+      result.unhealthy.push_back(
+          group.id + ": " +
+          joined(group.conditions.list(), ", ", [](Condition c) { return name(c); }));
+  }
+  result.problems = problems_of(snapshot);
+  append_all(result.problems, stalled_conversion(world));
+  result.classes = classes_of(world);
+  result.exclusions = exclusions_of(world);
+  result.terminating = terminating_of(world);
+  result.maintenance_zone = snapshot.database.maintenance_zone;
+  result.left = remaining_differences(world);
+  const Simulation simulation = simulate(snapshot, desired, options);
+  for (const TraceStep& step : simulation.steps) {
+    if (step.action == Action::Blocked) {
+      result.blocked.push_back(step.gate + (step.observed.empty() ? "" : ": " + step.observed));
+    } else {
+      ++result.steps;
+    }
+  }
+  return result;
+}
+
+namespace {
+
+std::optional<int> step_with(const std::vector<TraceStep>& steps, Action action,
+                             const std::string& id) {
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    if (action == Action::Exclude && !excludes_servers(steps[i])) continue;
+    const auto& targets = steps[i].targets;
+    if (steps[i].action == action && contains(targets, id)) return static_cast<int>(i) + 1;
+  }
+  return std::nullopt;
+}
+
+DrainedGroup drained_group(const ProcessGroup& group, const std::vector<TraceStep>& steps) {
+  const auto removed = step_with(steps, Action::DeleteResources, group.id);
+  auto excluded = step_with(steps, Action::Exclude, group.id);
+  // What is excluded once it is gone was not emptied.
+  if (removed && excluded && *excluded > *removed) excluded.reset();
+  return {group.id,
+          group.process_class,
+          zone_of_group(group),
+          group.stored_bytes(),
+          group.is_leaving(),
+          excluded,
+          removed};
+}
+
+}  // namespace
+
+Drain follow_drain(const Cluster& cluster, const ClusterSpec& desired,
+                   const std::vector<std::string>& groups, const std::vector<TraceStep>& steps) {
+  Drain drain;
+  drain.fault_tolerance = desired.redundancy().fault_tolerance;
+  for (const std::string& id : groups) {
+    if (const ProcessGroup* group = cluster.find(id))
+      drain.groups.push_back(drained_group(*group, steps));
+  }
+  std::ranges::stable_sort(drain.groups, {}, [](const DrainedGroup& group) {
+    constexpr int kNever = std::numeric_limits<int>::max();
+    return std::tuple(group.removed_at.value_or(kNever), group.excluded_at.value_or(kNever));
+  });
+  drain.weak_moments = follow_copies(cluster, drain.fault_tolerance, steps).moments;
+  return drain;
+}
+
+std::vector<std::string> groups_on_node(const Cluster& cluster, std::string_view node) {
+  const auto is_there = [&](const ProcessGroup& g) { return !node.empty() && host_of(g) == node; };
+  return filtered(cluster.groups, is_there, &ProcessGroup::id);
+}
+
+std::vector<std::string> groups_in_zone(const Cluster& cluster, std::string_view zone) {
+  const std::set<std::string> ids = zone_members(cluster, zone).groups;
+  const auto is_there = [&](const ProcessGroup& group) { return ids.contains(group.id); };
+  return filtered(cluster.groups, is_there, &ProcessGroup::id);
+}
+
+std::vector<DrainPart> select_groups(const Cluster& cluster, const DrainSelection& selection,
+                                     const PlanOptions& options) {
+  std::vector<DrainPart> parts;
+  for (const std::string& node : selection.nodes)
+    parts.push_back({"--node", node, "node " + node, groups_on_node(cluster, node)});
+  for (const std::string& zone : selection.zones)
+    parts.push_back({"--zone", zone, "zone " + zone, groups_in_zone(cluster, zone)});
+  for (const ProcessClass c : selection.classes) {
+    const std::string text(name(c));
+    const auto is_of_class = [c](const ProcessGroup& group) { return group.process_class == c; };
+    parts.push_back({"--class", text, "class " + text,
+                     filtered(cluster.groups, is_of_class, &ProcessGroup::id)});
+  }
+  if (!selection.conditions.empty()) {
+    World world = make_world(cluster, cluster.spec, options);
+    update_status(world);
+    for (const Condition condition : selection.conditions) {
+      const std::string text(name(condition));
+      const auto has_it = [&](const Member& group) { return group.conditions.has(condition); };
+      parts.push_back(
+          {"--condition", text, "condition " + text, filtered(world.groups, has_it, &Member::id)});
+    }
+  }
+  for (const auto& [key, value] : selection.node_labels) {
+    const auto has_label = [&, key = key, value = value](const ProcessGroup& group) {
+      const auto node = cluster.node_labels.find(host_of(group));
+      if (node == cluster.node_labels.end()) return false;
+      const auto label = node->second.find(key);
+      return label != node->second.end() && label->second == value;
+    };
+    parts.push_back({"--node-label", key + "=" + value, "nodes with " + key + "=" + value,
+                     filtered(cluster.groups, has_label, &ProcessGroup::id)});
+  }
+  return parts;
+}
+
+std::vector<std::string> groups_of(const std::vector<DrainPart>& parts) {
+  std::set<std::string> ids;
+  for (const DrainPart& part : parts) ids.insert(part.groups.begin(), part.groups.end());
+  return {ids.begin(), ids.end()};
+}
+
+ClusterSpec with_removals(ClusterSpec spec, const std::vector<std::string>& groups) {
+  for (const std::string& id : groups) append_once(spec.groups_to_remove, id);
+  return spec;
+}
+
+namespace {
+
+const ProcessGroup* holder_of(const Cluster& cluster, const std::string& host) {
+  return find_where(cluster.groups, [&](const ProcessGroup& group) {
+    return contains(group.addresses, host) ||
+           (group.pod && contains(group.pod->public_ips, host)) ||
+           host == cluster.dns_name(pod_name(cluster.name, group.process_class, group.number),
+                                    cluster.spec.routing);
+  });
+}
+
+/// Where the group is now: what its pod says, else the latest address that the status knows.
+std::string host_now(const ProcessGroup& group, const std::string& before) {
+  // A DNS name follows its pod.
+  if (!contains(group.addresses, before) && !(group.pod && contains(group.pod->public_ips, before)))
+    return before;
+  if (group.pod && !group.pod->public_ips.empty()) return group.pod->public_ips.front();
+  return group.addresses.empty() ? before : group.addresses.back();
+}
+
+std::vector<plan::Remedy> steps_for(const Cluster& cluster, const std::string& connection) {
+  const std::string kubectl = "kubectl -n " + shell_word(cluster.name_space) + " ";
+  const auto patch = [&](const std::string& target, const std::string& document) {
+    return fmt::format("{}patch {} --type merge -p {}", kubectl, target, shell_quoted(document));
+  };
+  const std::string object = "foundationdbcluster " + shell_quoted(cluster.name);
+  std::vector<plan::Remedy> steps;
+  steps.push_back({"Pause the operator", {}, {patch(object, R"({"spec":{"skip":true}})")}});
+  plan::Remedy files{
+      "Write the new connection string to each pod and restart its processes", {}, {}};
+  const bool is_plain = consists_of(connection, "_:@.,-");
+  const std::string command = fmt::format("echo {} > /var/fdb/data/fdb.cluster && pkill fdbserver",
+                                          is_plain ? connection : shell_quoted(connection));
+  std::string probe;
+  for (const ProcessGroup& group : cluster.groups) {
+    if (!group.pod || group.pod->phase != Phase::Running) continue;
+    files.commands.push_back(fmt::format("{}exec {} -c foundationdb -- sh -c {}", kubectl,
+                                         shell_quoted(group.pod->name), shell_quoted(command)));
+    if (probe.empty()) {
+      probe = fmt::format(
+          "{}exec {} -c foundationdb -- fdbcli -C /var/fdb/data/fdb.cluster --timeout 10 --exec "
+          "'status minimal' | grep -q 'The database is available'",
+          kubectl, shell_quoted(group.pod->name));
+    }
+  }
+  steps.push_back(std::move(files));
+  steps.push_back({"Update the ConfigMap, for pods that start later",
+                   {},
+                   {patch("configmap " + shell_quoted(config_map_name(cluster.name)),
+                          fmt::format(R"({{"data":{{"cluster-file":"{}"}}}})", connection))}});
+  steps.push_back(
+      {"Update the connection string in the status",
+       {},
+       {patch(object + " --subresource=status",
+              fmt::format(R"({{"status":{{"connectionString":"{}"}}}})", connection))}});
+  // With no running pod there is nothing to ask, and the operator must stay paused.
+  steps.push_back({"Wait until the database is available, and stop after 60 attempts",
+                   {},
+                   {fmt::format("tries=0; until {}; do tries=$((tries + 1)); [ \"$tries\" -lt 60 ] "
+                                "|| {{ echo 'The database is still unavailable; the operator stays "
+                                "paused.' >&2; exit 1; }}; sleep 5; done",
+                                probe.empty() ? "false" : probe)}});
+  steps.push_back({"Resume the operator", {}, {patch(object, R"({"spec":{"skip":null}})")}});
+  return steps;
+}
+
+}  // namespace
+
+FixedAddresses fix_addresses(const Cluster& cluster) {
+  FixedAddresses fixed;
+  fixed.before = cluster.status.connection_string;
+  fixed.after = fixed.before;
+  auto connection = parse_connection_string(fixed.before);
+  if (!connection) return fixed;
+  for (Address& address : connection->coordinators) {
+    FixedCoordinator row{to_string(address), "", to_string(address)};
+    if (const ProcessGroup* group = holder_of(cluster, address.host)) {
+      row.group = group->id;
+      address.host = host_now(*group, address.host);
+      row.after = to_string(address);
+    }
+    fixed.coordinators.push_back(std::move(row));
+  }
+  fixed.after = to_string(*connection);
+  if (fixed.changes() && repair_obstacle(cluster, fixed).empty())
+    fixed.steps = steps_for(cluster, fixed.after);
+  return fixed;
+}
+
+std::string repair_obstacle(const Cluster& cluster, const FixedAddresses& fixed) {
+  const Database& db = cluster.database;
+  const bool is_known = db.is_given && db.coordinators_given;
+  if (is_known && db.quorum_reachable) return "";
+  std::vector<std::string> unknown;
+  std::vector<std::string> without_pod;
+  for (const FixedCoordinator& row : fixed.coordinators) {
+    const auto answers = [&](const CoordinatorState& one) {
+      return one.is_reachable && to_string(one.address) == row.before;
+    };
+    if (is_known && std::ranges::any_of(db.coordinators, answers)) continue;
+    const ProcessGroup* group = cluster.find(row.group);
+    if (group == nullptr) {
+      // The other objects of the database repair their own coordinators.
+      if (!cluster.spec.shares_database()) unknown.push_back(row.before);
+    } else if (!group->pod || group->pod->public_ips.empty()) {
+      without_pod.push_back(group->id);
+    }
+  }
+  const std::size_t all = fixed.coordinators.size();
+  const std::size_t found = all - unknown.size() - without_pod.size();
+  if (found > all / 2) {
+    if (fixed.changes() || !is_known) return "";
+    return fmt::format(
+        "No quorum of the coordinators is reachable, but none of this cluster's has a new address. "
+        "Check their processes, the network and the TLS settings{}.",
+        cluster.spec.shares_database()
+            ? ", and run fix-addresses for the other clusters of the database"
+            : "");
+  }
+  std::string text = fmt::format(
+      "Only {} of {} coordinators can be located, and a quorum needs {}.", found, all, all / 2 + 1);
+  if (!without_pod.empty())
+    text += fmt::format(" First start the pods of {}.", listed(without_pod));
+  if (!unknown.empty()) {
+    text += fmt::format(
+        " No process group has or had the address {}. Find the pods that have coordination-* files "
+        "below /var/fdb/data, and put their addresses into the connection string by hand.",
+        listed(unknown));
+  }
+  return text;
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,530 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The warnings about servers, upgrades and the database's configuration.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/fdb/checks/warnings.hpp"
+#include "ballast/fdb/model/cluster.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "fdb/checks/warnings.hpp"
+#include "fdb/model/startup.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/upgrade.hpp"
+
+namespace ballast::fdb {
+
+// Edits that the operator carries out, but that the servers or their clients do not survive.
+
+namespace {
+
+/// The locality that the spec's replication policy needs and that the class lacks, or empty.
+std::string missing_locality(const ClusterSpec& spec, ProcessClass c) {
+  if (spec.redundancy().is_three_data_hall &&
+      spec.parameter(c, "locality_data_hall", spec.data_hall).empty())
+    return "neither dataHall nor locality_data_hall in the customParameters that apply to them";
+  const std::string id = spec.data_center_of(c);
+  const std::set<std::string> ids = data_center_ids(spec.database);
+  if (ids.empty() || ids.contains(id) || id.starts_with('$')) return "";
+  return fmt::format("no data center of the regions ({}) in dataCenter or locality_dcid",
+                     joined(ids, ", "));
+}
+
+void warn_of_locality(WarningList& list, ProcessClass c) {
+  const std::string missing = missing_locality(list.desired, c);
+  const bool is_new = list.snapshot.groups.empty();
+  if (missing.empty() || (!is_new && missing == missing_locality(list.snapshot.spec, c))) return;
+  list.warn("locality-missing",
+            fmt::format("The {} processes have {}. FoundationDB cannot place replicas on them.",
+                        name(c), missing));
+}
+
+/// Returns whether it warned.
+bool warn_of_rejections(WarningList& list) {
+  std::map<std::string, std::vector<std::string>> by_reason;
+  const World& world = list.simulation.world;
+  for (const Member& group : world.groups) {
+    if (!group.pod || (group.is_marked() && !group.was_touched)) continue;
+    std::string reason = group.was_touched || !group.processes.empty() ? group.rejection : "";
+    // The plan may end before the operator gets to a pod, but the operator may get further.
+    if (group.pod->spec_differs) {
+      ProcessGroup next = group;
+      next.pod = templated_pod(list.desired, list.snapshot.name, group);
+      next.pod->node = group.pod->node;
+      next.processes.clear();
+      reason = PodEnvironment(list.snapshot, list.desired, next, &world.injected_variables)
+                   .rejection(list.desired);
+    }
+    if (!reason.empty()) by_reason[reason].push_back(group.id);
+  }
+  for (const auto& [reason, ids] : by_reason) {
+    list.warn(
+        "variable-missing",
+        fmt::format("No process starts in a new or restarted pod of {}: {}.", listed(ids), reason));
+  }
+  return !by_reason.empty();
+}
+
+/// The real scheduler may choose other nodes than the model did.
+void warn_of_node_labels(WarningList& list) {
+  const World& world = list.simulation.world;
+  PerClass<bool> is_seen{};
+  for (const Member& group : world.groups) {
+    const ProcessClass c = group.process_class;
+    if (!group.pod || !group.was_touched || std::exchange(is_seen[index(c)], true)) continue;
+    const PodEnvironment environment(list.snapshot, list.desired, group);
+    for (const std::string& variable : configured_variables(list.desired, c)) {
+      const StartValue value = environment.substitute(variable);
+      if (!value.is_known() || !value.is_node_label()) continue;
+      if (const std::string node = node_without(world, group, variable); !node.empty()) {
+        return list.add("variable-missing", plan::Severity::Warning,
+                        fmt::format("A new {} pod may be scheduled on {}, which lacks the label "
+                                    "behind {}. It would start no process. Label the node, or keep "
+                                    "the pods off it.",
+                                    name(c), node, variable));
+      }
+    }
+  }
+}
+
+/// The sidecar leaves a variable that it was not told of in the command line. Returns whether it
+/// warned.
+bool warn_of_substitution(WarningList& list, ProcessClass c) {
+  const auto unlisted = [c](const ClusterSpec& spec) {
+    return filtered(configured_variables(spec, c), [&](const std::string& variable) {
+      return spec.image_type == ImageType::Split && !is_sidecar_default(variable) &&
+             !contains(spec.sidecar_variables, variable);
+    });
+  };
+  for (const std::string& variable : unlisted(list.desired)) {
+    if (!list.snapshot.groups.empty() && contains(unlisted(list.snapshot.spec), variable)) continue;
+    list.warn("variable-unlisted",
+              fmt::format("sidecarVariables does not list {0}, so every process gets the text "
+                          "\"${0}\" as its value. {1}",
+                          variable,
+                          variable.starts_with("NODE_LABEL_")
+                              ? "Only the unified image reads the labels of its node."
+                              : "List it, and set it for the init container and the sidecar."));
+    return true;
+  }
+  return false;
+}
+
+/// The operator drops processes with another dcid from the status before it compares command lines.
+void warn_of_data_center(WarningList& list) {
+  const std::string& wanted = list.desired.data_center;
+  if (wanted.empty() || wanted == list.snapshot.spec.data_center) return;
+  const auto is_elsewhere = [&](const Process& process) { return process.data_center != wanted; };
+  const auto lost = std::ranges::count_if(list.snapshot.groups, [&](const ProcessGroup& group) {
+    return std::ranges::any_of(group.processes, is_elsewhere);
+  });
+  if (lost == 0) return;
+  list.warn(
+      "data-center-change",
+      fmt::format("The operator ignores processes whose dcid is not {0}, so it does not "
+                  "restart the {1} running process groups as the steps show. Once one of them "
+                  "restarts, the others count as missing. First add locality_dcid={0} to "
+                  "customParameters with dataCenter unset, then set dataCenter.",
+                  wanted, lost));
+}
+
+void warn_of_limits(WarningList& list, ProcessClass c) {
+  const auto& fields = list.desired.of(c).pod.fields;
+  if (fields == list.snapshot.spec.of(c).pod.fields && !list.snapshot.groups.empty()) return;
+  constexpr std::string_view kLimits = ".resources.limits.";
+  for (const auto& [path, value] : fields) {
+    const std::size_t at = path.find(kLimits);
+    if (at == std::string::npos) continue;
+    const std::string asked =
+        lookup(fields, std::string(path).replace(at, kLimits.size(), ".resources.requests."));
+    const auto limit = kube::parse_quantity(value);
+    const auto request = kube::parse_quantity(asked);
+    const bool is_memory = path.ends_with(".memory");
+    const bool is_tiny =
+        limit && limit->milli > 0 &&
+        (is_memory ? limit->value() < (16 << 20) : path.ends_with(".cpu") && limit->milli < 20);
+    if (is_tiny && (list.snapshot.groups.empty() ||
+                    value != lookup(list.snapshot.spec.of(c).pod.fields, path))) {
+      list.add("tiny-limit", is_memory ? plan::Severity::Danger : plan::Severity::Warning,
+               fmt::format("{} of the {} pods is only {}. Check its unit.", path, name(c), value));
+    }
+    if (!limit || !request || *limit >= *request) continue;
+    list.warn("limit-below-request",
+              fmt::format("Kubernetes rejects the {} pods, because {} is {} and the request is {}.",
+                          name(c), path, value, asked));
+  }
+}
+
+/// The sizes of one pod of a class, in bytes.
+struct Memory {
+  std::int64_t limit = 0;    ///< of the container; 0 if it has none
+  std::int64_t allowed = 0;  ///< what `memory` allows all servers together; 0 if it is not set
+  std::int64_t caches = 0;   ///< what the caches of all servers hold when they are full
+  int servers = 1;
+
+  Memory(const ClusterSpec& spec, ProcessClass c) : servers(spec.density(c)) {
+    const operators::Configuration settings = server_settings(spec, c);
+    const auto of_all = [&](std::string_view name) {
+      // Larger values would overflow, and no container has that much memory.
+      constexpr std::int64_t kLargest = std::int64_t{1} << 56;
+      return servers * std::clamp(operators::size_of(settings, name).value_or(0), {}, kLargest);
+    };
+    const auto quantity = kube::parse_quantity(
+        lookup(spec.of(c).pod.fields, "containers[foundationdb].resources.limits.memory"));
+    limit = quantity ? quantity->value() : 0;
+    if (settings.settings.find("memory") != nullptr) allowed = of_all("memory");
+    const std::string engine = c == ProcessClass::Storage ? spec.database.storage_engine : "";
+    const std::string_view cache = engine.find("rocksdb") != std::string::npos
+                                       ? "knob_rocksdb_block_cache_size"
+                                   : engine.starts_with("memory") ? "storage_memory"
+                                                                  : "cache_memory";
+    // A test cluster never fills the default cache, and low-memory reports its small pods.
+    const auto is_cache = [&](const doc::Tree::Entry& entry) {
+      std::string key = entry.first;
+      std::ranges::replace(key, '-', '_');
+      return key == cache;
+    };
+    if (is_stateful(c) && std::ranges::any_of(settings.settings.entries(), is_cache))
+      caches = of_all(cache);
+  }
+
+  [[nodiscard]] std::int64_t per_server() const {
+    return (limit == 0 || allowed == 0 ? limit + allowed : std::min(limit, allowed)) / servers;
+  }
+  [[nodiscard]] double share(std::int64_t Memory::*bytes) const {
+    return limit == 0 ? 0 : static_cast<double>(this->*bytes) / static_cast<double>(limit);
+  }
+};
+
+void warn_of_memory(WarningList& list, ProcessClass c) {
+  const Memory before(list.snapshot.spec, c);
+  const Memory after(list.desired, c);
+  const bool is_new = list.snapshot.groups.empty();
+  const auto grows = [&](std::int64_t Memory::*bytes) {
+    return is_new || after.share(bytes) > before.share(bytes);
+  };
+  const auto sizes = [&](std::int64_t bytes) {
+    return fmt::format("{} for {}, but the container's limit is {}", size_text(bytes),
+                       counted(std::int64_t{after.servers}, "server"), size_text(after.limit));
+  };
+  if (after.share(&Memory::caches) >= 1 && grows(&Memory::caches)) {
+    list.add("low-memory", plan::Severity::Danger,
+             fmt::format("The caches of each {} pod hold {}. The kernel kills the container when "
+                         "they fill.",
+                         name(c), sizes(after.caches)));
+  } else if (after.share(&Memory::allowed) > 1 && grows(&Memory::allowed)) {
+    list.add("low-memory", plan::Severity::Warning,
+             fmt::format("The parameter memory allows each {} pod {}. The kernel kills the "
+                         "container before fdbserver reaches its own limit.",
+                         name(c), sizes(after.allowed)));
+  }
+  const std::int64_t bytes = after.per_server();
+  if ((c != ProcessClass::Storage && c != ProcessClass::Log) || bytes == 0 ||
+      bytes >= 4'000'000'000 || (!is_new && bytes == before.per_server()))
+    return;
+  list.add(
+      "low-memory", plan::Severity::Warning,
+      fmt::format("Each {} process is limited to {} MiB of memory, but FoundationDB needs 4 GB.",
+                  name(c), bytes >> 20));
+}
+
+}  // namespace
+
+void warn_of_servers(WarningList& list) {
+  if (list.simulation.ending == Ending::Skipped) return;
+  for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
+    if (list.simulation.world.wanted[index(c)] <= 0) continue;
+    warn_of_locality(list, c);
+    warn_of_limits(list, c);
+  }
+  if (!warn_of_rejections(list)) warn_of_node_labels(list);
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (list.simulation.world.wanted[i] > 0 && warn_of_substitution(list, class_at(i))) break;
+  }
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (list.simulation.world.wanted[i] > 0) warn_of_memory(list, class_at(i));
+  }
+  warn_of_data_center(list);
+}
+
+namespace {
+
+/// The connected clients that have no library with the protocol of a version. The operator assumes
+/// that a newer library implies the older ones, but a library speaks only its own protocol.
+///
+/// The status counts all clients of each library and lists only a sample of them. A client can have
+/// several libraries of one protocol, so the counts give a range.
+class ClientCensus {
+ public:
+  ClientCensus(const World& world, const Version& target) {
+    const Clients& clients = world.db.connected;
+    std::int64_t all = clients.count;
+    std::int64_t having_at_most = 0;
+    std::int64_t having_at_least = 0;
+    std::int64_t with_older = 0;  // whose newest library is older than the target
+    std::set<Client> having;
+    std::set<Client> listed_clients;
+    bool lists_all_having = true;
+    for (const ClientLibrary& library : clients.libraries) {
+      all = std::max(all, library.count);
+      listed_clients.insert(library.sample.begin(), library.sample.end());
+      if (is_protocol_compatible(library.version, target)) {
+        having.insert(library.sample.begin(), library.sample.end());
+        having_at_most += library.count;
+        having_at_least = std::max({having_at_least, library.count, library.newest_count});
+        lists_all_having = lists_all_having && std::ssize(library.sample) >= library.count;
+      } else if (library.version < target) {
+        with_older += library.newest_count;
+        named_.insert(library.newest_sample.begin(), library.newest_sample.end());
+      }
+    }
+    having_at_least = std::max<std::int64_t>(having_at_least, std::ssize(having));
+    if (lists_all_having) {
+      having_at_most = having_at_least;
+      named_.merge(listed_clients);
+    }
+    std::erase_if(named_, [&](const Client& client) { return having.contains(client); });
+    at_least_ = std::max<std::int64_t>({all - having_at_most, with_older, std::ssize(named_)});
+    at_most_ = std::max(at_least_, all - having_at_least);
+    // These get their new library with the pods, the operator's image or the FoundationDBBackup.
+    const auto others = static_cast<std::int64_t>(std::erase_if(named_, [&](const Client& client) {
+      return !pod_of_client(world, client).empty() || is_backup_agent(world, client) ||
+             contains(Automation{}.ignored_log_groups, client.second);
+    }));
+    at_least_ -= others;
+    at_most_ -= others;
+  }
+
+  [[nodiscard]] std::int64_t at_least() const { return at_least_; }
+  [[nodiscard]] std::int64_t at_most() const { return at_most_; }
+  [[nodiscard]] const std::set<Client>& named() const { return named_; }
+
+ private:
+  std::set<Client> named_;
+  std::int64_t at_least_ = 0;
+  std::int64_t at_most_ = 0;
+};
+
+void warn_of_client_libraries(WarningList& list, const std::vector<int>& restarts) {
+  const World& start = list.start();
+  const Version& target = list.desired.version;
+  const std::string protocol = fmt::format("{}.{}", target.major, target.minor);
+  const ClientCensus census(start, target);
+  if (census.at_most() == 0) return;
+  if (census.at_least() == 0) {
+    return list.warn(
+        "clients-sampled",
+        fmt::format("Up to {} may have no library for {}: the clients use several patch releases "
+                    "of it, and the status lists only a sample of each.",
+                    counted(census.at_most(), "connected client"), protocol),
+        restarts);
+  }
+  const bool is_check_skipped =
+      list.desired.ignore_upgradability ||
+      std::ranges::any_of(census.named(), [&](const Client& one) {
+        return contains(list.desired.automation.ignored_log_groups, one.second);
+      });
+  const auto names =
+      mapped(census.named(), [&](const Client& one) { return client_text(start, one); });
+  list.warn(
+      "clients-cut-off",
+      fmt::format(
+          "{}{} {} no library for {} and will lose access{}{}. {} Add the library to them first.",
+          census.at_least() < census.at_most() ? "At least " : "",
+          counted(census.at_least(), "connected client"), census.at_least() == 1 ? "has" : "have",
+          protocol,
+          names.empty()                           ? ""
+          : std::ssize(names) < census.at_least() ? ", including "
+                                                  : ": ",
+          listed(names),
+          is_check_skipped ? "The spec tells the operator not to wait for them."
+                           : "The operator's own check misses them."),
+      restarts);
+}
+
+/// An agent is linked with one version, and the operator does not wait for it: it connects as an
+/// internal client, which the status omits from its list of clients.
+void warn_of_backup_agents(WarningList& list, const std::vector<int>& restarts) {
+  const auto agents = filtered(list.snapshot.database.backups.agents, [&](const BackupAgent& one) {
+    return !is_protocol_compatible(one.version, list.desired.version);
+  });
+  if (agents.empty()) return;
+  list.warn("backup-agents",
+            fmt::format("{} cannot connect after the restart, so backups stop. Right after it, set "
+                        "spec.version of the FoundationDBBackup to {}.",
+                        counted(agents.size(), "backup agent"), to_string(list.desired.version)),
+            restarts);
+}
+
+/// Before 7.3, a storage server keeps each tenant on disk under its name. From 7.3 on, it reads
+/// that key as an ID of 8 bytes when it starts, and asserts the length.
+void warn_of_tenants(WarningList& list, const std::vector<int>& restarts) {
+  constexpr Version kTenantsById{7, 3, 0};
+  const std::string& mode = list.snapshot.database.tenant_mode;
+  if (mode.empty() || mode == "disabled" || list.snapshot.status.running_version >= kTenantsById ||
+      list.desired.version < kTenantsById)
+    return;
+  list.warn("tenants-unreadable",
+            fmt::format("tenant_mode is {}. If any tenant exists, the storage servers of {} crash "
+                        "when they start. Copy the data out of the tenants, delete them, and run "
+                        "configure tenant_mode=disabled before the upgrade.",
+                        mode, to_string(list.desired.version)),
+            restarts);
+}
+
+}  // namespace
+
+void warn_of_upgrade(WarningList& list) {
+  const auto restarts = list.steps_of(Action::KillProcesses);
+  const Version& running = list.snapshot.status.running_version;
+  if (restarts.empty() || !running.is_known() ||
+      is_protocol_compatible(running, list.desired.version))
+    return;
+  if (!list.snapshot.database.is_given) {
+    return list.warn("clients-unchecked",
+                     fmt::format("Clients without a library for {} lose access. Give --status to "
+                                 "check the connected clients.",
+                                 to_string(list.desired.version)),
+                     restarts);
+  }
+  warn_of_client_libraries(list, restarts);
+  warn_of_backup_agents(list, restarts);
+  warn_of_tenants(list, restarts);
+}
+
+// Settings that cost much, or that keep the operator from finishing.
+
+namespace {
+
+/// Pods that are made with orders not to run: the plan takes them as running.
+void tell_buggified(WarningList& list) {
+  const auto tell = [&list](const std::vector<std::string>& names, std::string_view field,
+                            std::string_view what) {
+    const auto steps = list.steps_with([&](const TraceStep& step) {
+      const auto is_target = [&](const auto& id) {
+        return id == "*" || contains(step.targets, id);
+      };
+      return step.action == Action::CreatePod && std::ranges::any_of(names, is_target);
+    });
+    list.add_for(steps, "buggify", plan::Severity::Note,
+                 fmt::format("buggify.{} lists {}, so {}. The plan treats the pods as running",
+                             field, fmt::join(names, ", "), what));
+  };
+  tell(list.desired.buggify.no_schedule, "noSchedule", "the pods stay Pending");
+  tell(list.desired.buggify.crash_loop, "crashLoop", "the pods crash repeatedly");
+}
+
+void warn_of_engine_change(WarningList& list, const DatabaseConfiguration& live,
+                           DatabaseConfiguration wanted) {
+  // The settings that the spec leaves out stay as they are.
+  wanted.knobs.insert(live.knobs.begin(), live.knobs.end());
+  const std::string type = migration_type(live, wanted);
+  const bool changes = !is_same_engine(live.storage_engine, wanted.storage_engine);
+  if (changes) {
+    list.warn("engine-change",
+              type == "gradual"
+                  ? "The storage engine changes. The perpetual storage wiggle converts the servers "
+                    "one at a time, long after the plan has ended."
+                  : "The storage engine changes, so all data is rewritten.");
+  }
+  if (changes && type == "gradual" && !has_wiggle(wanted)) {
+    list.warn("engine-stays",
+              "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
+  }
+  if (changes && type == "aggressive") {
+    list.warn_for(list.steps_of(Action::ConfigureDatabase), "engine-aggressive",
+                  "With storage_migration_type aggressive, each storage process runs an old and a "
+                  "new store at the same time, and can run out of memory. Prefer gradual, with "
+                  "perpetual_storage_wiggle=1.");
+  }
+  const std::string engine = final_engine(wanted);
+  const bool converts = !is_same_engine(final_engine(live), engine);
+  if (converts && (!changes || engine != wanted.storage_engine)) {
+    list.warn(
+        "wiggle-engine",
+        fmt::format("The perpetual storage wiggle rewrites the data with the engine {}, one "
+                    "server at a time, long after the plan has ended.{}",
+                    engine, engine.starts_with("memory") ? " It must then fit in memory." : ""));
+  }
+  const World& end = list.simulation.world;
+  if (list.simulation.steps.empty() || list.simulation.ending == Ending::Blocked ||
+      type == "aggressive")
+    return;
+  const bool is_needed =
+      converts || !has_wiggle(live) || unconverted_servers(wanted, workers_of(end)) > 0;
+  const std::string obstacle = is_needed ? wiggle_obstacle(end) : "";
+  if (!obstacle.empty() && (converts || wiggle_obstacle(list.start()).empty()))
+    list.warn("wiggle-paused", "The storage wiggle converts no server: " + obstacle + ".");
+}
+
+}  // namespace
+
+void warn_of_configuration(WarningList& list) {
+  const auto& live = list.snapshot.database.configuration;
+  const DatabaseConfiguration wanted = normalised_configuration(list.desired);
+  if (const std::string reported = reported_engine(wanted.storage_engine, list.desired.version);
+      wanted.storage_engine.starts_with("memory") && reported != wanted.storage_engine) {
+    list.warn(
+        "engine-name",
+        fmt::format(
+            "FoundationDB {} reports the storage engine as {}, but the operator expects {}. "
+            "The database works, but the operator may never report the cluster as reconciled.",
+            to_string(list.desired.version), reported, wanted.storage_engine));
+  }
+  if (live) warn_of_engine_change(list, *live, wanted);
+  for (const TraceStep& step : list.simulation.steps) {
+    if (step.unserved.empty() || step.action != Action::ConfigureDatabase) continue;
+    list.warn(
+        "redundancy-unserved",
+        step.unserved +
+            ". The database becomes unavailable. First add the zones or data halls (dataHall, "
+            "or locality_data_hall in customParameters) and wait until all processes report "
+            "them. Then change redundancy_mode in a second edit.",
+        {list.number_of(step)});
+  }
+  if (!list.desired.automation.configure_database || !list.desired.automation.kill_processes) {
+    list.warn("config-disabled",
+              "configureDatabase or killProcesses is false, so the operator skips those steps.");
+  }
+  if (list.desired.automation.replacements.is_default) {
+    list.warn("auto-replace-default",
+              "automationOptions.replacements.enabled is not set, so the operator replaces "
+              "failed process groups.");
+  }
+  if (!list.desired.buggify.block_removal.empty())
+    list.warn("block-removal", fmt::format("buggify.blockRemoval prevents the removal of {}",
+                                           fmt::join(list.desired.buggify.block_removal, ", ")));
+  if (const auto& ignored = list.desired.buggify.ignore_during_restart; !ignored.empty()) {
+    list.add_for(
+        list.steps_of(Action::KillProcesses), "buggify", plan::Severity::Warning,
+        fmt::format("buggify.ignoreDuringRestart skips {}, so the old command line stays in use",
+                    fmt::join(ignored, ", ")));
+  }
+  const Version& running = list.snapshot.status.running_version;
+  if (list.desired.ignore_upgradability && list.desired.version < running && running.is_known() &&
+      !is_protocol_compatible(list.desired.version, running)) {
+    list.warn("downgrade",
+              fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
+                          "version may be unable to read the files of the newer one.",
+                          to_string(running), to_string(list.desired.version)));
+  }
+  tell_buggified(list);
+  for (const TraceStep& step : list.simulation.steps) {
+    if (is_block(step, "client-versions") || is_block(step, "downgrade"))
+      list.add(step.gate, plan::Severity::Danger, step.observed);
+    if (is_block(step, "isolated"))
+      list.warn("isolated", fmt::format("{}: {}", fmt::join(step.targets, ", "), step.observed));
+  }
+}
+
+}  // namespace ballast::fdb

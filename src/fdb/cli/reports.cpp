@@ -1,0 +1,418 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The output of `analyze`, `drain`, `fix-addresses` and `groups`.
+#include "ballast/fdb/cli/reports.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/kube/object.hpp"
+#include "fdb/cli/present.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+constexpr std::size_t kTold = 8;  ///< of a list, to stay on one screen; --json has all
+
+std::string line(std::string_view word, std::string_view text) {
+  return fmt::format("  {:<13} {}\n", word, visible(text));
+}
+
+std::string listed(const std::vector<std::string>& texts) {
+  if (texts.empty()) return "none";
+  const std::string text = joined(std::span(texts).first(std::min(kTold, texts.size())), "; ");
+  return texts.size() > kTold ? fmt::format("{} and {} more", text, texts.size() - kTold) : text;
+}
+
+std::string exclusion_text(const RunningExclusion& exclusion) {
+  std::string text = exclusion.id + ": ";
+  const std::string left =
+      exclusion.bytes_left ? size_text(*exclusion.bytes_left) : "an unknown amount of data";
+  text += exclusion.is_complete ? "complete" : left + " left";
+  return exclusion.is_marked ? text : text + ", not marked for removal";
+}
+
+std::string terminating_text(const TerminatingResource& resource) {
+  std::string text = resource.id + ": " + resource.what;
+  if (resource.since) text += " since " + kube::format_time(*resource.since);
+  return resource.is_stuck ? text + ", stuck" : text;
+}
+
+std::string reconciled_text(const Analysis& analysis) {
+  if (!analysis.blocked.empty()) return "no, blocked: " + listed(analysis.blocked);
+  if (analysis.steps > 0) {
+    const std::string left = analysis.left.empty() ? "" : ": " + listed(analysis.left);
+    return fmt::format("no, {} left (hfdb plan shows them){}", counted(analysis.steps, "step"),
+                       left);
+  }
+  return analysis.left.empty() ? "yes" : "no: " + listed(analysis.left);
+}
+
+std::string_view health_text(const Analysis& analysis, const Cluster& cluster) {
+  if (!analysis.is_available) return "the database is unavailable";
+  if (!analysis.is_well() || !cluster.disagreements.empty()) return "needs attention";
+  if (!analysis.is_known) return "reconciled, but the database was not checked";
+  if (!cluster.database.coordinators_given)
+    return "reconciled, but the coordinators were not checked";
+  return cluster.given.pods ? "healthy" : "reconciled, but the pods were not checked";
+}
+
+std::string database_lines(const Analysis& analysis) {
+  if (!analysis.is_known) {
+    const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
+    return line("database", problem.empty() ? "unknown (no database status was given)"
+                                            : problem + ", as the operator last reported");
+  }
+  std::string available = analysis.is_available ? "yes" : "NO";
+  if (!analysis.primary.empty()) available += ", primary data center " + analysis.primary;
+  std::string text = line("available", available);
+  text += line("replication", analysis.replication.empty() ? "full" : analysis.replication);
+  std::string coordinators = fmt::format("{} of {} reachable", analysis.coordinators_reachable,
+                                         analysis.coordinators_total);
+  if (!analysis.coordinators.empty()) coordinators += "; " + analysis.coordinators;
+  return text + line("coordinators", coordinators);
+}
+
+std::string class_table(const Analysis& analysis) {
+  using Align = TextTable::Align;
+  std::vector<std::vector<std::string>> rows;
+  for (const ClassHealth& row : analysis.classes) {
+    rows.push_back({std::string(name(row.process_class)), std::to_string(row.wanted),
+                    std::to_string(row.groups), std::to_string(row.unhealthy),
+                    std::to_string(row.leaving), std::to_string(row.zones),
+                    row.stored_bytes ? size_text(*row.stored_bytes) : "-"});
+  }
+  const TextTable table{{{"class", Align::Left},
+                         {"desired", Align::Right},
+                         {"groups", Align::Right},
+                         {"unhealthy", Align::Right},
+                         {"leaving", Align::Right},
+                         {"zones", Align::Right},
+                         {"stored", Align::Right}},
+                        rows};
+  return table.render(" ");
+}
+
+}  // namespace
+
+std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
+  std::string text = fmt::format("{}/{} at {}: {}\n", cluster.name_space, cluster.name,
+                                 kube::format_time(cluster.now), health_text(analysis, cluster));
+  text += database_lines(analysis);
+  for (const Remark& problem : analysis.problems) text += line("problem", problem.text);
+  for (const Remark& remark : cluster.disagreements) {
+    if (!contains(analysis.problems, remark.code, &Remark::code))
+      text += line("problem", remark.text);
+  }
+  text += line("reconciled", reconciled_text(analysis));
+  text += line("unhealthy", listed(analysis.unhealthy));
+  text += line("terminating", listed(mapped(analysis.terminating, &terminating_text)));
+  text += line("exclusions", listed(mapped(analysis.exclusions, &exclusion_text)));
+  if (!analysis.maintenance_zone.empty())
+    text += line("maintenance", "zone " + analysis.maintenance_zone);
+  return text + "\n" + class_table(analysis);
+}
+
+report::Document analysis_document(const Analysis& analysis, const Cluster& cluster) {
+  report::Document document;
+  document.tool = "hfdb";
+  document.options.set("subcommand", "analyze");
+  document.summary.set("name", cluster.name)
+      .set("namespace", cluster.name_space)
+      .set("is_well", analysis.is_well())
+      .set("is_reconciled",
+           analysis.left.empty() && analysis.steps == 0 && analysis.blocked.empty())
+      .set("steps_left", analysis.steps);
+  if (analysis.is_known) {
+    document.summary.set("is_available", analysis.is_available)
+        .set("is_fully_replicated", analysis.replication.empty())
+        .set("coordinators_reachable", analysis.coordinators_reachable)
+        .set("coordinators", analysis.coordinators_total);
+  }
+  const auto find = [&](Severity severity, const char* code, const std::string& text) {
+    if (!text.empty()) document.findings.push_back({severity, code, text});
+  };
+  if (!analysis.is_available) find(Severity::Error, "unavailable", "the database is not available");
+  find(Severity::Error, "replication", analysis.replication);
+  find(Severity::Warning, "coordinators", analysis.coordinators);
+  for (const Remark& one : analysis.problems) find(Severity::Warning, one.code.c_str(), one.text);
+  for (const std::string& text : analysis.blocked) find(Severity::Error, "blocked", text);
+  for (const std::string& text : analysis.left) find(Severity::Warning, "not-reconciled", text);
+  for (const std::string& text : analysis.unhealthy) find(Severity::Warning, "unhealthy", text);
+  if (!analysis.maintenance_zone.empty())
+    find(Severity::Note, "maintenance", "zone " + analysis.maintenance_zone);
+  if (!analysis.is_well() && !contains(document.findings, Severity::Warning, &Finding::severity) &&
+      !contains(document.findings, Severity::Error, &Finding::severity)) {
+    find(Severity::Warning, "not-reconciled",
+         "operator steps, an exclusion, a deletion or a maintenance are in progress");
+  }
+  if (!analysis.is_known || !cluster.database.coordinators_given)
+    find(Severity::Note, "database-assumed",
+         analysis.is_known ? "the status does not list the coordinators"
+                           : "the database's own status was not checked");
+  if (!cluster.given.pods) find(Severity::Note, "pods-assumed", "the pods were not checked");
+  report::DataTable classes{
+      "classes",
+      {"class", "wanted", "groups", "unhealthy", "leaving", "zones", "stored_bytes"},
+      {}};
+  for (const ClassHealth& row : analysis.classes) {
+    classes.rows.push_back({std::string(name(row.process_class)), row.wanted, row.groups,
+                            row.unhealthy, row.leaving, row.zones,
+                            value_or_null(row.stored_bytes)});
+  }
+  report::DataTable exclusions{"exclusions", {"id", "is_marked", "is_complete", "left_bytes"}, {}};
+  for (const RunningExclusion& row : analysis.exclusions) {
+    exclusions.rows.push_back(
+        {row.id, row.is_marked, row.is_complete, value_or_null(row.bytes_left)});
+  }
+  report::DataTable terminating{"terminating", {"id", "what", "since", "is_stuck"}, {}};
+  for (const TerminatingResource& row : analysis.terminating) {
+    terminating.rows.push_back({row.id, row.what,
+                                row.since ? Value(kube::format_time(*row.since)) : Value(),
+                                row.is_stuck});
+  }
+  document.tables = {std::move(classes), std::move(exclusions), std::move(terminating)};
+  return document;
+}
+
+namespace {
+
+std::string step_text(const std::optional<int>& step, bool is_done) {
+  if (step) return fmt::format("step {}", *step);
+  return is_done ? "already" : "never";
+}
+
+}  // namespace
+
+std::string drain_to_text(const Drain& drain) {
+  using Align = TextTable::Align;
+  std::vector<std::vector<std::string>> rows;
+  for (const DrainedGroup& group : drain.groups) {
+    const bool holds_data = group.process_class == ProcessClass::Storage;
+    rows.push_back({group.id, std::string(name(group.process_class)),
+                    group.zone.empty() ? "?" : visible(group.zone),
+                    holds_data ? group.stored_bytes ? size_text(*group.stored_bytes) : "?" : "-",
+                    step_text(group.excluded_at, group.is_leaving_already),
+                    step_text(group.removed_at, false)});
+  }
+  const TextTable table{{{"group", Align::Left},
+                         {"class", Align::Left},
+                         {"zone", Align::Left},
+                         {"data", Align::Right},
+                         {"excluded", Align::Left},
+                         {"removed", Align::Left}},
+                        rows};
+  return without_trailing_blanks(table.render(" "));
+}
+
+std::vector<plan::CodedText> drain_notes(const Drain& drain) {
+  if (drain.weak_moments.empty()) {
+    return {
+        {"fault-tolerance",
+         fmt::format(
+             "the fault tolerance ({}) is kept, because data moves away before each pod is deleted",
+             counted(std::int64_t{drain.fault_tolerance}, "zone"))}};
+  }
+  std::vector<plan::CodedText> notes;
+  for (const WeakMoment& moment : drain.weak_moments) {
+    const std::string when =
+        moment.step == 0 ? "before the first step" : fmt::format("after step {}", moment.step);
+    notes.push_back(
+        {"weak-moment",
+         fmt::format("{}: {} down while still holding data ({} zone{}); {}", when,
+                     fmt::join(moment.groups, ", "), moment.zones, moment.zones == 1 ? "" : "s",
+                     moment.more_may_fail < 0
+                         ? std::string("the fault tolerance is exceeded")
+                         : fmt::format("further zones that may fail: {}", moment.more_may_fail))});
+  }
+  return notes;
+}
+
+namespace {
+
+constexpr std::size_t kCommandsTold = 4;  ///< commands of a step; the form shell has all
+
+std::string coordinator_text(const FixedCoordinator& row) {
+  if (row.group.empty())
+    return row.before + " does not belong to this cluster and is left unchanged";
+  if (row.before == row.after)
+    return fmt::format("{} is still the address of {}", row.before, row.group);
+  return fmt::format("{} belonged to {}, whose address is now {}", row.before, row.group,
+                     row.after);
+}
+
+}  // namespace
+
+std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::string& obstacle) {
+  std::string text = fmt::format("current  {}\n", fixed.before);
+  if (!obstacle.empty()) {
+    text += "New addresses cannot repair this cluster. " + obstacle + "\n";
+  } else if (!fixed.changes()) {
+    text +=
+        "The connection string already has the address of every coordinator. Nothing needs to "
+        "change.\n";
+  } else {
+    text += fmt::format("new      {}\n", fixed.after);
+  }
+  text += "\ncoordinators\n";
+  for (const FixedCoordinator& row : fixed.coordinators)
+    text += "  " + coordinator_text(row) + "\n";
+  int number = 0;
+  for (const plan::Remedy& step : fixed.steps) {
+    text += fmt::format("\n{}. {}\n", ++number, step.text);
+    for (std::size_t i = 0; i < step.commands.size() && i < kCommandsTold; ++i)
+      text += "   " + step.commands[i] + "\n";
+    if (step.commands.size() > kCommandsTold) {
+      text += fmt::format("   and the same for {} more pods (--format shell prints all commands)\n",
+                          step.commands.size() - kCommandsTold);
+    }
+  }
+  return text;
+}
+
+std::string fixed_addresses_to_shell(const FixedAddresses& fixed, const std::string& obstacle) {
+  std::string text = "#!/bin/sh\n";
+  if (!obstacle.empty())
+    return fmt::format("{}echo {} >&2\nexit 1\n", text, shell_quoted(obstacle));
+  if (!fixed.changes()) return text + "echo 'nothing to do'\n";
+  text += "# from " + fixed.before + "\n# to   " + fixed.after + "\nset -e\n";
+  for (const plan::Remedy& step : fixed.steps) {
+    text += "\n# " + step.text + "\n";
+    for (const std::string& command : step.commands) text += command + "\n";
+  }
+  return text;
+}
+
+report::Document fixed_addresses_document(const FixedAddresses& fixed,
+                                          const std::string& obstacle) {
+  report::Document document;
+  document.tool = "hfdb";
+  document.options.set("subcommand", "fix-addresses");
+  document.summary.set("connection_string", fixed.before)
+      .set("connection_string_to_set", fixed.after)
+      .set("changes", fixed.changes());
+  if (!obstacle.empty()) document.findings.push_back({Severity::Error, "not-repairable", obstacle});
+  report::DataTable coordinators{"coordinators", {"before", "group", "after"}, {}};
+  for (const FixedCoordinator& row : fixed.coordinators) {
+    coordinators.rows.push_back(
+        {row.before, row.group.empty() ? Value() : Value(row.group), row.after});
+  }
+  report::DataTable commands{"commands", {"step", "text", "command"}, {}};
+  for (std::size_t i = 0; i < fixed.steps.size(); ++i) {
+    for (const std::string& command : fixed.steps[i].commands)
+      commands.rows.push_back({i + 1, fixed.steps[i].text, command});
+  }
+  document.tables = {std::move(coordinators), std::move(commands)};
+  return document;
+}
+
+namespace {
+
+using Cells = std::vector<std::string>;
+
+std::string or_dash(const std::string& text) { return text.empty() ? "-" : visible(text); }
+
+std::string time_text(const std::optional<Time>& time) {
+  return time ? kube::format_time(*time) : "-";
+}
+
+std::string conditions_text(const GroupRow& row) {
+  return or_dash(joined(row.conditions, ", ", [](const auto& entry) {
+    return fmt::format("{} since {}", name(entry.first), kube::format_time(entry.second));
+  }));
+}
+
+Cells cells_of(const GroupRow& row) {
+  const std::string excluded =
+      row.exclusion_skipped && !row.excluded ? "skipped" : time_text(row.excluded);
+  return {row.id,
+          std::string(name(row.process_class)),
+          or_dash(row.domain),
+          or_dash(fmt::format("{}", fmt::join(row.addresses, ","))),
+          fmt::format("{}/{}", row.reporting, row.expected),
+          row.stored_bytes ? size_text(*row.stored_bytes) : "-",
+          row.marked && row.time_unknown ? "time unknown" : time_text(row.marked),
+          excluded,
+          conditions_text(row),
+          or_dash(fmt::format("{}", fmt::join(row.flags, ",")))};
+}
+
+std::string table_text(const GroupTable& table) {
+  std::vector<Cells> lines{{"ID", "CLASS", "DOMAIN", "ADDRESSES", "PROCESSES", "STORED", "MARKED",
+                            "EXCLUDED", "CONDITIONS", "FLAGS"}};
+  append_all(lines, mapped(table.rows, cells_of));
+  return aligned_columns(lines);
+}
+
+}  // namespace
+
+std::string groups_to_text(const GroupTable& table, const Cluster& cluster) {
+  std::string text =
+      fmt::format("Process groups of {}/{} at {}{}\n", cluster.name_space, cluster.name,
+                  kube::format_time(cluster.now),
+                  table.is_rebuilt ? ", rebuilt from pods, volumes, services and database" : "");
+  text += table.rows.empty() ? "no process groups\n" : table_text(table);
+  if (!table.disagreements.empty()) text += "\nstatus-disagrees\n";
+  for (const Remark& remark : table.disagreements) text += "  " + remark.text + "\n";
+  if (!table.not_recoverable.empty()) text += "\nInformation that cannot be recovered:\n";
+  for (const std::string& line : table.not_recoverable) text += "  " + line + "\n";
+  return text;
+}
+
+namespace {
+
+Value optional_time(const std::optional<Time>& time) {
+  return time ? Value(kube::format_time(*time)) : Value();
+}
+
+ValueList row_of(const GroupRow& row) {
+  Value conditions = value_list(row.conditions, [](const auto& entry) {
+    return ValueMap{{"type", name(entry.first)}, {"since", kube::format_time(entry.second)}};
+  });
+  return {row.id,
+          std::string(name(row.process_class)),
+          row.domain.empty() ? Value() : Value(row.domain),
+          text_list(row.addresses),
+          row.reporting,
+          row.expected,
+          value_or_null(row.stored_bytes),
+          row.marked.has_value(),
+          row.time_unknown ? Value() : optional_time(row.marked),
+          optional_time(row.excluded),
+          row.exclusion_skipped,
+          std::move(conditions),
+          text_list(row.flags)};
+}
+
+}  // namespace
+
+report::Document groups_document(const GroupTable& table, const Cluster& cluster) {
+  report::Document document;
+  document.tool = "hfdb";
+  document.options.set("subcommand", "groups");
+  document.summary.set("name", cluster.name)
+      .set("namespace", cluster.name_space)
+      .set("generation", cluster.generation)
+      .set("groups", table.rows.size())
+      .set("rebuilt", table.is_rebuilt);
+  for (const Remark& remark : table.disagreements)
+    document.findings.push_back({Severity::Warning, remark.code, remark.text});
+  for (const std::string& line : table.not_recoverable)
+    document.findings.push_back({Severity::Note, "not-recoverable", line});
+  report::DataTable groups{
+      "groups",
+      {"id", "class", "domain", "addresses", "processes", "processes_expected", "stored_bytes",
+       "is_marked", "marked", "excluded", "exclusion_skipped", "conditions", "flags"},
+      mapped(table.rows, row_of)};
+  document.tables.push_back(std::move(groups));
+  return document;
+}
+
+}  // namespace ballast::fdb

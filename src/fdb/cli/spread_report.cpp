@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The output of `spread`.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/fdb/cli/reports.hpp"
+#include "ballast/kube/object.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+using doc::Tree;
+
+constexpr std::string_view kKeyLabel = "foundationdb.org/distribution-key";
+constexpr std::string_view kClusterLabel = "foundationdb.org/fdb-cluster-name";
+constexpr std::string_view kClassLabel = "foundationdb.org/fdb-process-class";
+
+using kube::text;
+
+Tree entry(std::string_view key, Tree value) {
+  return Tree::map({{std::string(key), std::move(value)}});
+}
+
+Tree expression(std::string_view key, std::string_view operation, std::string_view value = {}) {
+  Tree node = entry("key", text(key));
+  node.set("operator", text(operation));
+  if (!value.empty()) node.set("values", Tree::list({text(value)}));
+  return node;
+}
+
+/// The pod affinity or anti-affinity that has one term.
+Tree rule(const Spread& spread, Tree selector, bool is_required) {
+  Tree term = Tree::map(
+      {{"topologyKey", text(spread.topology_key)}, {"labelSelector", std::move(selector)}});
+  if (is_required)
+    return entry("requiredDuringSchedulingIgnoredDuringExecution", Tree::list({term}));
+  Tree weighted = Tree::map({{"weight", Tree::integer(1)}, {"podAffinityTerm", std::move(term)}});
+  return entry("preferredDuringSchedulingIgnoredDuringExecution", Tree::list({weighted}));
+}
+
+}  // namespace
+
+Tree spread_affinity(const Spread& spread, const Cluster& cluster, ProcessClass c,
+                     std::string_view key) {
+  Tree labels = entry(kKeyLabel, text(key));
+  labels.set(kClusterLabel, text(cluster.name));
+  Tree together = rule(spread, entry("matchLabels", std::move(labels)), false);
+
+  // Exists: a pod from before the packing has no key and must not repel the new ones.
+  Tree expressions =
+      Tree::list({expression(kKeyLabel, "Exists"), expression(kKeyLabel, "NotIn", key),
+                  expression(kClusterLabel, "In", cluster.name)});
+  if (spread.options.by_class)
+    expressions.items().push_back(expression(kClassLabel, "In", name(c)));
+  Tree apart = rule(spread, entry("matchExpressions", expressions), spread.options.is_required);
+
+  return Tree::map({{"podAffinity", std::move(together)}, {"podAntiAffinity", std::move(apart)}});
+}
+
+// The answer of `hfdb spread` as the report document that all tools share.
+
+namespace {
+
+Value shares_of(const SpreadDomain& domain) {
+  return value_list(domain.shares, [](const SharedHost& share) {
+    return ValueMap{
+        {"host", share.host}, {"with", share.with}, {"groups", text_list(share.groups)}};
+  });
+}
+
+std::vector<report::DataTable> tables_of(const Spread& spread, const Cluster& cluster) {
+  report::DataTable classes{
+      "classes",
+      {"class", "groups", "wanted", "minimum", "maximum", "unbound", "marked", "shrink",
+       "rounds_before_count", "removal_rounds_before", "removal_rounds_after",
+       "recreation_rounds_before", "recreation_rounds_after"},
+      {}};
+  report::DataTable domains{
+      "domains", {"class", "domain", "before", "after", "groups", "hosts", "shares"}, {}};
+  report::DataTable replaced{"replaced", {"class", "id", "from", "reason", "stored_bytes"}, {}};
+  report::DataTable added{"added", {"class", "id", "to"}, {}};
+  // What a pod of each domain that is in use gets.
+  report::DataTable pods{"pods", {"class", "domain", "labels", "zone_id", "affinity"}, {}};
+  for (const SpreadClass& row : spread.classes) {
+    const std::string_view c = name(row.process_class);
+    classes.rows.push_back(
+        {c, row.present(), row.wanted, row.minimum, row.maximum, text_list(row.unbound),
+         text_list(row.marked), row.shrink, row.counts_hosts ? "hosts" : "fault domains",
+         value_or_null(row.removal.before), value_or_null(row.removal.after),
+         value_or_null(row.recreation.before), value_or_null(row.recreation.after)});
+    for (const SpreadDomain& domain : row.domains) {
+      domains.rows.push_back({c, domain.key, domain.before, domain.after, text_list(domain.groups),
+                              spread.hosts_known ? text_list(domain.hosts) : Value(),
+                              spread.hosts_known ? shares_of(domain) : Value()});
+      if (domain.after == 0) continue;
+      pods.rows.push_back(
+          {c, domain.key, ValueMap{{"foundationdb.org/distribution-key", domain.key}}, domain.key,
+           spread_affinity(spread, cluster, row.process_class, domain.key).to_value()});
+    }
+    for (const SpreadVictim& victim : row.victims) {
+      replaced.rows.push_back({c, victim.id, victim.from.empty() ? Value() : Value(victim.from),
+                               code(victim.reason), value_or_null(victim.stored_bytes)});
+    }
+    for (const SpreadNewcomer& newcomer : row.newcomers)
+      added.rows.push_back({c, newcomer.id, newcomer.to});
+  }
+  return {classes, domains, replaced, added, pods};
+}
+
+}  // namespace
+
+report::Document spread_document(const Spread& spread, const Cluster& cluster) {
+  report::Document document;
+  document.tool = "hfdb";
+  document.options.set("subcommand", "spread").set("domains", spread.options.domains);
+  document.options.set("distribution_scope", spread.options.by_class ? "class" : "cluster");
+  document.summary.set("name", cluster.name)
+      .set("namespace", cluster.name_space)
+      .set("generation", cluster.generation);
+  document.summary.set("domains", spread.options.domains)
+      .set("mode", spread.options.is_required ? "required" : "preferred")
+      .set("topology_key", spread.topology_key)
+      .set("wait_between_removals_seconds", spread.wait_between_removals_seconds);
+  document.summary.set("replacements", spread.replacements());
+  if (const auto bytes = spread.bytes()) document.summary.set("bytes", *bytes);
+  for (const SpreadWarning& warning : spread.warnings) {
+    document.findings.push_back(
+        {warning.is_danger ? Severity::Error : Severity::Warning, warning.code, warning.text});
+  }
+  document.tables = tables_of(spread, cluster);
+  return document;
+}
+
+namespace {
+
+/// A class's table and the lines below it.
+class ClassBlock {
+ public:
+  ClassBlock(const Spread& spread, const SpreadClass& row) : spread_(spread), row_(row) {}
+
+  std::string text() {
+    add_head();
+    add_table();
+    for (std::size_t i = 0; i < row_.victims.size();) i = add_victims(i);
+    for (const SpreadNewcomer& newcomer : row_.newcomers) {
+      if (row_.victims.empty())
+        out_ += fmt::format("  add {} to {}: there are fewer than {} groups\n", newcomer.id,
+                            newcomer.to, row_.wanted);
+    }
+    if (row_.shrink > 0)
+      out_ += fmt::format("  remove {} from the fullest domains: there are more than {} groups\n",
+                          row_.shrink, row_.wanted);
+    if (!row_.marked.empty())
+      out_ += fmt::format("  already marked for removal and not counted: {}\n",
+                          fmt::join(row_.marked, ", "));
+    add_rounds();
+    return std::move(out_);
+  }
+
+ private:
+  [[nodiscard]] bool changes() const {
+    return !row_.victims.empty() || !row_.newcomers.empty() || row_.shrink > 0;
+  }
+
+  void add_head() {
+    const std::int64_t present = row_.present();
+    out_ += fmt::format(
+        "{}: {}{} over {}, min {}, max {}, {}\n", name(row_.process_class),
+        counted(present, "group"),
+        present == row_.wanted ? "" : fmt::format(" ({} desired)", row_.wanted),
+        counted(std::int64_t{spread_.options.domains}, "domain"), row_.minimum, row_.maximum,
+        row_.victims.empty() ? "no replacement" : counted(row_.victims.size(), "replacement"));
+  }
+
+  [[nodiscard]] std::string group_list(const std::vector<std::string>& groups,
+                                       std::string_view key) const {
+    std::vector<std::string> parts = mapped(groups, [&](const std::string& id) {
+      return contains(row_.victims, id, &SpreadVictim::id) ? id + " (removed)" : id;
+    });
+    for (const SpreadNewcomer& newcomer : row_.newcomers) {
+      if (newcomer.to == key) parts.push_back(newcomer.id + " (new)");
+    }
+    return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, ", "));
+  }
+
+  [[nodiscard]] std::string host_list(const SpreadDomain& domain) const {
+    if (!spread_.hosts_known) return "unknown";
+    return domain.hosts.empty() ? "-" : fmt::format("{}", fmt::join(domain.hosts, ", "));
+  }
+
+  static std::string remark_of(const SpreadDomain& domain) {
+    std::vector<std::string> parts;
+    if (domain.hosts.size() > 1) parts.emplace_back("several hosts");
+    for (const SharedHost& share : domain.shares)
+      parts.push_back(fmt::format("shares {} with {}", share.host, share.with));
+    return fmt::format("{}", fmt::join(parts, "; "));
+  }
+
+  void add_table() {
+    const auto counts = [](auto before, auto after) {
+      return fmt::format("{:>6}  {:>5}", before, after);
+    };
+    std::vector<std::vector<std::string>> lines{
+        {"domain", counts("before", "after"), "groups", "hosts", ""}};
+    for (const SpreadDomain& domain : row_.domains) {
+      lines.push_back({domain.key, counts(domain.before, domain.after),
+                       group_list(domain.groups, domain.key), host_list(domain),
+                       remark_of(domain)});
+    }
+    if (!row_.unbound.empty()) {
+      lines.push_back(
+          {"unbound", counts(row_.unbound.size(), 0), group_list(row_.unbound, "unbound"), "", ""});
+    }
+    for (std::vector<std::string>& cells : lines) {
+      cells.front().insert(0, "  ");
+      if (!changes()) cells.erase(cells.begin() + 1);
+    }
+    out_ += without_trailing_blanks(aligned_columns(lines));
+  }
+
+  /// One line for victims of the same domain and reason that follow each other; returns the
+  /// position behind them.
+  std::size_t add_victims(std::size_t first) {
+    const SpreadVictim& victim = row_.victims[first];
+    std::vector<std::string> ids;
+    std::optional<std::int64_t> bytes = 0;
+    std::size_t i = first;
+    for (; i < row_.victims.size(); ++i) {
+      const SpreadVictim& next = row_.victims[i];
+      if (next.from != victim.from || next.reason != victim.reason) break;
+      ids.push_back(next.id);
+      bytes =
+          bytes && next.stored_bytes ? std::optional(*bytes + *next.stored_bytes) : std::nullopt;
+    }
+    const std::string from = victim.from.empty() ? "" : " of " + victim.from;
+    const bool holds_data = row_.process_class == ProcessClass::Storage && bytes;
+    const std::string size = holds_data ? fmt::format(" ({})", size_text(*bytes)) : "";
+    out_ += fmt::format("  replace {}{}{}: {} [{}]\n", fmt::join(ids, ", "), from, size,
+                        because(victim), code(victim.reason));
+    return i;
+  }
+
+  [[nodiscard]] std::string because(const SpreadVictim& victim) const {
+    switch (victim.reason) {
+      case PackingReason::Dropped:
+        return fmt::format("only {} domains are desired", spread_.options.domains);
+      case PackingReason::Unbound:
+        return "it has no logical domain, and a group cannot change its domain";
+      case PackingReason::OverMaximum:
+        return fmt::format("the domain has more than the maximum of {}", row_.maximum);
+      case PackingReason::Rebalance:
+        return fmt::format(
+            "another domain would stay below the minimum of {}, so the fullest domain gives up a "
+            "group",
+            row_.minimum);
+    }
+    return {};
+  }
+
+  [[nodiscard]] std::string rounds_text(Mode mode, const SpreadRounds& rounds) const {
+    const auto shown = [](const std::optional<int>& n) {
+      return n ? fmt::format("{}", *n) : std::string("unknown");
+    };
+    switch (mode) {
+      case Mode::Zone:
+        return fmt::format("one zone at a time: {} by {}, {} by domain", shown(rounds.before),
+                           row_.counts_hosts ? "host" : "fault domain", shown(rounds.after));
+      case Mode::ProcessGroup:
+        return rounds.before == rounds.after
+                   ? fmt::format("one group at a time: {}", shown(rounds.after))
+                   : fmt::format("one group at a time: {} before, {} after", shown(rounds.before),
+                                 shown(rounds.after));
+      case Mode::All:
+        return "all at once: 1";
+      case Mode::None:
+        return "mode None: it never finishes";
+    }
+    return {};
+  }
+
+  void add_rounds() {
+    const std::string removal = rounds_text(spread_.removal_mode, row_.removal);
+    const std::string recreation = rounds_text(spread_.deletion_mode, row_.recreation);
+    const auto add = [&](std::string_view verb, const std::string& rounds) {
+      out_ += fmt::format("  rounds to {} every pod of the class, {}\n", verb, rounds);
+    };
+    add(removal == recreation ? "remove or recreate" : "remove", removal);
+    if (removal != recreation) add("recreate", recreation);
+  }
+
+  const Spread& spread_;
+  const SpreadClass& row_;
+  std::string out_;
+};
+
+std::string header(const Spread& spread, const Cluster& cluster) {
+  std::string text =
+      fmt::format("Spread of {}/{} over {} fault domains, anti-affinity {}, scope {}, at {}\n",
+                  cluster.name_space, cluster.name, spread.options.domains,
+                  spread.options.is_required ? "required" : "preferred",
+                  spread.options.by_class ? "class" : "cluster", kube::format_time(cluster.now));
+  const std::int64_t replacements = spread.replacements();
+  if (replacements == 0) return text + "nothing to replace\n";
+  const auto bytes = spread.bytes();
+  return text + fmt::format("{}, the fewest possible, {} to move\n",
+                            counted(replacements, "replacement"),
+                            bytes ? size_text(*bytes) : "an unknown amount of data");
+}
+
+std::string waits(const Spread& spread) {
+  if (spread.wait_between_removals_seconds <= 0) return {};
+  std::vector<std::string> parts;
+  for (const SpreadClass& row : spread.classes) {
+    if (!row.removal.after) continue;
+    const auto seconds = [&](int rounds) {
+      return std::max(0, rounds - 1) * spread.wait_between_removals_seconds;
+    };
+    std::string part = fmt::format("{} {} s", name(row.process_class), seconds(*row.removal.after));
+    if (row.removal.before && *row.removal.before != *row.removal.after) {
+      part += fmt::format(" instead of {} s", seconds(*row.removal.before));
+    }
+    parts.push_back(std::move(part));
+  }
+  if (parts.empty()) return {};
+  return fmt::format("\nThe waits of {} s between removal rounds add up to at least: {}\n",
+                     spread.wait_between_removals_seconds, fmt::join(parts, "; "));
+}
+
+std::string labels(const Spread& spread, const Cluster& cluster) {
+  if (spread.classes.empty()) return {};
+  const ProcessClass c = spread.classes.front().process_class;
+  const std::string key = domain_key(c, 0);
+  std::string yaml = doc::emit_yaml(spread_affinity(spread, cluster, c, key));
+  yaml.pop_back();
+  return fmt::format(
+      "\nEach pod gets these settings, where KEY is its domain:\n  label "
+      "foundationdb.org/distribution-key: KEY\n  environment FDB_ZONE_ID=KEY\n  affinity (shown "
+      "for {})\n{}",
+      key, "    " + joined(split(yaml, '\n'), "\n    ") + "\n");
+}
+
+}  // namespace
+
+std::string spread_to_text(const Spread& spread, const Cluster& cluster) {
+  std::string text = header(spread, cluster);
+  for (const SpreadClass& row : spread.classes) text += "\n" + ClassBlock(spread, row).text();
+  text += waits(spread);
+  text += labels(spread, cluster);
+  if (!spread.warnings.empty()) text += "\nwarnings\n";
+  for (const SpreadWarning& warning : spread.warnings) {
+    text += fmt::format("  {} {}: {}\n", warning.is_danger ? "danger" : "warning", warning.code,
+                        warning.text);
+  }
+  if (std::ranges::any_of(spread.classes,
+                          [](const SpreadClass& row) { return !row.newcomers.empty(); })) {
+    text +=
+        "\nThe IDs of new process groups are placeholders, because the operator picks random "
+        "numbers.\n";
+  }
+  return text;
+}
+
+}  // namespace ballast::fdb

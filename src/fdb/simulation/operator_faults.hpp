@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What keeps the operator from reconciling a cluster at all.
+#pragma once
+
+#include <string>
+
+#include "ballast/fdb/simulation/world.hpp"
+
+namespace ballast::fdb {
+
+/// The version, such as "7.3", that the edit introduces and that no init container of the given
+/// operator provides. Empty if there is none.
+std::string missing_binaries(const Cluster& snapshot, const ClusterSpec& desired);
+
+/// Records a block and returns true if the operator will do nothing.
+bool block_on_operator(World& world);
+
+}  // namespace ballast::fdb

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the monitoring daemons of the nodes have measured.
+#include "ballast/ganeti/backend/mond.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/backend/objects.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+using json::Dictionary;
+using json::Kind;
+using json::Value;
+
+struct Report {
+  std::string name;
+  Value data;
+};
+
+Result<std::string> to_version(Value value) {
+  if (value.is(Kind::String)) return value.text();
+  return fail("Invalid JSON value " + json::internal(value) + " for type DCVersion");
+}
+
+Result<std::string> to_category(Value value) {
+  if (!value.is(Kind::String))
+    return fail("Invalid JSON value " + json::internal(value) + " for type DCCategory");
+  constexpr std::array<std::string_view, 4> kKnown{"instance", "storage", "daemon", "hypervisor"};
+  std::string name = value.text();
+  if (!contains(kKnown, name))
+    return fail("Invalid category name " + name + " for type DCCategory");
+  return name;
+}
+
+Result<std::int64_t> to_kind(Value value) {
+  if (!value.is(Kind::Number))
+    return fail("Invalid JSON value " + json::internal(value) + " for type DCKind");
+  if (const auto fraction = json::shown_fraction(value))
+    return fail("Invalid JSON value " + *fraction + " for type DCKind");
+  const std::int64_t kind = *json::to_int(value);
+  if (kind != 0 && kind != 1)
+    return fail("Invalid JSON value " + std::to_string(kind) + " for type DCKind");
+  return kind;
+}
+
+Result<std::int64_t> to_integer(Value value) {
+  auto number = json::to_int(value);
+  if (!number) return fail("Unable to read Integer");
+  return number;
+}
+
+Result<Report> to_report(Value value) {
+  if (auto object = json::to_object(value); !object) return fail(std::move(object.error()));
+  Report report;
+  std::string text;
+  std::int64_t number = 0;
+  auto error = Dictionary(value)
+                   .read(report.name, "name", json::to_string)
+                   .read(text, "version", to_version)
+                   .read(number, "format_version", json::to_int)
+                   .read(number, "timestamp", to_integer)
+                   .read_optional(text, "category", to_category)
+                   .read(number, "kind", to_kind)
+                   .read(report.data, "data", to_itself)
+                   .finish();
+  if (error) return fail(std::move(*error));
+  return report;
+}
+
+std::optional<Measurement> cpu_average(Value data) {
+  Measurement result;
+  std::int64_t count = 0;
+  std::vector<double> each;
+  const auto error = Dictionary(data)
+                         .read(count, "cpu_number", json::to_int)
+                         .read(each, "cpus", json::list_of(json::to_double))
+                         .read(result.cpu_total, "cpu_total", json::to_double)
+                         .finish();
+  return error ? std::nullopt : std::optional(std::move(result));
+}
+
+std::optional<Measurement> xen_average(Value data) {
+  Measurement result;
+  Value key = data.first();
+  for (std::uint32_t left = data.size(); left > 0; --left) {
+    const auto load = json::to_double(key.after());
+    if (!load) return std::nullopt;
+    result.cpu_by_instance[key.text()] = *load;
+    key = key.after().after();
+  }
+  return result;
+}
+
+std::optional<Measurement> to_measurement(Value data, Collector collector) {
+  if (!data.is(Kind::Object)) return std::nullopt;
+  return collector == Collector::CpuAverage ? cpu_average(data) : xen_average(data);
+}
+
+}  // namespace
+
+std::string_view name_of(Collector collector) {
+  return collector == Collector::CpuAverage ? "cpu-avg-load" : "xen-cpu-avg-load";
+}
+
+Result<Measurements> read_monitoring_file(std::string text, Collector collector) {
+  constexpr std::string_view kPrefix = "Parsing MonD's answer: ";
+  const auto document = json::Document::parse(std::move(text));
+  if (!document) {
+    if (document.error().message == json::kBadBytes) return fail(document.error());
+    return fail(std::string(kPrefix) + document.error().message);
+  }
+  const auto entries = json::list_of(json::to_object)((*document)->root());
+  if (!entries) return fail(std::string(kPrefix) + entries.error().message);
+  Measurements measurements;
+  for (const Value entry : *entries) {
+    std::string node;
+    std::vector<Report> reports;
+    auto error = read_into(node, Owned{entry, "Parsing node's name", {}}, "node", json::to_string);
+    if (!error) {
+      error = read_into(reports, Owned{entry, "Parsing node's reports", {}}, "reports",
+                        json::list_of(to_report));
+    }
+    if (error) return fail(std::move(*error));
+    const auto report = std::find_if(reports.begin(), reports.end(), [&](const Report& one) {
+      return one.name == name_of(collector);
+    });
+    measurements.erase(node);  // of two entries for one node the last counts
+    if (report == reports.end()) continue;
+    if (auto usable = to_measurement(report->data, collector))
+      measurements[node] = std::move(*usable);
+  }
+  return measurements;
+}
+
+std::optional<Measurement> read_monitoring_answer(std::string body, Collector collector) {
+  const auto document = json::Document::parse(std::move(body));
+  if (!document) return std::nullopt;
+  const auto report = to_report((*document)->root());
+  return report ? to_measurement(report->data, collector) : std::nullopt;
+}
+
+Measurements fetch_measurements(const Cluster& cluster, Collector collector,
+                                const HttpOptions& options, std::vector<std::string>& unreachable) {
+  Measurements measurements;
+  for (const Node& node : cluster.nodes) {
+    const std::string url =
+        url_part(node.name) + ":1815/1/report/default/" + std::string(name_of(collector));
+    auto body = http_get(url, options);
+    if (!body) {
+      unreachable.push_back(node.name);
+    } else if (auto usable = read_monitoring_answer(std::move(*body), collector)) {
+      measurements[node.name] = std::move(*usable);
+    }
+  }
+  return measurements;
+}
+
+namespace {
+
+/// A node's load, shared out by virtual CPUs among all whose primary it is.
+void apply_cpu_average(Snapshot& snapshot, const Measurements& measurements) {
+  Cluster& cluster = snapshot.cluster;
+  std::vector<double> per_cpu;
+  for (const NodeId id : node_ids(cluster)) {
+    NodeState& state = snapshot.state[id];
+    state.load.cpu = measurements.at(cluster[id].name).cpu_total;
+    per_cpu.push_back(state.load.cpu / static_cast<double>(state.used_cpu));
+  }
+  for (std::size_t i = 0; i < cluster.instances.size(); ++i) {
+    Instance& instance = cluster.instances[i];
+    const NodeId primary = snapshot.state.placements[i].primary;
+    instance.load.cpu = per_cpu[primary.index()] * static_cast<double>(instance.vcpus);
+  }
+}
+
+/// An instance that several nodes name: the first node counts.
+std::map<std::string, double> merged(const Cluster& cluster, const Measurements& measurements) {
+  std::map<std::string, double> all;
+  for (const Node& node : cluster.nodes) {
+    for (const auto& [name, load] : measurements.at(node.name).cpu_by_instance)
+      all.emplace(name, load);
+  }
+  return all;
+}
+
+Applied apply_xen_average(Snapshot& snapshot, const Measurements& measurements) {
+  Cluster& cluster = snapshot.cluster;
+  const std::map<std::string, double> all = merged(cluster, measurements);
+  Applied applied;
+  for (const Instance& instance : cluster.instances) {
+    if (!all.contains(instance.name)) applied.instances.push_back(instance.name);
+  }
+  if (!applied.instances.empty()) {
+    std::sort(applied.instances.begin(), applied.instances.end());
+    applied.missing = MissingData::SomeInstances;
+    return applied;
+  }
+  for (Instance& instance : cluster.instances) instance.load.cpu = all.at(instance.name);
+  for (NodeState& state : snapshot.state.nodes) {
+    state.load.cpu = 0;
+    for (const InstanceId id : state.primaries) state.load.cpu += cluster[id].load.cpu;
+  }
+  return applied;
+}
+
+}  // namespace
+
+Applied apply_measurements(Snapshot& snapshot, const Measurements& measurements,
+                           Collector collector) {
+  const auto& nodes = snapshot.cluster.nodes;
+  const bool is_complete = std::all_of(nodes.begin(), nodes.end(), [&](const Node& node) {
+    return measurements.contains(node.name);
+  });
+  if (!is_complete) return {MissingData::SomeNodes, {}};
+  if (collector == Collector::XenCpuAverage) return apply_xen_average(snapshot, measurements);
+  apply_cpu_average(snapshot, measurements);
+  return {};
+}
+
+}  // namespace ballast::ganeti

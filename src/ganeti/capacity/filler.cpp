@@ -1,0 +1,401 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The loops that fill a cluster.
+#include "ganeti/capacity/filler.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/ganeti/allocate/what_if.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+
+namespace ballast::ganeti::alloc {
+namespace {
+
+constexpr std::int64_t kSmallBurst = 10;
+
+// The work for each node: to copy it, to try a new size on it, and to choose among the nodes.
+constexpr std::int64_t kCopyWork = 300;
+constexpr std::int64_t kSizeWork = 30;
+constexpr std::int64_t kChoiceWork = 4;
+// The work to place an instance on one pair of nodes without a screen.
+constexpr std::int64_t kPairWork = 15;
+
+/// A redundancy test on a drbd instance without secondary ends the reference.
+bool is_broken(const Cluster& cluster, const State& state) {
+  return std::any_of(state.nodes.begin(), state.nodes.end(), [&](const NodeState& node) {
+    return std::any_of(node.primaries.begin(), node.primaries.end(), [&](InstanceId id) {
+      return has_secondary(cluster[id].disk_template) && state[id].secondary.is_none();
+    });
+  });
+}
+
+bool answer_of(Evacuation evacuation) {
+  if (evacuation == Evacuation::ReferenceWouldDie)
+    throw CapacityStop{CapacityFailure::ReferenceWouldDie};
+  return evacuation == Evacuation::Possible;
+}
+
+}  // namespace
+
+CapacityFiller::CapacityFiller(const Cluster& cluster, const State& state,
+                               const CapacityScene& scene, std::int64_t* budget)
+    : scene_(scene),
+      budget_(budget),
+      cluster_(cluster),
+      check_(cluster_, state),
+      existing_(cluster.instances.size()),
+      finder_(cluster_, trial_.state(), scene.candidates),
+      nodes_(whole_part(cluster).nodes),
+      tested_(filtered(
+          nodes_, [&](NodeId node) { return must_be_evacuable(cluster, node, scene.redundancy); })),
+      worse_(cluster, state, scene.redundancy.exempt_nodes),
+      has_broken_instance_(is_broken(cluster, state)) {
+  if (cluster.instances.empty() && !is_mirrored())
+    equal_nodes_.emplace(cluster_, trial_.state(), tested_);
+  spend_per_node(kCopyWork);
+}
+
+void CapacityFiller::spend_per_node(std::int64_t work) { spend(work * std::ssize(nodes_)); }
+
+void CapacityFiller::spend(std::int64_t work) {
+  if (budget_ != nullptr && (*budget_ -= work) < 0) throw OutOfWork{};
+}
+
+ReasonCounts CapacityFiller::fill(const InstanceSize& size, Limit limit) {
+  last_size_ = size;
+  keeps_burst_ = false;
+  // htools accepts negative sizes, and such an instance adds free capacity.
+  if (size.memory_mib < 0 || size.disk_mib < 0) is_hopeless_ = false;
+  trial_.forget();
+  if (!scene_.options.capacity_checks) return fill_plainly(size, false, limit).failures;
+  // Mirrored instances are never placed by a test, and bursts that fail one are made again without:
+  // only the abnormal ends need the bursts.
+  const bool is_plain = is_mirrored() && !has_broken_instance_ && size.memory_mib != 0;
+  return (is_plain ? fill_plainly(size, false, limit) : fill_in_bursts(size, limit)).failures;
+}
+
+CapacityFiller::Ended CapacityFiller::fill_plainly(const InstanceSize& size, bool is_tested,
+                                                   Limit limit) {
+  if (const auto known = failed_.find(size); known != failed_.end()) return {known->second, true};
+  Wanted wanted(cluster_, scene_.options, size);
+  finder_.set_wanted(wanted);
+  spend_per_node(kSizeWork);
+  for (;;) {
+    spend_per_node(kChoiceWork);
+    wanted.id = InstanceId(cluster_.instances.size());
+    const bool tests = is_tested && !is_mirrored();
+    Attempt attempt = tests ? attempt_tested(wanted, limit) : attempt_plain(size, limit == 0);
+    if (!attempt.placed) {
+      if (!tests) failed_[size] = attempt.failures;
+      return {attempt.failures, true};
+    }
+    if (limit == 0) return {attempt.failures, false};
+    if (limit) --*limit;
+    if (tests) {
+      ahead_.clear();
+    } else {
+      ahead_.pop_back();
+    }
+    add(wanted, std::move(*attempt.placed));
+  }
+}
+
+/// What is placed by it is the last one of ahead_.
+Attempt CapacityFiller::attempt_plain(const InstanceSize& size, bool with_failures) {
+  if (!ahead_.empty() && ahead_size_ == size) {
+    if (auto attempt = finder_.attempt_known(ahead_.back(), with_failures))
+      return *std::move(attempt);
+  }
+  Attempt attempt = finder_.attempt(with_failures);
+  ahead_.clear();
+  if (attempt.placed) ahead_.push_back(attempt.placed->placement.primary);
+  ahead_size_ = size;
+  return attempt;
+}
+
+Attempt CapacityFiller::attempt_tested(const Wanted& wanted, Limit limit) {
+  const auto verdict = [&](NodeId node) { return judge(node, wanted); };
+  const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
+  if (limit != 0 && worse_.is_empty()) {
+    if (auto attempt = finder_.attempt_accepted(verdict, accept)) return *std::move(attempt);
+  }
+  return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
+}
+
+CapacityFiller::Ended CapacityFiller::fill_in_bursts(const InstanceSize& size, Limit limit) {
+  bool is_huge = true;
+  keeps_burst_ = true;
+  for (;;) {
+    const std::size_t before = cluster_.instances.size();
+    trial_.forget();
+    // Where nothing fits the size of the burst is never needed, nor does the test change anything.
+    const Ended first = fill_plainly(size, false, 0);
+    if (first.nothing_fits && !has_broken_instance_ && !(size.memory_mib == 0 && limit))
+      return first;
+    if (is_huge && size.memory_mib == 0 && (!first.nothing_fits || (limit && is_redundant())))
+      throw CapacityStop{CapacityFailure::NoMemory};
+    if (is_hopeless_) return fill_plainly(size, true, limit);
+
+    const std::int64_t step = first.nothing_fits ? 0 : burst_of(size, is_huge);
+    const std::int64_t burst = limit ? std::min(step, *limit) : step;
+    const Ended ended = fill_plainly(size, false, burst);
+    if (is_redundant()) {
+      const Limit rest = limit ? Limit(std::max<std::int64_t>(0, *limit - step)) : std::nullopt;
+      if (rest == 0 || cluster_.instances.size() == before) return ended;
+      limit = rest;
+      continue;
+    }
+    // A small burst would only repeat a huge one that ended this early.
+    const bool was_small = !is_huge || cluster_.instances.size() - before <= kSmallBurst;
+    remove_all_after(before);
+    note_rejection();
+    if (was_small) return fill_plainly(size, true, limit);
+    is_huge = false;
+  }
+}
+
+std::int64_t CapacityFiller::burst_of(const InstanceSize& size, bool is_huge) const {
+  constexpr std::int64_t kLeast = 20;
+  if (!is_huge) return kSmallBurst;
+  std::int64_t available = 0;
+  for (const NodeId node : nodes_) available += available_mem(cluster_[node], state()[node]);
+  // htools rounds down, which differs only for a negative quotient.
+  return std::max(kLeast, available / size.memory_mib - std::ssize(nodes_));
+}
+
+void CapacityFiller::add(const Wanted& wanted, Placed&& placed) {
+  if (this->placed() == kMostPlaced) throw CapacityStop{CapacityFailure::TooMany};
+  Instance instance = wanted.of(cluster_[placed.placement.primary].group);
+  instance.name = "new-" + std::to_string(this->placed());
+  instance.alias = instance.name;
+  cluster_.instances.push_back(std::move(instance));
+  trial_.add(placed.placement);
+  for (auto& [node, state] : placed.states) {
+    trial_.replace(node, std::move(state));
+    changed(node);
+  }
+  if (!keeps_burst_) trial_.forget();
+  forget();
+}
+
+void CapacityFiller::forget() {
+  failed_.clear();
+  fitting_.clear();
+  judged_.clear();
+}
+
+void CapacityFiller::remove_all_after(std::size_t count) {
+  for (std::size_t i = state().placements.size(); i-- > count;)
+    ahead_.push_back(state().placements[i].primary);
+  std::set<NodeId> restored;
+  trial_.back_to(0, [&](NodeId node) { restored.insert(node); });
+  forget();
+  cluster_.instances.resize(count);
+  for (const NodeId node : restored) changed(node);
+}
+
+void CapacityFiller::changed(NodeId node) {
+  finder_.update(node);
+  if (equal_nodes_) equal_nodes_->changed(node);
+  check_.changed(node);
+}
+
+template <class Ask>
+auto CapacityFiller::with_placed(const Wanted& wanted, const Placed& placed, const Ask& ask) {
+  cluster_.instances.push_back(wanted.of(cluster_[placed.placement.primary].group));
+  const auto answer = check_.with(placed.placement, placed.states, ask);
+  cluster_.instances.pop_back();
+  return answer;
+}
+
+Verdict CapacityFiller::judge(NodeId node, const Wanted& wanted) {
+  if (is_hopeless_) return Verdict::Fails;
+  const Instance& instance = wanted.of(cluster_[node].group);
+  // An instance that takes space from a shared pool changes every node.
+  if (!equal_nodes_ || takes_shared_storage(cluster_, instance)) return Verdict::Unknown;
+  const auto [known, is_new] =
+      judged_.try_emplace({equal_nodes_->first_like(node), wanted.size()}, Verdict::Unknown);
+  if (!is_new) return known->second;
+  Placed placed{{node, NodeId(), 0}, {{node, NodeState()}}};
+  if (put_primary(cluster_, state()[node], {wanted.id, &instance, placed.placement, true},
+                  placed.states[0].second))
+    return Verdict::Unknown;
+  const std::vector<NodeId> failing = equal_nodes_->to_test(node);
+  return known->second = with_placed(wanted, placed, [&] { return check_.judge(failing); });
+}
+
+bool CapacityFiller::passes_test(NodeId suspect) {
+  if (!has_broken_instance_) {
+    const std::int64_t before = check_.effort();
+    const bool holds = check_.holds(tested_, contains(tested_, suspect) ? suspect : NodeId());
+    spend(check_.effort() - before);
+    return holds && worse_.holds(cluster_, state());
+  }
+  // The order of the nodes decides whether htools reaches the broken instance.
+  return worse_.holds(cluster_, state()) &&
+         answer_of(global_redundancy(cluster_, state(), nodes_, scene_.redundancy));
+}
+
+void CapacityFiller::note_rejection() {
+  if (equal_nodes_ || has_broken_instance_ || hopeful_at_ == placed()) return;
+  is_hopeless_ = std::ranges::any_of(
+      tested_, [&](NodeId node) { return check_.simulator().count(node) == Verdict::Fails; });
+  hopeful_at_ = placed();
+}
+
+bool CapacityFiller::is_redundant() {
+  const Verdict verdict = equal_nodes_ ? check_.judge(equal_nodes_->to_test()) : Verdict::Unknown;
+  if (verdict == Verdict::Unknown) return passes_test({});
+  return verdict == Verdict::Holds && worse_.holds(cluster_, state());
+}
+
+bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed) {
+  const NodeId primary = placed.placement.primary;
+  const Verdict verdict = judge(primary, wanted);
+  if (verdict != Verdict::Unknown && (verdict == Verdict::Fails || worse_.is_empty()))
+    return verdict == Verdict::Holds;
+  const bool answer = with_placed(wanted, placed, [&] { return passes_test(primary); });
+  if (!answer) note_rejection();
+  return answer;
+}
+
+ReasonCounts CapacityFiller::fill_shrinking(const InstanceSize& size, Limit limit) {
+  // Smaller and smaller sizes are tried below a size that no longer fits. Once one of them fits,
+  // the larger ones are done with; until then each of them still has its other reasons to answer.
+  std::vector<Tier> tiers;
+  Tier next{size, {}, limit};
+  ReasonCounts result{};
+  for (;;) {
+    for (std::optional<InstanceSize> smaller = next.size; smaller;) {
+      next.size = *smaller;
+      const std::size_t before = placed();
+      result = next.failures = fill(next.size, next.limit);
+      if (placed() > before) tiers.clear();
+      const auto count = static_cast<std::int64_t>(placed());
+      if (next.limit && *next.limit <= count) break;
+      if (next.limit) *next.limit -= count;
+      tiers.push_back(next);
+      smaller = shrunk(next.size, by_frequency(next.failures).back());
+    }
+    std::optional<InstanceSize> fitting;
+    while (!fitting) {
+      if (tiers.empty()) return result;
+      next = tiers.back();
+      tiers.pop_back();
+      result = next.failures;
+      last_size_ = next.size;
+      fitting = fit_by_any(next);
+    }
+    next.size = *fitting;
+  }
+}
+
+std::optional<InstanceSize> CapacityFiller::fit_by_any(const Tier& tier) {
+  if (is_hopeless_) return std::nullopt;
+  std::vector<FailReason> reasons = by_frequency(tier.failures);
+  std::reverse(reasons.begin(), reasons.end());
+  for (const FailReason reason : reasons) {
+    if (const auto fitting = fit_by(reason, tier.size)) return fitting;
+  }
+  return std::nullopt;
+}
+
+std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const InstanceSize& size) {
+  std::vector<InstanceSize> tried;
+  std::optional<InstanceSize> found;
+  for (std::optional<InstanceSize> next = size; next;) {
+    const auto known = fitting_.find({reason, *next});
+    if (known != fitting_.end()) {
+      found = known->second;
+      break;
+    }
+    tried.push_back(*next);
+    const auto smaller = shrunk(*next, reason);
+    if (!smaller) break;
+    const Attempt attempt = ask(*next);
+    if (attempt.placed) found = *next;
+    if (attempt.placed || attempt.failures[static_cast<std::size_t>(reason)] == 0) break;
+    next = smaller;
+  }
+  // All sizes on the way have the same answer.
+  for (const InstanceSize& one : tried) fitting_[{reason, one}] = found;
+  return found;
+}
+
+Attempt CapacityFiller::ask(const InstanceSize& size) {
+  if (const auto known = failed_.find(size); known != failed_.end()) return {{}, known->second};
+  Wanted wanted(cluster_, scene_.options, size);
+  wanted.id = InstanceId(cluster_.instances.size());
+  finder_.set_wanted(wanted);
+  spend_per_node(kSizeWork);
+  Attempt untested = finder_.attempt(false);
+  if (!untested.placed || !scene_.options.capacity_checks) return untested;
+  if (!is_mirrored()) return attempt_tested(wanted, std::nullopt);
+  // The caller only asks whether any pair passes, and the best one usually does.
+  const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
+  if (accept(*untested.placed)) return untested;
+  // The reasons only lead to smaller sizes, and none of them can pass.
+  if (is_hopeless_) return {};
+  for (const CapacityCandidate& candidate : scene_.candidates)
+    spend(kPairWork * std::ssize(candidate.secondaries));
+  return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
+}
+
+std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason) {
+  const auto by = [&](std::int64_t InstanceSize::*figure, std::int64_t step,
+                      std::int64_t least) -> std::optional<InstanceSize> {
+    InstanceSize smaller = size;
+    smaller.*figure -= step;
+    if (smaller.*figure < least) return std::nullopt;
+    return smaller;
+  };
+  constexpr std::int64_t kMemoryStep = 64;
+  constexpr std::int64_t kDiskStep = 256;
+  switch (reason) {
+    case FailReason::Mem:
+      return by(&InstanceSize::memory_mib, kMemoryStep, kMemoryStep);
+    case FailReason::Disk:
+      return by(&InstanceSize::disk_mib, kDiskStep, kDiskStep);
+    case FailReason::Cpu:
+      return by(&InstanceSize::vcpus, 1, 1);
+    case FailReason::Spindles:
+      return by(&InstanceSize::spindles, 1, 1);
+    default:
+      return std::nullopt;
+  }
+}
+
+std::vector<FailReason> by_frequency(const ReasonCounts& counts) {
+  std::vector<FailReason> reasons;
+  for (std::size_t r = 0; r < counts.size(); ++r) reasons.push_back(static_cast<FailReason>(r));
+  std::stable_sort(reasons.begin(), reasons.end(), [&](FailReason a, FailReason b) {
+    return counts[static_cast<std::size_t>(a)] < counts[static_cast<std::size_t>(b)];
+  });
+  return reasons;
+}
+
+namespace {
+
+std::size_t without_place(const Cluster& cluster, const State& state, NodeId node) {
+  const WhatIf answer = what_if(cluster, state, {{node}, {}});
+  return static_cast<std::size_t>(std::count_if(
+      answer.affected.begin(), answer.affected.end(),
+      [](const Affected& one) { return one.fate == Fate::Stuck || one.fate == Fate::Lost; }));
+}
+
+}  // namespace
+
+NoWorse::NoWorse(const Cluster& cluster, const State& state, std::span<const NodeId> nodes) {
+  for (const NodeId node : nodes) nodes_.emplace_back(node, without_place(cluster, state, node));
+}
+
+NodeId NoWorse::first_worse(const Cluster& cluster, const State& state) const {
+  const auto worse = std::find_if(nodes_.begin(), nodes_.end(), [&](const auto& before) {
+    return without_place(cluster, state, before.first) > before.second;
+  });
+  return worse == nodes_.end() ? NodeId() : worse->first;
+}
+
+}  // namespace ballast::ganeti::alloc

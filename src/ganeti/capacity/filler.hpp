@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The loops that fill a cluster.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/capacity/capacity.hpp"
+#include "ballast/ganeti/model/cluster.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/capacity/classes.hpp"
+
+namespace ballast::ganeti::alloc {
+
+// Nodes that could not be emptied before anything was placed: they stop no new instance, as long as
+// no more instances are without a place when they fail.
+
+class NoWorse {
+ public:
+  NoWorse(const Cluster& cluster, const State& state, std::span<const NodeId> nodes);
+
+  [[nodiscard]] bool is_empty() const { return nodes_.empty(); }
+  /// Whether each of them leaves at most as many instances without a place as at the beginning.
+  [[nodiscard]] bool holds(const Cluster& cluster, const State& state) const {
+    return first_worse(cluster, state).is_none();
+  }
+  /// The first that leaves more; none: there is no such node.
+  [[nodiscard]] NodeId first_worse(const Cluster& cluster, const State& state) const;
+
+ private:
+  std::vector<std::pair<NodeId, std::size_t>> nodes_;  ///< with instances without a place
+};
+
+// The loops that fill a cluster: the reference's bursts, tests and tiers.
+
+/// Thrown inside, told as a value outside.
+struct CapacityStop {
+  CapacityFailure failure;
+};
+
+/// Thrown by a filler whose budget is used up. The filler is of no further use.
+struct OutOfWork {};
+
+/// What every run of one plan shares.
+struct CapacityScene {
+  CapacityOptions options;
+  std::vector<CapacityCandidate> candidates;
+  RedundancyOptions redundancy;  ///< which nodes need not be evacuable
+};
+
+class CapacityFiller {
+ public:
+  /// A limit on the number of new instances; none: no limit. Negative: as
+  /// CapacityOptions::max_length.
+  using Limit = std::optional<std::int64_t>;
+
+  /// If `budget` is given, the filler subtracts its work from it, in the unit of
+  /// FailureCheck::effort(), and throws OutOfWork once it is negative.
+  CapacityFiller(const Cluster& cluster, const State& state, const CapacityScene& scene,
+                 std::int64_t* budget = nullptr);
+  CapacityFiller(const CapacityFiller&) = delete;
+  CapacityFiller& operator=(const CapacityFiller&) = delete;
+
+  /// One size until nothing fits. Why the last attempt failed; where the limit ended the run, the
+  /// counts of a last attempt that would have succeeded.
+  ReasonCounts fill(const InstanceSize& size, Limit limit);
+  /// As fill, then with ever smaller sizes.
+  ReasonCounts fill_shrinking(const InstanceSize& size, Limit limit);
+
+  /// Whether one more of that size could be placed now.
+  [[nodiscard]] bool fits(const InstanceSize& size) { return ask(size).placed.has_value(); }
+
+  [[nodiscard]] std::size_t placed() const { return cluster_.instances.size() - existing_; }
+  [[nodiscard]] const InstanceSize& last_size() const { return last_size_; }
+  FilledCluster take() { return {std::move(cluster_), trial_.take(), existing_}; }
+
+ private:
+  struct Ended {
+    ReasonCounts failures{};
+    bool nothing_fits = false;  ///< else the limit ended it
+  };
+  /// A size that has been filled, and the smaller one that is being tried below it.
+  struct Tier {
+    InstanceSize size;
+    ReasonCounts failures;
+    Limit limit;
+  };
+
+  Ended fill_plainly(const InstanceSize& size, bool is_tested, Limit limit);
+  /// One without a test of redundancy.
+  Attempt attempt_plain(const InstanceSize& size, bool with_failures);
+  /// One that keeps the cluster redundant; the counts of failures as attempt_accepted().
+  Attempt attempt_tested(const Wanted& wanted, Limit limit);
+  Ended fill_in_bursts(const InstanceSize& size, Limit limit);
+  [[nodiscard]] std::int64_t burst_of(const InstanceSize& size, bool is_huge) const;
+  void add(const Wanted& wanted, Placed&& placed);
+  void spend_per_node(std::int64_t work);
+  void spend(std::int64_t work);
+  void forget();
+  /// Takes the last instances off again, all of one size and placed by attempt_plain().
+  void remove_all_after(std::size_t count);
+  void changed(NodeId node);
+  /// Calls `ask` while the instance is in place, and returns its answer.
+  template <class Ask>
+  auto with_placed(const Wanted& wanted, const Placed& placed, const Ask& ask);
+  /// Whether one more instance on the node keeps the cluster redundant, if equal nodes can tell.
+  [[nodiscard]] Verdict judge(NodeId node, const Wanted& wanted);
+  /// The exact test of the present state. `suspect` is the node that is most likely to fail it.
+  [[nodiscard]] bool passes_test(NodeId suspect);
+  /// Call after a placement that failed the test has been taken back.
+  void note_rejection();
+  [[nodiscard]] bool is_redundant();
+  /// With the candidate in place.
+  [[nodiscard]] bool stays_redundant(const Wanted& wanted, const Placed& placed);
+  std::optional<InstanceSize> fit_by(FailReason reason, const InstanceSize& size);
+  std::optional<InstanceSize> fit_by_any(const Tier& tier);
+  Attempt ask(const InstanceSize& size);
+  [[nodiscard]] const State& state() const { return trial_.state(); }
+  [[nodiscard]] bool is_mirrored() const {
+    return scene_.options.disk_template == DiskTemplate::Drbd;
+  }
+
+  const CapacityScene& scene_;
+  std::int64_t* budget_;
+  Cluster cluster_;
+  FailureCheck check_;
+  TrialState& trial_ = check_.trial();
+  std::size_t existing_;
+  CapacityFinder finder_;
+  std::vector<NodeId> nodes_;
+  bool keeps_burst_ = false;    ///< what was placed since the burst began may be taken back
+  std::vector<NodeId> tested_;  ///< must be evacuable
+  NoWorse worse_;               ///< need not be, but may not get worse
+  /// Only if the cluster was empty and no instance is mirrored, because most nodes are equal then.
+  std::optional<EqualNodes> equal_nodes_;
+  bool is_hopeless_ = false;               ///< no further instance can pass the test
+  std::optional<std::size_t> hopeful_at_;  ///< placed() when that was last found to be false
+  bool has_broken_instance_ = false;       ///< a redundancy test may end the reference
+  InstanceSize last_size_;
+  /// Nodes that the next attempts without a test will choose for that size, the next one last:
+  /// bursts are repeated in smaller ones from the same state on.
+  std::vector<NodeId> ahead_;
+  InstanceSize ahead_size_;
+  /// What is known of the present state, forgotten with each new instance: sizes that nothing
+  /// takes, what fit_by found, and the verdicts of judge() by the first of equal nodes.
+  std::map<InstanceSize, ReasonCounts> failed_;
+  std::map<std::pair<FailReason, InstanceSize>, std::optional<InstanceSize>> fitting_;
+  std::map<std::pair<NodeId, InstanceSize>, Verdict> judged_;
+};
+
+/// One step smaller where that answers the reason; none: it cannot.
+std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason);
+
+/// All reasons, the most frequent last; of equally frequent ones in their own order.
+std::vector<FailReason> by_frequency(const ReasonCounts& counts);
+
+}  // namespace ballast::ganeti::alloc

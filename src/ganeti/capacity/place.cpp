@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ganeti/capacity/place.hpp"
+
+#include <map>
+
+#include "ballast/ganeti/allocate/allocator.hpp"
+#include "ballast/ganeti/model/node_ops.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/score/sheet.hpp"
+#include "ganeti/allocate/pairs.hpp"
+
+namespace ballast::ganeti::alloc {
+namespace {
+
+Instance instance_of(const CapacityOptions& options, const InstanceSize& size) {
+  Instance instance;
+  instance.memory_mib = size.memory_mib;
+  instance.disk_mib = size.disk_mib;
+  instance.vcpus = size.vcpus;
+  instance.spindle_use = options.spindle_use;
+  instance.disk_template = options.disk_template;
+  Disk disk;
+  disk.size_mib = size.disk_mib;
+  disk.taken_mib = size.disk_mib;
+  disk.spindles = size.spindles;
+  instance.disks.push_back(std::move(disk));
+  return instance;
+}
+
+/// The new instance in one group, where it may take its size from a shared pool.
+struct GroupScores {
+  GroupScores(const ScopedCluster& scope, const Record& record)
+      : pool(scope, record), sheet(*scope.cluster, pool.scope().states, scope.nodes) {}
+
+  NewOnShared pool;
+  ScoreSheet sheet;
+};
+
+Record record_on(const Cluster& cluster, const Wanted& wanted, NodeId primary) {
+  return {wanted.id, &wanted.of(cluster[primary].group), {}, true};
+}
+
+Attempt place_single(const ScopedCluster& scope, const Wanted& wanted,
+                     std::span<const CapacityCandidate> candidates, const Acceptance& accept) {
+  const Cluster& cluster = *scope.cluster;
+  Attempt attempt;
+  std::map<GroupId, GroupScores> groups;
+  std::vector<Placed> fitting;
+  std::vector<double> scores;
+  for (const CapacityCandidate& candidate : candidates) {
+    const NodeId node = candidate.primary;
+    Record record = record_on(cluster, wanted, node);
+    const GroupScores& group = groups.try_emplace(cluster[node].group, scope, record).first->second;
+    NodeState after;
+    if (const auto no = group.pool.place(record, node, NodeId(), false, after)) {
+      ++attempt.failures[static_cast<std::size_t>(no->reason)];
+      continue;
+    }
+    const ChangedNode change{node, &after};
+    scores.push_back(group.sheet.total_with(std::span(&change, 1)));
+    fitting.push_back({record.placement, {}});
+    fitting.back().states.emplace_back(node, std::move(after));
+  }
+  for (const std::size_t i : order_of(scores)) {
+    Placed placed = std::move(fitting[i]);
+    const NodeId node = placed.placement.primary;
+    groups.at(cluster[node].group).pool.add_others(node, placed.states);
+    if (!accept || accept(placed)) return {std::move(placed), attempt.failures};
+    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+  }
+  return attempt;
+}
+
+Attempt place_pair(const ScopedCluster& scope, const Wanted& wanted,
+                   std::span<const CapacityCandidate> candidates, const Acceptance& accept) {
+  const Running base = ScoreSheet(*scope.cluster, scope.states, scope.nodes).running();
+  const Accept passes = [&](const Chosen& pair) {
+    return !accept || accept({pair.record.placement, pair.states});
+  };
+  Solution all;
+  for (const auto& [primary, secondaries] : candidates) {
+    fold(all, search_secondaries(scope, record_on(*scope.cluster, wanted, primary), primary,
+                                 secondaries, {}, base, passes));
+  }
+  if (!all.chosen) return {std::nullopt, all.failures};
+  return {Placed{all.chosen->record.placement, std::move(all.chosen->states)}, all.failures};
+}
+
+}  // namespace
+
+bool takes_shared_storage(const Cluster& cluster, const Instance& instance) {
+  return cluster.has_storage && mirroring_of(instance.disk_template) == Mirroring::External;
+}
+
+Wanted::Wanted(const Cluster& cluster, const CapacityOptions& options, const InstanceSize& size)
+    : size_(size), by_group_(cluster.groups.size(), instance_of(options, size)) {
+  if (options.units.empty()) return;
+  for (std::size_t g = 0; g < by_group_.size(); ++g) {
+    by_group_[g].disks.front().unit = options.units[g];
+    by_group_[g].disks_told = true;
+    // htools counts no DRBD metadata, so it is added only if its unit is known.
+    if (!has_secondary(options.disk_template) || !cluster.groups[g].metadata_unit.is_none())
+      set_new_takings(cluster, GroupId(g), by_group_[g]);
+  }
+}
+
+// Rules of nodes and units alone: others look at names and tags, which the new instances have not.
+
+MaybeRefusal put_primary(const Cluster& cluster, const NodeState& before, const InstanceRef& ref,
+                         NodeState& after) {
+  return ganeti::put_primary(
+      cluster, before, ref, Checks::All, false, [&](NodeId) -> const NodeState& { return before; },
+      after);
+}
+
+MaybeRefusal put_secondary(const Cluster& cluster, NodeId node, const NodeState& before,
+                           const InstanceRef& ref, NodeState& after) {
+  return ganeti::put_secondary(
+      cluster, node, before, ref, Checks::All, false,
+      [&](NodeId) -> const NodeState& { return before; }, after);
+}
+
+Attempt place_one_by_one(const Cluster& cluster, const State& state, const Wanted& wanted,
+                         std::span<const CapacityCandidate> candidates, const Acceptance& accept) {
+  const bool is_pair = !candidates.empty() && !candidates.front().secondaries.empty();
+  ScopedCluster scope{&cluster, whole_part(cluster).nodes, {}, {}};
+  for (const NodeState& node : state.nodes) scope.states.push_back(&node);
+  return (is_pair ? place_pair : place_single)(scope, wanted, candidates, accept);
+}
+
+}  // namespace ballast::ganeti::alloc

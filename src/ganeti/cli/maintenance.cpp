@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The options and the words of hroller and hsqueeze.
+#include "ballast/ganeti/cli/maintenance.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/ganeti/allocate/what_if.hpp"
+#include "ballast/ganeti/driver/delivery.hpp"
+#include "ballast/ganeti/driver/tables.hpp"
+#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ballast/ganeti/model/messages.hpp"
+#include "ganeti/driver/options.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+std::string class_sizes(const Colouring& colouring) {
+  std::string sizes;
+  for (const auto& colour_class : colouring.classes)
+    sizes += fmt::format("{}{}", sizes.empty() ? "" : ",", colour_class.size());
+  return fmt::format("{}: {} ({})", colouring.name, colouring.classes.size(), sizes);
+}
+
+std::string names(const Cluster& cluster, const std::vector<NodeId>& nodes, char separator) {
+  std::string text;
+  for (const NodeId node : nodes) {
+    if (node != nodes.front()) text += separator;
+    text += cluster[node].name;
+  }
+  return text;
+}
+
+std::string moves_text(const Cluster& cluster, const RebootGroup& group) {
+  std::string text;
+  for (const RebootPlacement& move : group.moves) {
+    if (move.is_swap) continue;
+    const Instance& instance = cluster[move.instance];
+    text += fmt::format("  {} {}", instance.name, cluster[move.primary_shown].name);
+    if (has_secondary(instance.disk_template)) text += " " + cluster[move.secondary_shown].name;
+    text += '\n';
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string reboot_graph_line(const RebootGraph& graph) {
+  const std::size_t last = graph.first + graph.adjacency.size() - 1;
+  std::string vertices;
+  for (std::size_t v = 0; v < graph.adjacency.size(); ++v) {
+    std::string ends;
+    for (const NodeId n : graph.adjacency[v])
+      ends += fmt::format("{}{}", ends.empty() ? "" : ",", n.index());
+    vertices += fmt::format("{}({},[{}])", v == 0 ? "" : ",", graph.first + v, ends);
+  }
+  return fmt::format("Node Graph: array ({},{}) [{}]\n", graph.first, last, vertices);
+}
+
+std::string colouring_line(const std::array<Colouring, 3>& colourings) {
+  std::vector<const Colouring*> order;
+  order.reserve(colourings.size());
+  for (const Colouring& colouring : colourings) order.push_back(&colouring);
+  const auto size = [](const Colouring* colouring) { return colouring->classes.size(); };
+  std::ranges::stable_sort(order, std::greater<>{}, size);
+  std::string line;
+  for (auto it = order.rbegin(); it != order.rend(); ++it) {
+    if (it != order.rbegin()) line += size(*it) == size(*std::prev(it)) ? " TIE " : " LOOSE ";
+    line += class_sizes(**it);
+  }
+  return line + '\n';
+}
+
+std::string reboot_groups_text(const Cluster& cluster, const RebootPlan& plan,
+                               const RebootReportOptions& options) {
+  std::string text;
+  if (options.with_heading)
+    text += options.first_only ? "'First Reboot Group'\n" : "'Node Reboot Groups'\n";
+  for (const RebootGroup& group : plan.groups) {
+    text += names(cluster, group.nodes, options.first_only ? '\n' : ',');
+    if (!options.first_only || !group.nodes.empty()) text += '\n';
+    if (options.with_moves) text += moves_text(cluster, group);
+    if (options.first_only) break;
+  }
+  return text;
+}
+
+// clang-format off
+OptionTable hroller_table(HrollerSettings& s) {
+  HrollerSettings::Own& own = s.tool;
+  return {
+      {"offline-maintenance", "hroller:6", common(kTaskHeading), InPlan::Recorded,
+       field::flag(own.offline_maintenance), "plan as if every instance were shut down"},
+      {"node-tags", "hroller:10", common(kLimitHeading), InPlan::Recorded,
+       comma_separated(own.node_tags, "TAG,...", "string"), "reboot only nodes that have one of these tags"},
+      {"print-moves", "hroller:13", common(kOutputHeading), InPlan::No,
+       field::flag(own.print_moves), "print the moves that evacuate each group"},
+      {"full-evacuation", "hroller:14", common(kTaskHeading), InPlan::Recorded,
+       field::flag(own.full_evacuation), "also move DRBD secondaries away"},
+      {"skip-non-redundant", "hroller:15", common(kTaskHeading), InPlan::Recorded,
+       field::flag(own.skip_non_redundant), "skip nodes that have a non-redundant instance"},
+      {"ignore-non-redundant", "hroller:16", common(kTaskHeading), InPlan::Recorded,
+       field::flag(own.ignore_non_redundant), "shut down non-redundant instances instead of moving them"},
+      {"f,force", "hroller:17", kTaskHeading, InPlan::No,
+       field::flag(own.force), "continue despite warnings"},
+      {"one-step-only", "hroller:18", kLimitHeading, InPlan::Recorded,
+       field::flag(own.one_step_only), "print the first step only"},
+      {"shared-movable", "hroller", kTaskHeading, InPlan::Recorded,
+       field::flag(own.shared_is_movable), "instances on shared storage count as movable, not as non-redundant"},
+  };
+}
+
+OptionTable hsqueeze_table(HsqueezeSettings& s) {
+  return {
+      {"minimal-resources", "hsqueeze:4", common(kTaskHeading), InPlan::Recorded,
+       real_number(s.tool.minimal_resources, "minimal resources", "FACTOR"), "power on a standby node if a node has capacity for fewer than FACTOR standard instances"},
+      {"target-resources", "hsqueeze:5", common(kTaskHeading), InPlan::Recorded,
+       real_number(s.tool.target_resources, "target resources", "FACTOR"), "keep capacity for FACTOR standard instances on each node after powering nodes off"},
+  };
+}
+// clang-format on
+
+std::span<const OptionRow<HrollerSettings>> HrollerSettings::own_rows() {
+  return released_rows<HrollerSettings, hroller_table>();
+}
+
+std::span<const OptionRow<HsqueezeSettings>> HsqueezeSettings::own_rows() {
+  return released_rows<HsqueezeSettings, hsqueeze_table>();
+}
+
+Value shaping_options(const HrollerSettings& settings) {
+  return with_recorded(shaping_options(static_cast<const Settings&>(settings)), hroller_table,
+                       settings);
+}
+
+Value shaping_options(const HsqueezeSettings& settings) {
+  return with_recorded(shaping_options(static_cast<const Settings&>(settings)), hsqueeze_table,
+                       settings);
+}
+
+namespace {
+
+std::string comma_names(const Cluster& cluster, const std::vector<NodeId>& nodes) {
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const NodeId node : nodes) names.push_back(cluster[node].name);
+  return join(names, ",");
+}
+
+/// Unlike hbal, these commands name instances in full and nodes without the common suffix.
+std::vector<std::string> move_lines(const SqueezePlan& plan) {
+  const Cluster full_names = with_full_instance_names(plan.cluster);
+  return command_lines(full_names, plan.balance.steps, job_sets(full_names, plan.balance.steps));
+}
+
+void add_node_lines(std::vector<std::string>& lines, const SqueezePlan& plan,
+                    std::string_view before, std::string_view after) {
+  for (const NodeId node : plan.nodes)
+    lines.push_back(
+        fmt::format("  gnt-node {}{}{}", before, shell_operand(plan.cluster[node].alias), after));
+}
+
+std::vector<std::string> all_lines(const SqueezePlan& plan) {
+  std::vector<std::string> lines;
+  if (plan.action == SqueezeAction::Expand) {
+    lines.emplace_back("echo Power Commands");
+    add_node_lines(lines, plan, "power -f on ", "");
+    const std::vector<std::string> moves = move_lines(plan);
+    lines.insert(lines.end(), moves.begin(), moves.end());
+  } else {
+    lines = move_lines(plan);
+    lines.insert(lines.end(), {"", "echo Tagging Commands"});
+    add_node_lines(lines, plan, "add-tags ", " htools:standby:auto");
+    lines.insert(lines.end(), {"", "echo Power Commands"});
+    add_node_lines(lines, plan, "power -f off ", "");
+  }
+  return lines;
+}
+
+}  // namespace
+
+std::string squeeze_candidates(const Cluster& cluster, const SqueezePlan& plan) {
+  return fmt::format("Offline candidates: {}\nOnline candidates: {}\n",
+                     comma_names(cluster, plan.offline_candidates),
+                     comma_names(cluster, plan.online_candidates));
+}
+
+std::string squeeze_nodes(const Cluster& cluster, const SqueezePlan& plan, bool with_heading) {
+  std::string text;
+  if (with_heading) {
+    text = plan.action == SqueezeAction::Nothing  ? "'No action'\n"
+           : plan.action == SqueezeAction::Expand ? "'Nodes to online'\n"
+                                                  : "'Nodes to offline'\n";
+  }
+  for (const NodeId node : plan.nodes) text += cluster[node].name + "\n";
+  return text;
+}
+
+OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& file,
+                                   Output& output) {
+  const bool is_nothing = plan.action == SqueezeAction::Nothing;
+  const std::vector<std::string> lines =
+      is_nothing ? std::vector<std::string>{"echo Nothing to do"} : all_lines(plan);
+  if (file.empty() || file == "-") {
+    output.say("\nCommands to run:\n" + commands_for_people(lines));
+    return {};
+  }
+  std::string script = commands_script(lines);
+  if (is_nothing) script.pop_back();  // the reference ends this one file without a newline
+  if (const auto written = write_file_raw(file, script); !written) {
+    return tl::unexpected(output.fail_on_file(file, written.error()));
+  }
+  output.say(fmt::format("The commands have been written to file '{}'\n", file));
+  return {};
+}
+
+void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan) {
+  if (found.action != SqueezeAction::Squeeze || plan.steps.empty()) return;
+  const auto strands = [](const Cluster& cluster, const State& state, NodeId node) {
+    return contains(what_if(cluster, state, {{node}, {}}).affected, Fate::Stuck, &Affected::fate);
+  };
+  std::vector<std::string> names;
+  const Part part = whole_part(found.cluster);
+  for (const NodeId id : part.nodes) {
+    if (!found.cluster[id].is_offline && strands(found.cluster, found.balance.state, id) &&
+        !strands(before.cluster, before.state, id))
+      names.push_back(found.cluster[id].name);
+  }
+  if (names.empty()) return;
+  plan.warnings.push_back(
+      {"NO_TAKEOVER",
+       plan::Severity::Warning,
+       fmt::format("if {}{} fails after the plan, the online nodes cannot take over all its "
+                   "instances. Raise --target-resources to keep more nodes online",
+                   names.size() > 1 ? "one of " : "", listed(names)),
+       {},
+       {}});
+}
+
+namespace {
+
+std::string_view kind_text(DiskTemplate disk_template) {
+  if (has_secondary(disk_template)) return "mirrored";
+  return mirroring_of(disk_template) == Mirroring::External ? "on shared storage" : "not mirrored";
+}
+
+std::string size_text(const Cluster& cluster, InstanceId id) {
+  const Instance& instance = cluster[id];
+  return fmt::format("{} ({}, {} MiB memory, {} MiB disk)", instance.name,
+                     kind_text(instance.disk_template), instance.memory_mib, instance.disk_mib);
+}
+
+/// ", kept together by pairs (pair:1)"
+std::string bond_text(const Cluster& cluster, const std::vector<InstanceId>& set) {
+  if (set.size() < 2) return "";
+  std::vector<std::string> names;
+  for (const InstanceId id : set) {
+    for (const RuleId rule : cluster[id].rules) {
+      const PlacementRule& one = cluster.rules[rule];
+      if (one.is_bond() && !contains(names, one.name)) names.push_back(one.name);
+    }
+  }
+  return ", kept together by " + join(names, ", ");
+}
+
+/// "app1: memory: needs 8192 MiB, 3072 MiB unallocated on n2"
+std::string not_there_text(const Cluster& cluster, const State& state, const NotThere& one,
+                           bool is_set) {
+  if (!one.why && one.target.is_none()) return "a rule keeps it with an instance that cannot move";
+  const std::string whom = is_set ? cluster[one.instance].name + ": " : "";
+  if (one.why) return whom + refusal_text(cluster, state, cluster[one.instance], *one.why);
+  return fmt::format("{}it must stay with instances that move to {}, which cannot take it", whom,
+                     cluster[one.target].name);
+}
+
+std::string left_text(const Cluster& cluster, const State& state, const InstanceLeft& left) {
+  constexpr std::size_t kMostTold = 3;
+  std::vector<std::string> members;
+  for (const InstanceId id : left.set) members.push_back(size_text(cluster, id));
+  std::string text = fmt::format("no node except {} can take {}{}", cluster[left.node].name,
+                                 join(members, " and "), bond_text(cluster, left.set));
+  std::vector<std::string> reasons;
+  for (const NotThere& one : left.tried) {
+    std::string reason = not_there_text(cluster, state, one, left.set.size() > 1);
+    if (!contains(reasons, reason)) reasons.push_back(std::move(reason));
+  }
+  const std::size_t told = std::min(kMostTold, reasons.size());
+  for (std::size_t i = 0; i < told; ++i) text += (i == 0 ? ": " : "; ") + reasons[i];
+  if (reasons.size() > told) text += fmt::format(" and {} more reasons", reasons.size() - told);
+  return text;
+}
+
+}  // namespace
+
+std::string stuck_text(const Cluster& cluster, const State& state, const RebootPlan& plan) {
+  constexpr std::size_t kMostNamed = 10;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(plan.stuck.size(), kMostNamed); ++i)
+    text += (i == 0 ? "" : "; ") + left_text(cluster, state, plan.stuck[i]);
+  if (plan.stuck.size() > kMostNamed)
+    text += fmt::format("; and {} more nodes", plan.stuck.size() - kMostNamed);
+  return text;
+}
+
+}  // namespace ballast::ganeti::cli

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Plans and reports for people and for other programs.
+#include "ballast/ganeti/driver/delivery.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "ballast/core/file.hpp"
+#include "ballast/core/version.hpp"
+#include "ballast/ganeti/model/fingerprint.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
+#include "ballast/plan/estimate.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/verdict.hpp"
+#include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/planning/move_costs.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+std::vector<InputWarning> warnings_about(const Snapshot& snapshot) {
+  std::vector<InputWarning> all = snapshot.input_warnings;
+  for (const std::string& text : snapshot.warnings) all.push_back({"STORAGE_DATA", text});
+  return all;
+}
+
+void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, bool force,
+          const Output& output) {
+  plan.tool = output.role();
+  if (plan.options.is_null()) plan.options = shaping_options(settings);
+  if (force) plan.options.set("ignore-soft-errors", true);
+  // The plan may be checked against a snapshot that does not have the version.
+  if (!settings.load.uncorrected_n1 && has_corrected_n1(snapshot.cluster.ganeti_version))
+    plan.options.set("corrected-n1", true);
+  plan.tool_version = kVersion;
+  plan.fingerprint = fingerprint(snapshot.cluster, snapshot.state);
+  for (InputWarning& one : warnings_about(snapshot)) {
+    plan.warnings.push_back(
+        {std::move(one.code), plan::Severity::Warning, std::move(one.text), {}, {}});
+  }
+  plan::count_traffic(plan);
+  plan::estimate_time(plan, {settings.output.rate_mib, settings.output.parallel});
+  std::string rates = assumed_rates(snapshot.cluster, plan, settings.output.rate_mib.has_value());
+  if (!rates.empty()) plan.assumptions.push_back({"RATES", std::move(rates)});
+}
+
+OrExit<void> replay_fresh(const plan::Plan& plan, const Snapshot& snapshot, const Part& part,
+                          bool force, Output& output) {
+  PlanState state(snapshot.cluster, snapshot.state, part.nodes, force, plan);
+  const auto problems = plan::replay(plan, state).problems;
+  if (problems.empty()) return {};
+  return tl::unexpected(
+      output.fail(fmt::format("{}: internal error: the plan is not shown, because {}",
+                              output.role(), report::problems_to_text(plan, {problems.front()}))));
+}
+
+}  // namespace
+
+OrExit<plan::Plan> finish_plan(plan::Plan plan, const Snapshot& snapshot, const Part& part,
+                               const Settings& settings, bool force, Output& output) {
+  sign(plan, snapshot, settings, force, output);
+  if (const auto holds = replay_fresh(plan, snapshot, part, force, output); !holds)
+    return tl::unexpected(holds.error());
+  return plan;
+}
+
+void keep_only_input_warnings(const Snapshot& snapshot, Output& output) {
+  output.forget();
+  for (const InputWarning& warning : warnings_about(snapshot))
+    output.note(fmt::format("{}: warning: {}\n", output.role(), warning.text));
+}
+
+OrExit<void> write_page(const plan::Plan& plan, const std::string& file, Output& output) {
+  return write_html(report::plan_to_html(plan), file, output);
+}
+
+OrExit<void> write_html(const std::string& page, const std::string& file, Output& output) {
+  if (const Status written = write_file(file, page); !written)
+    return tl::unexpected(output.fail_at(written.error()));
+  output.note(fmt::format("The report has been written to file '{}'\n", file));
+  return {};
+}
+
+namespace {
+
+/// A plan without steps is no good news if nodes fail N+1, so cron must still send a mail.
+std::string unfixed_failures(const plan::Plan& plan, const Output& output) {
+  const auto found = std::ranges::find(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  return found == plan.warnings.end()
+             ? ""
+             : fmt::format("{}: warning: {}\n", output.role(), found->text);
+}
+
+/// What is written besides what is printed.
+OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Output& output) {
+  if (how.report_file) {
+    if (auto written = write_page(plan, *how.report_file, output); !written) return written;
+  }
+  if (how.plan_file) {
+    if (const Status written = write_file(*how.plan_file, report::plan_to_json(plan)); !written)
+      return tl::unexpected(output.fail_at(written.error()));
+    output.note(fmt::format("The plan has been written to file '{}'\n", *how.plan_file));
+  }
+  if (how.metrics_file) {
+    if (const auto written = report::write_plan_metrics(plan, *how.metrics_file); !written)
+      return tl::unexpected(output.fail_at(written.error()));
+  }
+  return {};
+}
+
+}  // namespace
+
+bool may_execute(Exit status, const Settings& settings) {
+  const bool is_gated = settings.output.fail_on != ballast::cli::FailOn::Nothing;
+  return status != ballast::cli::kFailed && (!is_gated || status != ballast::cli::kBlocked);
+}
+
+Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings, bool force,
+                  const std::function<plan::Plan()>& describe, Output& output) {
+  const OutputSettings& how = settings.output;
+  const bool is_detailed = how.detailed_exit_code;
+  bool has_steps = false;
+  bool is_blocked = false;
+  bool fails = false;
+  std::string unfixed;
+  if (how.report_file || how.plan_file || how.metrics_file || how.quiet_if_nothing ||
+      !output.is_text() || is_detailed || how.fail_on != ballast::cli::FailOn::Nothing) {
+    const auto plan = finish_plan(describe(), snapshot, part, settings, force, output);
+    if (!plan) return plan.error();
+    has_steps = !plan->steps.empty();
+    is_blocked = plan->result == plan::Outcome::Blocked;
+    fails = ballast::cli::fails(*plan, how.fail_on);
+    // The text of htools has no verdict, so it would not say why the status is 3.
+    if (fails && output.is_text()) {
+      const report::Verdict verdict = report::verdict_of(*plan);
+      output.note(fmt::format("{}: {} {}\n", output.role(), verdict.assessment,
+                              fmt::join(verdict.details, " ")));
+    }
+    unfixed = unfixed_failures(*plan, output);
+    if (const auto written = write_files(*plan, how, output); !written) return written.error();
+    const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
+    if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
+  }
+  if (how.quiet_if_nothing && !has_steps && !is_blocked && !fails) {
+    keep_only_input_warnings(snapshot, output);
+    output.note(unfixed);
+  }
+  if (fails) return ballast::cli::kBlocked;
+  if (!is_detailed) return ballast::cli::kDone;
+  if (is_blocked) return ballast::cli::kBlocked;
+  return has_steps ? ballast::cli::kHasChanges : ballast::cli::kDone;
+}
+
+OrExit<void> deliver_document(const report::Document& document,
+                              const std::function<report::DocumentPage()>& page,
+                              const OutputSettings& how, Output& output) {
+  if (how.metrics_file) {
+    if (const auto written = report::write_document_metrics(document, *how.metrics_file); !written)
+      return tl::unexpected(output.fail_at(written.error()));
+  }
+  if (!how.wants_page()) {
+    if (how.is_json()) output.document(report::document_to_json(document));
+    return {};
+  }
+  const report::DocumentPage told = page();
+  if (how.report_file) {
+    const std::string html = report::document_to_html(document, told);
+    if (const auto written = write_html(html, *how.report_file, output); !written) return written;
+  }
+  const std::string text = ballast::cli::render_document(document, told, how.format);
+  const bool is_comment = how.summary && how.format == ballast::cli::PlanFormat::Markdown;
+  output.document(is_comment ? report::fit_to_comment(text) : text);
+  return {};
+}
+
+plan::Plan nodes_at_a_glance(const Snapshot& now, const Cluster& cluster_after,
+                             const State& state_after) {
+  const Part all = whole_part(now.cluster);
+  plan::Plan nodes;
+  nodes.before = node_summary(now.cluster, now.state, all);
+  nodes.after = node_summary(cluster_after, state_after, all);
+  nodes.objects = inventory(now.cluster, now.state, all);
+  return nodes;
+}
+
+}  // namespace ballast::ganeti::cli

@@ -1,0 +1,612 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `-X`: a plan as jobs of the master.
+#include "ganeti/driver/execute.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cassert>
+#include <cmath>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/backend/luxi_client.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
+#include "ballast/ganeti/driver/execute.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/planning/move_step.hpp"
+#include "ganeti/driver/job_runner.hpp"
+#include "ganeti/planning/move_costs.hpp"
+
+namespace ballast::ganeti::cli {
+
+/// One run of -X. The caller chains begin(), the phases that its plan needs, and end(). After a
+/// request to stop, the remaining phases do nothing.
+class Execution {
+ public:
+  /// The run answers for the nodes of `group`, or for all nodes if there is none.
+  Execution(const Snapshot& snapshot, GroupId group, const std::string& comment,
+            const Settings& settings, Output& output);
+
+  /// `move` then runs the steps by dependencies, and each step counts as a job set.
+  void use_dependencies() { is_by_dependencies_ = true; }
+  /// `job_sets` is the planned number, for messages.
+  Status begin(std::size_t job_sets);
+  Status power_on(const std::vector<std::string>& nodes);
+  Status move(const std::vector<BalanceStep>& steps, bool first_set_only);
+  Status power_off(const std::vector<std::string>& nodes);
+  /// If `status` is no error, verifies the final state. Prints what is wrong.
+  Exit end(Status status);
+
+ private:
+  /// Says what the run is doing while no job runs.
+  void tell(const std::string& line);
+  /// Whether the next job set may start. If so, it counts as started.
+  bool starts_set(bool may_stop = true);
+  /// Checks the cluster, but for the nodes of the `running` steps, and submits the jobs of `set`.
+  Result<std::vector<EndedJob>> start_moves(std::span<const BalanceStep> set,
+                                            std::span<const BalanceStep> remaining,
+                                            std::span<const BalanceStep> running);
+  Status end_moves(std::span<const BalanceStep> set, const Result<std::vector<EndedJob>>& jobs);
+  Status run_by_dependencies(const std::vector<BalanceStep>& steps);
+  Status await_mirrors(const NameSet& instances);
+  Status switch_power(const std::vector<std::string>& nodes, std::string_view command);
+  Status mark_online(std::vector<std::string> nodes);
+  Status retire(const std::vector<std::string>& nodes, bool as_offline);
+  Status verify();
+
+  const Snapshot& snapshot_;
+  const Settings& settings_;
+  Output& output_;
+  NameSet nodes_;
+  NameSet groups_;
+  LuxiMaster master_;
+  RunLock lock_;
+  JobRunner runner_;
+  ClusterWatch watch_;
+  std::size_t planned_sets_ = 0;
+  std::size_t started_sets_ = 0;
+  bool is_stopped_ = false;
+  bool is_by_dependencies_ = false;
+  NameSet syncing_;  ///< the instances whose mirrors were synchronizing before the first step
+  /// What went wrong without ending the run.
+  std::vector<std::string> problems_;
+};
+
+namespace {
+
+/// None if the settings name no group and the plan has no steps.
+GroupId balanced_group(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                       const Settings& settings) {
+  if (!steps.empty()) return cluster[steps.front().before.primary].group;
+  for (std::size_t i = 0; i < cluster.groups.size() && settings.group; ++i) {
+    if (is_called(cluster.groups[i], *settings.group)) return GroupId(i);
+  }
+  return {};
+}
+
+std::vector<std::string> names_of_nodes(const Cluster& cluster, std::span<const NodeId> nodes) {
+  return mapped(nodes, [&](NodeId node) { return cluster[node].name; });
+}
+
+/// All jobs that switch the nodes count as one set.
+std::size_t count_sets(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                       std::span<const NodeId> nodes) {
+  return job_sets(cluster, steps).size() + (nodes.empty() ? 0 : 1);
+}
+
+}  // namespace
+
+Exit execute_balancing(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                       bool first_set_only, const Settings& settings, Output& output) {
+  Execution run(snapshot, balanced_group(snapshot.cluster, steps, settings), "rebalancing via hbal",
+                settings, output);
+  Status status = run.begin(count_sets(snapshot.cluster, steps, {}));
+  if (status) status = run.move(steps, first_set_only);
+  return run.end(status);
+}
+
+Exit execute_by_dependencies(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                             bool first_set_only, const Settings& settings, Output& output) {
+  Execution run(snapshot, balanced_group(snapshot.cluster, steps, settings), "rebalancing via hbal",
+                settings, output);
+  run.use_dependencies();
+  return run.end(run.begin(steps.size()).and_then([&] { return run.move(steps, first_set_only); }));
+}
+
+Exit execute_power_off(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                       std::span<const NodeId> nodes, const Settings& settings, Output& output) {
+  Execution run(snapshot, {}, fmt::format("condensing by {} nodes", nodes.size()), settings,
+                output);
+  Status status = run.begin(count_sets(snapshot.cluster, steps, nodes));
+  if (status && !nodes.empty()) status = run.move(steps, false);
+  if (status) status = run.power_off(names_of_nodes(snapshot.cluster, nodes));
+  return run.end(status);
+}
+
+Exit execute_power_on(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                      std::span<const NodeId> nodes, const Settings& settings, Output& output) {
+  Execution run(snapshot, {}, fmt::format("expanding by {} nodes", nodes.size()), settings, output);
+  Status status = run.begin(count_sets(snapshot.cluster, steps, nodes));
+  if (status) status = run.power_on(names_of_nodes(snapshot.cluster, nodes));
+  if (status) status = run.move(steps, false);
+  return run.end(status);
+}
+
+namespace {
+
+constexpr std::chrono::minutes kBootLimit{30};
+
+std::string socket_of(const Settings& settings) {
+  const std::string given = settings.source.luxi_socket.value_or("");
+  return given.empty() ? default_luxi_socket() : given;
+}
+
+/// What some steps move, and the nodes on which they do so.
+struct Touched {
+  NameSet nodes;
+  NameSet instances;
+
+  void add(const Cluster& cluster, const BalanceStep& step) {
+    instances.insert(cluster[step.instance].name);
+    for (const NodeId node :
+         {step.before.primary, step.before.secondary, step.after.primary, step.after.secondary}) {
+      if (!node.is_none()) nodes.insert(cluster[node].name);
+    }
+  }
+};
+
+Touched touched_by(const Cluster& cluster, std::span<const BalanceStep> steps) {
+  Touched touched;
+  for (const BalanceStep& step : steps) touched.add(cluster, step);
+  return touched;
+}
+
+/// Instances that a rule keeps together move one after the other, and a stop must not part them.
+bool may_stop_before(const std::vector<BalanceStep>& steps, std::size_t index) {
+  return index == 0 || steps[index - 1].move.joined <= 1;
+}
+
+/// `scale` is how much longer than in the cost model the done tasks took.
+std::string progress_line(std::vector<plan::Task> tasks, std::int64_t parallel, double now,
+                          double scale) {
+  const auto done = std::ranges::count(tasks, plan::Task::State::Done, &plan::Task::state);
+  for (plan::Task& task : tasks) {
+    task.seconds *= scale;
+    task.start -= now;
+  }
+  const std::string left = duration_text(1 + std::llround(plan::schedule(tasks, parallel)));
+  return fmt::format("{} of {} done{}\n", done, counted(tasks.size(), "step"),
+                     done < std::ssize(tasks) ? ", about " + left + " left" : "");
+}
+
+}  // namespace
+
+Execution::Execution(const Snapshot& snapshot, GroupId group, const std::string& comment,
+                     const Settings& settings, Output& output)
+    : snapshot_(snapshot),
+      settings_(settings),
+      output_(output),
+      master_(socket_of(settings), std::chrono::seconds(settings.source.timeout_seconds),
+              static_cast<std::size_t>(settings.source.most_answer_bytes)),
+      lock_(socket_of(settings)),
+      runner_(master_, comment, settings, output),
+      watch_(master_, runner_) {
+  for (const Node& node : snapshot.cluster.nodes) {
+    if (!group.is_none() && node.group != group) continue;
+    nodes_.insert(node.name);
+    groups_.insert(snapshot.cluster[node.group].name);
+  }
+}
+
+Status Execution::begin(std::size_t job_sets) {
+  planned_sets_ = job_sets;
+  for (const std::string& group : groups_) {
+    if (Status locked = lock_.acquire(group); !locked) return locked;
+  }
+  return watch_.start(snapshot_);
+}
+
+// Scripts may compare the output of a run in job sets with that of htools.
+void Execution::tell(const std::string& line) {
+  if (is_by_dependencies_ || !repeats_htools(settings_, snapshot_.cluster))
+    return runner_.progress(line + "\n");
+  output_.hint(line);
+  output_.flush();
+}
+
+bool Execution::starts_set(bool may_stop) {
+  const std::string stop = may_stop ? JobRunner::stop_request() : "";
+  if (!is_stopped_ && may_stop && output_.has_write_error()) {
+    problems_.emplace_back("standard output cannot be written");
+    is_stopped_ = true;
+  }
+  if (!is_stopped_ && !stop.empty()) {
+    runner_.progress(fmt::format("Exiting early due to user request ({}): {} of {} {}.\n", stop,
+                                 started_sets_,
+                                 counted(planned_sets_, is_by_dependencies_ ? "step" : "job set"),
+                                 is_by_dependencies_ ? "started" : "done"));
+    is_stopped_ = true;
+  }
+  if (is_stopped_ && may_stop) return false;
+  ++started_sets_;
+  return true;
+}
+
+Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_only) {
+  if (steps.empty() || is_stopped_) return {};
+  const Cluster& cluster = snapshot_.cluster;
+  tell("Checking the cluster before the first job");
+  const auto faults = watch_.mirror_faults(touched_by(cluster, steps).instances);
+  if (!faults) return fail(faults.error());
+  const auto skipped = steps_to_skip(snapshot_, steps, watch_.expected(), *faults,
+                                     settings_.balance.ignore_soft_errors);
+  for (const auto& [index, reason] : skipped) {
+    const std::string& name = cluster[steps[index].instance].name;
+    output_.note(fmt::format("Warning: skipping move {} ({}): {}\n", index + 1, name, reason));
+    problems_.push_back(fmt::format("move {} ({}) was skipped: {}", index + 1, name, reason));
+  }
+  // The output of htools, which is the default, does not show the downtime.
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const BalanceStep& step = steps[i];
+    if (skipped.contains(i) || !cluster[step.instance].is_interrupted_by_move()) continue;
+    for (const plan::CodedText& risk :
+         move_step(cluster, 1, step.instance, step.move, step.before, step.after).risks)
+      output_.note(fmt::format("Warning: move {}: {}\n", i + 1, risk.text));
+  }
+  for (const MirrorFault& fault : *faults) {
+    if (fault.kind == MirrorFault::Kind::Syncing) syncing_.insert(fault.instance);
+  }
+  std::vector<BalanceStep> chosen;
+  for (std::vector<std::size_t> set : job_sets(cluster, steps)) {
+    const bool may_stop = may_stop_before(steps, set.front());
+    std::erase_if(set, [&](std::size_t index) { return skipped.contains(index); });
+    if (set.empty()) continue;
+    if (first_set_only && !chosen.empty() && may_stop) break;
+    const auto moves = mapped(set, [&](std::size_t index) { return steps[index]; });
+    append_all(chosen, moves);
+    if (is_by_dependencies_) continue;
+    if (!starts_set(may_stop)) break;
+    auto jobs = start_moves(moves, std::span(steps).subspan(set.front()), {});
+    if (!jobs) return fail(jobs.error());
+    if (Status done = end_moves(moves, runner_.wait(*jobs, false)); !done) return done;
+  }
+  return is_by_dependencies_ && !chosen.empty() ? run_by_dependencies(chosen) : Status();
+}
+
+// After an error nothing more starts, but the running jobs are followed, because they may fail too.
+Status Execution::run_by_dependencies(const std::vector<BalanceStep>& steps) {
+  const std::int64_t parallel = settings_.output.parallel;
+  auto tasks = move_tasks(snapshot_.cluster, steps, settings_.output.rate_mib);
+  const Backoff timer;
+  const auto now = [&] { return std::chrono::duration<double>(timer.elapsed()).count(); };
+  std::vector<EndedJob> running;
+  std::map<std::int64_t, std::size_t> step_of_job;
+  std::vector<std::string> errors;
+  double measured = 1;  // seconds of the done steps
+  double modelled = 1;
+  for (;;) {
+    if (errors.empty())
+      runner_.progress(progress_line(tasks, parallel, now(), measured / modelled));
+    std::map<plan::Task::State, std::vector<BalanceStep>> by_state;
+    for (std::size_t i = 0; i < steps.size(); ++i) by_state[tasks[i].state].push_back(steps[i]);
+    const auto ready = plan::start_tasks(tasks, parallel, [&](std::size_t i) {
+      return errors.empty() && starts_set(may_stop_before(steps, i));
+    });
+    const auto jobs = ready.empty()
+                          ? std::vector<EndedJob>()
+                          : start_moves(mapped(ready, [&](std::size_t i) { return steps[i]; }),
+                                        by_state[plan::Task::State::Waiting],
+                                        by_state[plan::Task::State::Running]);
+    if (!jobs) errors.push_back(jobs.error().message);
+    for (std::size_t k = 0; jobs && k < ready.size(); ++k) {
+      running.push_back((*jobs)[k]);
+      step_of_job[running.back().id] = ready[k];
+      runner_.progress(fmt::format("Job {} moves {}\n", running.back().id,
+                                   snapshot_.cluster[steps[ready[k]].instance].name));
+      tasks[ready[k]].start = now();
+    }
+    if (running.empty()) return errors.empty() ? Status() : fail(joined(errors, "\n"));
+    const auto ended = runner_.wait(running, true);
+    if (!ended)
+      return fail(joined(errors, "\n") + (errors.empty() ? "" : "\n") + ended.error().message);
+    for (const EndedJob& job : *ended) {
+      const std::size_t i = step_of_job.at(job.id);
+      if (const Status done = end_moves({&steps[i], 1}, std::vector{job}); !done)
+        errors.push_back(done.error().message);
+      tasks[i].state = plan::Task::State::Done;
+      measured += now() - tasks[i].start;
+      modelled += tasks[i].seconds;
+    }
+  }
+}
+
+Result<std::vector<EndedJob>> Execution::start_moves(std::span<const BalanceStep> set,
+                                                     std::span<const BalanceStep> remaining,
+                                                     std::span<const BalanceStep> running) {
+  const Cluster& cluster = snapshot_.cluster;
+  // Ganeti does not migrate an instance during a resync.
+  NameSet syncing = touched_by(cluster, set).instances;
+  std::erase_if(syncing, [&](const std::string& name) { return !syncing_.contains(name); });
+  if (const Status ready = await_mirrors(syncing); !ready) return fail(ready.error());
+  // A change on a node that no remaining step uses cannot make these steps unsafe. What our own
+  // jobs are changing is compared before another step uses it.
+  Touched checked = touched_by(cluster, remaining);
+  const Touched changing = touched_by(cluster, running);
+  for (const std::string& name : changing.nodes) checked.nodes.erase(name);
+  for (const std::string& name : changing.instances) checked.instances.erase(name);
+  return watch_.confirm(checked.nodes, checked.instances, true).and_then([&] {
+    return runner_.submit(
+        mapped(set, [&](const BalanceStep& step) { return move_job(cluster, step); }));
+  });
+}
+
+Status Execution::end_moves(std::span<const BalanceStep> set,
+                            const Result<std::vector<EndedJob>>& jobs) {
+  const Cluster& cluster = snapshot_.cluster;
+  const Touched moved = touched_by(cluster, set);
+  if (Status done = jobs.and_then(all_succeeded); !done) {
+    // A copy that fails leaves its instance with one valid copy, which the user must learn now.
+    const auto faults = watch_.mirror_faults(moved.instances);
+    if (faults && !faults->empty())
+      done.error().message += "\nThese mirrors are not in sync:" + fault_lines(*faults);
+    return done;
+  }
+  for (const BalanceStep& step : set) {
+    Layout::Guest& guest = watch_.expected().instances.at(cluster[step.instance].name);
+    guest.primary = cluster[step.after.primary].name;
+    guest.secondary = step.after.secondary.is_none() ? "" : cluster[step.after.secondary].name;
+  }
+  return await_mirrors(moved.instances);
+}
+
+// A failover from an offline node leaves the instance without a mirror until a later step replaces
+// that node. The final verification reports it if no step does.
+Status Execution::await_mirrors(const NameSet& instances) {
+  auto faults = watch_.wait_for_mirrors(instances);
+  if (!faults) return fail(faults.error());
+  std::erase_if(*faults, [](const MirrorFault& fault) {
+    return fault.kind == MirrorFault::Kind::NodeOffline;
+  });
+  if (faults->empty()) return {};
+  return fail("These mirrors are not in sync:" + fault_lines(*faults));
+}
+
+// htools clears the offline flag before it powers the node on, which Ganeti rejects.
+Status Execution::power_on(const std::vector<std::string>& nodes) {
+  if (nodes.empty() || !starts_set()) return {};
+  return watch_.confirm({nodes.begin(), nodes.end()}, {})
+      .and_then([&] { return switch_power(nodes, "power-on"); })
+      .and_then([&] { return mark_online(nodes); });
+}
+
+// A job fails while its node boots, and is then repeated. No node holds up the others.
+Status Execution::mark_online(std::vector<std::string> nodes) {
+  std::erase_if(nodes, [&](const std::string& node) {
+    const bool is_drained = watch_.expected().nodes.at(node).is_drained;
+    if (is_drained) problems_.push_back(node + " is drained; if it may be used, undrain it");
+    return is_drained;
+  });
+  NameSet reported;
+  for (Backoff backoff; !nodes.empty();) {
+    const auto ended = runner_.attempt(mapped(nodes, [](const std::string& node) {
+      return Job{node, std::vector<Opcode>(1, set_node_flag(node, "offline", false))};
+    }));
+    if (!ended) return fail(ended.error());
+    const bool may_wait = backoff.elapsed() < kBootLimit && JobRunner::stop_request().empty();
+    nodes.clear();
+    for (const EndedJob& job : *ended) {
+      const std::string message = job.outcome.message();
+      if (!job.has_failed()) {
+        watch_.expected().nodes.at(job.subject) = {};
+      } else if (may_wait && message.find("fails to report its version") != std::string::npos) {
+        nodes.push_back(job.subject);
+        if (reported.insert(job.subject).second)
+          runner_.progress(fmt::format("Waiting for {} to boot\n", job.subject));
+      } else {
+        problems_.push_back(
+            fmt::format("{} is still offline (job {}): {}", job.subject, job.id, message));
+      }
+    }
+    if (!nodes.empty()) backoff.pause();
+  }
+  return {};
+}
+
+// Ganeti powers off a node that holds instances. But it places nothing on a drained node, and it
+// powers off only offline nodes. So a node that is empty after each of these changes stays empty.
+Status Execution::power_off(const std::vector<std::string>& nodes) {
+  if (nodes.empty() || is_stopped_) return {};
+  if (!problems_.empty()) {
+    problems_.emplace_back("no node was powered off, because that depends on all moves");
+    return {};
+  }
+  if (!starts_set()) return {};
+  // The remaining capacity was computed for the whole cluster.
+  if (Status same = watch_.confirm(nodes_, watch_.instances_on(nodes_)); !same) return same;
+  if (Status up = watch_.ping(nodes_); !up) return up;
+  if (const NameSet held = watch_.instances_on({nodes.begin(), nodes.end()}); !held.empty())
+    return fail(fmt::format("the plan leaves {} on a node to power off", fmt::join(held, ", ")));
+  return retire(nodes, false).and_then([&] { return retire(nodes, true); }).and_then([&] {
+    return switch_power(nodes, "power-off");
+  });
+}
+
+/// Drains the nodes or marks them offline, and confirms that they are still empty.
+Status Execution::retire(const std::vector<std::string>& nodes, bool as_offline) {
+  const std::string_view flag = as_offline ? "offline" : "drained";
+  Job retiring{listed(nodes), {}};
+  Job reverting = retiring;
+  for (const std::string& node : nodes) {
+    if (!as_offline) retiring.opcodes.push_back(tag_as_standby(node));
+    retiring.opcodes.push_back(set_node_flag(node, flag, true));
+    reverting.opcodes.push_back(set_node_flag(node, flag, false));
+    if (as_offline) reverting.opcodes.push_back(set_node_flag(node, "drained", false));
+    watch_.expected().nodes.at(node) = {as_offline, !as_offline};
+  }
+  Status status = runner_.run({retiring}).and_then([&] {
+    return watch_.compare({nodes.begin(), nodes.end()});
+  });
+  if (status) return status;
+  status.error().message +=
+      runner_.run({reverting})
+          ? "\nNo node was powered off, and the nodes are online again."
+          : fmt::format(
+                "\nNo node was powered off, but {} may still be drained or offline. See "
+                "gnt-node list -o +role",
+                listed(nodes));
+  return status;
+}
+
+Status Execution::switch_power(const std::vector<std::string>& nodes, std::string_view command) {
+  const auto ended =
+      runner_.attempt({{listed(nodes), std::vector<Opcode>(1, out_of_band(nodes, command))}});
+  if (Status done = ended.and_then(all_succeeded); !done) return done;
+  for (const std::string& node : unswitched_nodes(ended->front().outcome, nodes)) {
+    output_.note(
+        fmt::format("Warning: Ganeti could not switch the power of {}. Check the node's "
+                    "oob_program parameter, or switch it by hand.\n",
+                    node));
+    // If a node stays off, marking it online fails.
+    if (command == "power-off") problems_.push_back(node + " is offline, but still powered on");
+  }
+  return {};
+}
+
+// The layout is compared last, because a resync can take hours.
+Status Execution::verify() {
+  const NameSet instances = watch_.instances_on(nodes_);
+  if (Status same = watch_.confirm(nodes_, instances); !same) return same;
+  const auto faults = watch_.wait_for_mirrors(instances);
+  if (!faults) return fail(faults.error());
+  if (!faults->empty()) return fail("These mirrors are not in sync:" + fault_lines(*faults));
+  return watch_.ping(nodes_).and_then([&] { return watch_.compare(nodes_); });
+}
+
+// This bypasses Output::fail, because a JSON plan is already on standard output.
+Exit Execution::end(Status status) {
+  const std::string& tool = output_.role();
+  const bool is_aborted = !status;
+  // A run without jobs stays quiet, for cron.
+  const bool is_told = runner_.has_submitted();
+  if (status && is_told) tell("Checking the final placement and the mirrors");
+  if (status) status = verify();
+  if (status && is_told) {
+    tell(is_stopped_ || !problems_.empty() ? "The final check passed for the jobs that ran"
+                                           : "The final check passed");
+  }
+  if (!problems_.empty()) {
+    output_.note(fmt::format("Error: {}: The plan was not completed:\n  {}\n", tool,
+                             fmt::join(problems_, "\n  ")));
+  }
+  if (!status) output_.note(fmt::format("Error: {}: {}\n", tool, status.error().message));
+  if (is_aborted && runner_.has_submitted()) {
+    output_.note(is_by_dependencies_
+                     ? "Aborting. "
+                     : fmt::format("Aborting in job set {} of {}. ", started_sets_, planned_sets_));
+  } else if (is_aborted) {
+    output_.note("No job was submitted. ");
+  }
+  if (is_aborted)
+    output_.note(fmt::format("To plan from the current state, run {} again.\n", tool));
+  // With --detailed-exit-code, the status of the plan would say that it was carried out.
+  const bool is_cut_short = is_stopped_ && settings_.output.detailed_exit_code;
+  return status && problems_.empty() && !is_cut_short ? ballast::cli::kDone : ballast::cli::kFailed;
+}
+
+namespace {
+
+/// A forthcoming instance cannot be migrated. Unlike htools, this names the target for DRBD too:
+/// Ganeti then rejects the job if somebody has migrated the instance, instead of moving it back.
+Opcode migration(const Instance& instance, const std::string& target) {
+  Opcode opcode{{"OP_ID", instance.is_forthcoming ? "OP_INSTANCE_FAILOVER" : "OP_INSTANCE_MIGRATE"},
+                {"instance_name", instance.name},
+                {"ignore_ipolicy", false},
+                {"cleanup", false},
+                {"target_node", target}};
+  if (instance.is_forthcoming) {
+    opcode["shutdown_timeout"] = 120;
+    opcode["ignore_consistency"] = false;
+  } else {
+    opcode["allow_runtime_changes"] = false;
+    opcode["allow_failover"] = true;
+    opcode["ignore_hvversions"] = true;
+  }
+  return opcode;
+}
+
+Opcode new_secondary(const Instance& instance, const std::string& target) {
+  return {{"OP_ID", "OP_INSTANCE_REPLACE_DISKS"},
+          {"instance_name", instance.name},
+          {"early_release", false},
+          {"ignore_ipolicy", false},
+          {"mode", "replace_new_secondary"},
+          {"disks", Opcode::array()},
+          {"remote_node", target}};
+}
+
+}  // namespace
+
+Job move_job(const Cluster& cluster, const BalanceStep& step) {
+  const Instance& instance = cluster[step.instance];
+  Job job{instance.name, {}};
+  for (const LegTarget& leg : leg_targets(step.move, step.before)) {
+    const std::string& node = cluster[leg.target].name;
+    job.opcodes.push_back(leg.leg == Leg::Replace ? new_secondary(instance, node)
+                                                  : migration(instance, node));
+  }
+  return job;
+}
+
+// Ganeti does not drain a master candidate or take it offline unless it may promote another node.
+Opcode set_node_flag(const std::string& node, std::string_view flag, bool value) {
+  return {{"OP_ID", "OP_NODE_SET_PARAMS"},
+          {"node_name", node},
+          {"force", false},
+          {flag, value},
+          {"auto_promote", value}};
+}
+
+Opcode tag_as_standby(const std::string& node) {
+  return {{"OP_ID", "OP_TAGS_SET"},
+          {"kind", "node"},
+          {"tags", Opcode::array({"htools:standby:auto"})},
+          {"name", node}};
+}
+
+Opcode out_of_band(const std::vector<std::string>& nodes, std::string_view command) {
+  assert(!nodes.empty());
+  return {{"OP_ID", "OP_OOB_COMMAND"}, {"node_names", nodes}, {"command", command}, {"timeout", 60},
+          {"ignore_status", false},    {"power_delay", 2.0}};
+}
+
+// The result has a row [[0, node], [status, payload]] for each node, and status 0 means success.
+std::vector<std::string> unswitched_nodes(const JobOutcome& outcome,
+                                          std::vector<std::string> nodes) {
+  const auto* rows = outcome.results.empty() ? nullptr : outcome.results.back().get<ValueList>();
+  std::erase_if(nodes, [&](const std::string& node) {
+    const Value success = ValueList{ValueList{0, node}, ValueList{0, nullptr}};
+    return rows != nullptr && contains(*rows, success);
+  });
+  return nodes;
+}
+
+std::vector<LegTarget> leg_targets(Move move, Placement place) {
+  std::vector<LegTarget> legs;
+  for (const Leg leg : row_of(move.kind).legs) {
+    if (leg == Leg::None) break;
+    legs.push_back({leg, place.primary, leg == Leg::Swap ? place.secondary : move.target});
+    if (leg == Leg::Swap) std::swap(place.primary, place.secondary);
+    if (leg == Leg::Replace) place.secondary = move.target;
+  }
+  return legs;
+}
+
+}  // namespace ballast::ganeti::cli

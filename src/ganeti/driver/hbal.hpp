@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The options of hbal, its searches and its output.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "ballast/ganeti/balance/balance.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ballast/ganeti/driver/options.hpp"
+#include "ballast/ganeti/driver/output.hpp"
+#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+
+namespace ballast::ganeti::cli {
+
+/// More steps than this no step-by-step plan is expected to have.
+std::size_t most_steps(const Part& part, const BalanceOptions& options);
+/// A guess from the scores after the steps so far; none where they tell nothing yet.
+std::optional<double> steps_to_come(std::span<const double> scores, std::size_t most);
+
+/// One line on standard error that is overwritten as a long search goes on; only on a terminal,
+/// only after the first second. It is wiped out by the destructor.
+class Progress {
+ public:
+  Progress(Output& output, std::size_t most_steps);
+  Progress(const Progress&) = delete;
+  Progress& operator=(const Progress&) = delete;
+  ~Progress();
+  void step(double score);
+  void search(double score, std::int64_t trials, const ImproveOptions& limits);
+  /// To standard output at once, above the line.
+  void say(std::string_view text);
+
+ private:
+  [[nodiscard]] double seconds() const;
+  [[nodiscard]] bool is_due();
+  void show(std::string line);
+
+  Output& output_;
+  std::size_t most_steps_;
+  bool is_terminal_;
+  std::chrono::steady_clock::time_point start_;
+  double next_second_;
+  std::vector<double> scores_;
+  std::vector<double> times_;  ///< seconds, by step
+  std::string line_;           ///< that is shown
+};
+
+// The step-by-step plan, printed while it is sought: with thousands of nodes that takes minutes.
+
+/// Whether a step that is found stays in the plan, and its line needs nothing that comes later.
+bool are_steps_final(const Cluster& cluster, const Settings& settings, const SearchWish& wish);
+
+/// Says the heading, and each step once a replay has accepted it.
+OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part, const Settings& settings,
+                             Output& output);
+
+// Stops a search whose output nobody reads any more, as in `hbal | head`.
+
+/// True once standard output is a closed pipe. Empty if the run must finish anyway: it writes a
+/// file, executes the plan, lists the final state, or reports through its exit status.
+Cancelled when_output_closes(const Settings& settings);
+
+// hbal --since and --keep: what earlier plans moved stays where it is now.
+
+/// Names of the instances that the plans of --since move; with --keep only those of files that are
+/// not older than that.
+OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& output);
+
+struct HeldSnapshot {
+  std::vector<std::string> held;    ///< names of the held instances, in index order
+  std::optional<Snapshot> changed;  ///< in which they do not move; none where nothing is held
+
+  [[nodiscard]] const Snapshot& from(const Snapshot& whole) const {
+    return changed ? *changed : whole;
+  }
+};
+
+/// Instances on offline nodes are not held.
+HeldSnapshot hold(const Snapshot& snapshot, const Part& part,
+                  const std::vector<std::string>& names);
+
+/// "Held, as an earlier plan moved it: ...", for text and plan.
+std::string held_text(const std::vector<std::string>& held);
+
+// hbal --minimize, and the warning that recommends it after a node has crashed.
+
+/// How the plan runs, and the limits on its time and on the data of each node.
+Window window_of(const HbalSettings& settings, const SearchWish& wish);
+
+/// The steps that start the instances which are down, and then those that fix broken rules.
+BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part,
+                           const HbalSettings& settings);
+
+/// The steps that follow `urgent`. In `cluster`, the instances of --since cannot move.
+FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
+                         const BalanceResult& urgent, const Part& part,
+                         const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
+                         Output& output);
+
+/// The warnings about instances that stay down, or start only after a copy.
+std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
+                                           const BalanceResult& result,
+                                           const HbalSettings& settings, bool is_minimized);
+
+// hbal --make-room: the moves after which the allocator takes a new instance.
+
+/// The allocator is asked as Ganeti asks it, global N+1 included. Where it would refuse for global
+/// N+1 alone, the moves that make the room are given all the same, and the remark says so.
+/// Fails where the policy forbids such an instance or no way was found.
+OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           const RoomSpec& room, Output& output);
+
+}  // namespace ballast::ganeti::cli

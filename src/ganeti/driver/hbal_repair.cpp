@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `hbal --repair`, `--only-above` and `--make-room`.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/backend/json.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ballast/ganeti/driver/sources.hpp"
+#include "ballast/ganeti/model/messages.hpp"
+#include "ballast/ganeti/model/node_ops.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+#include "ballast/ganeti/repair/make_room.hpp"
+#include "ballast/ganeti/repair/repair.hpp"
+#include "ganeti/driver/hbal.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+std::string percent(double share) {
+  const std::string text = fixed(share * 100, 1);
+  return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
+}
+
+std::string counted_as(std::int64_t count, std::string_view one, std::string_view many) {
+  return fmt::format("{} {}", count, of_count(count, one, many));
+}
+
+/// What is left, as lines and as blocks of the plan.
+void add_left(const Cluster& cluster, const std::vector<LeftOver>& left, FoundPlan& found) {
+  for (const LeftOver& one : left) {
+    found.remark += fmt::format("  Not fixed: {}\n", one.text);
+    plan::Blocked blocked;
+    blocked.code = "NOT_MENDED";
+    blocked.text = one.text;
+    if (one.refusal) set_rule(blocked, cluster, *one.refusal);
+    if (!one.instance.is_none()) {
+      blocked.subject = {"instance", cluster[one.instance].name, ""};
+    } else if (!one.node.is_none()) {
+      blocked.subject = {"node", cluster[one.node].name, ""};
+    }
+    found.blocked.push_back(std::move(blocked));
+  }
+}
+
+struct Fullest {
+  NodeId node;
+  double share = 0;
+};
+
+template <class Use>
+Fullest fullest_of(const Cluster& cluster, const State& state, const Part& part, Use use) {
+  Fullest found;
+  for (const NodeId node : part.nodes) {
+    if (cluster[node].is_offline) continue;
+    const std::optional<double> share = use(use_of(cluster, node, state[node]));
+    if (share && (found.node.is_none() || *share > found.share)) found = {node, *share};
+  }
+  return found;
+}
+
+/// "memory: n2 has 70.3 %"
+std::string fullest_text(const Cluster& cluster, const State& state, const Part& part,
+                         const Thresholds& thresholds) {
+  std::string text;
+  const auto add = [&](std::string_view what, const Fullest& found) {
+    if (found.node.is_none()) return;
+    text += fmt::format("{}{} {} % on {}", text.empty() ? "" : ", ", what, percent(found.share),
+                        cluster[found.node].alias);
+  };
+  if (thresholds.memory)
+    add("memory",
+        fullest_of(cluster, state, part, [](const NodeShares& use) { return use.memory; }));
+  if (thresholds.disk)
+    add("disk", fullest_of(cluster, state, part, [](const NodeShares& use) { return use.disk; }));
+  if (thresholds.cpu)
+    add("cpu", fullest_of(cluster, state, part, [](const NodeShares& use) { return use.cpu; }));
+  return text;
+}
+
+/// "memory 80 %, cpu 75 %"
+std::string limits_text(const Thresholds& thresholds) {
+  std::string text;
+  const auto add = [&](std::string_view what, std::optional<double> share) {
+    if (share) text += fmt::format("{}{} {} %", text.empty() ? "" : ", ", what, percent(*share));
+  };
+  add("memory", thresholds.memory);
+  add("disk", thresholds.disk);
+  add("cpu", thresholds.cpu);
+  return text;
+}
+
+}  // namespace
+
+Result<Thresholds> parse_thresholds(std::string_view text) {
+  Thresholds thresholds;
+  for (const std::string_view part : split(text, ',')) {
+    const auto equals = part.find('=');
+    const std::string_view name = part.substr(0, equals);
+    std::optional<double>* target = name == "memory" ? &thresholds.memory
+                                    : name == "disk" ? &thresholds.disk
+                                    : name == "cpu"  ? &thresholds.cpu
+                                                     : nullptr;
+    if (equals == std::string_view::npos || target == nullptr)
+      return fail(fmt::format("{}: expected memory=N%, disk=N% or cpu=N%", quoted(part)));
+    std::string_view share = part.substr(equals + 1);
+    if (share.ends_with('%')) share.remove_suffix(1);
+    const auto number = parse_double("share", share);
+    if (!number || !(*number >= 0 && *number <= 1000))
+      return fail(fmt::format("{}: expected a percentage such as 80%", quoted(part)));
+    *target = *number / 100;
+  }
+  if (thresholds.empty()) return fail("expected memory=N%, disk=N% or cpu=N%");
+  return thresholds;
+}
+
+std::string to_string(const Thresholds& thresholds) {
+  std::string text;
+  const auto add = [&](std::string_view what, std::optional<double> share) {
+    if (share) text += fmt::format("{}{}={}%", text.empty() ? "" : ",", what, percent(*share));
+  };
+  add("memory", thresholds.memory);
+  add("disk", thresholds.disk);
+  add("cpu", thresholds.cpu);
+  return text;
+}
+
+FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
+  const Cluster& cluster = snapshot.cluster;
+  const auto goal = repair_goal(cluster, part);
+  MendResult mended = mend(cluster, snapshot.state, part, settings.balance, *goal);
+  FoundPlan found;
+  found.heading = "Looking for the fewest moves that fix all broken rules...\n";
+  if (mended.before.count == 0) {
+    const std::string text = "No rule is broken.";
+    found.notes.push_back({"NOTHING_BROKEN", text});
+    found.remark = text + "\nSolution length=0\n";
+    found.is_settled = true;
+  } else {
+    found.remark =
+        fmt::format("Violations: {} before, {} after.\n", mended.before.count, mended.after.count);
+    if (mended.after.count > 0)
+      add_left(cluster, left_over(cluster, mended.plan.state, part, settings.balance, *goal),
+               found);
+  }
+  found.result = std::move(mended.plan);
+  return found;
+}
+
+FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                      const Thresholds& thresholds) {
+  const Cluster& cluster = snapshot.cluster;
+  const auto goal = threshold_goal(cluster, thresholds);
+  MendResult mended = mend(cluster, snapshot.state, part, settings.balance, *goal);
+  FoundPlan found;
+  found.heading = fmt::format("Looking for the fewest moves that bring every node down to {}...\n",
+                              limits_text(thresholds));
+  if (mended.before.count == 0) {
+    const std::string text =
+        fmt::format("No node is above {}; the maximum is {}.", limits_text(thresholds),
+                    fullest_text(cluster, snapshot.state, part, thresholds));
+    found.notes.push_back({"BELOW_THRESHOLD", text});
+    found.remark = text + "\nSolution length=0\n";
+    found.is_settled = true;
+  } else {
+    const std::string text = fmt::format(
+        "Limit of {1}: {0} before, {2} after; the maximum is then {3}.",
+        counted_as(mended.before.count, "violation", "violations"), limits_text(thresholds),
+        mended.after.count, fullest_text(cluster, mended.plan.state, part, thresholds));
+    found.notes.push_back({"ABOVE_THRESHOLD", text});
+    found.remark = text + "\n";
+    if (mended.after.count > 0)
+      add_left(cluster, left_over(cluster, mended.plan.state, part, settings.balance, *goal),
+               found);
+  }
+  found.result = std::move(mended.plan);
+  return found;
+}
+
+BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
+                           const HbalSettings& settings) {
+  if (breaches_of(snapshot.cluster, snapshot.state, part).empty()) {
+    BalanceResult nothing;
+    nothing.state = snapshot.state;
+    return nothing;
+  }
+  const auto goal = repair_goal(snapshot.cluster, part, RepairScope::RulesOnly);
+  return mend(snapshot.cluster, snapshot.state, part, settings.balance, *goal).plan;
+}
+
+std::string breach_lines(std::string_view heading, const Cluster& cluster, const State& state,
+                         const Part& part) {
+  const std::vector<Breach> breaches = breaches_of(cluster, state, part);
+  if (breaches.empty()) return "";
+  std::string text(heading);
+  for (const Breach& breach : breaches)
+    text += fmt::format("  - {}\n", breach_text(cluster, state, breach));
+  return text;
+}
+
+void add_breaches(const Cluster& cluster, const State& before, const State& after, const Part& part,
+                  plan::Plan& plan) {
+  std::vector<std::string> left;
+  for (const Breach& breach : breaches_of(cluster, after, part)) {
+    left.push_back(breach_text(cluster, after, breach));
+    plan.warnings.push_back({"RULE_BROKEN", plan::Severity::Warning, left.back(), {}, {}});
+  }
+  for (const Breach& breach : breaches_of(cluster, before, part)) {
+    std::string text = breach_text(cluster, before, breach);
+    if (!contains(left, text)) plan.notes.push_back({"RULE_MENDED", std::move(text)});
+  }
+}
+
+namespace {
+
+std::string names_of(const Cluster& cluster, const std::vector<NodeId>& nodes) {
+  std::string text;
+  for (const NodeId node : nodes) text += (text.empty() ? "" : ":") + cluster[node].alias;
+  return text;
+}
+
+/// Of one group where there are several: its nodes are named, since for a named group the
+/// allocator leaves global N+1 out.
+AllocateRequest question_for(const Cluster& cluster, const Part& part, const Instance& wanted) {
+  AllocateRequest question;
+  question.wanted.instance = wanted;
+  question.wanted.required_nodes = has_secondary(wanted.disk_template) ? 2 : 1;
+  if (cluster.groups.size() > 1) {
+    question.restrict_to_nodes.emplace();
+    for (const NodeId node : part.nodes) question.restrict_to_nodes->push_back(cluster[node].name);
+  }
+  return question;
+}
+
+/// Whatever fits, these refuse everything: something on them has to go first.
+std::vector<NodeId> nodes_that_cannot_be_emptied(const Cluster& cluster, const State& state,
+                                                 const Part& part) {
+  std::vector<NodeId> nodes;
+  EvacuationCheck check(cluster, state, part.nodes);
+  for (const NodeId node : part.nodes) {
+    if (check.can_evacuate(node) == Evacuation::Impossible) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+MaybeRefusal policy_refusal(const Cluster& cluster, const Part& part, const Instance& wanted) {
+  return part.nodes.empty() ? std::nullopt : check_policy(cluster, part.nodes.front(), wanted);
+}
+
+std::string remark_of(const Cluster& cluster, const RoomSpec& room, const MakeRoomResult& made,
+                      bool is_accepted) {
+  const std::string_view when = made.plan.steps.empty() ? "already" : "then";
+  const std::string fits = fmt::format("An instance with {} fits {} on {}", to_string(room), when,
+                                       names_of(cluster, made.nodes));
+  if (is_accepted) return fits + ".\n";
+  return fits +
+         ",\nbut some node could no longer be evacuated, so hail needs --no-capacity-checks to "
+         "place it.\n";
+}
+
+}  // namespace
+
+OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           const RoomSpec& room, Output& output) {
+  const auto refuse = [&](const std::string& why) {
+    return tl::unexpected(output.fail(fmt::format("hbal: --make-room: {}\n", why)));
+  };
+  // Storage units of the wanted instance may be new to the cluster.
+  Cluster cluster = snapshot.cluster;
+  Instance wanted = instance_of(room);
+  if (cluster.has_storage) {
+    UnitResolver resolver(cluster, defaults_for_new_disks(cluster, settings));
+    const Status resolved = resolver.resolve_request(wanted, part.group);
+    if (!resolved) return refuse(resolved.error().message);
+  }
+  const bool is_strict = !settings.balance.ignore_soft_errors;
+  if (const MaybeRefusal no = policy_refusal(cluster, part, wanted); no && is_strict)
+    return refuse(refusal_text(cluster, snapshot.state, wanted, *no));
+
+  const AllocateRequest question = question_for(cluster, part, wanted);
+  MakeRoomOptions options;
+  if (const std::int64_t most = settings.balance.max_length; most >= 0)
+    options.most_moves = std::min(options.most_moves, static_cast<std::size_t>(most));
+  options.how.ignore_soft_errors = settings.balance.ignore_soft_errors;
+  options.also_from = nodes_that_cannot_be_emptied(cluster, snapshot.state, part);
+  MakeRoomResult made =
+      make_room(cluster, snapshot.state, part, settings.balance, question, options);
+  const bool is_accepted = made.is_found;
+  if (!is_accepted) {
+    options.how.capacity_checks = false;
+    made = make_room(cluster, snapshot.state, part, settings.balance, question, options);
+  }
+  if (!made.is_found)
+    return refuse(fmt::format("no way was found to place an instance with {} in at most {} moves",
+                              to_string(room), options.most_moves));
+  std::string remark = remark_of(cluster, room, made, is_accepted);
+  const bool fits_already = made.plan.steps.empty();
+  return FoundPlan{std::move(made.plan), std::move(remark), fits_already,
+                   "Looking for moves that make the instance fit...\n"};
+}
+
+}  // namespace ballast::ganeti::cli

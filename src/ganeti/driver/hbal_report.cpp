@@ -1,0 +1,415 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What hbal prints.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/driver/delivery.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ballast/ganeti/driver/tables.hpp"
+#include "ballast/ganeti/explain/drain.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/snapshot.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+#include "ballast/ganeti/planning/move_step.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/options.hpp"
+#include "ganeti/planning/move_costs.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+std::string totals_line(std::string_view label, const Cluster& cluster, const State& state,
+                        const Part& part) {
+  std::uint64_t memory = 0;  // sums wrap like the reference's
+  std::uint64_t disk = 0;
+  for (const NodeId id : part.nodes) {
+    memory += static_cast<std::uint64_t>(unallocated_mem(cluster[id], state[id]));
+    disk += static_cast<std::uint64_t>(state[id].free_disk);
+  }
+  return fmt::format("{}mem={} disk={}\n", label, static_cast<std::int64_t>(memory),
+                     static_cast<std::int64_t>(disk));
+}
+
+}  // namespace
+
+BalanceReport::BalanceReport(const Snapshot& snapshot, const Part& part, BalanceResult result,
+                             const HbalSettings& settings)
+    : snapshot_(snapshot),
+      part_(part),
+      settings_(settings),
+      result_(std::move(result)),
+      job_sets_(job_sets(snapshot.cluster, result_.steps)) {}
+
+std::vector<std::string> BalanceReport::step_lines() const {
+  const Cluster& cluster = snapshot_.cluster;
+  const StepLines lines(cluster, part_);
+  std::vector<StepReason> reasons;
+  const bool with_reasons = cluster.has_storage && settings_.output.verbosity > 1;
+  if (with_reasons) reasons = step_reasons(cluster, snapshot_.state, part_, result_.steps);
+  std::vector<std::string> texts;
+  for (std::size_t i = 0; i < result_.steps.size(); ++i) {
+    std::string text = lines.line(result_.steps[i], i + 1) + "\n";
+    if (!result_.steps[i].purpose.empty())
+      text += fmt::format("       {}\n", result_.steps[i].purpose);
+    if (with_reasons && !reasons[i].unit.is_none()) {
+      text += fmt::format("       reason: {}\n", reason_text(cluster, reasons[i]));
+    }
+    texts.push_back(std::move(text));
+  }
+  return texts;
+}
+
+std::string BalanceReport::summary() const {
+  const Cluster& cluster = snapshot_.cluster;
+  const int verbosity = settings_.output.verbosity;
+  std::string text;
+  if (result_.steps.empty()) {
+    text = "No solution found\n";
+  } else if (verbosity > 2) {
+    const ScoreDetail detail = score_detail(cluster, result_.state, part_.nodes);
+    text = fmt::format("Final coefficients:   overall {}\n{}", fixed(detail.total, 8),
+                       score_table(cluster, detail));
+  } else {
+    // Making room may cost evenness.
+    text = fmt::format("Cluster score {} from {} to {}\n",
+                       result_.score_after > result_.score_before ? "changed" : "improved",
+                       fixed(result_.score_before, 8), fixed(result_.score_after, 8));
+  }
+  if (verbosity >= 1) text += fmt::format("Solution length={}\n", result_.steps.size());
+  if (verbosity > 1 && cluster.has_storage) {
+    text += fmt::format("MiB to copy={}\n", total_copied_mib(cluster, result_.steps));
+  }
+  return text;
+}
+
+std::string BalanceReport::totals() const {
+  return totals_line("Original: ", snapshot_.cluster, snapshot_.state, part_) +
+         totals_line("Final:    ", snapshot_.cluster, result_.state, part_);
+}
+
+OrExit<void> BalanceReport::print_commands(const std::string& file, Output& output) const {
+  const bool first_only = settings_.tool.first_job_group;
+  auto sets = job_sets_;
+  if (first_only && sets.size() > 1) sets.resize(1);
+  const Cluster& cluster = snapshot_.cluster;
+  const auto lines = job_set_lines(result_.steps, sets, [&](const BalanceStep& step) {
+    // The commands of htools would restart an instance that an earlier step has started.
+    if (settings_.tool.by_dependencies && is_recovered(cluster, step.instance, step.before))
+      return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
+    return commands_of(cluster, step.instance, step.move, step.after);
+  });
+  if (file.empty() || file == "-") {
+    const std::string_view heading =
+        first_only ? "First set of jobs:" : "Commands to run to reach the above solution:";
+    output.say(fmt::format("\n{}\n{}", heading, commands_for_people(lines)));
+    return {};
+  }
+  if (const auto written = write_file_raw(file, commands_script(lines)); !written) {
+    return tl::unexpected(output.fail_on_file(file, written.error()));
+  }
+  output.say(fmt::format("The commands have been written to file '{}'\n", file));
+  return {};
+}
+
+plan::Plan BalanceReport::plan() const {
+  plan::Plan plan = balance_plan(snapshot_.cluster, snapshot_.state, part_, result_, job_sets_,
+                                 settings_.balance.ignore_soft_errors);
+  add_health_warnings(snapshot_, part_, settings_, plan);
+  const bool is_minimized = more_options_.find("minimize") != nullptr;
+  const auto outages = outage_warnings(snapshot_.cluster, part_, result_, settings_, is_minimized);
+  plan.warnings.insert(plan.warnings.begin(), outages.begin(), outages.end());
+  add_load_assumption(settings_, plan);
+  const auto stays = [&](InstanceId id) {
+    return is_left_behind(snapshot_.cluster, result_.state, id);
+  };
+  if (plan.steps.empty() && (!blocked_.empty() || std::ranges::any_of(part_.instances, stays) ||
+                             contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code))) {
+    // There is something to do, but not for hbal.
+    plan.headline =
+        fmt::format("No move was found in node group {}; the score is {}.",
+                    snapshot_.cluster[part_.group].name, fixed(result_.score_before, 2));
+  }
+  const double min_score = settings_.balance.min_score;
+  if (plan.steps.empty() && min_score > BalanceOptions{}.min_score &&
+      result_.score_before - result_.lower_bound < min_score)
+    plan.headline += fmt::format(" No move was tried, because of --min-score {}.", min_score);
+  if (settings_.balance.evacuation) {
+    add_staying(plan);
+  } else {
+    warn_of_staying(snapshot_.cluster, result_.state, part_, plan);
+  }
+  plan.notes.insert(plan.notes.end(), notes_.begin(), notes_.end());
+  add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);
+  if (!blocked_.empty()) {
+    plan.blocked.insert(plan.blocked.end(), blocked_.begin(), blocked_.end());
+    plan.result = plan::Outcome::Blocked;
+    plan.headline = fmt::format("{} {} cannot be fixed.", plan.headline,
+                                ballast::counted(blocked_.size(), "problem"));
+  }
+  plan.options = with_recorded(shaping_options(settings_), hbal_table, settings_);
+  if (const auto* more = more_options_.get<ValueMap>()) {
+    for (const auto& [name, value] : *more) plan.options.set(name, value);
+  }
+  return plan;
+}
+
+void BalanceReport::add_staying(plan::Plan& plan) const {
+  const Cluster& cluster = snapshot_.cluster;
+  plan.blocked = staying_instances(cluster, result_.state, part_, settings_.balance);
+  if (plan.blocked.empty()) {
+    std::vector<std::string> drained;
+    for (const NodeId id : part_.nodes) {
+      const NodeState& node = snapshot_.state[id];
+      if (cluster[id].is_offline && !(node.primaries.empty() && node.secondaries.empty()))
+        drained.push_back(cluster[id].name);
+    }
+    if (drained.empty()) plan.headline += " No instance is on an offline or drained node (see -O).";
+    if (!plan.steps.empty() && !drained.empty())
+      plan.headline =
+          fmt::format("Drain {} completely. {}", ballast::listed(drained), plan.headline);
+    return;
+  }
+  // Once is enough, because the answer covers all instances of the node.
+  if (plan::Blocked* shortage = find_where(plan.blocked, is_lack_of_capacity)) {
+    const Placement& at =
+        result_.state[InstanceId(*resolve_name(cluster.instances, shortage->subject.name))];
+    const Node& node = cluster[cluster[at.primary].is_offline ? at.primary : at.secondary];
+    shortage->remedies.push_back(
+        {fmt::format("add capacity; --explain node={} says how much the whole drain needs",
+                     node.alias),
+         {},
+         {}});
+  }
+  plan.result = plan::Outcome::Blocked;
+  plan.headline =
+      staying_headline(cluster, snapshot_.state, result_.state, part_) + ". " + plan.headline;
+}
+
+plan::Plan empty_plan(const HbalSettings& settings) {
+  plan::Plan plan;
+  plan.headline = "Nothing to do: the cluster has no instances.";
+  plan.notes.push_back({"EMPTY", "the cluster has no instances"});
+  plan.options = shaping_options(settings);
+  return plan;
+}
+
+// What hbal says before it searches.
+
+namespace {
+
+constexpr std::string_view kNotHappy =
+    "Cluster is not N+1 happy, continuing but no guarantee that the cluster will end N+1 happy.";
+
+constexpr std::string_view kSoftErrorsIgnored = "Continuing, ignoring soft errors.";
+constexpr std::string_view kRestricted =
+    "Continuing, but the set of moves might be too restricted; consider using the "
+    "--ignore-soft-errors option.";
+
+bool is_bad(const Snapshot& snapshot, NodeId id) {
+  return !snapshot.cluster[id].is_offline && snapshot.state[id].fails_n1;
+}
+
+struct Health {
+  std::vector<NodeId> bad;
+  std::vector<NodeId> others;
+  std::set<InstanceId> bad_instances;
+  std::vector<NodeId> violating;  ///< others that break their policy
+};
+
+Health health_of(const Snapshot& snapshot, const Part& part) {
+  Health health;
+  for (const NodeId id : part.nodes) {
+    const NodeState& state = snapshot.state[id];
+    if (is_bad(snapshot, id)) {
+      health.bad.push_back(id);
+      health.bad_instances.insert(state.primaries.begin(), state.primaries.end());
+      health.bad_instances.insert(state.secondaries.begin(), state.secondaries.end());
+      // A node with a NaN equals nothing, so the reference does not find it among the bad ones (a
+      // quirk that is kept).
+      if (!has_nan(snapshot.cluster[id], state)) continue;
+    }
+    health.others.push_back(id);
+    if (policy_health(snapshot.cluster[id], state) != "Ok ()") health.violating.push_back(id);
+  }
+  return health;
+}
+
+std::string shown_names(const Cluster& cluster, const std::vector<NodeId>& ids) {
+  return shown_list(mapped(ids, [&](NodeId id) { return cluster[id].name; }));
+}
+
+std::string shown_states(const Snapshot& snapshot, const std::vector<NodeId>& ids) {
+  std::string text;
+  for (const NodeId id : ids) {
+    const Node& node = snapshot.cluster[id];
+    text += fmt::format("{}({},{})", text.empty() ? "" : ",", shown_string(node.name),
+                        policy_health(node, snapshot.state[id]));
+  }
+  return "[" + text + "]";
+}
+
+}  // namespace
+
+std::string split_instances_text(const Snapshot& snapshot) {
+  const Cluster& cluster = snapshot.cluster;
+  std::string names;
+  for (const InstanceId id : instance_ids(cluster)) {
+    const Placement& placement = snapshot.state[id];
+    if (placement.secondary.is_none() ||
+        cluster[placement.primary].group == cluster[placement.secondary].group)
+      continue;
+    names += fmt::format("  {}\n", cluster[id].name);
+  }
+  if (names.empty()) return names;
+  return "Found instances belonging to multiple node groups:\n" + names +
+         "These instances will not be moved.\n";
+}
+
+std::string health_text(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
+  const Health health = health_of(snapshot, part);
+  const int verbosity = settings.output.verbosity;
+  std::string text;
+  if (verbosity >= 1) {
+    text += fmt::format("Initial check done: {} bad nodes, {} bad instances.\n", health.bad.size(),
+                        health.bad_instances.size());
+  }
+  if (verbosity > 4) {
+    text += fmt::format("Bad nodes: {}\nN+1 happy nodes: {}\nNode policy status: {}\n",
+                        shown_names(snapshot.cluster, health.bad),
+                        shown_names(snapshot.cluster, health.others),
+                        shown_states(snapshot, health.others));
+  }
+  if (!health.bad.empty()) {
+    text += fmt::format("{}\n", kNotHappy);
+  }
+  if (!health.violating.empty()) {
+    text +=
+        fmt::format("The cluster contains {} policy-violating nodes.\n", health.violating.size());
+    text +=
+        fmt::format("{}\n", settings.balance.ignore_soft_errors ? kSoftErrorsIgnored : kRestricted);
+  }
+  return text;
+}
+
+void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                         plan::Plan& plan) {
+  const Health health = health_of(snapshot, part);
+  const auto names = [&](const std::vector<NodeId>& ids) {
+    return joined(ids, ", ", [&](NodeId id) { return snapshot.cluster[id].name; });
+  };
+  const auto warn = [&](std::string_view code, std::string_view text) {
+    plan.warnings.push_back(
+        {std::string(code), plan::Severity::Warning, std::string(text), {}, {}});
+  };
+  if (!health.bad.empty()) {
+    std::vector<NodeId> left = health.bad;
+    std::erase_if(left, [&](NodeId id) {
+      const Value* node = plan.after.find(snapshot.cluster[id].name);
+      const Value* passes = node == nullptr ? nullptr : node->find("n_plus_one");
+      return passes != nullptr && *passes == Value(true);
+    });
+    const std::string outcome = left.empty() ? "the plan fixes that"
+                                : left.size() == health.bad.size()
+                                    ? "the plan does not fix that"
+                                    : "the plan does not fix " + names(left);
+    warn("NOT_N_PLUS_ONE", fmt::format("N+1 fails now on {}; {}", names(health.bad), outcome));
+  }
+  // A node that is down has no capacity, so it violates every ratio, but it restricts no move.
+  const auto is_offline = [&](NodeId id) { return snapshot.cluster[id].is_offline; };
+  if (std::ranges::all_of(health.violating, is_offline)) return;
+  warn("POLICY_VIOLATIONS", fmt::format("The cluster contains {} policy-violating nodes: {}",
+                                        health.violating.size(), names(health.violating)));
+  if (settings.balance.ignore_soft_errors) {
+    warn("SOFT_ERRORS_IGNORED", kSoftErrorsIgnored);
+  } else {
+    warn("MOVES_RESTRICTED", kRestricted);
+  }
+}
+
+void add_load_assumption(const HbalSettings& settings, plan::Plan& plan) {
+  const LoadSettings& load = settings.load;
+  if (load.utilisation_file || load.monitoring || load.monitoring_file) return;
+  plan.assumptions.push_back(
+      {"LOAD", load.ignore_dynamic
+                   ? "the load of the instances is ignored (--ignore-dynu)"
+                   : "every instance has the same load (no -U or --mond was given)"});
+}
+
+std::string missing_secondary_line(const Cluster& cluster, const State& state, const Part& part) {
+  for (const InstanceId id : part.instances) {
+    if (has_secondary(cluster[id].disk_template) && state[id].secondary.is_none()) {
+      return fmt::format("hbal: instance {} has the disk template drbd but no secondary node\n",
+                         cluster[id].name);
+    }
+  }
+  return "hbal: an instance has the disk template drbd but no secondary node\n";
+}
+
+InitialScore::InitialScore(const Snapshot& snapshot, const Part& part)
+    : cluster_(snapshot.cluster),
+      detail_(score_detail(snapshot.cluster, snapshot.state, part.nodes)),
+      lower_bound_(score_lower_bound(snapshot.cluster, snapshot.state, part.nodes)) {}
+
+std::string InitialScore::text(int verbosity) const {
+  if (verbosity <= 2) return fmt::format("Initial score: {}\n", fixed(detail_.total, 8));
+  return fmt::format("Initial coefficients: overall {}\n{}", fixed(detail_.total, 8),
+                     score_table(cluster_, detail_));
+}
+
+bool InitialScore::is_good_enough(const BalanceOptions& options) const {
+  return detail_.total - lower_bound_ < options.min_score;
+}
+
+std::string InitialScore::nothing_to_do(const BalanceOptions& options) const {
+  return fmt::format(
+      "Cluster is already well balanced (initial score {},\noptimum score due to N+1 reservations "
+      "{},\nminimum score {}).\n"
+      "Nothing to do, exiting\n",
+      general6(detail_.total), general6(lower_bound_), general6(options.min_score));
+}
+
+BalanceResult InitialScore::unchanged(const Snapshot& snapshot) const {
+  BalanceResult result;
+  result.state = snapshot.state;
+  result.score_before = detail_.total;
+  result.score_after = detail_.total;
+  result.lower_bound = lower_bound_;
+  result.stop = BalanceStop::ScoreReached;
+  return result;
+}
+
+void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const Part& part,
+                              const Settings& settings, Output& output) {
+  // The summary already starts with these instances.
+  const bool is_in_summary =
+      settings.output.format == ballast::cli::PlanFormat::Brief && !settings.output.output_file;
+  if (settings.output.verbosity == 0 || is_in_summary) return;
+  for (const NodeId id : part.nodes) {
+    const Node& node = cluster[id];
+    const bool is_named = std::ranges::any_of(
+        settings.limits.offline_nodes,
+        [&](const std::string& name) { return resolve_name(cluster.nodes, name) == id.index(); });
+    if (!node.is_offline || !(is_named || node.is_drained || settings.balance.evacuation)) continue;
+    std::vector<std::string> names;
+    for (const InstanceId i : part.instances) {
+      if (after[i].primary == id) {
+        names.push_back(fmt::format("{} ({})", cluster[i].name, text_of(cluster[i].disk_template)));
+      } else if (after[i].secondary == id) {
+        names.push_back(cluster[i].name + " (DRBD secondary)");
+      }
+    }
+    if (names.empty()) continue;
+    output.note(
+        fmt::format("Warning: the plan leaves {} on {}: {}. Use --explain NAME to see why.\n",
+                    counted(names.size(), "instance"), node.name, listed(names)));
+  }
+}
+
+}  // namespace ballast::ganeti::cli

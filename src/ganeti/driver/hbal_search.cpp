@@ -1,0 +1,543 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `hbal --search` and `--minimize`.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <limits>
+#include <utility>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/balance/balance.hpp"
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ballast/ganeti/explain/explain.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "ganeti/optimizer/harm_order.hpp"
+#include "ganeti/optimizer/minimize.hpp"
+#include "ganeti/planning/move_costs.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+/// A smaller plan leaves --minimize little to gain.
+constexpr std::size_t kManySteps = 10;
+constexpr std::int64_t kMuchDataMib = 512'000;
+
+constexpr const char* kNotSearched =
+    "The search did not run, because the greedy plan used most of the time. Raise --search=SECONDS";
+
+constexpr const char* kCutShort =
+    "The time limit ended the greedy search, so this plan is incomplete. Run hbal again after it, "
+    "or "
+    "raise --search=SECONDS";
+
+const char* no_time_text(const ImproveResult& improved) {
+  return improved.is_cut_short ? kCutShort : kNotSearched;
+}
+
+std::string weakest_text(const Cluster& cluster, const WeakestMoment& weakest) {
+  if (weakest.node.is_none()) return "";
+  const std::string when = weakest.after_step == 0
+                               ? std::string("at the start")
+                               : fmt::format("after step {}", weakest.after_step);
+  return fmt::format("; lowest N+1 margin {} MiB on {} {}", weakest.spare_mib,
+                     cluster[weakest.node].alias, when);
+}
+
+std::string figures_line(const Cluster& cluster, std::string_view label,
+                         const PlanFigures& figures) {
+  const std::string breaches =
+      cluster.rules.has_prices()
+          ? fmt::format(" plus a rule penalty of {}", fixed(figures.breaches, 8))
+          : std::string();
+  return fmt::format("  {:<14} score {}{}, {}, {} MiB to copy{}\n", label, fixed(figures.score, 8),
+                     breaches, counted(figures.steps, "step"), figures.copied_mib,
+                     weakest_text(cluster, figures.weakest));
+}
+
+/// "left out: archive, 3072 GiB for 0.012"
+std::string left_out_text(const Cluster& cluster, const LeftOut& one) {
+  const std::string gib = fixed(static_cast<double>(one.mib) / 1024, one.mib % 1024 == 0 ? 0 : 1);
+  return fmt::format("Skipped {}: copying {} GiB would lower the score by only {}",
+                     cluster[one.instance].alias, gib, fixed(one.gain, 4));
+}
+
+/// Empty where the limits prove no more than holds for all plans.
+std::string within_text(const ImproveResult& improved) {
+  if (!(improved.at_least_within > improved.at_least.score)) return "";
+  const auto [steps, mib] = improved.limits;
+  return fmt::format(
+      ", or {} within {}{}", fixed(improved.at_least_within, 8), counted(steps, "step"),
+      mib == std::numeric_limits<std::int64_t>::max() ? "" : fmt::format(" and {} MiB", mib));
+}
+
+std::string comparison_of(const Cluster& cluster, const ImproveResult& improved,
+                          const SearchWish& wish) {
+  std::string text;
+  if (improved.had_no_time) {
+    text = fmt::format("{}.\n", no_time_text(improved));
+  } else if (!improved.is_better) {
+    text = wish.improve.max_steps ? "No better plan found.\n"
+                                  : "No better plan found within the steps and data of the greedy "
+                                    "plan (--max-steps allows more).\n";
+  }
+  for (const LeftOut& one : improved.left_out) text += left_out_text(cluster, one) + "\n";
+  text += figures_line(cluster, "this plan:", improved.figures) +
+          figures_line(cluster, "greedy plan:", improved.plain) +
+          fmt::format("  lower bound:   score {}{}\n", fixed(improved.at_least.score, 8),
+                      within_text(improved));
+  if (wish.explains_bound) {
+    for (const std::string& line : bound_text(cluster, improved.at_least))
+      text += fmt::format("    {}\n", line);
+  }
+  return text;
+}
+
+plan::CodedText bound_note(const Cluster& cluster, const ImproveResult& improved) {
+  return {"BOUND", fmt::format("no plan can score below {}{}: {}",
+                               fixed(improved.at_least.score, 8), within_text(improved),
+                               fmt::join(bound_text(cluster, improved.at_least), "; "))};
+}
+
+/// Once the search is cancelled, any time limit has passed.
+Clock started_clock(Cancelled is_cancelled) {
+  const auto start = std::chrono::steady_clock::now();
+  return [start, is_cancelled = std::move(is_cancelled)] {
+    if (is_cancelled && is_cancelled()) return std::numeric_limits<double>::max();
+    return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+  };
+}
+
+std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                        const Window& window) {
+  if (!window.seconds) return "";
+  return fmt::format("Estimated time: about {} s of the {} s allowed\n",
+                     seconds_of(cluster, steps, window), *window.seconds);
+}
+
+/// The search does not know the limit per node, which cuts off much of what it gains. In larger
+/// groups, that limit alone does not start it.
+constexpr std::size_t kMostSearchedForNodeLimit = 2000;
+
+bool is_too_large_to_search(const Part& part, const SearchWish& wish) {
+  const bool has_other_reason = wish.is_more_than_limits || wish.max_seconds ||
+                                wish.improve.max_steps || wish.improve.max_data_mib;
+  return wish.max_per_node_mib && !has_other_reason &&
+         part.instances.size() > kMostSearchedForNodeLimit;
+}
+
+/// The search limits data, not time. The first greedy steps show how much is copied in a second if
+/// commands, migrations and overlapping steps are counted.
+std::int64_t mib_within(const Cluster& cluster, const State& start, const Part& part,
+                        BalanceOptions options, const Window& window) {
+  options.max_length = 100;
+  const std::vector<BalanceStep> steps = balance(cluster, start, part, options).steps;
+  const double rate = static_cast<double>(total_copied_mib(cluster, steps)) /
+                      static_cast<double>(1 + seconds_of(cluster, steps, window));
+  return Window{window.seconds, rate, 1, {}}.most_mib().value_or(0);
+}
+
+FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
+                    const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
+                    Output& output) {
+  Progress progress(output, most_steps(part, settings.balance));
+  const Window window = window_of(settings, wish);
+  const bool is_too_large = is_too_large_to_search(part, wish);
+  if (wish.is_wanted && !is_too_large) {
+    ImproveOptions options = wish.improve;
+    if (window.seconds) {
+      const std::int64_t most = mib_within(snapshot.cluster, start, part, settings.balance, window);
+      options.max_data_mib = std::min(options.max_data_mib.value_or(most), most);
+    }
+    options.stop_at_percent = wish.stop_at_percent;
+    options.seen = [&](double score, std::int64_t trials) {
+      progress.search(score, trials, wish.improve);
+    };
+    ImproveResult improved =
+        improve(snapshot.cluster, start, part, settings.balance, options, clock);
+    fit_into(snapshot.cluster, start, part, settings.balance, window, improved.plan);
+    improved.figures.score = improved.plan.score_after;
+    improved.figures.breaches = price_of_breaches(snapshot.cluster, improved.plan.state);
+    improved.figures.steps = improved.plan.steps.size();
+    improved.figures.copied_mib = total_copied_mib(snapshot.cluster, improved.plan.steps);
+    std::vector<plan::CodedText> notes;
+    for (const LeftOut& one : improved.left_out)
+      notes.push_back({"LEFT_OUT", left_out_text(snapshot.cluster, one)});
+    if (improved.had_no_time) notes.push_back({"NOT_SEARCHED", no_time_text(improved)});
+    if (wish.explains_bound) notes.push_back(bound_note(snapshot.cluster, improved));
+    std::string comparison = comparison_of(snapshot.cluster, improved, wish);
+    FoundPlan found;
+    found.result = std::move(improved.plan);
+    found.remark = window_text(snapshot.cluster, found.result.steps, window);
+    found.remark = std::move(comparison) + found.remark;
+    found.notes = std::move(notes);
+    return found;
+  }
+  BalanceResult result = balance_until(
+      snapshot.cluster, start, part, settings.balance,
+      [&progress](const BalanceStep& step, std::size_t) { progress.step(step.score); },
+      when_output_closes(settings));
+  stop_at(snapshot.cluster, start, part, settings.balance, wish.stop_at_percent, result);
+  fit_into(snapshot.cluster, start, part, settings.balance, window, result);
+  FoundPlan found;
+  found.result = std::move(result);
+  found.remark = window_text(snapshot.cluster, found.result.steps, window);
+  if (is_too_large) {
+    const std::string text = fmt::format(
+        "The group has more than {} instances, so this is the greedy plan within --max-per-node. "
+        "Its score is an upper bound; add --search to look for a better plan.",
+        kMostSearchedForNodeLimit);
+    found.notes.push_back({"NOT_SEARCHED", text});
+    found.remark += text + "\n";
+  }
+  return found;
+}
+
+void tell_held(const HeldSnapshot& held, FoundPlan& found) {
+  if (held.held.empty()) return;
+  found.notes.push_back({"HELD", held_text(held.held)});
+  found.remark += held_text(held.held) + "\n";
+}
+
+/// With what earlier plans moved left where it is.
+template <class Find>
+OrExit<FoundPlan> without_held(const Snapshot& snapshot, const Part& part, const SearchWish& wish,
+                               Output& output, Find find) {
+  const auto names = moved_before(wish, output);
+  if (!names) return tl::unexpected(names.error());
+  const HeldSnapshot held = hold(snapshot, part, *names);
+  OrExit<FoundPlan> found = find(held.from(snapshot));
+  if (found) tell_held(held, *found);
+  return found;
+}
+
+/// As much of what `mend` finds as the limits of the plan allow; the rest stays wrong, and is
+/// named.
+template <class Mend>
+FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const SearchWish& wish,
+                        Mend mend) {
+  const ImproveOptions& limits = wish.improve;
+  const auto fits = [&](const std::vector<BalanceStep>& steps) {
+    return (!limits.max_steps || std::cmp_less_equal(steps.size(), *limits.max_steps)) &&
+           (!limits.max_data_mib ||
+            total_copied_mib(snapshot.cluster, steps) <= *limits.max_data_mib) &&
+           is_within(snapshot.cluster, steps, window_of(settings, wish));
+  };
+  for (;;) {
+    FoundPlan mended = mend(settings);
+    std::vector<BalanceStep>& steps = mended.result.steps;
+    if (steps.empty() || fits(steps)) return mended;
+    // It is searched anew: a cut could part a set, or a step from the one that it makes way for.
+    while (!steps.empty() && !fits(steps)) steps.pop_back();
+    settings.balance.max_length = std::ssize(steps);
+  }
+}
+
+/// Broken rules are fixed first, whatever is held, and that counts against the limits. With
+/// --minimize, the instances that are down start even before that.
+FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
+                 const HbalSettings& settings, const SearchWish& wish_as_given, Output& output) {
+  const Clock clock = started_clock(when_output_closes(settings));
+  SearchWish wish = wish_as_given;
+  const auto mend = [&](const HbalSettings& how) {
+    return FoundPlan{(wish.minimized ? urgent_steps : mended_rules)(snapshot, part, how), ""};
+  };
+  const BalanceResult mended = within_limits(snapshot, settings, wish, mend).result;
+  HbalSettings rest = settings;
+  const auto count = static_cast<std::int64_t>(mended.steps.size());
+  if (rest.balance.max_length >= 0)
+    rest.balance.max_length = std::max<std::int64_t>(0, rest.balance.max_length - count);
+  if (wish.improve.max_steps) *wish.improve.max_steps -= count;
+  if (wish.max_seconds && count > 0) {
+    const std::int64_t used = seconds_of(snapshot.cluster, mended.steps, window_of(settings, wish));
+    wish.max_seconds = std::max<std::int64_t>(0, *wish.max_seconds - used);
+  }
+  if (auto& most = wish.improve.max_data_mib; most && count > 0) {
+    const std::int64_t used = total_copied_mib(snapshot.cluster, mended.steps);
+    most = std::max<std::int64_t>(0, *most - used);
+  }
+  const Window window = window_of(settings, wish_as_given);
+  FoundPlan found = wish.minimized ? minimized_plan(snapshot, held.cluster, mended, part, rest,
+                                                    wish, clock, output)
+                                   : search_on(held, mended.state, part, rest, wish, clock, output);
+  if (count > 0) {
+    found.result.score_before = mended.score_before;
+    found.result.steps.insert(found.result.steps.begin(), mended.steps.begin(), mended.steps.end());
+    // What a node sends and receives for both counts together.
+    fit_into(held.cluster, snapshot.state, part, settings.balance, window, found.result,
+             mended.steps.size());
+    if (!found.remark.empty() && !wish.minimized) {
+      found.remark =
+          fmt::format("After the {} that {} rules:\n", counted(mended.steps.size(), "step"),
+                      of_count(count, "fixes", "fix")) +
+          found.remark;
+    }
+  }
+  return found;
+}
+
+OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                        const StorageKey& unit, Output& output) {
+  const Cluster& cluster = snapshot.cluster;
+  const auto& keys = cluster.storage_keys;
+  const auto key = std::find(keys.begin(), keys.end(), unit);
+  const StorageKeyId id(static_cast<std::size_t>(key - keys.begin()));
+  const std::vector<StorageKeyId> scored =
+      cluster.has_storage ? scored_units(cluster, part.nodes) : std::vector<StorageKeyId>();
+  if (key == keys.end() || !contains(scored, id)) {
+    std::string known;
+    for (const StorageKeyId one : scored)
+      known += (known.empty() ? "" : ", ") + to_string(cluster[one]);
+    return tl::unexpected(
+        output.fail(fmt::format("hbal: --only-storage: no online node has {}; the nodes have: {}\n",
+                                to_string(unit), known.empty() ? "no storage unit" : known)));
+  }
+  // The deviation of a unit is not counted in points of the score, as prices are.
+  const Cluster hard = without_prices(cluster);
+  LevelResult levelled = level_unit(hard, snapshot.state, part, settings.balance, id);
+  FoundPlan found;
+  found.result = std::move(levelled.plan);
+  found.heading = fmt::format("Balancing {}...\n", to_string(unit));
+  found.remark = fmt::format("The standard deviation of free space in {} goes from {} to {}\n",
+                             to_string(unit), fixed(levelled.deviation_before, 8),
+                             fixed(levelled.deviation_after, 8));
+  return found;
+}
+
+OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part,
+                               const HbalSettings& settings, const SearchWish& wish,
+                               Output& output) {
+  if (wish.room) return room_for(snapshot, part, settings, *wish.room, output);
+  if (wish.repair) {
+    return within_limits(snapshot, settings, wish,
+                         [&](const HbalSettings& how) { return repair_plan(snapshot, part, how); });
+  }
+  if (!wish.only_above.empty()) {
+    return without_held(snapshot, part, wish, output,
+                        [&](const Snapshot& rest) -> OrExit<FoundPlan> {
+                          return within_limits(rest, settings, wish, [&](const HbalSettings& how) {
+                            return relief_plan(rest, part, how, wish.only_above);
+                          });
+                        });
+  }
+  if (wish.only_storage) {
+    return without_held(snapshot, part, wish, output, [&](const Snapshot& rest) {
+      return level(rest, part, settings, *wish.only_storage, output);
+    });
+  }
+  return without_held(snapshot, part, wish, output, [&](const Snapshot& held) -> OrExit<FoundPlan> {
+    return search(snapshot, held, part, settings, wish, output);
+  });
+}
+
+}  // namespace
+
+OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
+                            const HbalSettings& settings, const SearchWish& wish, Output& output) {
+  if (settings.output.verbosity > 1 && !wish.has_other_aim()) {
+    for (const std::string& cause :
+         slow_search_causes(snapshot.cluster, snapshot.state, part, settings.balance))
+      output.hint(cause);
+  }
+  const bool is_aloud = are_steps_final(snapshot.cluster, settings, wish) && output.is_text();
+  OrExit<FoundPlan> found = is_aloud ? plan_aloud(snapshot, part, settings, output)
+                                     : plan_for_aim(snapshot, part, settings, wish, output);
+  // A drain must copy what is on its nodes, whatever the plan.
+  if (found && !wish.is_wanted && !wish.has_other_aim() && !settings.balance.evacuation &&
+      found->result.steps.size() >= kManySteps &&
+      total_copied_mib(snapshot.cluster, found->result.steps) >= kMuchDataMib) {
+    found->notes.push_back(
+        {"TRY_MINIMIZE", "--minimize=time usually reaches this score much sooner"});
+    if (output.is_text()) output.hint(found->notes.back().text);
+  }
+  if (found && output.is_text()) {
+    for (const plan::Warning& outage : outage_warnings(snapshot.cluster, part, found->result,
+                                                       settings, wish.minimized.has_value()))
+      output.hint(outage.text);
+  }
+  if (!found || is_aloud) return found;
+  const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,
+                                 settings.balance.ignore_soft_errors);
+  if (replayed) return found;
+  return tl::unexpected(output.fail(fmt::format(
+      "hbal: internal error: the plan is not shown, because {}\n", replayed.error().message)));
+}
+
+namespace {
+
+BalanceResult after_steps(const BalanceResult& first, BalanceResult rest) {
+  rest.steps.insert(rest.steps.begin(), first.steps.begin(), first.steps.end());
+  return rest;
+}
+
+/// "about 2 h 5 min, 420.0 GiB to copy, 12.0 GiB to migrate, score 1.71"
+std::string effort_text(const Cluster& cluster, const BalanceResult& plan, const Window& window) {
+  const std::int64_t migrated_mib = sum_of(plan.steps, [&](const BalanceStep& step) {
+    return move_time(cluster, step.instance, step.move, step.before, {}).migrated_mib;
+  });
+  return fmt::format("about {}, {} to copy, {} to migrate, score {}",
+                     duration_text(seconds_of(cluster, plan.steps, window)),
+                     size_text(total_copied_mib(cluster, plan.steps) * kBytesPerMib),
+                     size_text(migrated_mib * kBytesPerMib), fixed(plan.score_after, 2));
+}
+
+/// Why the plan is not what the option promises, as sentences that each start with a space.
+std::string reservations(const Minimization& found, const BalanceResult& greedy,
+                         const BalanceOptions& options) {
+  constexpr double kRounding = 1e-8;
+  const double score = found.plan.score_after;
+  const bool has_goal = options.min_score > BalanceOptions{}.min_score;
+  const bool is_goal_met =
+      has_goal && score <= found.plan.lower_bound + options.min_score + kRounding;
+  std::string text;
+  if (!found.is_better && !found.is_cut_short && !found.plan.steps.empty() &&
+      found.plan.state.placements == greedy.state.placements)
+    text += " The search found nothing better than the greedy steps, and only reordered them.";
+  if (found.is_cut_short) {
+    text += " The rest does not fit into --max-time.";
+  } else if (!found.skips_balance && !is_goal_met && score > greedy.score_after + kRounding) {
+    text += " This plan scores higher, because it puts uptime and N+1 before balance.";
+  }
+  if (has_goal && !is_goal_met) text += " No plan that reaches --min-score was found.";
+  return text;
+}
+
+/// The steps of hbal without --minimize.
+BalanceResult default_plan(const Snapshot& snapshot, const Cluster& cluster, const Part& part,
+                           const HbalSettings& settings) {
+  const BalanceResult fixes = mended_rules(snapshot, part, settings);
+  BalanceOptions options = settings.balance;
+  if (options.max_length >= 0) options.max_length -= std::ssize(fixes.steps);
+  return after_steps(fixes, balance(cluster, fixes.state, part, options));
+}
+
+std::string_view outage_advice(const BalanceOptions& options, bool is_minimized) {
+  if (!is_minimized) return "; --minimize=time starts every instance that fits before any copy";
+  if (options.evacuation) return "; without -E, migrations may make room";
+  return options.ignore_soft_errors ? "" : "; with --ignore-soft-errors, migrations may make room";
+}
+
+/// None unless an instance that is down starts only after a copy.
+std::optional<plan::Warning> late_start_warning(const Cluster& cluster,
+                                                const std::vector<BalanceStep>& steps,
+                                                const HbalSettings& settings,
+                                                std::string_view advice) {
+  const Window window = window_of(settings, {});
+  const auto recovers = [&](const BalanceStep& step) { return is_recovery(cluster, step); };
+  if (std::ranges::none_of(steps, recovers)) return std::nullopt;
+  const std::vector<plan::Task> tasks = scheduled_tasks(cluster, steps, window);
+  std::vector<int> late;
+  double seconds = 0;
+  bool has_copied = false;
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const BalanceStep& step = steps[i];
+    const MoveTime time =
+        move_time(cluster, step.instance, step.move, step.before, window.rate_mib);
+    if (recovers(step) && (has_copied || row_of(step.move.kind).legs.front() == Leg::Replace)) {
+      late.push_back(static_cast<int>(i) + 1);
+      seconds =
+          std::max(seconds, tasks[i].start + static_cast<double>(time.seconds_to_new_primary));
+    }
+    has_copied |= time.copy_seconds > 0;
+  }
+  if (late.empty()) return std::nullopt;
+  const std::string text =
+      fmt::format("{} {} down for up to {}, because disks are copied first{}",
+                  ballast::counted(late.size(), "instance"), of_count(late.size(), "stays", "stay"),
+                  duration_text(std::llround(seconds)), advice);
+  return plan::Warning{"LONG_OUTAGE", plan::Severity::Warning, text, late, {}};
+}
+
+}  // namespace
+
+Window window_of(const HbalSettings& settings, const SearchWish& wish) {
+  return {wish.max_seconds, settings.output.rate_mib, settings.output.parallel,
+          wish.max_per_node_mib, settings.tool.by_dependencies};
+}
+
+BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part,
+                           const HbalSettings& settings) {
+  const auto is_out = [&](InstanceId id) {
+    return is_down(snapshot.cluster, id, snapshot.state[id]);
+  };
+  if (std::ranges::none_of(part.instances, is_out)) return mended_rules(snapshot, part, settings);
+  const BalanceResult started =
+      recover_instances({snapshot.cluster, snapshot.state, part, settings.balance, false, {}, {}});
+  Snapshot running = snapshot;
+  running.state = started.state;
+  HbalSettings rest = settings;
+  if (rest.balance.max_length >= 0) rest.balance.max_length -= std::ssize(started.steps);
+  BalanceResult urgent = after_steps(started, mended_rules(running, part, rest));
+  urgent.score_before = started.score_before;
+  return urgent;
+}
+
+FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
+                         const BalanceResult& urgent, const Part& part,
+                         const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
+                         Output& output) {
+  const BalanceOptions& options = settings.balance;
+  Progress progress(output, most_steps(part, options));
+  const BalanceResult greedy = balance_until(
+      cluster, urgent.state, part, options,
+      [&](const BalanceStep& step, std::size_t) { progress.step(step.score); },
+      when_output_closes(settings));
+  ImproveOptions search = wish.improve;
+  search.seconds = 0;
+  search.seen = [&](double score, std::int64_t trials) { progress.search(score, trials, search); };
+  const Window window = window_of(settings, wish);
+  const Minimization best =
+      minimize_within({cluster, urgent.state, part, options, false, {}, {}}, greedy,
+                      wish.minimized.value_or(Minimized::Time), window, search, clock);
+  const BalanceResult whole = after_steps(urgent, best.plan);
+  FoundPlan found{best.plan, ""};
+  const auto add_note = [&](const char* code, const std::string& text) {
+    found.notes.push_back({code, text});
+    found.remark += text + "\n";
+  };
+  if (!whole.steps.empty()) {
+    found.remark = fmt::format("This plan, with --parallel={}: {}.\n", window.parallel,
+                               effort_text(cluster, whole, window));
+  }
+  if (best.skips_balance) {
+    add_note("SMALL_GAIN", fmt::format("The cluster is not balanced further, because that would "
+                                       "lower the score by less than {} %.",
+                                       100 * kLeastGainShare));
+    found.is_settled = whole.steps.empty();
+  }
+  if (found.is_settled || (whole.steps.empty() && greedy.steps.empty())) return found;
+  HbalSettings by_job_sets = settings;
+  by_job_sets.tool.by_dependencies = false;
+  by_job_sets.output.parallel = plan::kAllTransfers;
+  if (options.max_length >= 0) by_job_sets.balance.max_length += std::ssize(urgent.steps);
+  const BalanceResult usual =
+      urgent.steps.empty() ? greedy : default_plan(snapshot, cluster, part, by_job_sets);
+  add_note("MINIMIZED", fmt::format("Greedy plan, by job sets: {}.{}",
+                                    effort_text(cluster, usual, window_of(by_job_sets, {})),
+                                    reservations(best, usual, options)));
+  return found;
+}
+
+std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
+                                           const BalanceResult& result,
+                                           const HbalSettings& settings, bool is_minimized) {
+  const std::string_view advice = outage_advice(settings.balance, is_minimized);
+  std::vector<plan::Warning> warnings;
+  for (const auto& warning : {still_down_warning(cluster, result.state, part, advice),
+                              late_start_warning(cluster, result.steps, settings, advice)}) {
+    if (warning) warnings.push_back(*warning);
+  }
+  return warnings;
+}
+
+}  // namespace ballast::ganeti::cli

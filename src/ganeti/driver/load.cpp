@@ -1,0 +1,477 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Loading and saving a snapshot.
+#include "ballast/ganeti/driver/load.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <unordered_set>
+
+#include "ballast/core/input.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/ganeti/backend/json.hpp"
+#include "ballast/ganeti/backend/mond.hpp"
+#include "ballast/ganeti/backend/rules_file.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/driver/sources.hpp"
+#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/driver/sources.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+OrExit<std::vector<Utilisation>> load_utilisation_file(const std::string& path,
+                                                       std::vector<std::string>& empty_files,
+                                                       Output& output) {
+  const auto content = read_input_raw(path);
+  if (!content) return tl::unexpected(output.fail_on_file(path, content.error()));
+  if (first_invalid_utf8(*content) != std::string_view::npos)
+    return tl::unexpected(fail_on_invalid_bytes(path, output));
+  auto utilisation = read_utilisation(*content, path);
+  if (!utilisation) {
+    const Error& error = utilisation.error();
+    return tl::unexpected(
+        output.with_hint(output.fail_with("can't parse utilisation data: " + error.message),
+                         fmt::format("{}:{}: expected an instance and 4 numbers (its CPU, memory, "
+                                     "disk and network load), separated by spaces.",
+                                     path, error.place.line)));
+  }
+  if (utilisation->empty()) empty_files.push_back(path);
+  return std::move(*utilisation);
+}
+
+/// The figures of one instance in several files.
+class LoadSum {
+ public:
+  void add(const Load& load, bool worst) {
+    ++count_;
+    if (!worst) {
+      load_ += load;
+      return;
+    }
+    load_.cpu = std::max(load_.cpu, load.cpu);
+    load_.mem = std::max(load_.mem, load.mem);
+    load_.disk = std::max(load_.disk, load.disk);
+    load_.net = std::max(load_.net, load.net);
+  }
+  [[nodiscard]] Load result(bool worst) const {
+    if (worst) return load_;
+    const auto count = static_cast<double>(count_);
+    return {load_.cpu / count, load_.mem / count, load_.disk / count, load_.net / count};
+  }
+
+ private:
+  Load load_{0, 0, 0, 0};
+  std::int64_t count_ = 0;
+};
+
+/// The mean of the files that name an instance, or the worst of them. One file counts as it is.
+OrExit<std::vector<Utilisation>> load_utilisation(const LoadSettings& load,
+                                                  std::vector<std::string>& empty_files,
+                                                  Output& output) {
+  if (!load.utilisation_file) return {};
+  auto first = load_utilisation_file(*load.utilisation_file, empty_files, output);
+  if (!first || load.more_utilisation_files.empty()) return first;
+  std::vector<std::string> order;
+  std::map<std::string, LoadSum> sums;
+  const auto add = [&](const std::vector<Utilisation>& entries) {
+    // Of several lines for one instance the last counts, as in a single file.
+    std::map<std::string, Load> of_file;
+    for (const Utilisation& entry : entries) of_file[entry.name] = entry.load;
+    for (const auto& [name, one] : of_file) {
+      const auto [place, is_new] = sums.try_emplace(name);
+      if (is_new) order.push_back(name);
+      place->second.add(one, load.worst_utilisation);
+    }
+  };
+  add(*first);
+  for (const std::string& path : load.more_utilisation_files) {
+    auto more = load_utilisation_file(path, empty_files, output);
+    if (!more) return more;
+    add(*more);
+  }
+  std::vector<Utilisation> merged;
+  merged.reserve(order.size());
+  for (const std::string& name : order)
+    merged.push_back({name, sums[name].result(load.worst_utilisation)});
+  return merged;
+}
+
+PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisation> utilisation) {
+  PipelineOptions options;
+  options.utilisation = std::move(utilisation);
+  options.ignore_dynamic = load.ignore_dynamic;
+  options.exclusion_prefixes = load.exclusion_prefixes;
+  options.selected_instances = load.selected_instances;
+  options.excluded_instances = load.excluded_instances;
+  options.static_kvm_memory = load.static_kvm_memory;
+  options.default_storage = load.default_storage;
+  options.ignore_storage = load.ignore_storage;
+  options.corrected_n1 = load.corrected_n1;
+  options.uncorrected_n1 = load.uncorrected_n1;
+  return options;
+}
+
+bool speaks_by_name(const Settings& settings) {
+  return settings.output.format != ballast::cli::PlanFormat::Text || settings.output.report_file ||
+         settings.output.plan_file || settings.load.speaks_by_name;
+}
+
+/// What the first name that cannot be resolved may have meant. `kind` is "node" or "instance".
+template <class Named>
+std::string name_hint(const std::vector<std::string>& given, const std::vector<Named>& all,
+                      std::string_view kind) {
+  const auto bad = std::ranges::find_if(
+      given, [&](const std::string& name) { return !resolve_name(all, name); });
+  if (bad == given.end()) return "";
+  if (bad->find(',') != std::string::npos) return "-O takes one node. Repeat it for each node.";
+  if (const std::string near = near_name(*bad, all); !near.empty())
+    return fmt::format("There is no {} {}{}", kind, quoted(*bad), near);
+  std::vector<std::string> names;
+  names.reserve(all.size());
+  for (const Named& one : all) names.push_back(one.name);
+  return fmt::format(
+      "{} does not name exactly one {}; patterns are not supported. The {}s are: {}.", quoted(*bad),
+      kind, kind, names.empty() ? "none" : listed(names));
+}
+
+/// htools ignores such lines without a word, and the user believes that load was balanced.
+void warn_of_unused_load(const Cluster& cluster, const PipelineOptions& options, Output& output) {
+  if (options.ignore_dynamic || options.utilisation.empty()) return;
+  std::unordered_set<std::string_view> known;
+  for (const Instance& instance : cluster.instances) known.insert(instance.name);
+  std::vector<std::string> unknown;
+  for (const Utilisation& entry : options.utilisation) {
+    if (!known.contains(entry.name)) unknown.push_back(entry.name);
+  }
+  if (unknown.empty()) return;
+  const auto meant = resolve_name(cluster.instances, unknown.front());
+  for (std::string& name : unknown) name = quoted(name);
+  output.note(fmt::format(
+      "Warning: -U: ignoring {} that {} no instance: {}.{}\n", counted(unknown.size(), "line"),
+      of_count(unknown.size(), "matches", "match"), listed(unknown),
+      meant ? fmt::format(" Use full names, such as {}.", cluster.instances[*meant].name) : ""));
+}
+
+void print_warnings(const Snapshot& snapshot, const std::vector<std::string>& inconsistent,
+                    int verbosity, Output& output) {
+  for (const std::string& warning : snapshot.warnings)
+    output.note(fmt::format("Warning: {}\n", warning));
+  // Exactly 0 is silent; below it the reference speaks again.
+  if (inconsistent.empty() || verbosity == 0) return;
+  std::string text = "Warning: cluster has inconsistent data:\n";
+  for (const std::string& line : inconsistent) text += fmt::format("  - {}\n", line);
+  output.note(text + "\n");
+}
+
+/// Only the text reader rejects such an instance, as in htools. No step can describe its moves.
+OrExit<void> need_distinct_nodes(const Snapshot& snapshot, Output& output) {
+  for (const InstanceId id : instance_ids(snapshot.cluster)) {
+    const Placement& at = snapshot.state[id];
+    if (at.secondary.is_none() || at.secondary != at.primary) continue;
+    return tl::unexpected(output.fail(
+        fmt::format("{}: instance {} has {} as both its primary and its secondary node; this "
+                    "output needs two different nodes\n",
+                    output.role(), snapshot.cluster[id].name, snapshot.cluster[at.primary].name)));
+  }
+  return {};
+}
+
+}  // namespace
+
+OrExit<void> need_unique_names(const Snapshot& snapshot, Output& output) {
+  const auto duplicate = duplicate_name(snapshot);
+  if (!duplicate) return need_distinct_nodes(snapshot, output);
+  return tl::unexpected(output.fail(
+      fmt::format("{}: {}; this output needs unique names\n", output.role(), *duplicate)));
+}
+
+bool repeats_htools(const Settings& settings, const Cluster& cluster) {
+  const LimitSettings& limits = settings.limits;
+  const bool has_own_output =
+      speaks_by_name(settings) || settings.load.counts_once || settings.output.metrics_file;
+  const bool has_own_input = !limits.rules.empty() || !limits.rule_files.empty() ||
+                             !limits.reserves.empty() || !limits.added_nodes.empty() ||
+                             std::ranges::any_of(cluster.nodes, &Node::storage_told);
+  return !has_own_output && !has_own_input;
+}
+
+namespace {
+
+/// The reader of an allocator request has attached its instances, and htools attaches them again.
+void count_request_instances(Snapshot& snapshot, const Settings& settings, Output& output) {
+  const SourceSettings& source = settings.source;
+  if (!source.allocator_file || source.text_file || source.luxi_socket ||
+      !source.rapi_address.empty() || !source.simulated.empty())
+    return;
+  if (settings.load.corrected_n1 || !repeats_htools(settings, snapshot.cluster)) {
+    for (const NodeId id : node_ids(snapshot.cluster))
+      snapshot.state[id] = initial_state(snapshot.cluster[id]);
+  } else if (!snapshot.cluster.instances.empty()) {
+    output.note(
+        "Warning: -I: like htools, this output counts every instance twice, so its result may be "
+        "wrong. Add --format text, or any other format, to count them once.\n");
+  }
+}
+
+void warn_of_empty_file(Snapshot& snapshot, std::string_view option, const std::string& path,
+                        std::string_view missing, Output& output) {
+  std::string text = fmt::format("{}: {} contains no {}", option, path, missing);
+  output.note(fmt::format("Warning: {}\n", text));
+  snapshot.input_warnings.push_back({"EMPTY_INPUT", std::move(text)});
+}
+
+}  // namespace
+
+OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcomers newcomers) {
+  if (const auto refused = check_sources(settings.source, output); !refused)
+    return tl::unexpected(refused.error());
+  std::vector<std::string> empty_files;
+  auto utilisation = load_utilisation(settings.load, empty_files, output);
+  if (!utilisation) return tl::unexpected(utilisation.error());
+  auto snapshot = read_source(settings, output);
+  if (!snapshot) return tl::unexpected(snapshot.error());
+  if (const auto stored = apply_storage_file(*snapshot, settings, false, output); !stored)
+    return tl::unexpected(output.fail_at(stored.error()));
+  count_request_instances(*snapshot, settings, output);
+  for (const std::string& path : empty_files)
+    warn_of_empty_file(*snapshot, "-U", path, "loads", output);
+  if (const Status added = add_nodes(*snapshot, settings.limits.added_nodes); !added)
+    return tl::unexpected(output.fail_at(added.error()));
+  PipelineOptions options = pipeline_options(settings.load, std::move(*utilisation));
+  std::optional<Exit> given_up;
+  options.measured_loads = [&](Snapshot& attached) -> Status {
+    const auto measured = apply_monitoring(attached, settings, output);
+    if (measured) return {};
+    given_up = measured.error();
+    return fail("monitoring data");
+  };
+  const auto inconsistent = run_pipeline(*snapshot, options);
+  if (given_up) return tl::unexpected(*given_up);
+  if (!inconsistent) {
+    std::vector<std::string> names = options.selected_instances;
+    names.insert(names.end(), options.excluded_instances.begin(), options.excluded_instances.end());
+    return tl::unexpected(
+        output.with_hint(fail_on_loading(inconsistent.error(), output),
+                         name_hint(names, snapshot->cluster.instances, "instance")));
+  }
+  if (const auto known = check_default_storage(*snapshot, settings.load, output); !known)
+    return tl::unexpected(known.error());
+  print_warnings(*snapshot, *inconsistent, settings.output.verbosity, output);
+  if (settings.output.verbosity != 0) warn_of_unused_load(snapshot->cluster, options, output);
+  if (speaks_by_name(settings)) {
+    if (const auto unique = need_unique_names(*snapshot, output); !unique)
+      return tl::unexpected(unique.error());
+  }
+  if (!repeats_htools(settings, snapshot->cluster)) snapshot->cluster.is_saved_in_full = true;
+  if (const auto ruled = apply_rules(*snapshot, settings.limits, output, newcomers); !ruled)
+    return tl::unexpected(ruled.error());
+  return std::move(*snapshot);
+}
+
+OrExit<void> apply_rules(Snapshot& snapshot, const LimitSettings& limits, Output& output,
+                         Newcomers newcomers) {
+  std::vector<RuleSpec> specs = rules_of_tags(snapshot.cluster, newcomers);
+  for (const std::string& path : limits.rule_files) {
+    const auto text = read_input_raw(path);
+    if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+    auto rules = read_rules(*text, path);
+    if (!rules) return tl::unexpected(output.fail_at(rules.error()));
+    if (rules->empty()) warn_of_empty_file(snapshot, "--rules", path, "rules", output);
+    for (RuleSpec& rule : *rules) specs.push_back(std::move(rule));
+  }
+  specs.insert(specs.end(), limits.rules.begin(), limits.rules.end());
+  if (specs.empty()) return {};
+  const auto warnings = set_rules(snapshot, std::move(specs), newcomers);
+  if (!warnings) return tl::unexpected(output.fail_at(warnings.error()));
+  for (const std::string& warning : *warnings) output.note(fmt::format("Warning: {}\n", warning));
+  return {};
+}
+
+OrExit<void> apply_limits(Snapshot& snapshot, const LimitSettings& limits, Output& output) {
+  if (const Status set = set_offline(snapshot, limits.offline_nodes); !set) {
+    const Exit status =
+        output.with_hint(output.fail_with(set.error().message),
+                         name_hint(limits.offline_nodes, snapshot.cluster.nodes, "node"));
+    output.note("\n");  // htools ends this error with an empty line.
+    return tl::unexpected(status);
+  }
+  if (limits.min_disk > 1)
+    output.note("Warning: --min-disk is a fraction from 0 to 1, so no node can take a disk\n");
+  set_min_disk(snapshot, limits.min_disk);
+  if (limits.max_cpu) set_max_cpu(snapshot, *limits.max_cpu);
+  if (limits.reserves.empty()) return {};
+  if (const Status set = set_reserves(snapshot, limits.reserves); !set)
+    return tl::unexpected(output.fail_at(set.error()));
+  return {};
+}
+
+std::string cluster_tags_line(const Cluster& cluster) {
+  return fmt::format("Loaded cluster tags: {}\n", join(cluster.tags, ","));
+}
+
+std::string cluster_policy_line(const Cluster& cluster) {
+  return fmt::format("Loaded cluster ipolicy: {}\n", shown_of(cluster.policy));
+}
+
+std::string verbose_cluster_lines(const Cluster& cluster) {
+  return cluster_tags_line(cluster) + cluster_policy_line(cluster);
+}
+
+namespace {
+
+template <class Named>
+std::string indented_names(const std::vector<const Named*>& all) {
+  std::string text;
+  for (const Named* one : all) text += fmt::format("  {}\n", one->name);
+  return text;
+}
+
+OrExit<Part> named_group(const Snapshot& snapshot, const std::string& text, Output& output) {
+  std::vector<GroupId> found;
+  std::vector<const Group*> all;
+  for (const GroupId id : group_ids(snapshot.cluster)) {
+    const Group& group = snapshot.cluster[id];
+    all.push_back(&group);
+    if (is_called(group, text)) found.push_back(id);
+  }
+  if (found.size() == 1) return part_of(snapshot.cluster, snapshot.state, found.front());
+  return tl::unexpected(output.with_hint(
+      output.fail(fmt::format("Node group {} not found. Node group list is:\n{}Error: Aborting.\n",
+                              text, indented_names(all))),
+      "-G takes the exact name or the UUID of one node group."));
+}
+
+}  // namespace
+
+OrExit<Part> choose_group(const Snapshot& snapshot, const std::optional<std::string>& group,
+                          Output& output) {
+  std::vector<Part> parts = parts_of(snapshot.cluster, snapshot.state);
+  if (group) return named_group(snapshot, *group, output);
+  if (parts.size() == 1) return std::move(parts.front());
+  if (parts.empty())
+    return tl::unexpected(output.with_hint(output.fail_with("No groups found by splitCluster?!"),
+                                           "The snapshot has no nodes."));
+  std::vector<const Group*> all;
+  all.reserve(parts.size());
+  for (const Part& part : parts) all.push_back(&snapshot.cluster[part.group]);
+  return tl::unexpected(
+      output.with_hint(output.fail(fmt::format("Found multiple node groups:\n{}Error: Aborting.\n",
+                                               indented_names(all))),
+                       fmt::format("{} works on one node group at a time. Select one with -G NAME.",
+                                   output.role())));
+}
+
+namespace {
+
+OrExit<Measurements> read_file_measurements(const std::string& path, Collector collector,
+                                            Output& output) {
+  auto text = read_input_raw(path);
+  if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+  auto measurements = read_monitoring_file(std::move(*text), collector);
+  if (measurements) return std::move(*measurements);
+  if (measurements.error().message == json::kBadBytes)
+    return tl::unexpected(fail_on_invalid_bytes(path, output));
+  return tl::unexpected(
+      output.with_hint(output.fail_with("can't parse MonD data: " + measurements.error().message),
+                       "--mond-data takes a JSON list of objects with \"node\" and \"reports\"; "
+                       "see ballast-sources(7)."));
+}
+
+Measurements ask_daemons(const Cluster& cluster, Collector collector, const SourceSettings& source,
+                         Output& output) {
+  std::vector<std::string> unreachable;
+  Measurements measurements =
+      fetch_measurements(cluster, collector, http_options(source), unreachable);
+  for (const std::string& node : unreachable) {
+    output.note(
+        fmt::format("Failed to contact node's {} MonD for DC {}\n", node, name_of(collector)));
+  }
+  return measurements;
+}
+
+void say_what_is_missing(const Applied& applied, Collector collector, Output& output) {
+  if (applied.missing == MissingData::SomeNodes) {
+    output.note(fmt::format("Didn't receive an answer by all MonDs, {}'s data will be ignored.\n",
+                            name_of(collector)));
+  } else if (applied.missing == MissingData::SomeInstances) {
+    output.note(fmt::format("No CPU information available for {}\n",
+                            shown_list(std::span<const std::string>(applied.instances))));
+  }
+}
+
+}  // namespace
+
+OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Output& output) {
+  const LoadSettings& load = settings.load;
+  if (!load.monitoring) return {};
+  const Collector collector =
+      load.monitoring_xen ? Collector::XenCpuAverage : Collector::CpuAverage;
+  Measurements measurements;
+  if (load.monitoring_file) {
+    auto from_file = read_file_measurements(*load.monitoring_file, collector, output);
+    if (!from_file) return tl::unexpected(from_file.error());
+    measurements = std::move(*from_file);
+  } else if (!load.ignore_dynamic) {
+    measurements = ask_daemons(snapshot.cluster, collector, settings.source, output);
+  }
+  if (load.ignore_dynamic) return {};
+  const Applied applied = apply_measurements(snapshot, measurements, collector);
+  say_what_is_missing(applied, collector, output);
+  if (applied.missing == MissingData::None || !load.monitoring_must_be_complete) return {};
+  return tl::unexpected(output.with_hint(
+      output.fail_with("Not all required data available"),
+      "Check that ganeti-mond runs on every node, or omit --exit-on-missing-mond-data."));
+}
+
+namespace {
+
+/// htools saves the free memory that the nodes reported before the moves.
+Cluster as_saved(const Cluster& cluster, const State& state, Output& output) {
+  Cluster current = with_free_memory_of(cluster, state);
+  if (cluster.is_saved_in_full) return current;
+  if (!std::ranges::equal(cluster.nodes, current.nodes, {}, &Node::free_mem, &Node::free_mem)) {
+    output.hint(
+        "warning: like htools, -S saves the free memory from before the moves. Add --format text, "
+        "or any other format, to save the new values.");
+  }
+  return cluster;
+}
+
+}  // namespace
+
+OrExit<void> save_text(const std::string& content, const std::string& path, std::string_view when,
+                       Output& output) {
+  if (const auto written = write_file_raw(path, content); !written) {
+    return tl::unexpected(output.fail_on_file(path, written.error()));
+  }
+  output.note(fmt::format("The cluster state {} has been written to file '{}'\n", when, path));
+  return {};
+}
+
+OrExit<void> save_cluster(const Cluster& cluster, const State& state, const std::string& path,
+                          std::string_view when, Output& output) {
+  return save_text(write_text(as_saved(cluster, state, output), state), path, when, output);
+}
+
+OrExit<void> save_part(const Cluster& cluster, const State& state, const Part& part,
+                       const std::string& path, std::string_view when, Output& output) {
+  const auto content = write_text(as_saved(cluster, state, output), state, part);
+  if (!content)
+    return tl::unexpected(
+        output.fail(foreign_secondary_line(cluster, content.error(), part, output)));
+  return save_text(*content, path, when, output);
+}
+
+std::string foreign_secondary_line(const Cluster& cluster, NodeId node, const Part& part,
+                                   const Output& output) {
+  const std::string name = node.is_none() ? "none" : cluster[node].name;
+  return fmt::format("{}: an instance of group {} has its secondary node outside of it: {}\n",
+                     output.role(), cluster[part.group].name, name);
+}
+
+}  // namespace ballast::ganeti::cli

@@ -1,0 +1,433 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What options add to a snapshot: nodes and storage units.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <map>
+#include <set>
+#include <unordered_set>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/input.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/backend/json.hpp"
+#include "ballast/ganeti/backend/simulate.hpp"
+#include "ballast/ganeti/backend/storage_overlay.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/driver/load.hpp"
+#include "ballast/ganeti/driver/sources.hpp"
+#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ganeti/driver/sources.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+constexpr std::int64_t kMostNodes = 10'000;
+
+tl::unexpected<Error> refuse(std::string_view spec, std::string_view why) {
+  return fail(fmt::format("option --add-node: {}: {}", quoted(spec), why));
+}
+
+/// new-1.SUFFIX, new-2.SUFFIX, ..., but for those that are taken.
+class NewNames {
+ public:
+  explicit NewNames(const Cluster& cluster) {
+    for (const Node& node : cluster.nodes) taken_.insert(node.name);
+  }
+  std::string next(const std::string& suffix) {
+    std::size_t& number = last_[suffix];
+    std::string name;
+    do {
+      name = fmt::format("new-{}{}", ++number, suffix);
+    } while (!taken_.insert(name).second);
+    return name;
+  }
+
+ private:
+  std::unordered_set<std::string> taken_;
+  std::map<std::string, std::size_t> last_;  ///< number of each suffix
+};
+
+/// One specification, read and put into the snapshot.
+class Adder {
+ public:
+  Adder(Snapshot& snapshot, std::string_view spec, NewNames& names)
+      : snapshot_(snapshot), spec_(spec), names_(names) {}
+
+  Status add() {
+    const std::vector<std::string_view> parts = split(spec_, ';');
+    const std::vector<std::string_view> fields =
+        parts.empty() ? std::vector<std::string_view>() : split(parts.front(), ',');
+    if (fields.size() < 5 || fields.size() > 6)
+      return refuse(spec_, "expected GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES]");
+    if (Status found = find_group(fields[0]); !found) return found;
+    const auto count = parse_int("count", fields[1]);
+    if (!count || *count < 1 || *count > kMostNodes)
+      return refuse(spec_, fmt::format("expected a count from 1 to {}", kMostNodes));
+    if (Status read = read_sizes(fields); !read) return read;
+    if (Status read = read_units(std::span(parts).subspan(1)); !read) return read;
+    for (std::int64_t i = 0; i < *count; ++i) add_one();
+    return {};
+  }
+
+ private:
+  Status find_group(std::string_view name) {
+    const auto& groups = snapshot_.cluster.groups;
+    for (std::size_t g = 0; g < groups.size(); ++g) {
+      if (is_called(groups[g], name)) node_.group = GroupId(g);
+    }
+    if (node_.group.is_none())
+      return refuse(
+          spec_, fmt::format("there is no node group {}{}", quoted(name), near_name(name, groups)));
+    for (const Node& node : snapshot_.cluster.nodes) {
+      if (node.group != node_.group) continue;
+      if (model_ == nullptr) model_ = &node;
+      node_.node_mem = std::max(node_.node_mem, node.node_mem);
+    }
+    if (model_ == nullptr) return {};
+    node_.cpu_speed = model_->cpu_speed;
+    node_.os_cpus = model_->os_cpus;
+    node_.hypervisor = model_->hypervisor;
+    node_.has_exclusive_storage = model_->has_exclusive_storage;
+    return {};
+  }
+
+  Status read_sizes(const std::vector<std::string_view>& fields) {
+    const auto disk = parse_size(fields[2]);
+    const auto memory = parse_size(fields[3]);
+    const auto cpus = parse_int("cpus", fields[4]);
+    const auto spindles = parse_int("spindles", fields.size() > 5 ? fields[5] : "0");
+    if (!disk || *disk < 0) return refuse(spec_, "expected a disk size such as 2t");
+    if (!memory || *memory <= node_.node_mem)
+      return refuse(
+          spec_,
+          fmt::format(
+              "expected a memory size above {} MiB, which each node of the group uses itself",
+              node_.node_mem));
+    if (!cpus || *cpus < 1) return refuse(spec_, "expected a number of CPUs");
+    if (!spindles || *spindles < 0) return refuse(spec_, "expected a number of spindles");
+    node_.total_mem = static_cast<double>(*memory);
+    node_.free_mem = *memory - node_.node_mem;
+    node_.total_disk = static_cast<double>(*disk);
+    node_.reported_free_disk = *disk;
+    node_.total_cpu = static_cast<double>(*cpus);
+    node_.total_spindles = fields.size() > 5 || model_ == nullptr
+                               ? std::max<std::int64_t>(*spindles, 1)
+                               : model_->total_spindles;
+    if (node_.has_exclusive_storage) node_.reported_free_spindles = node_.total_spindles;
+    return {};
+  }
+
+  Status read_units(std::span<const std::string_view> texts) {
+    const bool has_storage = std::ranges::any_of(
+        snapshot_.cluster.nodes, [](const Node& node) { return node.storage_told; });
+    if (texts.empty()) return has_storage ? copy_units() : Status();
+    node_.storage_told = true;
+    for (const std::string_view text : texts) {
+      const std::vector<std::string_view> fields = split(text, ',');
+      const auto size = fields.empty() ? Result<std::int64_t>(0) : parse_size(fields[0]);
+      if (fields.size() != 3 || !size || *size < 0 || fields[1].empty())
+        return refuse(spec_, fmt::format("{}: expected SIZE,TYPE,KEY", quoted(text)));
+      add_unit(intern_storage_key(snapshot_.cluster, fields[1], fields[2]), *size);
+    }
+    return {};
+  }
+
+  /// Without words on units: those of the group's first node.
+  Status copy_units() {
+    if (model_ == nullptr || !model_->storage_told) return {};
+    node_.storage_told = true;
+    std::size_t local = 0;
+    for (const StorageUnit& unit : model_->units) {
+      const StorageKey& key = snapshot_.cluster[unit.key];
+      if (is_shared_storage_type(key.type)) {
+        node_.units.push_back(unit);
+        continue;
+      }
+      const bool is_pair = std::ranges::any_of(node_.units, [&](const StorageUnit& other) {
+        return snapshot_.cluster[other.key].key == key.key;
+      });
+      if (!is_pair) ++local;  // a drbd8 and an lvm-vg unit of one key are one volume group
+      add_unit(unit.key, node_.reported_free_disk);
+    }
+    if (local < 2) return {};
+    return refuse(spec_,
+                  "the nodes of the group have several local storage units; specify those of the "
+                  "new node as ;SIZE,TYPE,KEY");
+  }
+
+  void add_unit(StorageKeyId key, std::int64_t size) {
+    StorageUnit unit;
+    unit.key = key;
+    unit.total_mib = size;
+    unit.free_mib = size;
+    node_.units.push_back(std::move(unit));
+  }
+
+  void add_one() {
+    Cluster& cluster = snapshot_.cluster;
+    const std::size_t dot = model_ == nullptr ? std::string::npos : model_->name.find('.');
+    const std::string suffix = dot == std::string::npos ? "" : model_->name.substr(dot);
+    Node node = node_;
+    node.name = names_.next(suffix);
+    // The model stands in the list that grows.
+    const auto model = model_ == nullptr ? -1 : model_ - cluster.nodes.data();
+    snapshot_.state.nodes.push_back(initial_state(node));
+    cluster.nodes.push_back(std::move(node));
+    if (model >= 0) model_ = &cluster.nodes[static_cast<std::size_t>(model)];
+    if (!snapshot_.node_lines.empty()) snapshot_.node_lines.push_back(0);
+  }
+
+  Snapshot& snapshot_;
+  std::string_view spec_;
+  NewNames& names_;
+  const Node* model_ = nullptr;  ///< the group's first node; null: it has none
+  Node node_;
+};
+
+}  // namespace
+
+Status add_nodes(Snapshot& snapshot, const std::vector<std::string>& specifications) {
+  if (specifications.empty()) return {};
+  NewNames names(snapshot.cluster);
+  for (const std::string& spec : specifications) {
+    if (Status added = Adder(snapshot, spec, names).add(); !added) return added;
+  }
+  return {};
+}
+
+// Compares --default-storage with the storage units that the nodes have.
+
+OrExit<void> check_default_storage(Snapshot& snapshot, const LoadSettings& load, Output& output) {
+  if (load.ignore_storage || load.default_storage.empty()) return {};
+  const Cluster& cluster = snapshot.cluster;
+  std::set<StorageKeyId> held;
+  for (const Node& node : cluster.nodes) {
+    for (const StorageUnit& unit : node.units) held.insert(unit.key);
+  }
+  std::vector<std::string> names;
+  names.reserve(held.size());
+  for (const StorageKeyId id : held) names.push_back(to_string(cluster[id]));
+  for (const StorageKey& wanted : load.default_storage) {
+    if (contains(names, to_string(wanted))) continue;
+    const std::string text = fmt::format(
+        "--default-storage: no node has a storage unit {}; {}", to_string(wanted),
+        names.empty() ? "the snapshot has no storage units" : "the nodes have " + listed(names));
+    // A default for a type that this cluster lacks may come from a shared configuration file, and
+    // Ganeti does not report every pool of shared storage. Neither must stop the allocator.
+    const bool is_misspelled =
+        !is_shared_storage_type(wanted.type) &&
+        std::ranges::any_of(held, [&](StorageKeyId id) { return cluster[id].type == wanted.type; });
+    if (is_misspelled) return tl::unexpected(output.fail_at({text, {}}));
+    output.note(fmt::format("Warning: {}\n", text));
+    snapshot.input_warnings.push_back({"UNKNOWN_STORAGE_UNIT", text});
+  }
+  return {};
+}
+
+namespace {
+
+constexpr std::string_view kDefaultStorageFile = "/var/lib/ballast/LOCAL.data";
+
+Result<Snapshot> read_saved_units(const std::string& path, const LoadSettings& load) {
+  const auto text = read_input(path);
+  if (!text) return fail(text.error());
+  auto saved = read_text(*text, path, {});
+  if (!saved) return saved;
+  PipelineOptions options;
+  options.default_storage = load.default_storage;
+  if (const auto done = run_pipeline(*saved, options); !done) return fail(done.error());
+  if (!saved->cluster.has_storage)
+    return fail("it has no storage units; create it with `hscan --storage`");
+  return saved;
+}
+
+/// The master's configuration, if it is that of `cluster`. The file is readable only for root and
+/// Ganeti's own users, and exists only on master candidates. The overlay works without it.
+std::optional<MasterConfiguration> local_configuration(const Cluster& cluster) {
+  auto text = read_file(below_ganeti_root("/var/lib/ganeti/config.data"));
+  auto configuration = text ? read_master_configuration(std::move(*text)) : std::nullopt;
+  if (configuration && !describes(*configuration, cluster)) return std::nullopt;
+  return configuration;
+}
+
+/// Names such as "node1" repeat between clusters, but the UUIDs of node groups do not.
+bool is_same_cluster(const Cluster& saved, const Cluster& current) {
+  return std::ranges::any_of(current.groups, [&](const Group& group) {
+    return contains(saved.groups, group.uuid, &Group::uuid);
+  });
+}
+
+/// The volume groups other than the default one that hold disks or DRBD metadata.
+std::vector<std::string> other_volume_groups(const Cluster& cluster,
+                                             const MasterConfiguration& configuration) {
+  std::set<std::string> names;
+  for (const Instance& instance : cluster.instances) {
+    const auto places = configuration.disks.find(instance.name);
+    if (!uses_local_disk(instance.disk_template) || places == configuration.disks.end()) continue;
+    for (const DiskPlace& place : places->second) names.insert({place.key, place.metadata_key});
+  }
+  names.erase(configuration.default_volume_group);
+  names.erase("");
+  return {names.begin(), names.end()};
+}
+
+/// The nodes whose logical volumes are larger than the disk space that they report as used.
+std::vector<std::string> nodes_with_unreported_disks(const Snapshot& snapshot) {
+  const Cluster& cluster = snapshot.cluster;
+  std::vector<std::int64_t> disks_mib(cluster.nodes.size());
+  for (const InstanceId id : instance_ids(cluster)) {
+    if (cluster[id].is_forthcoming || !uses_local_disk(cluster[id].disk_template)) continue;
+    for (const NodeId node : {snapshot.state[id].primary, snapshot.state[id].secondary}) {
+      if (!node.is_none()) disks_mib[node.index()] += cluster[id].disk_mib;
+    }
+  }
+  std::vector<std::string> names;
+  for (const NodeId id : node_ids(cluster)) {
+    const Node& node = cluster[id];
+    const double used = node.total_disk - static_cast<double>(node.reported_free_disk);
+    if (!node.is_offline && node.total_disk > 0 &&
+        static_cast<double>(disks_mib[id.index()]) > used)
+      names.push_back(node.name);
+  }
+  return names;
+}
+
+class StorageFile {
+ public:
+  StorageFile(Snapshot& snapshot, const Settings& settings, bool for_new_instances, Output& output)
+      : snapshot_(snapshot),
+        settings_(settings),
+        for_new_instances_(for_new_instances),
+        output_(output),
+        configuration_(local_configuration(snapshot.cluster)) {}
+
+  /// The error names the file.
+  Status use(const std::string& path) {
+    return read_saved_units(path, settings_.load)
+        .and_then([&](Snapshot saved) { return overlay(path, std::move(saved)); })
+        .map_error([&](Error error) { return in_file(std::move(error), path); });
+  }
+
+  /// Nobody asked for this file, so a file that cannot be used is no error. It is not even
+  /// mentioned if the input may be another cluster than that of this machine.
+  void use_default() {
+    const std::string path = below_ganeti_root(kDefaultStorageFile);
+    if (::access(path.c_str(), F_OK) != 0 && errno == ENOENT) return;
+    const Status used =
+        read_saved_units(path, settings_.load).and_then([&](Snapshot saved) -> Status {
+          if (!is_same_cluster(saved.cluster, snapshot_.cluster))
+            return fail("it describes another cluster");
+          return overlay(path, std::move(saved));
+        });
+    const auto& socket = settings_.source.luxi_socket;
+    if (used || !(configuration_ || (socket && socket->empty()))) return;
+    warn("NO_STORAGE_FILE", fmt::format("{}. The file is ignored, so free space is not checked per "
+                                        "volume group. {}",
+                                        to_string(in_file(used.error(), path)), advice()));
+  }
+
+  /// For a snapshot without storage units.
+  void warn_of_other_volume_groups() {
+    if (!warning_.empty()) return;
+    if (configuration_) {
+      const auto names = other_volume_groups(snapshot_.cluster, *configuration_);
+      if (names.empty()) return;
+      warn("NO_STORAGE_FILE",
+           fmt::format("There are disks in {}, but only the free space of the default volume group "
+                       "{} is checked. {}",
+                       listed(names), configuration_->default_volume_group, advice()));
+      return;
+    }
+    if (!settings_.source.luxi_socket && settings_.source.rapi_address.empty()) return;
+    const auto nodes = nodes_with_unreported_disks(snapshot_);
+    if (nodes.empty()) return;
+    // This is only an inference, so it stays out of the output that scripts compare with htools.
+    const std::string text = fmt::format(
+        "The disks on {} exceed the used space of the default volume group, so some are in another "
+        "group whose free space is not checked. {}",
+        listed(nodes), advice());
+    output_.hint("warning: " + text);
+    snapshot_.input_warnings.push_back({"NO_STORAGE_FILE", text});
+  }
+
+  [[nodiscard]] const std::string& warning() const { return warning_; }
+
+ private:
+  static Error in_file(Error error, const std::string& path) {
+    if (error.place.file.empty()) error.place.file = path;
+    return error;
+  }
+
+  [[nodiscard]] std::string advice() const {
+    if (settings_.source.text_file) return "Take the snapshot with `hscan --storage`.";
+    if (!settings_.source.rapi_address.empty())
+      return "Run `hscan --storage`, and pass its file with --storage-from.";
+    return "Run `hscan -L --storage -d /var/lib/ballast` on the master.";
+  }
+
+  Status overlay(const std::string& path, Snapshot saved) {
+    const auto reasons =
+        overlay_storage(snapshot_, {std::move(saved), configuration_, for_new_instances_});
+    if (!reasons) return fail(reasons.error());
+    snapshot_.cluster.storage_file = path;
+    if (reasons->empty()) return {};
+    warn("STORAGE_FILE_STALE",
+         fmt::format("{} is stale: {}. Run `hscan --storage` again.", path, join(*reasons, "; ")));
+    return {};
+  }
+
+  void warn(std::string code, std::string text) {
+    output_.note(fmt::format("Warning: {}\n", text));
+    warning_ = text;
+    snapshot_.input_warnings.push_back({std::move(code), std::move(text)});
+  }
+
+  Snapshot& snapshot_;
+  const Settings& settings_;
+  bool for_new_instances_;
+  Output& output_;
+  std::optional<MasterConfiguration> configuration_;
+  std::string warning_;
+};
+
+}  // namespace
+
+Result<std::string> apply_storage_file(Snapshot& snapshot, const Settings& settings,
+                                       bool for_new_instances, Output& output) {
+  const SourceSettings& source = settings.source;
+  if (settings.load.ignore_storage) return "";
+  const bool is_live = !source.text_file && source.simulated.empty();
+  if (source.storage_file && !is_live)
+    output.note("Warning: --storage-from is ignored with -t and --simulate\n");
+  const bool is_named = source.storage_file && is_live;
+  const auto has_units = [&] {
+    return std::ranges::any_of(snapshot.cluster.nodes, &Node::storage_told);
+  };
+  if (!is_named && has_units()) return "";
+  StorageFile file(snapshot, settings, for_new_instances, output);
+  if (is_named) {
+    if (const Status used = file.use(*source.storage_file); !used)
+      return fail("--storage-from: " + to_string(used.error()));
+  } else if (is_live) {
+    file.use_default();
+  }
+  if (!has_units()) file.warn_of_other_volume_groups();
+  return file.warning();
+}
+
+std::vector<StorageKey> defaults_for_new_disks(const Cluster& cluster, const Settings& settings) {
+  std::vector<StorageKey> defaults = settings.load.default_storage;
+  if (!cluster.storage_file.empty() && !cluster.default_volume_group.empty()) {
+    for (const char* type : {"drbd8", "lvm-vg"})
+      defaults.push_back({type, cluster.default_volume_group});
+  }
+  return defaults;
+}
+
+}  // namespace ballast::ganeti::cli

@@ -1,0 +1,387 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The sources of snapshots.
+#include "ganeti/driver/sources.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+
+#include "ballast/core/file.hpp"
+#include "ballast/core/input.hpp"
+#include "ballast/core/json_writer.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/ganeti/backend/json.hpp"
+#include "ballast/ganeti/backend/rapi.hpp"
+#include "ballast/ganeti/backend/simulate.hpp"
+#include "ballast/ganeti/backend/text.hpp"
+#include "ballast/ganeti/driver/sources.hpp"
+#include "ganeti/model/ganeti_release.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& load, Output& output) {
+  const auto content = read_input_raw(path);
+  if (!content) return tl::unexpected(fail_on_opening(path, content.error(), output));
+  if (first_invalid_utf8(*content) != std::string_view::npos)
+    return tl::unexpected(fail_on_invalid_bytes(path, output));
+  std::string hint;
+  auto snapshot = read_text(*content, path, TextOptions{load.ignore_storage}, hint);
+  if (!snapshot)
+    return tl::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
+  return std::move(*snapshot);
+}
+
+}  // namespace
+
+std::string below_ganeti_root(std::string_view path) {
+  const char* root = std::getenv("GANETI_ROOTDIR");  // NOLINT(concurrency-mt-unsafe)
+  return fmt::format("{}{}", root == nullptr ? "" : root, path);
+}
+
+void follow_local_release(LoadSettings& load) {
+  const auto version = read_file(below_ganeti_root("/var/lib/ganeti/ssconf_release_version"));
+  if (!load.uncorrected_n1 && version && has_corrected_n1(*version)) load.corrected_n1 = true;
+}
+
+int fail_on_loading(const Error& error, Output& output) {
+  if (!error.place.file.empty()) return output.fail_at(error);
+  // The reference dies there.
+  if (error.message.ends_with(json::kBadBytes))
+    return output.fail(fmt::format("{}: {}\n", output.program(), error.message));
+  return output.fail_with("failed to load data, aborting: " + error.message);
+}
+
+int fail_on_opening(const std::string& path, const FileError& error, Output& output) {
+  return output.with_hint(fail_on_loading(Error{file_error_text(path, error), {}}, output),
+                          file_hint(path, error));
+}
+
+int fail_on_invalid_bytes(const std::string& path, Output& output) {
+  return output.with_hint(
+      output.fail(fmt::format("{}: {}: {}\n", output.program(), path, json::kBadBytes)),
+      "The file is not UTF-8 text. If it is in another encoding, convert it with iconv.");
+}
+
+OrExit<void> check_sources(const SourceSettings& source, Output& output) {
+  const int exclusive = (source.text_file ? 1 : 0) + (source.luxi_socket ? 1 : 0) +
+                        (source.rapi_address.empty() ? 0 : 1);
+  if (exclusive > 1) {
+    const Exit status =
+        output.fail_with("Only one of the rapi, luxi, and data files options should be given.");
+    // Ganeti's tests compare this error exactly, so scripts do not get the hint.
+    output.hint(
+        "use only one of -m, -L and -t; the configuration file and BALLAST_ variables can set them "
+        "too");
+    return tl::unexpected(status);
+  }
+  return {};
+}
+
+OrExit<Snapshot> read_source(const Settings& settings, Output& output) {
+  const SourceSettings& source = settings.source;
+  const auto loaded = [&output](Result<Snapshot> snapshot,
+                                std::string_view hint = "") -> OrExit<Snapshot> {
+    if (!snapshot)
+      return tl::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
+    return std::move(*snapshot);
+  };
+  if (!source.rapi_address.empty()) {
+    const auto options = rapi_options(source);
+    if (!options) return loaded(fail(options.error()));
+    output.note(password_warning(source.rapi_address, *options));
+    return loaded(load_rapi(source.rapi_address, *options, settings.load),
+                  rapi_hint(source.rapi_address));
+  }
+  if (source.luxi_socket) {
+    auto client = connect_luxi(source);
+    if (!client) return loaded(fail(client.error()), luxi_hint(source));
+    return loaded(load_luxi(*client, settings.load));
+  }
+  if (!source.simulated.empty()) {
+    return loaded(simulate(source.simulated, settings.load.ignore_storage),
+                  "--simulate takes POLICY,NODES,DISK,MEMORY,CPUS[,SPINDLES][;SIZE,TYPE,KEY]..., "
+                  "such as preferred,4,2t,64g,16.");
+  }
+  if (source.text_file) return read_text_file(*source.text_file, settings.load, output);
+  if (source.allocator_file)
+    return read_request_source(*source.allocator_file, settings.load, output);
+  return loaded(
+      fail("No backend selected! Exiting."),
+      fmt::format(
+          "Use -L on the master node, or -t FILE to read a snapshot. {} --help lists all sources.",
+          output.role()));
+}
+
+HttpOptions http_options(const SourceSettings& source) {
+  HttpOptions options;
+  options.timeout = std::chrono::seconds(source.timeout_seconds);
+  options.ca_file = source.rapi_ca_file;
+  options.any_host_name = source.rapi_any_host_name;
+  options.most_bytes = static_cast<std::size_t>(source.most_answer_bytes);
+  return options;
+}
+
+Result<HttpOptions> rapi_options(const SourceSettings& source) {
+  HttpOptions options = http_options(source);
+  options.uses_netrc = true;
+  if (source.rapi_user_file) {
+    const auto text = read_input(*source.rapi_user_file);
+    if (!text) return fail(text.error());
+    std::istringstream words(*text);
+    if (!(words >> options.user >> options.password)) {
+      return fail("expected a user and a password, separated by a space",
+                  {*source.rapi_user_file, 1, 1});
+    }
+    return options;
+  }
+  const char* user = std::getenv("BALLAST_RAPI_USER");
+  const char* password = std::getenv("BALLAST_RAPI_PASSWORD");
+  if (user != nullptr) options.user = user;
+  if (password != nullptr) options.password = password;
+  return options;
+}
+
+std::string shown_address(const std::string& address) {
+  return is_rapi_folder(address) ? address : without_password(address);
+}
+
+std::string password_warning(const std::string& address, const HttpOptions& options) {
+  if (is_rapi_folder(address)) return "";
+  const std::string url = rapi_url(address);
+  const bool is_encrypted = goes_encrypted(url);
+  if ((is_encrypted && !options.ca_file.empty()) || !sends_password(url, options)) return "";
+  return fmt::format("Warning: {}: the password is sent {}\n", shown_address(address),
+                     is_encrypted ? "to an unverified server; use --rapi-ca to verify it"
+                                  : "without encryption; use https://");
+}
+
+Result<LuxiClient> connect_luxi(const SourceSettings& source) {
+  return LuxiClient::connect(source.luxi_socket.value_or(""),
+                             std::chrono::seconds(source.timeout_seconds),
+                             static_cast<std::size_t>(source.most_answer_bytes));
+}
+
+Result<Snapshot> load_rapi(const std::string& address, const HttpOptions& options,
+                           const LoadSettings& load) {
+  return read_rapi(fetch_rapi(address, options), load.ignore_storage, load.state_of_record);
+}
+
+Result<Snapshot> load_luxi(const Settings& settings) {
+  auto client = connect_luxi(settings.source);
+  if (!client) return fail(std::move(client.error()));
+  return load_luxi(*client, settings.load);
+}
+
+Result<Snapshot> load_luxi(LuxiClient& client, const LoadSettings& load) {
+  auto answers = fetch_luxi(client, load.ignore_storage);
+  if (!answers) return fail(std::move(answers.error()));
+  return read_luxi(std::move(*answers), load.ignore_storage);
+}
+
+std::string luxi_hint(const SourceSettings& source) {
+  const std::string given = source.luxi_socket.value_or("");
+  return fmt::format(
+      "Cannot connect to {}. Run the command as root on the master node, and check that "
+      "ganeti-luxid is running.",
+      given.empty() ? default_luxi_socket() : given);
+}
+
+std::string rapi_hint(const std::string& address) {
+  std::error_code ignored;
+  if (is_rapi_folder(address)) {
+    return "A file:// address names a directory with the saved RAPI responses groups.json, "
+           "nodes.json, instances.json and info.json.";
+  }
+  if (!std::filesystem::exists(address, ignored)) return "";
+  return "The address names a local file, not a host. Read a text snapshot with -t.";
+}
+
+namespace {
+
+std::string syntax_hint(const std::string& file, const Place& place) {
+  if (place.line == 1 && place.column == 1) {
+    return file +
+           " must be an allocator request in JSON, with \"{\" as its first character. Read a text "
+           "snapshot with -t.";
+  }
+  return fmt::format("{}:{}:{}: the JSON is invalid or incomplete here.", file, place.line,
+                     place.column);
+}
+
+OrExit<IallocatorDocument> read_document(std::string text, const std::string& path,
+                                         const LoadSettings& load, std::int64_t static_kvm_memory,
+                                         const RequestReading& how, Output& output) {
+  IallocatorOptions options;
+  options.is_replaced = how.is_replaced;
+  options.tells_near_names = how.tells_near_names;
+  options.prepare = how.prepare;
+  options.static_kvm_memory = static_kvm_memory;
+  options.ignore_storage = load.ignore_storage;
+  options.default_storage = load.default_storage;
+  options.corrected_n1 = load.corrected_n1;
+  auto document = read_iallocator(std::move(text), options);
+  if (document) return std::move(*document);
+  const Error& error = document.error();
+  const std::string file = path == "-" ? "<stdin>" : path;
+  if (error.message == json::kBadBytes) return tl::unexpected(fail_on_invalid_bytes(file, output));
+  if (error.place.file.empty() && error.place.line > 0) {
+    return tl::unexpected(
+        output.with_hint(output.fail_with(error.message), syntax_hint(file, error.place)));
+  }
+  const Exit status = refuse_request(error.message, how, output);
+  if (how.always_answer) return tl::unexpected(status);
+  return tl::unexpected(output.with_hint(
+      status,
+      fmt::format("ballast-iallocator(5) describes the allocator request that {} must contain.",
+                  file)));
+}
+
+}  // namespace
+
+std::string inconsistency_text(const std::vector<std::string>& lines) {
+  if (lines.empty()) return {};
+  std::string text = "Warning: cluster has inconsistent data:\n";
+  for (const std::string& line : lines) text += fmt::format("  - {}\n", line);
+  return text + "\n";
+}
+
+Exit refuse_request(const std::string& message, const RequestReading& how, Output& output) {
+  if (!how.always_answer) return output.fail_with(message);
+  output.say(refusal_line(message));
+  return ballast::cli::kDone;
+}
+
+OrExit<IallocatorDocument> read_request_file(const std::string& path, const LoadSettings& load,
+                                             const RequestReading& how, Output& output) {
+  auto text = read_input_raw(path);
+  if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+  auto document = read_document(std::move(*text), path, load, load.static_kvm_memory, how, output);
+  if (!document) return document;
+  for (const std::string& warning : document->snapshot.warnings)
+    output.note(fmt::format("Warning: {}\n", warning));
+  output.note(inconsistency_text(document->warnings));
+  return document;
+}
+
+OrExit<Snapshot> read_request_source(const std::string& path, const LoadSettings& load,
+                                     Output& output) {
+  auto text = read_input_raw(path);
+  if (!text) return tl::unexpected(fail_on_opening(path, text.error(), output));
+  auto document = read_document(std::move(*text), path, load, 0, {}, output);
+  if (!document) return tl::unexpected(document.error());
+  // load_snapshot prints the warnings. htools prints them here too.
+  if (!document->snapshot.cluster.has_storage) output.note(inconsistency_text(document->warnings));
+  return std::move(document->snapshot);
+}
+
+namespace {
+
+std::string text_json(std::string_view text) {
+  return json_string(text, [](std::string& out, char32_t code, std::string_view bytes) {
+    if (const std::string_view escape = json_short_escape(code); !escape.empty()) {
+      out += escape;
+    } else if (code < 0x20) {
+      out += json_escape(code);
+    } else {
+      out += bytes;
+    }
+  });
+}
+
+/// "[a,b]" of elements that are JSON already.
+template <class Elements, class Write>
+std::string list_json(const Elements& elements, Write write) {
+  std::string result = "[";
+  for (const auto& element : elements) {
+    if (result.size() > 1) result += ',';
+    result += write(element);
+  }
+  return result + ']';
+}
+
+class Writer {
+ public:
+  explicit Writer(const Cluster& cluster) : cluster_(cluster) {}
+
+  std::string operator()(const std::vector<NodeId>& nodes) const {
+    return list_json(nodes, [&](NodeId node) { return text_json(cluster_[node].name); });
+  }
+
+  std::string operator()(const SecondaryResult& result) const {
+    return text_json(cluster_[result.node].name);
+  }
+
+  std::string operator()(const MultiAllocateResult& result) const {
+    const std::string placed = list_json(result.placed, [&](const PlacedInstance& one) {
+      return fmt::format("[{},{}]", text_json(one.name), (*this)(one.nodes));
+    });
+    return fmt::format("[{},{}]", placed, failed(result.failed));
+  }
+
+  std::string operator()(const EvacuateResult& result) const {
+    const std::string moved = list_json(result.moved, [&](const MovedInstance& one) {
+      return fmt::format("[{},{},{}]", text_json(cluster_[one.instance].name),
+                         text_json(cluster_[one.group].name), (*this)(one.nodes));
+    });
+    const std::string jobs = list_json(result.moved, [&](const MovedInstance& one) {
+      const std::string name = text_json(cluster_[one.instance].name);
+      return list_json(one.job,
+                       [&](const AllocatorOperation& step) { return operation(name, step); });
+    });
+    return fmt::format("[{},{},{}]", moved, failed(result.failed), jobs);
+  }
+
+ private:
+  static std::string failed(const std::vector<FailedInstance>& all) {
+    return list_json(all, [](const FailedInstance& one) {
+      return fmt::format("[{},{}]", text_json(one.name), text_json(one.text));
+    });
+  }
+
+  std::string operation(const std::string& name, const AllocatorOperation& step) const {
+    const std::string target =
+        step.target.is_none() ? std::string() : text_json(cluster_[step.target].name);
+    const std::string target_key =
+        target.empty() ? target : fmt::format("\"target_node\":{},", target);
+    switch (step.kind) {
+      case AllocatorOperation::Kind::Migrate:
+        return fmt::format(
+            R"({{"OP_ID":"OP_INSTANCE_MIGRATE","instance_name":{},{}"allow_runtime_changes":false,)"
+            R"("ignore_ipolicy":false,"cleanup":false,"allow_failover":true,"ignore_hvversions":true}})",
+            name, target_key);
+      case AllocatorOperation::Kind::Failover:
+        return fmt::format(
+            R"({{"OP_ID":"OP_INSTANCE_FAILOVER","instance_name":{},"shutdown_timeout":120,)"
+            R"("ignore_consistency":false,{}"ignore_ipolicy":false,"cleanup":false}})",
+            name, target_key);
+      case AllocatorOperation::Kind::ReplaceSecondary:
+        break;
+    }
+    return fmt::format(
+        R"({{"OP_ID":"OP_INSTANCE_REPLACE_DISKS","instance_name":{},"early_release":false,)"
+        R"("ignore_ipolicy":false,"mode":"replace_new_secondary","disks":[],"remote_node":{}}})",
+        name, target);
+  }
+
+  const Cluster& cluster_;
+};
+
+std::string line(bool success, const std::string& info, const std::string& result) {
+  return fmt::format("{{\"success\":{},\"info\":{},\"result\":{}}}\n", success,
+                     text_json((success ? "Request successful: " : "Request failed: ") + info),
+                     result);
+}
+
+}  // namespace
+
+std::string answer_line(const Cluster& cluster, const AllocatorAnswer& answer) {
+  if (!answer.success) return refusal_line(answer.info);
+  return line(true, answer.info, std::visit(Writer(cluster), answer.result));
+}
+
+std::string refusal_line(const std::string& reason) { return line(false, reason, "[]"); }
+
+}  // namespace ballast::ganeti::cli

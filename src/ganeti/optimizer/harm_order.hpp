@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The greedy searches that put harm before the score, on which hbal --minimize builds.
+#pragma once
+
+#include "ballast/ganeti/optimizer/order.hpp"
+
+namespace ballast::ganeti {
+
+/// The damage that a move does, from the least to the worst.
+enum class Harm : std::uint8_t {
+  None,
+  DeepensN1,  ///< for an instance on an offline node, which may be its only way out
+  /// It copies while its instance or its source is down, interrupts an instance without need, or
+  /// deepens an N+1 shortfall for another instance.
+  Forbidden,
+};
+
+/// An instance may be interrupted once, to leave an offline node or to lower an N+1 shortfall.
+/// With BalanceOptions::ignore_soft_errors, shortfalls may grow.
+Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move);
+
+/// Starts the instances that are down on other nodes, as far as that needs no copy. Other
+/// instances migrate away if one does not fit.
+BalanceResult recover_instances(const OrderTask& task);
+
+/// The greedy plan if no step may do harm, except as the last resort of a drain. It is `greedy`
+/// itself if that does none.
+BalanceResult harmless_plan(const OrderTask& task, const BalanceResult& greedy);
+
+/// The number of steps before the first move, or the first joined moves, with more harm than this.
+std::size_t steps_within(const OrderTask& task, const std::vector<BalanceStep>& steps, Harm most);
+
+}  // namespace ballast::ganeti

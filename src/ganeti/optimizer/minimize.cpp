@@ -1,0 +1,482 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `hbal --minimize`: the least effort for nearly the same score.
+#include "ganeti/optimizer/minimize.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+#include <cmath>
+#include <map>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/parallel.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ballast/ganeti/optimizer/walk.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/optimizer/harm_order.hpp"
+#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/planning/move_costs.hpp"
+
+namespace ballast::ganeti {
+
+// hbal --minimize: walks for the least effort, with the greedy plan's result as their constraint.
+
+namespace {
+
+constexpr std::int64_t kTrialsForEachInstance = 25'000;
+constexpr std::int64_t kLeastTrials = 1'000'000;
+constexpr std::int64_t kMostTrials = 6'000'000;
+constexpr std::int64_t kTrialsWithRestarts = 4'000'000;
+constexpr std::int64_t kBisections = 4;
+constexpr double kRounding = 2e-9;
+constexpr double kStepPriceMib = 64;  // Among plans that copy as much, the shorter one wins.
+/// The share of the trials, and the heat. The later stages repair what no order of steps reaches.
+constexpr std::array kStages{std::pair(0.8, 0.9), std::pair(0.15, 0.1), std::pair(0.05, 0.02)};
+
+/// A walk can neither move instances together nor lower a penalty, so it starts after the greedy
+/// steps of such instances, if these are valid on their own.
+BalanceResult tied_steps(const OrderTask& task, const BalanceResult& greedy) {
+  const auto is_tied = [&](RuleId id) {
+    return task.cluster.rules[id].price || task.cluster.rules[id].is_bond();
+  };
+  BalanceResult tied{{}, task.start};
+  for (BalanceStep step : greedy.steps) {
+    if (std::ranges::none_of(task.cluster[step.instance].rules, is_tied)) continue;
+    auto effect = effect_of_step(task, tied.state, step);
+    if (!effect) return {{}, task.start};
+    apply(tied.state, step.instance, std::move(*effect));
+    step.score = full_score(task.cluster, tied.state, task.part.nodes);
+    tied.steps.push_back(std::move(step));
+  }
+  return tied;
+}
+
+bool fixes_as_much(const OrderTask& task, const State& state, const State& reference) {
+  const ScoreDetail ours = score_detail(task.cluster, state, task.part.nodes);
+  const ScoreDetail theirs = score_detail(task.cluster, reference, task.part.nodes);
+  const auto has_more = [&](MetricId id) {
+    return !is_deviation(id) && id != MetricId::ReservedTotal &&
+           ours.values[id] > theirs.values[id];
+  };
+  return std::ranges::none_of(kMetricIds, has_more) &&
+         price_of_breaches(task.cluster, state) <= price_of_breaches(task.cluster, reference) &&
+         breaches_of(task.cluster, state, task.part).size() <=
+             breaches_of(task.cluster, reference, task.part).size();
+}
+
+/// The MiB that each step adds to N+1 shortfalls.
+std::vector<std::int64_t> added_shortfalls(const OrderTask& task, const BalanceResult& plan) {
+  State state = task.start;
+  return mapped(plan.steps, [&](const BalanceStep& step) {
+    const std::int64_t added = added_shortfall(task.cluster, state, step.instance, step.move);
+    apply(state, step.instance, *evaluate_unchecked(task.cluster, state, step.instance, step.move));
+    return added;
+  });
+}
+
+/// Only the instances that had no other way in the harmless plan may deepen a shortfall.
+MoveFilter harm_filter(const OrderTask& task, const BalanceResult& harmless) {
+  std::vector<bool> is_forced(task.cluster.instances.size());
+  const std::vector<std::int64_t> added = added_shortfalls(task, harmless);
+  for (std::size_t i = 0; i < added.size(); ++i) {
+    if (added[i] > 0) is_forced[harmless.steps[i].instance.index()] = true;
+  }
+  return [&task, is_forced](const State& state, InstanceId id, Move move) {
+    return harm_of(task, state, id, move) <= (is_forced[id.index()] ? Harm::DeepensN1 : Harm::None);
+  };
+}
+
+BalanceResult first_steps(const OrderTask& task, BalanceResult plan, std::size_t count) {
+  cut(task.cluster, task.start, task.part, task.options, count, plan);
+  return plan;
+}
+
+/// The first steps of the plan that fix as many faults as all of them.
+BalanceResult repairs_of(const OrderTask& task, const BalanceResult& plan) {
+  State state = task.start;
+  std::size_t count = 0;
+  for (const BalanceStep& step : plan.steps) {
+    const bool may_end = count == 0 || plan.steps[count - 1].move.joined <= 1;
+    if (may_end && fixes_as_much(task, state, plan.state)) break;
+    apply(state, step.instance, *evaluate_unchecked(task.cluster, state, step.instance, step.move));
+    ++count;
+  }
+  return first_steps(task, plan, count);
+}
+
+bool gains_enough(const BalanceResult& plan) {
+  return plan.score_after <= (1 - kLeastGainShare) * plan.score_before;
+}
+
+std::int64_t default_trials(const Part& part) {
+  return std::clamp(kTrialsForEachInstance * std::ssize(part.instances), kLeastTrials, kMostTrials);
+}
+
+struct Minimizer {
+  /// What a lane carries from one stage to the next.
+  struct Track {
+    BalanceResult plan;
+    WalkOptions walk;
+    std::vector<InstanceId> held{};  ///< no order of steps brought them where the walk put them
+    bool is_acceptable = false;
+  };
+
+  const OrderTask& task;
+  Minimized goal;
+  const Window& window;
+  const Clock& clock;
+  const BalanceResult& reference;  ///< Its final state is to be matched.
+  const BalanceResult& harmless;   ///< It sets the limit for harm, and one lane starts from it.
+  Minimization best{harmless};
+  bool is_reached = false;
+  BalanceResult tied = tied_steps(task, harmless);
+  Cluster searched = searched_cluster(task.cluster);
+
+  [[nodiscard]] EndState::Weights weights_of(Minimized what, InstanceId id) const {
+    const Placement& home = task.start[id];
+    const auto seconds = [&](MoveKind kind) {
+      return move_time(searched, id, {kind, {}}, home, window.rate_mib).seconds();
+    };
+    EndState::Weights weights{copied_mib(searched, id, {MoveKind::ReplaceSecondary, {}})};
+    if (what == Minimized::Time)
+      weights = {seconds(MoveKind::ReplaceSecondary), seconds(MoveKind::Failover)};
+    if (cannot_migrate(searched[id]))
+      weights.most_migrations = harmless.state[id].primary == home.primary ? 0 : 1;
+    return weights;
+  }
+
+  [[nodiscard]] WalkOptions walk_options(Minimized what, double score) const {
+    WalkOptions walk{};
+    walk.prices = {kStepPriceMib, 1};
+    walk.most = {Toll::kNoLimit, Toll::kNoLimit};
+    walk.most_score = score;
+    walk.until = std::numeric_limits<double>::max();
+    walk.softness = 0;
+    if (task.options.max_length >= 0)
+      walk.most.steps = task.options.max_length - std::ssize(tied.steps);
+    Cost spent{std::ssize(reference.steps) + 1, total_copied_mib(searched, reference.steps)};
+    if (what == Minimized::Time) {
+      // All work counts too: it makes steps wait for each other, and takes up the parallel copies.
+      const double share = 3 / static_cast<double>(task.part.nodes.size());
+      walk.prices = {0, share + 1 / static_cast<double>(window.parallel)};
+      walk.node_seconds = {0, 1};
+      const auto tasks = move_tasks(searched, reference.steps, window.rate_mib);
+      spent.mib = std::llround(kStepSeconds + sum_of(tasks, &plan::Task::seconds));
+    }
+    // The last points of score cost several times the average.
+    walk.score_weight = 5 * walk.prices.of(spent) /
+                        std::max(1e-3, std::min(reference.score_before - score, 3 * score));
+    return walk;
+  }
+
+  void advance(Track& lane, Minimized what, std::uint64_t seed) const {
+    EndState ends(searched, tied.state, task.part, task.options);
+    ends.match(reference.state, lane.held);
+    ends.weigh([&](InstanceId id) { return weights_of(what, id); });
+    Walk walk(ends, lane.walk, seed);
+    ends.adopt(lane.plan.state.placements);
+    walk.run(clock);
+    lane.walk.score_weight = walk.score_weight();
+    const OrderTask rest{searched,       tied.state, task.part, task.options, false,
+                         lane.walk.most, {},         {},        task.may_make};
+    const std::vector<Placement> wanted = ends.placements();
+    BalanceResult& plan = lane.plan = order_steps(rest, wanted).plan;
+    for (const InstanceId id : task.part.instances) {
+      if (!is_same_place(plan.state[id], wanted[id.index()])) lane.held.push_back(id);
+    }
+    plan.steps.insert(plan.steps.begin(), tied.steps.begin(), tied.steps.end());
+    order_for_time(task, window.rate_mib, plan);
+    ends.adopt(plan.state.placements);
+    lane.is_acceptable =
+        plan.score_after <= lane.walk.most_score + kRounding && ends.walls() <= kRounding &&
+        fixes_as_much(task, plan.state, reference.state) &&
+        std::ssize(plan.steps) - std::ssize(tied.steps) <= lane.walk.most.steps &&
+        (task.options.ignore_soft_errors ||
+         sum_of(added_shortfalls(task, plan)) <= sum_of(added_shortfalls(task, harmless)));
+  }
+
+  /// What is minimized, and then the other of time and data.
+  [[nodiscard]] std::pair<double, double> cost_of(const BalanceResult& plan) const {
+    const auto seconds = static_cast<double>(seconds_of(task.cluster, plan.steps, window));
+    const auto mib = static_cast<double>(total_copied_mib(searched, plan.steps));
+    return goal == Minimized::Time ? std::pair(seconds, mib) : std::pair(mib, seconds);
+  }
+
+  /// In a small cluster, walks end in very different local optima, so they are restarted. Every
+  /// second start aims at the other of time and data, which often finds a plan that is better in
+  /// both. Returns whether `best` reaches the score.
+  bool run(double score, ImproveOptions search) {
+    order_for_time(task, window.rate_mib, best.plan);
+    is_reached = harmless.score_after <= score + kRounding &&
+                 fixes_as_much(task, harmless.state, reference.state);
+    if (is_reached && harmless.steps.empty()) return true;
+    std::int64_t starts = 1;
+    if (search.trials <= 0) {
+      search.trials = default_trials(task.part);
+      starts = std::max(starts, kTrialsWithRestarts / search.trials / 2 * 2);
+    }
+    const Minimized other = goal == Minimized::Time ? Minimized::Data : Minimized::Time;
+    for (std::int64_t start = 0; start < starts; ++start) {
+      run_stages(start % 2 == 0 ? goal : other, score, search);
+      if (start % 2 == 1) ++search.seed;
+    }
+    return is_reached;
+  }
+
+  /// Replaces `best` with each plan that is cheaper, or the first to reach the score.
+  void run_stages(Minimized what, double score, const ImproveOptions& search) {
+    const WalkOptions walk = walk_options(what, score);
+    std::array lanes{Track{tied, walk}, Track{harmless, walk}};
+    lanes[0].walk.seen = search.seen;
+    std::uint64_t seed = search.seed * 1000;
+    for (const auto& [share, heat] : kStages) {
+      for (Track& lane : lanes) {
+        lane.walk.trials =
+            static_cast<std::int64_t>(static_cast<double>(search.trials) * share / 2);
+        lane.walk.heat = heat;
+      }
+      seed += 2;
+      side_by_side(
+          task.options.threads > 1, [&] { advance(lanes[0], what, seed); },
+          [&] { advance(lanes[1], what, seed + 1); });
+      for (const Track& lane : lanes) {
+        if (!lane.is_acceptable || (is_reached && cost_of(lane.plan) >= cost_of(best.plan)))
+          continue;
+        best = {lane.plan, lane.plan.state.placements != harmless.state.placements ||
+                               lane.plan.steps.size() < harmless.steps.size()};
+        is_reached = true;
+      }
+    }
+  }
+};
+
+/// Tries the goals from the most demanding down: that of --min-score, the result of the greedy
+/// plan, and the result of the harmless plan, which is always reached.
+Minimization cheapest_plan(const OrderTask& task, const BalanceResult& greedy,
+                           BalanceResult& harmless, Minimized what, const Window& window,
+                           const ImproveOptions& search, const Clock& clock) {
+  const BalanceOptions& options = task.options;
+  if (options.min_score > BalanceOptions{}.min_score) {
+    Minimizer minimizer{task, what, window, clock, harmless, harmless};
+    if (minimizer.run(greedy.lower_bound + options.min_score, search)) return minimizer.best;
+  }
+  // A plan that -l cuts short is one part of a longer one, which has to gain enough.
+  BalanceOptions unlimited = options;
+  unlimited.max_length = -1;
+  const bool is_part = greedy.stop == BalanceStop::LengthLimit && options.max_length > 0 &&
+                       gains_enough(balance(task.cluster, task.start, task.part, unlimited));
+  const std::size_t all_steps = harmless.steps.size();
+  if (!is_part && !gains_enough(harmless)) harmless = repairs_of(task, harmless);
+  if ((is_part || gains_enough(greedy)) && harmless.state.placements != greedy.state.placements) {
+    Minimizer minimizer{task, what, window, clock, greedy, harmless};
+    if (minimizer.run(greedy.score_after, search)) return minimizer.best;
+  }
+  Minimizer minimizer{task, what, window, clock, harmless, harmless};
+  minimizer.run(harmless.score_after, search);
+  minimizer.best.skips_balance = harmless.steps.size() < all_steps;
+  return minimizer.best;
+}
+
+/// The harmless plan of the instances whose disks can be copied within the window.
+BalanceResult without_long_copies(const OrderTask& task, const Window& window) {
+  Cluster cluster = task.cluster;
+  for (const InstanceId id : task.part.instances) {
+    const MoveTime time =
+        move_time(cluster, id, {MoveKind::ReplaceSecondary, {}}, task.start[id], window.rate_mib);
+    if (has_secondary(cluster[id].disk_template) && time.seconds() > window.seconds)
+      cluster.instances[id.index()].is_movable = false;
+  }
+  return harmless_plan({cluster, task.start, task.part, task.options, false, {}, {}},
+                       balance(cluster, task.start, task.part, task.options));
+}
+
+/// The lowest score within the window. This bisects for the longest start of a harmless plan
+/// whose result can be reached in time, and trims each plan that takes too long.
+Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, Minimization best,
+                          const Window& window, ImproveOptions search, const Clock& clock) {
+  const auto trim = [&](BalanceResult& plan) {
+    fit_allowed_steps(task.cluster, task.start, task.part, task.options, window, task.may_make,
+                      plan, 0);
+  };
+  trim(best.plan);
+  const auto by_harm = [&](const BalanceResult& plan) {
+    std::vector<BalanceStep> steps;
+    for (const auto& group : split_by_harm(task, window.rate_mib, plan.steps))
+      append_all(steps, group);
+    return plan_of_steps(task, std::move(steps));
+  };
+  const BalanceResult urgent_first = by_harm(without_long_copies(task, window));
+  search.trials = 1 + (search.trials > 0 ? search.trials : default_trials(task.part)) / kBisections;
+  const auto offer = [&](Minimization other) {
+    trim(other.plan);
+    if (other.plan.score_after < best.plan.score_after) best = std::move(other);
+  };
+  offer({by_harm(harmless)});
+  offer({urgent_first});
+  std::size_t fits = 0;
+  std::size_t too_many = urgent_first.steps.size() + 1;
+  for (std::int64_t round = 0; round < kBisections && fits + 1 < too_many; ++round) {
+    const std::size_t count = (fits + too_many) / 2;
+    const BalanceResult start = first_steps(task, urgent_first, count);
+    Minimizer minimizer{task, Minimized::Time, window, clock, start, start};
+    minimizer.run(start.score_after, search);
+    (is_within(task.cluster, minimizer.best.plan.steps, window) ? fits : too_many) = count;
+    offer(std::move(minimizer.best));
+  }
+  best.is_cut_short = true;
+  return best;
+}
+
+}  // namespace
+
+Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy, Minimized what,
+                             const Window& window, const ImproveOptions& search,
+                             const Clock& clock) {
+  if (greedy.stop == BalanceStop::ReferenceWouldDie || !std::isfinite(greedy.score_before))
+    return {greedy};
+  BalanceResult harmless = harmless_plan(task, greedy);
+  OrderTask guarded = task;
+  guarded.may_make = harm_filter(task, harmless);
+  Minimization best = cheapest_plan(guarded, greedy, harmless, what, window, search, clock);
+  if (!is_within(task.cluster, best.plan.steps, window))
+    best = best_in_time(guarded, harmless, std::move(best), window, search, clock);
+  assert(steps_within(task, best.plan.steps, Harm::DeepensN1) == best.plan.steps.size());
+  best.plan.lower_bound = greedy.lower_bound;
+  return best;
+}
+
+BalanceResult minimize(const Cluster& cluster, const State& state, const Part& part,
+                       const BalanceOptions& options, const BalanceResult& greedy,
+                       const MinimizeOptions& goal, const ImproveOptions& search,
+                       const Clock& clock) {
+  return minimize_within({cluster, state, part, options, false, {}, {}}, greedy, goal.what,
+                         {{}, goal.rate_mib, goal.parallel, {}, true}, search, clock)
+      .plan;
+}
+
+namespace {
+
+/// Steps that can only be left out together: those of one instance, and those of moves that are
+/// joined. The result has the number of each step's bundle.
+std::vector<std::size_t> bundles_of(const std::vector<BalanceStep>& steps) {
+  std::vector<std::size_t> bundles;
+  std::map<InstanceId, std::size_t> of_instance;
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const std::size_t own = of_instance.try_emplace(steps[i].instance, i).first->second;
+    bundles.push_back(own);
+    const std::int32_t left = steps[i].move.joined;
+    if (i > 0 && left > 0 && steps[i - 1].move.joined == left + 1)
+      std::ranges::replace(bundles, own, bundles[i - 1]);
+  }
+  return bundles;
+}
+
+class Pruner {
+ public:
+  Pruner(const Cluster& cluster, const State& start, const Part& part,
+         const BalanceOptions& options, const Prices& prices, const std::function<bool()>& is_over)
+      : cluster_(cluster),
+        start_(start),
+        part_(part),
+        options_(options),
+        prices_(prices),
+        is_over_(is_over) {}
+
+  std::vector<LeftOut> run(BalanceResult& plan) {
+    std::vector<LeftOut> left_out;
+    while (!plan.steps.empty()) {
+      auto next = worst(plan);
+      if (!next) break;
+      left_out.insert(left_out.end(), next->left_out.begin(), next->left_out.end());
+      plan.steps = std::move(next->steps);
+      plan.state = std::move(next->state);
+      plan.score_after = next->score;
+    }
+    return left_out;
+  }
+
+ private:
+  struct Shorter {
+    std::vector<BalanceStep> steps;
+    State state;
+    double score = 0;
+    double saved = 0;  ///< price less gain of what is left out
+    std::vector<LeftOut> left_out;
+  };
+
+  /// The plan without the bundle that pays least; none where all pay.
+  [[nodiscard]] std::optional<Shorter> worst(const BalanceResult& plan) const {
+    const std::vector<std::size_t> bundles = bundles_of(plan.steps);
+    std::optional<Shorter> best;
+    for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+      if (is_over_()) return std::nullopt;
+      if (contains(std::span(bundles).first(i), bundles[i])) continue;
+      auto shorter = without(plan, bundles, bundles[i]);
+      if (shorter && shorter->saved > 0 && (!best || shorter->saved > best->saved))
+        best = std::move(shorter);
+    }
+    return best;
+  }
+
+  [[nodiscard]] std::optional<Shorter> without(const BalanceResult& plan,
+                                               std::span<const std::size_t> bundles,
+                                               std::size_t bundle) const {
+    Shorter shorter;
+    shorter.state = start_;
+    double price = 0;
+    for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+      const BalanceStep& step = plan.steps[i];
+      if (bundles[i] == bundle) {
+        const std::int64_t mib = copied_mib(cluster_, step.instance, step.move);
+        price += prices_.per_step + prices_.per_mib * static_cast<double>(mib);
+        note(shorter.left_out, step.instance, mib);
+        continue;
+      }
+      auto effect =
+          evaluate(cluster_, shorter.state, step.instance, step.move, options_.ignore_soft_errors);
+      if (!effect) return std::nullopt;
+      apply(shorter.state, step.instance, std::move(*effect));
+      shorter.steps.push_back(step);
+      shorter.steps.back().after = shorter.state[step.instance];
+      shorter.steps.back().score = full_score(cluster_, shorter.state, part_.nodes);
+    }
+    shorter.score = full_score(cluster_, shorter.state, part_.nodes);
+    const double gain = shorter.score + price_of_breaches(cluster_, shorter.state) -
+                        plan.score_after - price_of_breaches(cluster_, plan.state);
+    shorter.saved = price - gain;
+    for (LeftOut& one : shorter.left_out)
+      one.gain = gain / static_cast<double>(shorter.left_out.size());
+    return shorter;
+  }
+
+  static void note(std::vector<LeftOut>& list, InstanceId id, std::int64_t mib) {
+    const auto known = std::ranges::find(list, id, &LeftOut::instance);
+    if (known == list.end()) {
+      list.push_back({id, mib, 0});
+    } else {
+      known->mib += mib;
+    }
+  }
+
+  const Cluster& cluster_;
+  const State& start_;
+  const Part& part_;
+  const BalanceOptions& options_;
+  Prices prices_;
+  const std::function<bool()>& is_over_;
+};
+
+}  // namespace
+
+std::vector<LeftOut> leave_out_unpaid(const Cluster& cluster, const State& start, const Part& part,
+                                      const BalanceOptions& options, const Prices& prices,
+                                      const std::function<bool()>& is_over, BalanceResult& plan) {
+  constexpr std::size_t kMostSteps = 400;
+  if (plan.steps.size() > kMostSteps) return {};
+  return Pruner(cluster, start, part, options, prices, is_over).run(plan);
+}
+
+}  // namespace ballast::ganeti

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/ganeti/planning/builder.hpp"
+
+#include "ballast/ganeti/model/move.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ballast/ganeti/planning/move_step.hpp"
+#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/planning/move_costs.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace ballast::ganeti {
+namespace {
+
+bool keeps_traffic(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                   std::int64_t most_mib) {
+  std::vector<std::int64_t> sent(cluster.nodes.size());
+  std::vector<std::int64_t> received(cluster.nodes.size());
+  for (const BalanceStep& step : steps) {
+    const std::int64_t mib = copied_mib(cluster, step.instance, step.move);
+    if (mib <= 0) continue;
+    std::int64_t& from = sent[copy_source(step.move.kind, step.before).index()];
+    std::int64_t& to = received[step.move.target.index()];
+    from += mib;
+    to += mib;
+    if (std::max(from, to) > most_mib) return false;
+  }
+  return true;
+}
+
+/// Makes the step on the state; false: it is not possible from there.
+bool make(const Cluster& cluster, const Part& part, const BalanceOptions& options,
+          BalanceStep& step, State& state) {
+  const Placement& now = state[step.instance];
+  if (!is_same_place(now, step.before)) return false;
+  auto effect = evaluate(cluster, state, step.instance, step.move, options.ignore_soft_errors);
+  if (!effect) return false;
+  step.before = now;
+  apply(state, step.instance, std::move(*effect));
+  step.after = state[step.instance];
+  step.score = full_score(cluster, state, part.nodes);
+  return true;
+}
+
+}  // namespace
+
+std::optional<std::int64_t> Window::most_mib() const {
+  if (!seconds || !rate_mib) return std::nullopt;
+  const double mib = static_cast<double>(*seconds) * *rate_mib * static_cast<double>(parallel);
+  constexpr double kMost = 1e15;
+  return static_cast<std::int64_t>(std::min(mib, kMost));
+}
+
+std::vector<std::size_t> resources_of(const Cluster& cluster, const BalanceStep& step) {
+  std::vector<std::size_t> resources;
+  for (const NodeId node : touched_nodes(step.before, step.after))
+    resources.push_back(node.index());
+  for (const RuleId rule : cluster[step.instance].rules) {
+    if (cluster.rules[rule].kind != RuleKind::Pin && !cluster.rules[rule].price)
+      resources.push_back(cluster.nodes.size() + static_cast<std::size_t>(rule));
+  }
+  return resources;
+}
+
+std::vector<plan::Task> step_tasks(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                                   double rate_mib, double step_seconds) {
+  std::vector<plan::Task> tasks;
+  std::vector<std::size_t> last_users(cluster.nodes.size() + cluster.rules.list.size(),
+                                      steps.size());
+  const auto recoveries = first_recoveries(cluster, steps);
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const auto mib = static_cast<double>(copied_mib(cluster, steps[i].instance, steps[i].move));
+    tasks.push_back({step_seconds + std::min(1e12, mib / rate_mib), mib > 0});
+    for (const auto& [node, last] : recoveries) {
+      if (mib > 0) tasks[i].predecessors.push_back(last);
+    }
+    for (std::size_t k = i; k == i || (k < steps.size() && steps[k - 1].move.joined > 1); ++k) {
+      for (const std::size_t resource : resources_of(cluster, steps[k])) {
+        if (last_users[resource] < i) tasks[i].predecessors.push_back(last_users[resource]);
+        last_users[resource] = i;
+      }
+    }
+  }
+  return tasks;
+}
+
+std::int64_t seconds_of(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                        const Window& window) {
+  double end = 0;
+  for (const plan::Task& task : scheduled_tasks(cluster, steps, window))
+    end = std::max(end, task.start + task.seconds);
+  return std::llround(end);
+}
+
+bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+               const Window& window) {
+  if (window.per_node_mib && !keeps_traffic(cluster, steps, *window.per_node_mib)) return false;
+  return !window.seconds || seconds_of(cluster, steps, window) <= *window.seconds;
+}
+
+void fit_into(const Cluster& cluster, const State& start, const Part& part,
+              const BalanceOptions& options, const Window& window, BalanceResult& plan,
+              std::size_t settled) {
+  fit_allowed_steps(cluster, start, part, options, window, {}, plan, settled);
+}
+
+void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& part,
+                       const BalanceOptions& options, const Window& window,
+                       const MoveFilter& may_make, BalanceResult& plan, std::size_t settled) {
+  if (window.is_open() || is_within(cluster, plan.steps, window)) return;
+  State state = start;
+  std::vector<BalanceStep> kept;
+  std::size_t best = std::min(settled, plan.steps.size());
+  double best_score = plan.score_before;
+  for (std::size_t i = 0; i < best; ++i) {
+    kept.push_back(plan.steps[i]);
+    make(cluster, part, options, kept.back(), state);
+    best_score = kept.back().score;
+  }
+  for (std::size_t first = best; first < plan.steps.size();) {
+    const auto count = static_cast<std::size_t>(std::max(1, plan.steps[first].move.joined));
+    const std::size_t last = std::min(plan.steps.size(), first + count);
+    std::vector<BalanceStep> trial = kept;
+    State after = state;
+    bool is_possible = true;
+    for (std::size_t i = first; i < last && is_possible; ++i) {
+      trial.push_back(plan.steps[i]);
+      is_possible = (!may_make || may_make(after, trial.back().instance, trial.back().move)) &&
+                    make(cluster, part, options, trial.back(), after);
+    }
+    first = last;
+    if (!is_possible || !is_within(cluster, trial, window)) continue;
+    kept = std::move(trial);
+    state = std::move(after);
+    if (kept.back().score >= best_score) continue;
+    best_score = kept.back().score;
+    best = kept.size();
+  }
+  kept.resize(best);
+  plan.steps = std::move(kept);
+  plan.state = start;
+  plan.score_after = plan.score_before;
+  for (BalanceStep& step : plan.steps) {
+    make(cluster, part, options, step, plan.state);
+    plan.score_after = step.score;
+  }
+}
+
+}  // namespace ballast::ganeti

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What a simulated operator does, and how that becomes a plan.
+#include "ballast/operators/plan/journal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "ballast/core/sha256.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/plan/effects.hpp"
+
+namespace ballast::operators {
+
+plan::Blocked to_blocked(Block block) {
+  plan::Blocked blocked;
+  blocked.text = block_text(block.code);
+  if (!block.demand.empty()) blocked.text += ": " + block.demand;
+  blocked.cause = block.demand;
+  if (const auto* required = block.required.get<std::string>();
+      required != nullptr && block.demand.empty())
+    blocked.cause = *required;
+  blocked.gate = gate_of(block.code);
+  blocked.code = std::move(block.code);
+  blocked.subject = std::move(block.subject);
+  blocked.required = std::move(block.required);
+  blocked.observed = std::move(block.observed);
+  return blocked;
+}
+
+int append(plan::Plan& plan, Event event) {
+  if (auto* blocked = std::get_if<plan::Blocked>(&event.what))
+    plan.blocked.push_back(std::move(*blocked));
+  if (auto* deferral = std::get_if<Deferral>(&event.what))
+    plan.deferred.push_back({std::move(deferral->code), std::move(deferral->text)});
+  auto* step = std::get_if<plan::Step>(&event.what);
+  if (step == nullptr) return 0;
+  const int previous = plan.steps.empty() ? 0 : plan.steps.back().phase;
+  step->n = static_cast<int>(plan.steps.size()) + 1;
+  step->phase = event.phase.value_or(event.is_concurrent ? std::max(previous, 1) : previous + 1);
+  return plan.steps.emplace_back(std::move(*step)).n;
+}
+
+void set_totals(plan::Plan& plan) {
+  plan.result = plan::outcome_of(plan);
+  plan.totals.steps = std::ssize(plan.steps);
+  const auto count = [&](std::string_view verb) -> std::optional<std::int64_t> {
+    const auto steps = std::ranges::count_if(
+        plan.steps, [&](const plan::Step& step) { return step.action.starts_with(verb); });
+    return steps == 0 ? std::nullopt : std::optional<std::int64_t>(steps);
+  };
+  plan.totals.added = count("create-");
+  plan.totals.removed = count("delete-");
+  plan.totals.restarted = count("restart-");
+  plan.totals.phases = plan.steps.empty() ? 0 : plan.steps.back().phase;
+}
+
+std::string gate_of(std::string_view code) {
+  if (code.starts_with("B-") || is_refusal(code)) code.remove_prefix(2);
+  return lower_case(code);
+}
+
+bool is_refusal(std::string_view code) { return code.starts_with("U-"); }
+
+std::string block_text(std::string_view code) {
+  return fmt::format(
+      "{} {}",
+      is_refusal(code) ? "rejected by the planner as unsafe:" : "the operator does not proceed:",
+      code);
+}
+
+plan::Step& Trace::emit(std::string action, plan::Subject subject, plan::CodedText reason,
+                        bool is_beside) {
+  const bool is_same = !plan_.steps.empty() && plan_.steps.back().action == action;
+  plan::Step step;
+  step.action = std::move(action);
+  step.subject = std::move(subject);
+  step.reason.code = std::move(reason.code);
+  step.reason.text = std::move(reason.text);
+  return emit(std::move(step), is_beside && is_same);
+}
+
+plan::Step& Trace::emit(plan::Step step, bool is_beside) {
+  append(plan_, {std::move(step), is_beside});
+  return plan_.steps.back();
+}
+
+void Trace::wait(std::string text) {
+  if (plan_.steps.empty()) {
+    plan_.assumptions.push_back({"BEFORE", "before the first step: " + text});
+    return;
+  }
+  plan::Wait wait;
+  wait.text = std::move(text);
+  plan_.steps.back().waits_for.push_back(std::move(wait));
+}
+
+plan::Blocked& Trace::block(Block block) {
+  return plan_.blocked.emplace_back(to_blocked(std::move(block)));
+}
+
+void Trace::refuse(Block block, bool is_waved_through) {
+  if (is_waved_through) {
+    plan_.warnings.push_back({std::move(block.code),
+                              plan::Severity::Danger,
+                              "overridden by --allow-unsafe: " + block.demand,
+                              {},
+                              std::move(block.subject)});
+  } else {
+    this->block(std::move(block));
+  }
+}
+
+void Trace::finish() { set_totals(plan_); }
+
+std::string Fingerprint::hex() const { return sha256_hex(text_); }
+
+plan::Remedy worded(const Remedy& remedy) {
+  std::string text = remedy.text;
+  if (!remedy.stuck_at.empty())
+    text += fmt::format(" (tried: the plan gets further, then is blocked by {})", remedy.stuck_at);
+  if (!remedy.cost.empty()) text += "; cost: " + remedy.cost;
+  return {std::move(text), remedy.set, remedy.commands, remedy.stuck_at};
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The typed diff of two effective specs, and the rules for it that all operators share. A
+// difference starts as Coverage::Unchecked, and stays so unless a rule claims it.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/doc/tree.hpp"
+#include "ballast/plan/plan.hpp"
+#include "operators/rules/settings.hpp"
+
+namespace ballast::operators {
+
+using Differences = std::vector<plan::Difference>;
+
+/// The leaves that differ in value or type. Null and empty values count as absent, equal quantities
+/// of resources are equal, a list of scalars is one value, and named list items go by name.
+Differences diff(const doc::Tree& before, const doc::Tree& after, const std::string& path);
+
+/// Whether one path is the other, or lies below it.
+bool overlaps(std::string_view a, std::string_view b);
+
+/// Claims the difference, unless an earlier rule has.
+void claim(plan::Difference& difference, plan::Coverage coverage, std::string_view reason = {});
+
+/// The rules for the fields of Kubernetes' pods, PVCs and their metadata. `field` is the end of the
+/// difference's path, from within the template.
+void claim_pod_field(plan::Difference& difference, std::string_view field);
+
+/// Judges a server's settings, which are written at `path`, claims the differences below it, and
+/// adds the warnings to the plan. A difference that is already claimed only gets a danger.
+void claim_settings(const Configuration& before, const Configuration& after,
+                    const std::string& path, std::span<plan::Difference> differences,
+                    plan::Plan& plan);
+
+/// Warns if the documented path does not allow the upgrade, and doubts versions that the tables
+/// lack. A downgrade is left to the operator's own rules.
+void check_upgrade(Server server, const std::string& from, const std::string& to, plan::Plan& plan);
+
+/// "registry:5000/db" for "registry:5000/db:1.2@sha256:...".
+std::string_view image_repository(std::string_view image);
+
+/// Adds a warning with the severity that the table of codes gives it, unless the plan has it.
+void warn_once(plan::Plan& plan, const std::string& code, std::string text);
+
+/// The danger of a new field that the CRD lacks. `advice` is that of UnknownField.
+plan::Warning rejected_field(std::string code, const std::string& path, const std::string& advice);
+
+/// Call this once the headline is final. A plan with a rejected field never says "nothing to do".
+void flag_rejected_fields(plan::Plan& plan);
+
+}  // namespace ballast::operators

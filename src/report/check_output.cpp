@@ -1,0 +1,461 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The output of `hplan check` and `hplan diff`.
+#include "report/check_output.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/plan/match.hpp"
+#include "ballast/report/causes.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/words.hpp"
+
+namespace ballast::report {
+namespace {
+
+std::size_t failed_steps(const PlanCheck& check) {
+  std::set<int> steps;
+  for (const plan::StepProblem& problem : check.problems) steps.insert(problem.step);
+  return steps.size();
+}
+
+std::size_t steps_that_hold(const plan::Plan& plan, const PlanCheck& check) {
+  return plan.steps.size() - check.made.size() - failed_steps(check);
+}
+
+std::string_view problem_word(plan::ProblemKind kind) {
+  switch (kind) {
+    case plan::ProblemKind::UnknownName:
+      return "unknown_name";
+    case plan::ProblemKind::OtherState:
+      return "other_state";
+    case plan::ProblemKind::BrokenRule:
+      return "broken_rule";
+    case plan::ProblemKind::NotAStep:
+      return "not_a_step";
+  }
+  return "";
+}
+
+std::string problem_text(const plan::Plan& plan, const plan::StepProblem& problem) {
+  const plan::Step& step = plan.steps[static_cast<std::size_t>(problem.step) - 1];
+  // The action of a move names one of several command sequences, which says little to a reader.
+  const bool is_move = is_instance_move(step);
+  return one_line(fmt::format("step {} ({} {}){}", step.n, is_move ? "move" : step.action,
+                              subject_text(step.subject), after_subject(problem.problem.text)));
+}
+
+Value problem_value(const plan::StepProblem& problem) {
+  Value value = Value::map();
+  value.set("step", problem.step)
+      .set("kind", problem_word(problem.problem.kind))
+      .set("text", problem.problem.text);
+  return value;
+}
+
+Value weakest_value(const plan::Weakest& weakest) {
+  Value value = Value::map();
+  if (weakest.step) value.set("step", *weakest.step);
+  value.set("what", weakest.what).set("where", weakest.where);
+  set_if(value, "left", weakest.left);
+  set_if(value, "required", weakest.required);
+  return value;
+}
+
+}  // namespace
+
+std::string problems_to_text(const plan::Plan& plan,
+                             const std::vector<plan::StepProblem>& problems) {
+  std::string text;
+  for (const plan::StepProblem& problem : problems) text += problem_text(plan, problem) + "\n";
+  return text;
+}
+
+std::string sync_unknown_text(const std::vector<int>& steps) {
+  return fmt::format(
+      "a snapshot does not show whether the disks copied in {} {} of the saved plan are in sync; "
+      "to find out, run hplan check -L on the master",
+      of_count(steps.size(), "step", "steps"), fmt::join(steps, ", "));
+}
+
+std::string check_summary(const plan::Plan& plan, const PlanCheck& check) {
+  const std::size_t all = plan.steps.size();
+  const std::size_t failed = failed_steps(check);
+  const std::size_t hold = steps_that_hold(plan, check);
+  const std::string_view elsewhere =
+      check.end_drifts.empty() ? "" : ", but the result differs from the planned one";
+  if (all == 0) return fmt::format("The plan has no steps{}.", elsewhere);
+  if (check.made.empty() && failed == 0) {
+    return all == 1 ? fmt::format("The only step is valid{}.", elsewhere)
+                    : fmt::format("All {} steps are valid{}.", all, elsewhere);
+  }
+  const std::string_view do_not_hold = of_count(failed, "is not valid", "are not valid");
+  if (check.made.empty())
+    return fmt::format("{} of {} {}.", failed, counted(all, "step"), do_not_hold);
+  // An operator's steps may also have become needless.
+  std::string text =
+      fmt::format("{} of {} {} done{} ({} {})", check.made.size(), counted(all, "step"),
+                  of_count(check.made.size(), "is", "are"),
+                  plan::has_operator(plan.system) ? " or no longer needed" : "",
+                  of_count(check.made.size(), "step", "steps"), fmt::join(check.made, ", "));
+  if (hold > 0) text += fmt::format("; {} {} valid", hold, of_count(hold, "is", "are"));
+  if (failed > 0) text += fmt::format("; {} {}", failed, do_not_hold);
+  return fmt::format("{}{}.", text, elsewhere);
+}
+
+PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
+  PlanCheck check;
+  check.fingerprint = today.fingerprint;
+  check.drifts = plan::find_drift(planned.before, today.before);
+  check.objects = plan::find_object_drift(planned.objects, today.objects);
+  check.end_drifts = plan::find_drift(planned.after, today.after);
+  plan::Match match = plan::match_plans(planned, today);
+  check.problems = plan::mismatches(planned, today, match);
+  // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
+  if (!plan::is_of_one_snapshot(planned, today)) check.made = std::move(match.made);
+  // A step that the plan lacks is reported at a step of the plan, which must not count twice.
+  std::erase_if(check.made,
+                [&](int step) { return contains(check.problems, step, &plan::StepProblem::step); });
+  check.weakest = plan::weakest_moments(planned, {});
+  return check;
+}
+
+std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
+  return check_summary(plan, check) + "\n" + check_details(plan, check);
+}
+
+std::string check_details(const plan::Plan& plan, const PlanCheck& check) {
+  std::string text;
+  if (!check.sync_unknown.empty())
+    text += fmt::format("Warning: {}.\n", sync_unknown_text(check.sync_unknown));
+  if (!plan.blocked.empty())
+    text +=
+        "The plan was blocked when it was made, so its steps do not reach its goal. See hplan "
+        "show.\n";
+  if (check.fingerprint == plan.fingerprint) {
+    text += "The snapshot is the same as when the plan was made.\n";
+  } else {
+    text += fmt::format("The snapshot ({}) has changed since the plan was made ({}).\n",
+                        check.fingerprint.substr(0, 12), one_line(plan.fingerprint.substr(0, 12)));
+  }
+  text += drifts_text("Objects that were added, removed, moved or resized", check.objects);
+  // What a made step of Ganeti's has changed is taken back first; operators' drift is as it is.
+  const bool is_beyond = !check.made.empty() && !has_operator(plan.system);
+  text += drifts_text(is_beyond ? "Differences that the finished steps do not explain"
+                                : "Differences in the current state",
+                      check.drifts);
+  text += drifts_text("Differences in the final state", check.end_drifts);
+  if (!check.problems.empty()) text += "\nInvalid steps\n" + problems_to_text(plan, check.problems);
+  if (!check.weakest.empty()) text += "\nLowest margins\n";
+  for (const plan::Weakest& weakest : check.weakest)
+    text += "  " + one_line(weakest_text(weakest)) + "\n";
+  return text;
+}
+
+Document check_document(const plan::Plan& plan, const PlanCheck& check) {
+  Document document;
+  document.tool = "hplan";
+  document.fingerprint = check.fingerprint;
+  document.summary.set("steps", plan.steps.size())
+      .set("done", check.made.size())
+      .set("valid", steps_that_hold(plan, check))
+      .set("not_valid", failed_steps(check))
+      .set("same_snapshot", plan.fingerprint == check.fingerprint)
+      .set("checksum_matches", check.seal_holds);
+  for (const plan::StepProblem& problem : check.problems) {
+    document.findings.push_back({Severity::Error, std::string(problem_word(problem.problem.kind)),
+                                 problem_text(plan, problem)});
+  }
+  if (!check.sync_unknown.empty()) {
+    document.findings.push_back(
+        {Severity::Warning, "SYNC_UNKNOWN", sync_unknown_text(check.sync_unknown)});
+  }
+  document.tables = {drift_table("changed_objects", check.objects),
+                     drift_table("differences_in_the_current_state", check.drifts),
+                     drift_table("differences_in_the_final_state", check.end_drifts)};
+  DataTable moments{"lowest_margins", {"margin"}, {}};
+  for (const plan::Weakest& weakest : check.weakest)
+    moments.rows.push_back({weakest_text(weakest)});
+  document.tables.push_back(std::move(moments));
+  return document;
+}
+
+std::string check_to_json(const plan::Plan& plan, const PlanCheck& check) {
+  return value_to_json(check_value(plan, check));
+}
+
+Value check_value(const plan::Plan& plan, const PlanCheck& check) {
+  Value document = Value::map();
+  document.set("kind", "report").set("format", "ballast-check").set("version", 1);
+  document.set("planned_on", plan.fingerprint).set("checked_on", check.fingerprint);
+  document.set("same_snapshot", plan.fingerprint == check.fingerprint)
+      .set("seal_holds", check.seal_holds);
+  document.set("steps", plan.steps.size()).set("steps_that_hold", steps_that_hold(plan, check));
+  document.set("summary", check_summary(plan, check));
+  if (!check.made.empty())
+    document.set("made", list_of(check.made, [](int step) { return Value(step); }));
+  if (!check.sync_unknown.empty())
+    document.set("sync_unknown", list_of(check.sync_unknown, [](int step) { return Value(step); }));
+  document.set("drift", list_of(check.drifts, drift_value));
+  if (!check.objects.empty()) document.set("objects", list_of(check.objects, drift_value));
+  if (!check.end_drifts.empty())
+    document.set("drift_at_end", list_of(check.end_drifts, drift_value));
+  document.set("problems", list_of(check.problems, problem_value));
+  document.set("weakest", list_of(check.weakest, weakest_value));
+  return document;
+}
+
+namespace {
+
+const plan::Step& step_of(const plan::Plan& plan, int number) {
+  return plan.steps[static_cast<std::size_t>(number) - 1];
+}
+
+std::string steps_text(std::string_view title, const plan::Plan& plan,
+                       const std::vector<int>& numbers) {
+  std::string text = numbers.empty() ? "" : fmt::format("\n{}\n", title);
+  for (const int number : numbers) {
+    const plan::Step& step = step_of(plan, number);
+    std::string line = fmt::format("{:4}. {} {}", step.n, step.action, subject_text(step.subject));
+    if (const std::string placement = placement_text(step); !placement.empty())
+      line += ": " + placement;
+    text += one_line(line) + "\n";
+  }
+  return text;
+}
+
+DataTable steps_table(std::string name, const plan::Plan& plan, const std::vector<int>& numbers) {
+  DataTable table{std::move(name), {"step", "action", "subject", "placement"}, {}};
+  for (const int number : numbers) {
+    const plan::Step& step = step_of(plan, number);
+    table.rows.push_back(
+        {step.n, words_of_key(step.action), subject_text(step.subject), placement_text(step)});
+  }
+  return table;
+}
+
+std::string lines_text(std::string_view title, const std::vector<std::string>& lines) {
+  std::string text = lines.empty() ? "" : fmt::format("\n{}\n", title);
+  for (const std::string& line : lines) text += "  " + one_line(line) + "\n";
+  return text;
+}
+
+Value step_value(const plan::Plan& plan, int number) {
+  const plan::Step& step = step_of(plan, number);
+  Value value = Value::map().set("step", step.n).set("action", step.action);
+  value.set("kind", step.subject.kind).set("name", step.subject.name);
+  set_if(value, "from", step.from);
+  set_if(value, "to", step.to);
+  return value;
+}
+
+}  // namespace
+
+std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
+                         const plan::Plan& second) {
+  std::string text;
+  if (diff.is_empty() || diff.is_of_plans) text = diff_summary(diff) + ".\n";
+  if (diff.is_empty()) return text;
+  if (diff.is_of_plans && first.score && second.score) {
+    text += fmt::format("Score: {} -> {} in the first plan, {} -> {} in the second.\n",
+                        score_text(first.score->before), score_text(first.score->after),
+                        score_text(second.score->before), score_text(second.score->after));
+  }
+  text += drifts_text("Objects that were added, removed, moved or resized", diff.objects);
+  text += steps_text("Steps only in the first plan", first, diff.gone);
+  text += steps_text("Steps only in the second plan", second, diff.added);
+  text += lines_text("Messages only in the first plan", diff.said_before);
+  text += lines_text("Messages only in the second plan", diff.said_now);
+  text += drifts_text(diff.is_of_plans ? "Differences in the initial state" : "Differences",
+                      diff.summary, "before");
+  text += drifts_text("Differences in the final state", diff.summary_end, "before");
+  // The first part has no line above it.
+  return text.starts_with('\n') ? text.substr(1) : text;
+}
+
+std::string diff_summary(const plan::Diff& diff) {
+  if (diff.is_empty())
+    return diff.is_of_plans ? "The plans are equivalent" : "The snapshots are the same";
+  if (!diff.is_of_plans) return "The snapshots differ";
+  return fmt::format("The plans differ: {} in both, {} only in the first, {} only in the second",
+                     counted(diff.common, "step"), diff.gone.size(), diff.added.size());
+}
+
+Document diff_document(const plan::Diff& diff, const plan::Plan& first, const plan::Plan& second) {
+  Document document;
+  document.tool = "hplan";
+  if (diff.is_of_plans && first.score && second.score) {
+    const auto way = [](const plan::Score& score) {
+      return fmt::format("{} → {}", score_text(score.before), score_text(score.after));
+    };
+    document.summary.set("score_of_the_first_plan", way(*first.score))
+        .set("score_of_the_second_plan", way(*second.score));
+  }
+  for (const std::string& said : diff.said_before)
+    document.findings.push_back({Severity::Note, "only in the first plan", said});
+  for (const std::string& said : diff.said_now)
+    document.findings.push_back({Severity::Warning, "only in the second plan", said});
+  const std::string_view begin =
+      diff.is_of_plans ? "differences_in_the_initial_state" : "differences";
+  document.tables = {drift_table("changed_objects", diff.objects),
+                     steps_table("steps_only_in_the_first_plan", first, diff.gone),
+                     steps_table("steps_only_in_the_second_plan", second, diff.added),
+                     drift_table(std::string(begin), diff.summary),
+                     drift_table("differences_in_the_final_state", diff.summary_end)};
+  return document;
+}
+
+std::string diff_to_json(const plan::Diff& diff, const plan::Plan& first,
+                         const plan::Plan& second) {
+  Value document = Value::map();
+  document.set("kind", "report").set("format", "ballast-diff").set("version", 1);
+  document.set("of", diff.is_of_plans ? "plans" : "snapshots").set("same", diff.is_empty());
+  document.set("objects", list_of(diff.objects, drift_value));
+  document.set("summary", list_of(diff.summary, drift_value));
+  if (!diff.is_of_plans) return value_to_json(document);
+  const auto in = [](const plan::Plan& plan) {
+    return [&plan](int number) { return step_value(plan, number); };
+  };
+  const auto text = [](const std::string& line) { return Value(line); };
+  document.set("summary_end", list_of(diff.summary_end, drift_value));
+  document.set("steps_in_both", diff.common);
+  document.set("steps_gone", list_of(diff.gone, in(first)));
+  document.set("steps_new", list_of(diff.added, in(second)));
+  document.set("said_before", list_of(diff.said_before, text));
+  document.set("said_now", list_of(diff.said_now, text));
+  return value_to_json(document);
+}
+
+namespace {
+
+/// Null if the plan does not make the check relevant.
+const Judged* worst_result(const Review& review, std::string_view code) {
+  const Judged* worst = nullptr;
+  for (const Judged& check : review.checks) {
+    if (check.code == code && (worst == nullptr || check_level(check) > check_level(*worst)))
+      worst = &check;
+  }
+  return worst;
+}
+
+}  // namespace
+
+Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest)
+    : saved_(saved),
+      steps_(steps),
+      rest_(rest),
+      before_(review_of(saved)),
+      now_(review_of(rest)),
+      verdict_(verdict_from(rest, now_)) {
+  std::vector<std::string_view> codes;
+  for (const Review* review : {&now_, &before_}) {
+    for (const Judged& check : review->checks) append_once(codes, check.code);
+  }
+  for (const std::string_view code : codes) {
+    ChangedCheck change{code, Level::Safe, Level::Safe, ""};
+    if (const Judged* before = worst_result(before_, code)) change.before = check_level(*before);
+    if (const Judged* now = worst_result(now_, code)) {
+      change.now = check_level(*now);
+      change.text = now->text;
+    }
+    if (change.before != change.now) changes_.push_back(std::move(change));
+  }
+  warnings_ = filtered(rest.warnings, [&](const plan::Warning& warning) {
+    // The report on the steps has its own lines for these.
+    if (warning.code == "SYNC_UNKNOWN" || warning.code == "NO_LONGER" ||
+        warning.code == "NOT_PLANNED")
+      return false;
+    return warning.severity == plan::Severity::Danger ||
+           (warning.severity == plan::Severity::Warning &&
+            !contains(saved.warnings, warning.code, &plan::Warning::code));
+  });
+}
+
+bool Recheck::has_new_danger() const {
+  const auto is_worse = [](const ChangedCheck& change) {
+    return change.now >= Level::Unsafe && change.now > change.before;
+  };
+  // A check that was already unsafe can fail for one more reason.
+  const auto is_new = [&](const plan::Warning& warning) {
+    return warning.severity == plan::Severity::Danger &&
+           !contains(saved_.warnings, warning.code, &plan::Warning::code);
+  };
+  return std::ranges::any_of(changes_, is_worse) ||
+         (now_.level >= Level::Unsafe && std::ranges::any_of(warnings_, is_new));
+}
+
+std::string Recheck::headline() const {
+  std::string summary = check_summary(saved_, steps_);
+  if (now_.level == Level::Unchanged) return summary;
+  return fmt::format("{} The verdict is {}.", summary,
+                     now_.level == before_.level
+                         ? fmt::format("still {}", verdict_word(now_.level))
+                         : fmt::format("now {}; it was {}", verdict_word(now_.level),
+                                       verdict_word(before_.level)));
+}
+
+std::string Recheck::text() const {
+  std::string text = headline() + "\n";
+  if (!verdict_.assessment.empty()) text += one_line(verdict_.assessment) + "\n";
+  for (const std::string& detail : verdict_.details) text += one_line(detail) + "\n";
+  text += check_details(saved_, steps_);
+  if (!changes_.empty()) text += "\nChecks that have changed\n";
+  for (const ChangedCheck& change : changes_) {
+    text += fmt::format("  {}: {} -> {}: {}\n", change.code, verdict_word(change.before),
+                        verdict_word(change.now),
+                        change.text.empty() ? "it no longer applies" : one_line(change.text));
+  }
+  if (!warnings_.empty())
+    text += "\nDangers and new warnings, with the step numbers of hplan resume\n";
+  for (const plan::Warning& warning : warnings_)
+    text += "  " + one_line(warning_line(rest_.system, warning)) + "\n";
+  return text;
+}
+
+std::string Recheck::json() const {
+  Value document = check_value(saved_, steps_);
+  document.set("verdict", verdict_word(now_.level))
+      .set("saved_verdict", verdict_word(before_.level));
+  if (const std::string text = assessment_text(verdict_); !text.empty())
+    document.set("assessment", text);
+  document.set("checks", checks_value(now_.checks));
+  document.set("changed_checks", value_list(changes_, [](const ChangedCheck& change) {
+                 return Value(ValueMap{{"code", change.code},
+                                       {"from", verdict_word(change.before)},
+                                       {"to", verdict_word(change.now)}});
+               }));
+  document.set("warnings", value_list(warnings_, [](const plan::Warning& warning) {
+                 return Value(ValueMap{{"code", warning.code},
+                                       {"severity", to_string(warning.severity)},
+                                       {"text", warning.text}});
+               }));
+  return value_to_json(document);
+}
+
+Document Recheck::document() const {
+  Document document = check_document(saved_, steps_);
+  document.summary.set("verdict", verdict_word(now_.level));
+  if (const std::string text = assessment_text(verdict_); !text.empty())
+    document.summary.set("assessment", text);
+  for (const plan::Warning& warning : warnings_) {
+    document.findings.push_back(
+        {warning.severity == plan::Severity::Danger ? Severity::Error : Severity::Warning,
+         warning.code, warning.text});
+  }
+  DataTable table{"changed_checks", {"check", "from", "to", "result"}, {}};
+  for (const ChangedCheck& change : changes_)
+    table.rows.push_back(
+        {change.code, verdict_word(change.before), verdict_word(change.now), change.text});
+  document.tables.insert(document.tables.begin(), std::move(table));
+  return document;
+}
+
+}  // namespace ballast::report

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Today's verdict for the remaining steps of a saved plan, compared with the saved verdict.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/report/formats.hpp"
+#include "report/checks.hpp"
+
+namespace ballast::report {
+
+/// The parts of check_to_text() after its first line, and the document of check_to_json().
+std::string check_details(const plan::Plan& plan, const PlanCheck& check);
+Value check_value(const plan::Plan& plan, const PlanCheck& check);
+
+/// Its arguments must outlive it.
+class Recheck {
+ public:
+  /// `rest` is the plan that `hplan resume` prints.
+  Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest);
+
+  /// Whether a check now finds a danger or a block that the reviewers of the plan did not see.
+  [[nodiscard]] bool has_new_danger() const;
+
+  [[nodiscard]] std::string headline() const;
+  [[nodiscard]] std::string text() const;
+  [[nodiscard]] std::string json() const;
+  [[nodiscard]] Document document() const;
+
+ private:
+  struct ChangedCheck {
+    std::string_view code;
+    Level before = Level::Safe;
+    Level now = Level::Safe;
+    std::string text;  ///< of today's worst result; empty if the check no longer applies
+  };
+
+  const plan::Plan& saved_;
+  const PlanCheck& steps_;
+  const plan::Plan& rest_;
+  Review before_;
+  Review now_;
+  Verdict verdict_;
+  std::vector<ChangedCheck> changes_;
+  std::vector<plan::Warning> warnings_;  ///< all dangers, and the warnings that are new
+};
+
+}  // namespace ballast::report

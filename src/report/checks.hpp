@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The one judgement of a plan, from which every format and every exit status follows.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/report/checks.hpp"
+#include "ballast/report/verdict.hpp"
+#include "report/system_table.hpp"
+
+namespace ballast::report {
+
+/// The verdict in one word, in order of increasing concern. Each value of --fail-on is a threshold.
+enum class Level : std::uint8_t {
+  Unchanged,        ///< there is nothing to do, and nothing to report
+  Safe,             ///< every relevant check passed
+  NoDanger,         ///< the only checks that were not made are those that a premise stands for
+  ExistingProblem,  ///< the only failures are those that the change inherits
+  Unchecked,        ///< a check was not made
+  Caution,          ///< the change fails a check, without a risk to data or a quorum
+  Unsafe,           ///< the change puts data or a quorum at risk
+  Blocked,          ///< the change never finishes
+};
+
+/// The words of the JSON keys `verdict` and `origin`.
+std::string_view verdict_word(Level level);
+std::string_view origin_word(Origin origin);
+
+/// The verdict of a plan that has only this result.
+Level check_level(const Judged& check);
+Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks);
+
+struct Review {
+  Level level = Level::Unchanged;
+  std::vector<Judged> checks;
+  std::vector<std::string> side_effects;
+  std::set<std::string_view> reported;  ///< the codes of assumptions that a check stands for
+  std::set<std::string_view> premised;  ///< the codes that the plan's premise stands for
+};
+
+Review review_of(const plan::Plan& plan);
+
+Verdict verdict_from(const plan::Plan& plan, const Review& review);
+
+/// The assessment and its details as one paragraph. Empty if there is nothing to assess.
+std::string assessment_text(const Verdict& verdict);
+
+/// The list that JSON documents have under the key `checks`.
+Value checks_value(const std::vector<Judged>& checks);
+
+}  // namespace ballast::report

@@ -1,0 +1,345 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The charts and the map of nodes on an HTML page.
+#include "report/html_charts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "ballast/core/numbers.hpp"
+#include "ballast/report/words.hpp"
+#include "report/html_page.hpp"
+
+namespace ballast::report {
+namespace {
+
+/// More rows than that are folded away, and more than that are rows of a table.
+constexpr std::size_t kMostShown = 12;
+constexpr std::size_t kMostBars = 100;
+
+/// One bar: at most the whole track; more than that is shown in the colour of alarm.
+std::string bar(double share, int y, std::string_view look) {
+  return fmt::format(R"(<rect class="{}" y="{}" width="{}" height="5"/>)",
+                     share > 100 ? "over" : look, y, fixed(std::clamp(share, 0.0, 100.0), 1));
+}
+
+/// "60.0 → 28.0 of 64.0 GiB" where the total stays.
+std::string figure_change_text(const FigureSection& section, const FigureRow& row) {
+  const std::string before = big_figure_text(section.is_bytes, row.before);
+  const std::string after = big_figure_text(section.is_bytes, row.after);
+  const std::size_t of = before.find(" of ");
+  const bool is_same_total = of != std::string::npos && after.ends_with(before.substr(of));
+  return fmt::format("{} → {}", is_same_total ? before.substr(0, of) : before, after);
+}
+
+std::string gauge_row(const FigureSection& section, const FigureRow& row, const ShortNames& names) {
+  const auto before = gauge_of(row.before);
+  const auto after = gauge_of(row.after);
+  const auto shown = [](const std::optional<Gauge>& gauge) {
+    return gauge ? fixed(share_of(*gauge), 1) + " %" : std::string("-");
+  };
+  const std::string value =
+      fmt::format("{} → <b>{}</b> <span class=\"faint\">({})</span>", shown(before), shown(after),
+                  html_text(figure_change_text(section, row)));
+  std::string bars = R"(<rect class="track" width="100" height="12"/>)";
+  if (before) bars += bar(share_of(*before), 1, "was");
+  if (after) bars += bar(share_of(*after), 6, "is");
+  return fmt::format(
+      "<li data-find><span>{}</span><svg viewBox=\"0 0 100 12\" preserveAspectRatio=\"none\" "
+      "role=\"img\" aria-label=\"{} before, {} after\">{}</svg><span "
+      "class=\"value\">{}</span></li>\n",
+      html_text(names.shown(row.name)), shown(before), shown(after), bars, value);
+}
+
+double change_of(const FigureRow& row) {
+  const auto before = gauge_of(row.before);
+  const auto after = gauge_of(row.after);
+  return std::abs((after ? share_of(*after) : 0) - (before ? share_of(*before) : 0));
+}
+
+/// What changes, most first; the rest is counted.
+std::string gauge_chart(const FigureSection& section, const ShortNames& names) {
+  std::vector<const FigureRow*> changed;
+  for (const FigureRow& row : section.rows) {
+    if (row.is_changed()) changed.push_back(&row);
+  }
+  if (changed.empty()) return "";
+  std::ranges::stable_sort(changed, [](const FigureRow* a, const FigureRow* b) {
+    return change_of(*a) > change_of(*b);
+  });
+  std::string text = fmt::format("<div class=\"chart\">\n<h3>{}</h3>\n<ul class=\"rows\">\n",
+                                 html_text(section.title));
+  const bool is_long = changed.size() > kMostBars;
+  for (std::size_t i = 0; i < (is_long ? kMostShown : changed.size()); ++i) {
+    if (i == kMostShown) {
+      text += fmt::format(
+          "</ul>\n<details class=\"more\"><summary>{} more with smaller changes</summary><ul "
+          "class=\"rows\">\n",
+          grouped(static_cast<std::int64_t>(changed.size() - i)));
+    }
+    text += gauge_row(section, *changed[i], names);
+  }
+  text += changed.size() > kMostShown && !is_long ? "</ul></details>\n" : "</ul>\n";
+  if (is_long) {
+    text +=
+        fmt::format("<p class=\"faint\">The table below has {} more with smaller changes.</p>\n",
+                    grouped(static_cast<std::int64_t>(changed.size() - kMostShown)));
+  }
+  const std::size_t others = section.rows.size() - changed.size();
+  if (others > 0) {
+    text += fmt::format("<p class=\"faint\">{} unchanged</p>\n",
+                        grouped(static_cast<std::int64_t>(others)));
+  }
+  return text + "</div>\n";
+}
+
+void add_metric(const plan::MetricRow& row, bool is_unit, HtmlTable& table) {
+  const std::string change = row.before == row.after ? "" : fixed(row.after - row.before, 3);
+  const ganeti::MetricWords* words = is_unit ? nullptr : find_metric_words(row.name);
+  const std::string name =
+      words == nullptr ? html_text(row.name)
+                       : fmt::format(R"(<abbr title="{}">{}</abbr> <span class="faint">{}</span>)",
+                                     words->meaning, words->title, html_text(row.name));
+  table.add({name, is_unit ? "" : fixed(row.weight, 2), fixed(row.before, 3), fixed(row.after, 3),
+             change},
+            is_unit ? "unit" : "");
+}
+
+std::string legend_of(const plan::Score& score) {
+  std::string text = "<details class=\"more\"><summary>What the metrics mean</summary><dl>\n";
+  for (const plan::MetricRow& row : score.metrics) {
+    if (const ganeti::MetricWords* words = find_metric_words(row.name); words != nullptr)
+      text += fmt::format("<dt>{}</dt><dd>{}</dd>\n", words->title, words->meaning);
+  }
+  return text + "</dl></details>\n";
+}
+
+}  // namespace
+
+std::string html_charts(const PageView& page) {
+  std::vector<const FigureSection*> others;
+  std::string text;
+  for (const FigureSection& section : page.sections) {
+    const auto changed = std::ranges::count_if(section.rows, &FigureRow::is_changed);
+    if (section.is_gauge) text += gauge_chart(section, page.names);
+    if (changed > (section.is_gauge ? static_cast<std::ptrdiff_t>(kMostBars) : 0))
+      others.push_back(&section);
+  }
+  return text + html_figure_table(page, others, kMostShown);
+}
+
+std::string html_score(const plan::Plan& plan) {
+  if (!plan.score || plan.score->metrics.empty()) return "";
+  std::vector<plan::MetricRow> rows = plan.score->metrics;
+  const auto weight_of_change = [](const plan::MetricRow& row) {
+    return std::abs(row.weight * (row.after - row.before));
+  };
+  std::ranges::stable_sort(rows, [&](const plan::MetricRow& a, const plan::MetricRow& b) {
+    return weight_of_change(a) > weight_of_change(b);
+  });
+  HtmlTable table({"metric", "weight", "before", "after", "change"},
+                  {true, false, false, false, false});
+  for (const plan::MetricRow& row : rows) {
+    add_metric(row, false, table);
+    for (const plan::MetricRow& unit : row.units) add_metric(unit, true, table);
+  }
+  return "<h2 id=\"score\">Score by metric</h2>\n<p class=\"faint\">Lower is better; the score is "
+         "the sum of weight times value. The largest change comes first.</p>\n" +
+         table.text() + legend_of(*plan.score);
+}
+
+namespace {
+
+/// Cells beyond these numbers get smaller and lose their names.
+constexpr std::size_t kMostNamed = 60;
+constexpr std::size_t kMostMiddle = 400;
+
+/// 0 to 9: the tenth of the share; 10: more than there is; none: not there.
+std::optional<int> level_of(const Value& value) {
+  const auto gauge = gauge_of(value);
+  if (!gauge) return std::nullopt;
+  const double share = share_of(*gauge);
+  return share > 100 ? 10 : std::min(9, static_cast<int>(share / 10));
+}
+
+std::string level_word(const Value& value) {
+  const auto level = level_of(value);
+  return level ? std::to_string(*level) : "-";
+}
+
+std::string percent_text(const Value& value) {
+  const auto gauge = gauge_of(value);
+  return gauge ? fmt::format("{:.0f} %", share_of(*gauge)) : std::string("absent");
+}
+
+/// Group and location of a node; empty where the plan does not tell.
+std::string frame_of(const plan::Plan& plan, const std::string& node) {
+  const Value* nodes = plan.objects.find("node");
+  const Value* found = nodes == nullptr ? nullptr : nodes->find(node);
+  if (found == nullptr) return "";
+  std::string frame;
+  for (const std::string_view key : {"group", "location"}) {
+    const Value* value = found->find(key);
+    const auto* text = value == nullptr ? nullptr : value->get<std::string>();
+    if (text != nullptr && !text->empty()) frame += (frame.empty() ? "" : ", ") + *text;
+  }
+  return frame;
+}
+
+using Frames = std::vector<std::pair<std::string, std::vector<const FigureRow*>>>;
+
+Frames frames_of(const plan::Plan& plan, const FigureSection& section) {
+  Frames frames;
+  std::map<std::string, std::size_t> index;
+  for (const FigureRow& row : section.rows) {
+    const std::string frame = frame_of(plan, row.name);
+    const auto [at, is_new] = index.try_emplace(frame, frames.size());
+    if (is_new) frames.push_back({frame, {}});
+    frames[at->second].second.push_back(&row);
+  }
+  return frames;
+}
+
+std::string cell(const FigureRow& row, const ShortNames& names, bool is_named) {
+  const std::string before = percent_text(row.before);
+  const std::string after = percent_text(row.after);
+  const std::string name = html_text(names.shown(row.name));
+  const std::string change = before == after ? before : before + " → " + after;
+  const std::string classes = fmt::format("b{} a{}", level_word(row.before), level_word(row.after));
+  if (is_named) {
+    return fmt::format("<li class=\"{}\"><b>{}</b> <span>{}</span></li>", classes, name, change);
+  }
+  return fmt::format(R"(<li class="{}" title="{} {}"></li>)", classes, name, change);
+}
+
+std::string map_of(const PageView& page, const FigureSection& section, std::size_t number) {
+  const std::size_t count = section.rows.size();
+  const std::string_view size = count <= kMostNamed    ? "named"
+                                : count <= kMostMiddle ? "middle"
+                                                       : "small";
+  std::string text = fmt::format("<div class=\"map map{}\">\n", number);
+  for (const auto& [frame, rows] : frames_of(page.plan, section)) {
+    text += frame.empty() ? std::string("<div class=\"frame\">")
+                          : fmt::format("<div class=\"frame\"><h4>{}</h4>", html_text(frame));
+    text += fmt::format("<ul class=\"{}\">", size);
+    for (const FigureRow* row : rows) text += cell(*row, page.names, count <= kMostNamed);
+    text += "</ul></div>\n";
+  }
+  return text + "</div>\n";
+}
+
+std::string radio(std::string_view group, const std::string& id, std::string_view word,
+                  bool is_checked) {
+  return fmt::format(R"(<input type="radio" name="{0}" id="{1}"{2}><label for="{1}">{3}</label>)",
+                     group, id, is_checked ? " checked" : "", html_text(word));
+}
+
+std::vector<const FigureSection*> gauges_of(const PageView& page) {
+  // The switch knows that many (report.css).
+  constexpr std::size_t kMostGauges = 12;
+  std::vector<const FigureSection*> gauges;
+  for (const FigureSection& section : page.sections) {
+    if (section.is_gauge && gauges.size() < kMostGauges) gauges.push_back(&section);
+  }
+  return gauges;
+}
+
+std::string colour_key() {
+  std::string text = R"(<p class="scale" aria-hidden="true">empty<span>)";
+  for (int level = 0; level <= 9; ++level)
+    text += fmt::format("<i class=\"b{0} a{0}\"></i>", level);
+  return text + "</span>full <i class=\"b10 a10\"></i>overcommitted</p>\n";
+}
+
+struct Histogram {
+  std::array<std::int64_t, 11> before{};
+  std::array<std::int64_t, 11> after{};
+};
+
+Histogram histogram_of(const FigureSection& section) {
+  Histogram histogram;
+  const auto count = [](std::array<std::int64_t, 11>& into, const Value& value) {
+    if (const auto level = level_of(value)) ++into[static_cast<std::size_t>(*level)];
+  };
+  for (const FigureRow& row : section.rows) {
+    count(histogram.before, row.before);
+    count(histogram.after, row.after);
+  }
+  return histogram;
+}
+
+bool has_changes(const FigureSection* section) {
+  return std::ranges::any_of(section->rows, &FigureRow::is_changed);
+}
+
+std::string histogram_svg(const FigureSection& section, bool shows_before) {
+  constexpr int kHeight = 60;
+  const Histogram histogram = histogram_of(section);
+  const auto most = std::max<std::int64_t>(
+      1, std::max(std::ranges::max(histogram.before), std::ranges::max(histogram.after)));
+  std::string bars;
+  std::string told;
+  for (std::size_t i = 0; i < histogram.before.size(); ++i) {
+    const std::size_t x = i * 20;
+    const auto bar = [&](std::int64_t count, std::size_t shift, std::string_view look) {
+      if (count == 0) return;
+      const double height =
+          std::max(1.0, kHeight * static_cast<double>(count) / static_cast<double>(most));
+      bars += fmt::format(R"(<rect class="{}" x="{}" y="{:.1f}" width="8" height="{:.1f}"/>)", look,
+                          x + shift, kHeight - height, height);
+    };
+    if (shows_before) bar(histogram.before[i], 2, "was");
+    bar(histogram.after[i], shows_before ? 10 : 6, "is");
+    const std::string tenth =
+        i == 10 ? std::string("above 100 %") : fmt::format("{} to {} %", i * 10, i * 10 + 10);
+    if (histogram.before[i] + histogram.after[i] > 0) {
+      told += fmt::format("{}{}: {} before, {} after", told.empty() ? "" : "; ", tenth,
+                          histogram.before[i], histogram.after[i]);
+    }
+  }
+  return fmt::format(
+      "<figure><figcaption>{} <span>tallest bar: {}</span></figcaption><svg viewBox=\"0 0 220 76\" "
+      "role=\"img\" "
+      "aria-label=\"{}\"><title>{}</title>{}<path class=\"axis\" d=\"M0 {}.5h220\"/><text x=\"0\" "
+      "y=\"73\">0 %</text><text x=\"100\" y=\"73\" text-anchor=\"middle\">50</text><text x=\"200\" "
+      "y=\"73\" text-anchor=\"middle\">100</text></svg></figure>\n",
+      html_text(section.title), grouped(most), told, told, bars, kHeight);
+}
+
+}  // namespace
+
+std::string html_map(const PageView& page) {
+  const std::vector<const FigureSection*> gauges = gauges_of(page);
+  if (gauges.empty()) return "";
+  std::string text = "<h2 id=\"map\">Node utilisation</h2>\n<div class=\"maps\">\n";
+  for (std::size_t i = 0; i < gauges.size(); ++i) {
+    text += radio("gauge", fmt::format("gauge{}", i), gauges[i]->title, i == 0);
+  }
+  if (std::ranges::any_of(gauges, has_changes)) {
+    text += "<span class=\"gap\"></span>";
+    text += radio("side", "side-both", "before | after", true);
+    text += radio("side", "side-before", "before", false);
+    text += radio("side", "side-after", "after", false);
+  }
+  text += colour_key();
+  for (std::size_t i = 0; i < gauges.size(); ++i) text += map_of(page, *gauges[i], i);
+  text += "</div>\n";
+  return text;
+}
+
+std::string html_histograms(const PageView& page) {
+  const std::vector<const FigureSection*> gauges = gauges_of(page);
+  if (gauges.empty()) return "";
+  std::string text = "<h3>Nodes by utilisation</h3>\n<div class=\"figures\">\n";
+  const bool shows_before = std::ranges::any_of(gauges, has_changes);
+  for (const FigureSection* section : gauges) text += histogram_svg(*section, shows_before);
+  return text + "</div>\n";
+}
+
+}  // namespace ballast::report

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The charts and the map of nodes on an HTML page.
+#pragma once
+
+#include <string>
+
+#include "ballast/plan/plan.hpp"
+#include "report/html_page.hpp"
+
+namespace ballast::report {
+
+/// Before and after: a bar chart per gauge with what changes most, a table for all else that
+/// changes. Empty where nothing does.
+std::string html_charts(const PageView& page);
+
+/// The score's metrics with their storage units; empty without a score.
+std::string html_score(const plan::Plan& plan);
+
+/// All nodes at a glance: a cell each, coloured by how full it is, its left half before and its
+/// right half after the plan; a choice of what is shown. Groups and locations (Plan::objects,
+/// "node") are frames. Empty where the plan has no gauges.
+std::string html_map(const PageView& page);
+
+/// How many nodes are how full, before and after, for each gauge. Empty as above.
+std::string html_histograms(const PageView& page);
+
+}  // namespace ballast::report

@@ -1,0 +1,488 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// A plan as a shell script.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <map>
+#include <string>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/plan/changes.hpp"
+#include "ballast/report/facts.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/verdict.hpp"
+#include "ballast/report/words.hpp"
+#include "report/system_table.hpp"
+
+namespace ballast::report {
+
+// What every script begins with.
+
+struct ScriptHead {
+  std::size_t steps = 0;      ///< 0: there is nothing to go through
+  bool has_gates = false;     ///< some step is waited for
+  bool has_checks = false;    ///< the state before some step is looked at
+  std::string tools;          ///< programs without which no gate can be read, by blanks
+  bool submits_jobs = false;  ///< the script runs Ganeti commands instead of watching an operator
+  bool copies_disks = false;  ///< some step gives a DRBD instance a new secondary node
+};
+
+/// Options (--resume-from, --timeout, --interval), and the functions begin, unexpected, failed,
+/// await, resumes, resync and recheck that the steps are made of.
+std::string script_functions(const ScriptHead& head);
+
+// The shell format. For Ganeti, the script runs the steps in order and verifies each one. For a
+// system with an operator, it changes nothing and only waits for one step after the other.
+
+namespace {
+
+/// What a gate is given beyond --timeout for data that are copied: 10 MiB/s is slow.
+constexpr std::int64_t kSlowBytesPerSecond = 10L * 1024 * 1024;
+/// The shell must be able to add up the seconds of a plan.
+constexpr std::int64_t kLongestEstimate = 100L * 365 * 24 * 3600;
+
+/// For echo, which acts on backslashes in some shells.
+std::string quoted_line(std::string_view text) {
+  std::string line;
+  for (const char c : one_line(text)) line += c == '\\' ? "\\\\" : std::string(1, c);
+  return shell_quoted(line);
+}
+
+bool has_gate(const plan::Step& step) { return !step.done_when.empty(); }
+
+bool is_check(const plan::Command& command) { return command.use == plan::CommandUse::Check; }
+
+bool copies_to_mirror(const plan::Step& step) {
+  return is_instance_move(step) && step.to.find("secondary") != nullptr && !step.cost.links.empty();
+}
+
+/// Stored tier plans of earlier releases remove an instance before they import it again.
+bool removes_instance(const plan::Step& step) {
+  return step.subject.kind == "instance" &&
+         std::ranges::find(step.risks, "REMOVED", &plan::CodedText::code) != step.risks.end();
+}
+constexpr std::string_view kRemovalGuard =
+    "echo 'This plan removes an instance before it imports it again, and the import can fail.' "
+    ">&2\n"
+    "echo 'To get a script without the removal: hplan resume --shell -t SNAPSHOT PLAN.json' >&2\n"
+    "exit 1\n";
+
+class ScriptPrinter {
+ public:
+  explicit ScriptPrinter(const plan::Plan& plan)
+      : plan_(plan), is_watch_(has_operator(plan.system)) {}
+
+  std::string run() {
+    print_head();
+    // The steps can take hours, so the user must learn before the first one that they are not
+    // enough.
+    if (!plan_.blocked.empty() && !plan_.steps.empty())
+      line(
+          "echo 'Warning: this plan is blocked and will not reach its goal. The causes are at the "
+          "end of this script.' >&2");
+    for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
+    if (!is_watch_) print_rechecks();
+    print_end();
+    return std::move(out_);
+  }
+
+ private:
+  void line(std::string_view text) {
+    out_ += text;
+    out_ += '\n';
+  }
+  void comment(std::string_view text) {
+    if (!text.empty()) line("# " + one_line(text));
+  }
+  void comments(std::string_view title, const std::vector<std::string>& lines) {
+    if (lines.empty()) return;
+    line("#");
+    comment(std::string(title) + ":");
+    for (const std::string& text : lines) comment("  " + text);
+  }
+
+  void print_head() {
+    line("#!/bin/sh");
+    const Verdict verdict = verdict_of(plan_);
+    comment(verdict.goal);
+    comment(verdict.assessment);
+    for (const std::string& detail : verdict.details) comment(detail);
+    comment(origin_text(plan_));
+    for (const plan::Warning& warning : dangers_of(plan_))
+      comment(warning_line(plan_.system, warning));
+    for (const plan::Warning& warning : other_warnings_of(plan_))
+      comment(warning_line(plan_.system, warning));
+    for (const std::string& text : figure_lines(plan_)) comment(text);
+    comments("Before and after", change_lines(plan_));
+    for (const Section& section : sections_of(plan_)) comments(section.title, section.lines);
+    if (plan_.steps.empty()) return line("set -eu");
+    if (is_watch_) {
+      line("#");
+      comment("This script changes nothing. Apply the change yourself; the operator then performs");
+      comment("the steps, and this script waits for each of them.");
+    }
+    line("");
+    if (std::ranges::any_of(plan_.steps, removes_instance)) line(kRemovalGuard);
+    ScriptHead head;
+    head.steps = plan_.steps.size();
+    head.has_gates = std::ranges::any_of(plan_.steps, has_gate);
+    head.has_checks = !is_watch_ && std::ranges::any_of(plan_.steps, [](const plan::Step& step) {
+      return std::ranges::any_of(step.commands, is_check);
+    });
+    head.tools = tools();
+    head.submits_jobs = !is_watch_;
+    head.copies_disks = !is_watch_ && std::ranges::any_of(plan_.steps, copies_to_mirror);
+    out_ += script_functions(head);
+  }
+
+  /// Programs that read gates.
+  [[nodiscard]] std::string tools() const {
+    constexpr std::array<std::string_view, 4> kTools = {"kubectl", "fdbcli", "pd-ctl", "jq"};
+    std::string text;
+    for (const std::string_view tool : kTools) {
+      const std::string word = std::string(tool) + " ";
+      const bool is_used = std::ranges::any_of(plan_.steps, [&](const plan::Step& step) {
+        return std::ranges::any_of(step.done_when, [&](const plan::Gate& gate) {
+          return gate.command.find(word) != std::string::npos;
+        });
+      });
+      if (is_used) text += (text.empty() ? "" : " ") + std::string(tool);
+    }
+    return text;
+  }
+
+  void print_phase(const PhaseRange& range) {
+    line("");
+    comment(fmt::format("{} {}", phase_word(plan_.system), range.phase));
+    for (std::size_t i = range.first; i < range.last && !is_watch_; ++i)
+      print_checks(plan_.steps[i], plan_.steps[range.first].n - 1);
+    for (std::size_t i = range.first; i < range.last; ++i) {
+      // The steps before this one may have taken hours.
+      if (i > range.first && !is_watch_) print_checks(plan_.steps[i], plan_.steps[i].n - 1);
+      print_step(plan_.steps[i]);
+    }
+  }
+
+  /// The checks describe the state before the step. A resumed step may have left that state, which
+  /// one of its guards then shows.
+  void print_checks(const plan::Step& step, int done_before) {
+    std::string under_way;
+    for (const plan::Command& command : step.commands) {
+      const std::string test = fmt::format("{{ {}; }}", one_line(command.skip_if));
+      if (command.skip_if.empty() || under_way.find(test) != std::string::npos) continue;
+      under_way += (under_way.empty() ? "" : " || ") + test;
+    }
+    const bool can_resume = !under_way.empty() && std::ranges::any_of(step.commands, is_check);
+    if (can_resume)
+      line(fmt::format("under_way() {{ resumes {} && {{ {}; }} >/dev/null; }}", step.n, under_way));
+    for (const plan::Command& command : step.commands) {
+      if (!is_check(command)) continue;
+      line(fmt::format("[ \"$first\" -gt {0} ] || {{ {1}; }}{2} || unexpected {0} {3} {4}{5}",
+                       step.n, one_line(command.text), can_resume ? " || under_way" : "",
+                       done_before, quoted_line(subject_text(step.subject)),
+                       command.condition.empty() ? "" : " " + quoted_line(command.condition)));
+    }
+  }
+
+  void print_step(const plan::Step& step) {
+    const std::string title = fmt::format("{} {}", step.action, subject_text(step.subject));
+    const std::string placement = placement_text(step);
+    line("");
+    comment(fmt::format("step {} of {}: {}{}", step.n, plan_.steps.size(), title,
+                        placement.empty() ? "" : ": " + placement));
+    for (const Fact& fact : facts_of(step)) {
+      const std::string_view word = word_of(fact.kind);
+      comment(fmt::format("{}{}{}", word, word.empty() ? "" : ": ", fact.text));
+    }
+    for (const plan::Command& command : step.commands) {
+      const bool is_run = !is_watch_ && command.use != plan::CommandUse::Watch &&
+                          command.use != plan::CommandUse::Undo;
+      if (!is_run)
+        comment(fmt::format("{}: {}", command_word(plan_.system, command.use), command.text));
+    }
+    line(fmt::format("if begin {} {}; then", step.n, quoted_line(title)));
+    add_estimate(step);
+    if (!is_watch_ && copies_to_mirror(step)) {
+      line(fmt::format("  resync {} {} {} {}", step.n, more_seconds_, shell_word(step.subject.name),
+                       shell_word(step.cost.links.front().to)));
+    }
+    print_actions(step);
+    print_gates(step);
+    line("fi");
+  }
+
+  void print_actions(const plan::Step& step) {
+    bool does_something = has_gate(step);
+    for (const plan::Command& command : step.commands) {
+      if (is_watch_) break;
+      if (command.use == plan::CommandUse::Wait) {
+        print_wait(step, command.condition, command.text);
+      } else if (command.use == plan::CommandUse::Hand) {
+        print_command(step, command);
+      } else {
+        continue;
+      }
+      does_something = true;
+    }
+    if (!does_something) line("  : # nothing to poll; the next step shows that this one is done");
+  }
+
+  void print_command(const plan::Step& step, const plan::Command& command) {
+    const std::string text = one_line(command.text);
+    const std::string run = fmt::format("{} || failed {} {}", text, step.n, shell_quoted(text));
+    if (command.skip_if.empty()) return line("  " + run);
+    line(fmt::format("  if ! resumes {} || ! {{ {}; }} >/dev/null; then", step.n,
+                     one_line(command.skip_if)));
+    line("    " + run);
+    line("  fi");
+  }
+
+  void print_wait(const plan::Step& step, std::string_view condition, std::string_view test) {
+    line(fmt::format("  holds() {{ {}; }}", one_line(test)));
+    line(fmt::format("  await {} {} {}", step.n, more_seconds_, quoted_line(condition)));
+  }
+
+  void add_estimate(const plan::Step& step) {
+    more_seconds_ += step.cost.bytes.value_or(0) > 0 ? *step.cost.bytes / kSlowBytesPerSecond : 0;
+    // The commands of a Ganeti move return only when it is done.
+    const bool is_move = step.system.find("other_seconds") != nullptr;
+    std::int64_t waits = is_move ? 0 : step.cost.seconds_at_least.value_or(0);
+    for (const plan::Wait& wait : step.waits_for)
+      waits = std::max(waits, wait.seconds_at_least.value_or(0));
+    // Other work shares the rate limits of a database, so it gets twice the longest estimate.
+    if (const Value* longest = step.system.find("copy_seconds_at_most"))
+      waits = std::max(waits, 2 * std::min(number_in(*longest), kLongestEstimate));
+    more_seconds_ += std::max<std::int64_t>(waits, 0);
+  }
+
+  void print_gates(const plan::Step& step) {
+    for (const plan::Gate& gate : step.done_when) print_wait(step, gate.text, gate.command);
+    if (has_gate(step)) more_seconds_ = 0;
+  }
+
+  /// Others can change the cluster during the run, and --resume-from can skip a step that failed.
+  /// So the result of the last step for each instance and node is tested again.
+  void print_rechecks() {
+    const auto key_of = [](const plan::Step& step) {
+      return std::tuple(step.subject.kind, step.subject.name, step.to.is_null());
+    };
+    std::map<std::tuple<std::string, std::string, bool>, int> last;
+    for (const plan::Step& step : plan_.steps) last[key_of(step)] = step.n;
+    if (std::ranges::none_of(plan_.steps, has_gate)) return;
+    line("");
+    comment("the final state");
+    for (const plan::Step& step : plan_.steps) {
+      if (last.at(key_of(step)) != step.n) continue;
+      for (const plan::Gate& gate : step.done_when) {
+        line(fmt::format("holds() {{ {}; }}", one_line(gate.command)));
+        line(fmt::format("recheck {} {}", step.n, quoted_line(gate.text)));
+      }
+    }
+  }
+
+  void print_end() {
+    line("");
+    for (const plan::Blocked& blocked : plan_.blocked) {
+      line(fmt::format("echo {} >&2", quoted_line("blocked: " + blocked_text(blocked))));
+      for (const std::string& text : blocked_lines(blocked)) comment(text);
+    }
+    // The script cannot see the effect of a change that the planner could not predict.
+    std::string notice = plan::incomplete_notice(plan_);
+    // If a resumed plan has steps, the first one waits for the copies of the finished steps.
+    const auto* unseen = find_by(plan_.warnings, "SYNC_UNKNOWN", &plan::Warning::code);
+    if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
+    if (!notice.empty()) line(fmt::format("echo {} >&2", quoted_line(notice)));
+    if (!plan_.blocked.empty() || !notice.empty()) return line("exit 3");
+    line(plan_.steps.empty() ? "echo 'nothing to do'" : "echo \"all $steps steps are done\"");
+  }
+
+  const plan::Plan& plan_;
+  bool is_watch_;
+  std::int64_t more_seconds_ = 0;  ///< that steps without a gate take, before the next one
+  std::string out_;
+};
+
+}  // namespace
+
+std::string plan_to_shell(const plan::Plan& plan) { return ScriptPrinter(plan).run(); }
+
+namespace {
+
+constexpr std::string_view kOptions =
+    R"(first=1                           # --resume-from: the steps before this one are done
+resumed=no
+timeout=${BALLAST_TIMEOUT:-}      # --timeout: limit of each wait in seconds (default: the plan's estimate plus one hour)
+interval=${BALLAST_INTERVAL:-10}  # --interval: seconds between two polls
+
+usage() {
+  echo "usage: sh $0 [--resume-from STEP] [--timeout SECONDS] [--interval SECONDS]"
+}
+wrong_usage() {
+  echo "$0: $1" >&2
+  usage >&2
+  exit 2
+}
+number() {
+  case $2 in
+    '' | *[!0-9]* | ??????????*) wrong_usage "$1: '$2': expected a whole number" ;;
+  esac
+}
+while [ $# -gt 0 ]; do
+  option=$1
+  case $option in
+    -h | --help) usage; exit 0 ;;
+    --*=*) value=${option#*=}; option=${option%%=*} ;;
+    *) [ $# -gt 1 ] || wrong_usage "$option: unknown, or its value is missing"
+       shift; value=$1 ;;
+  esac
+  shift
+  case $option in
+    --resume-from) first=$value; resumed=yes ;;
+    --timeout) timeout=$value ;;
+    --interval) interval=$value ;;
+    *) wrong_usage "$option: unknown" ;;
+  esac
+done
+number --resume-from "$first"
+[ -z "$timeout" ] || number --timeout "$timeout"
+number --interval "$interval"
+if [ "$first" -lt 1 ] || [ "$first" -gt "$steps" ]; then
+  wrong_usage "--resume-from $first: there are steps 1 to $steps"
+fi
+)";
+
+constexpr std::string_view kFunctions = R"(
+# begin STEP TITLE: announces a step; false if an earlier run has done it
+begin() {
+  [ "$1" -ge "$first" ] || return 1
+  step=$1
+  echo "step $1 of $steps: $2"
+}
+# failed STEP COMMAND
+failed() {
+  printf '%s\n' "step $1: failed: $2" >&2
+  stopped "$1" 1
+}
+stopped() {
+  echo "stopped in step $1 of $steps; no later step was started. To continue: sh $0 --resume-from $1" >&2
+  exit "$2"
+}
+step=$first
+trap 'stopped "$step" 129' HUP
+trap 'stopped "$step" 130' INT
+trap 'stopped "$step" 143' TERM
+)";
+
+/// Resuming the same script would stop at the same check, so the user needs a new one.
+constexpr std::string_view kUnexpected =
+    R"(# unexpected STEP DONE NAME [CONDITION]: a precondition of STEP is false; DONE is the last step of the previous phase
+unexpected() {
+  made=$(($2 >= first ? $2 : first - 1))
+  echo "step $1: not in the expected state: $3" >&2
+  [ $# -lt 4 ] || echo "The step requires that $4." >&2
+  echo "stopped after $made of $steps steps. The cluster differs from the plan, so this script would stop here again." >&2
+  echo "To get a script for the remaining steps: hplan resume --made $made --shell -t SNAPSHOT PLAN.json" >&2
+  exit 1
+}
+)";
+
+constexpr std::string_view kAwait =
+    R"(# await STEP SECONDS CONDITION: polls `holds` until it succeeds, or exits with 4; SECONDS is the plan's estimate
+await() {
+  patience=${timeout:-$((3600 + $2))}
+  since=$(date +%s)
+  waited=0
+  while :; do
+    if errors=$(holds 2>&1 >/dev/null); then return 0; fi
+    [ "$waited" -gt 0 ] || echo "  waiting: $3"
+    if [ "$waited" -ge "$patience" ]; then
+      echo "step $1: timed out after $waited s, waiting until $3" >&2
+      [ -z "$errors" ] || echo "$errors" >&2
+      stopped "$1" 4
+    fi
+    sleep "$interval"
+    waited=$((waited + (interval > 0 ? interval : 1)))
+    elapsed=$(($(date +%s) - since))
+    [ "$waited" -ge "$elapsed" ] || waited=$elapsed
+  done
+}
+)";
+
+constexpr std::string_view kResume =
+    R"(# resumes STEP: true if an earlier run may have done a part of STEP
+resumes() {
+  [ "$resumed" = yes ] && [ "$1" -eq "$first" ]
+}
+# A Ganeti job outlives the command that submitted it. Wait for it, so that it is not submitted twice.
+if resumes "$first"; then
+  holds() {
+    jobs=$(gnt-job list --no-headers -o status,summary) && ! echo "$jobs" | grep -E \
+      '^(queued|waiting|running|canceling) .*(INSTANCE_(MIGRATE|FAILOVER|MOVE|REPLACE|SET|SHUTDOWN|STARTUP|(DE)?ACTIVATE)|NODE_(ADD|SET)|OOB_|TAGS_)' >&2
+  }
+  await "$first" 0 'the jobs of the interrupted run have finished'
+fi
+)";
+
+/// A forthcoming instance has no disks, and Ganeti reports no state for inactive ones.
+constexpr std::string_view kResync =
+    R"(# resync STEP SECONDS INSTANCE NODE: if an earlier run began to copy INSTANCE to NODE, waits for that copy
+# Ganeti records the new secondary node before it copies, and keeps it if the copy fails.
+resync() {
+  resumes "$1" || return 0
+  copied=$3
+  now=$(gnt-instance list --no-headers --separator=: -o pnode,snodes,forthcoming,admin_state,disks_active -- "$3") ||
+    failed "$1" "gnt-instance list $3"
+  case :$now: in *:"$4":*) ;; *) return 0 ;; esac
+  case $now in
+    *:Y:*:?) return 0 ;;
+    *:down:N | *:offline:N)
+      gnt-instance activate-disks --wait-for-sync -- "$3" || failed "$1" "gnt-instance activate-disks --wait-for-sync $3"
+      gnt-instance deactivate-disks -- "$3" || failed "$1" "gnt-instance deactivate-disks $3" ;;
+  esac
+  holds() {
+    info=$(gnt-instance info -- "$copied") && ! echo "$info" | grep -E '[*](RECOVERING|DEGRADED|MISSING DISK|UNCERTAIN STATE)[*]' >&2
+  }
+  holds 2>/dev/null ||
+    printf '%s\n' "  The copy of $3 is incomplete. If $4 is up, gnt-instance activate-disks continues it. If not, make a new plan." >&2
+  await "$1" "$2" 'the interrupted copy is complete'
+}
+)";
+
+constexpr std::string_view kRecheck =
+    R"(# recheck STEP CONDITION: after the last step, fails unless `holds` still succeeds
+recheck() {
+  if errors=$(holds 2>&1 >/dev/null); then return 0; fi
+  echo "step $1: the cluster is not in the planned state. The plan expects that $2." >&2
+  [ -z "$errors" ] || echo "$errors" >&2
+  echo "No step is left to run. To see what differs: hplan check -L PLAN.json" >&2
+  exit 1
+}
+)";
+
+}  // namespace
+
+std::string script_functions(const ScriptHead& head) {
+  std::string text = "set -eu\n\n";
+  text += fmt::format("steps={}\n", head.steps);
+  text += kOptions;
+  if (!head.tools.empty()) {
+    text += fmt::format("for tool in {}; do\n", head.tools);
+    text +=
+        "  command -v \"$tool\" >/dev/null || { echo \"$0: $tool is not installed\" >&2; "
+        "exit 1; }\n"
+        "done\n";
+  }
+  text += kFunctions;
+  if (head.has_checks) text += kUnexpected;
+  if (head.has_gates || head.submits_jobs) text += kAwait;
+  if (head.submits_jobs) text += kResume;
+  if (head.copies_disks) text += kResync;
+  if (head.has_gates && head.submits_jobs) text += kRecheck;
+  return text;
+}
+
+}  // namespace ballast::report

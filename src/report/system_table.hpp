@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The tables of checks, actions and codes that each system fills.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/plan/plan.hpp"
+#include "ballast/report/checks.hpp"
+
+namespace ballast::report {
+
+// Everything that the renderers know about a particular system: its checks, actions and codes.
+
+class Findings;
+
+struct CheckRow {
+  std::string_view code;
+  std::string_view subject;  ///< follows "Not checked:"
+  /// Reports what the steps and margins show. Null if only codes decide this check.
+  void (*assess)(Findings&) = nullptr;
+};
+
+enum class ActionKind : std::uint8_t {
+  Plain,
+  Bookkeeping,  ///< it only keeps the operator's own records and files up to date
+  Disruptive,   ///< it stops a running database process
+};
+
+struct ActionRow {
+  std::string_view action;
+  ActionKind kind = ActionKind::Plain;
+  std::string_view phrase{};  ///< "{}" stands for the subjects
+  std::string_view noun{};    ///< empty: the kind of the subject
+};
+
+struct SystemTable {
+  std::span<const CheckRow> checks;
+  std::span<const ActionRow> actions;
+  std::string_view phase_word = "phase";
+  std::string_view code_format = "{1}";  ///< how a text ({1}) shows its code ({0})
+  std::string_view command_word = "the operator runs";
+  std::string_view member_noun = "pod";     ///< what the totals count
+  std::string_view count_key = "replicas";  ///< the number of pods in Plan::before and Plan::after
+  bool folds_by_group = false;  ///< similar steps are shown together only within one group
+  bool tracks_data = false;     ///< a plan without a number of bytes copies an unknown amount
+};
+
+SystemTable ganeti_table();
+SystemTable fdb_table();
+SystemTable tidb_table();
+SystemTable kubernetes_table();
+const SystemTable& table_of(plan::System system);
+
+/// Null for an action that no system has.
+const ActionRow* action_row(std::string_view action);
+bool is_kind(std::string_view action, ActionKind kind);
+
+/// What a code means for its checks. README.md in this directory explains each.
+enum class Effect : std::uint8_t {
+  None,
+  Routine,
+  Fails,
+  Existing,
+  Unchecked,
+  Assumes,
+  Denied,
+  Confirms,
+  Worsens,
+  Cures,
+  Doubts,
+  Lacks,
+  Premise,
+  FailsIfDanger
+};
+
+struct CodeRow {
+  Effect effect = Effect::None;
+  std::string_view checks;  ///< separated by spaces; for Assumes, Denied and Lacks, evidence
+  std::string_view clause;
+  std::string_view needs;
+  plan::Severity severity =
+      plan::Severity::Warning;  ///< of a warning, unless its rule overrides it
+};
+
+/// Null for a code that no table has.
+const CodeRow* code_row(std::string_view code);
+/// The column `severity` of the code.
+plan::Severity severity_in_table(std::string_view code);
+/// Whether the code names the check, or evidence that the check needs.
+bool affects(const CodeRow& row, plan::System system, std::string_view check);
+/// Whether a summary leaves this code out.
+bool is_routine(std::string_view code);
+
+// Collects the results of one check.
+
+/// How a finding relates to the change.
+enum class Origin : std::uint8_t { Introduced, Worsened, Inherited, Cured };
+
+/// A result of a check with the facts that the released struct has no place for.
+struct Judged : Check {
+  bool is_worsened = false;  ///< the cluster already has the problem, and the change adds to it
+  std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
+  bool is_denied = false;    ///< not made, because the kubectl plugin could not read its evidence
+  bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
+
+  /// Empty if the result is not a finding: the check was not made, or there never was a problem.
+  [[nodiscard]] std::optional<Origin> origin() const {
+    if (result == CheckResult::Failed) {
+      if (is_preexisting) return Origin::Inherited;
+      return is_worsened ? Origin::Worsened : Origin::Introduced;
+    }
+    const bool is_cured = result == CheckResult::Passed && is_preexisting;
+    return is_cured ? std::optional(Origin::Cured) : std::nullopt;
+  }
+};
+
+inline std::int64_t number_in(const Value& value) {
+  const auto* number = value.get<std::int64_t>();
+  return number == nullptr ? 0 : *number;
+}
+
+class Findings {
+ public:
+  Findings(const plan::Plan& of, const CheckRow& row) : plan(of), row_(row) {}
+
+  Judged& add(CheckResult result, std::string text) {
+    return results.emplace_back(Judged{{row_.code, result, std::move(text)}});
+  }
+  Judged& pass(std::string text) { return add(CheckResult::Passed, std::move(text)); }
+  Judged& fail(std::string text) { return add(CheckResult::Failed, std::move(text)); }
+  /// The cluster fails the check now, and passes it after the plan.
+  void cure(std::string text) { pass(std::move(text)).is_preexisting = true; }
+
+  /// A margin without a step is that of the cluster as it is.
+  Check& fail_at(const plan::Weakest& margin, const std::string& text) {
+    Check& check = fail(margin.step ? fmt::format("{} {}", text, at(*margin.step)) : text);
+    check.is_preexisting = !margin.step;
+    return check;
+  }
+
+  /// Without `what`, the whole check was not made.
+  void unknown(std::string_view needs, std::string_view what = "") {
+    add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what)).needs = needs;
+  }
+
+  [[nodiscard]] std::string_view code() const { return row_.code; }
+
+  static std::string at(int step) { return fmt::format("at step {}", step); }
+
+  const plan::Plan& plan;
+  std::vector<Judged> results;
+  std::vector<std::string> side_effects;  ///< full sentences about effects that are not failures
+
+ private:
+  const CheckRow& row_;
+};
+
+// The checks that several systems share.
+void check_completion(Findings& found);
+void check_modelled(Findings& found);
+void check_scheduling(Findings& found);
+void check_service(Findings& found);
+void check_settings(Findings& found);
+
+}  // namespace ballast::report

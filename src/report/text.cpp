@@ -1,0 +1,478 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Plans and reports as text for a terminal.
+#include "report/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <limits>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/plan/plan.hpp"
+#include "ballast/report/document_page.hpp"
+#include "ballast/report/facts.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/verdict.hpp"
+#include "ballast/report/words.hpp"
+
+namespace ballast::report {
+
+// What the steps of a long plan have in common is said once.
+
+/// Steps `first` up to, not including, `last` (indexes) that are told together: neighbours that do
+/// the same to the same group, all in one phase, or each in a phase of its own.
+struct Chunk {
+  std::size_t first = 0;
+  std::size_t last = 0;
+  bool one_phase = false;
+};
+std::vector<Chunk> chunks_of(const plan::Plan& plan);
+
+/// The line of a step with what is its own left open: NAME for its subject, and the names of its
+/// facts in capitals for their values (texts everywhere; numbers where the line names the fact).
+std::string with_open_names(const std::string& line, const plan::Step& step);
+
+// Colours of a terminal.
+
+enum class Ink { Plain, Strong, Faint, Good, Caution, Alarm };
+
+inline std::string in_ink(const std::string& text, Ink ink, bool colour) {
+  constexpr auto kCodes = std::to_array<std::string_view>(
+      {"", "\x1b[1m", "\x1b[2m", "\x1b[32m", "\x1b[33m", "\x1b[31m"});
+  if (!colour || ink == Ink::Plain) return text;
+  return std::string(kCodes.at(static_cast<std::size_t>(ink))) + text + "\x1b[0m";
+}
+
+inline Ink ink_of(Safety safety) {
+  if (safety == Safety::Safe) return Ink::Good;
+  return safety == Safety::Caution ? Ink::Caution : Ink::Alarm;
+}
+
+namespace {
+
+class TextPrinter {
+ public:
+  TextPrinter(const plan::Plan& plan, const TextOptions& options)
+      : plan_(plan), options_(options) {}
+
+  std::string run(std::string_view own_lines) {
+    const Verdict verdict = verdict_of(plan_);
+    line(0, verdict.goal, Ink::Strong);
+    if (!verdict.assessment.empty()) line(0, verdict.assessment, ink_of(verdict.safety));
+    for (const std::string& detail : verdict.details) line(0, detail);
+    if (!verdict.effort.empty()) line(0, verdict.effort);
+    line(0, origin_text(plan_), Ink::Faint);
+    out_ += own_lines;
+    print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
+    print_blocked();
+    print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
+    print_lines("To start, run these commands", plan_.start_commands);
+    print_steps();
+    print_lines("Before and after", change_lines(plan_));
+    for (const Section& section : sections_of(plan_)) print_lines(section.title, section.lines);
+    print_closing();
+    return std::move(out_);
+  }
+
+ private:
+  void line(std::size_t indent, std::string_view text, Ink ink = Ink::Plain) {
+    out_.append(indent, ' ');
+    out_ += in_ink(one_line(text), ink, options_.colour) + '\n';
+  }
+  void heading(std::string_view text) {
+    out_ += '\n';
+    line(0, text, Ink::Strong);
+  }
+
+  void print_steps() {
+    if (plan_.system == plan::System::Tidb) return print_chunks();
+    for (const PhaseRange& range : phases_of(plan_)) {
+      std::string word(phase_word(plan_.system));
+      word.front() = static_cast<char>(word.front() - 'a' + 'A');
+      const std::size_t count = range.last - range.first;
+      heading(fmt::format("{} {}: {}", word, range.phase, counted(count, "step")));
+      for (std::size_t i = range.first; i < range.last; ++i) print_step(plan_.steps[i]);
+    }
+  }
+  struct Line {
+    std::string text;
+    Ink ink = Ink::Plain;
+    bool is_change = false;  // of a field: never said once for several steps
+    friend bool operator==(const Line&, const Line&) = default;
+  };
+
+  void print_step(const plan::Step& step) {
+    print_head(step);
+    for (const Line& fact : lines_of(step)) line(6, fact.text, fact.ink);
+  }
+  void print_head(const plan::Step& step) {
+    plan::Subject subject = step.subject;
+    for (const plan::Subject& target : step.targets) {
+      if (target.kind != subject.kind || target.group != subject.group) break;
+      subject.name += ", " + target.name;
+    }
+    std::string head = fmt::format("{:4}. {}", step.n, step_title(step, subject));
+    if (const std::string placement = placement_text(step); !placement.empty())
+      head += ": " + placement;
+    line(0, head, Ink::Good);
+  }
+  /// What a step says below its head.
+  std::vector<Line> lines_of(const plan::Step& step) const {
+    std::vector<Line> lines;
+    const auto add = [&](std::string_view word, std::string_view text, Ink ink = Ink::Plain) {
+      if (text.empty()) return;
+      lines.push_back({word.empty() ? std::string(text)
+                                    : fmt::format("{}{} {}", word, word == "-" ? "" : ":", text),
+                       ink});
+    };
+    const std::vector<std::string> touched = touched_texts(step);
+    for (std::size_t i = 1; i < touched.size(); ++i) add(word_of(FactKind::Target), touched[i]);
+    for (const Fact& fact : facts_of(step)) {
+      if (fact.kind == FactKind::Target) continue;
+      if (fact.kind == FactKind::Cost && !options_.with_costs) continue;
+      add(fact.kind == FactKind::Substep ? "-" : word_of(fact.kind), fact.text,
+          is_alarm(fact.kind) ? Ink::Alarm : Ink::Plain);
+      if (!fact.text.empty()) lines.back().is_change = fact.kind == FactKind::Change;
+    }
+    if (!options_.with_commands) return lines;
+    for (const plan::Command& command : step.commands)
+      add(command_word(plan_.system, command.use), command.text);
+    return lines;
+  }
+
+  /// Steps that do the same: what they have in common once, what is their own with each. A chunk
+  /// that has the same in common as one before it refers to that one.
+  void print_chunks() {
+    std::vector<std::pair<std::vector<Line>, std::string>> told;
+    int phase = 0;
+    for (const Chunk& chunk : chunks_of(plan_)) {
+      const plan::Step& first = plan_.steps[chunk.first];
+      if (first.phase != phase) heading(chunk_heading(chunk));
+      phase = plan_.steps[chunk.last - 1].phase;
+      const std::vector<Line> common = common_facts(chunk);
+      const bool is_said = say_common(chunk, common, told);
+      for (std::size_t i = chunk.first; i < chunk.last; ++i) {
+        const plan::Step& step = plan_.steps[i];
+        print_head(step);
+        for (const Line& fact : lines_of(step)) {
+          const Line open{with_open_names(fact.text, step), fact.ink};
+          const bool is_common = contains(common, open);
+          if (!is_said || !is_common) line(6, fact.text, fact.ink);
+        }
+      }
+    }
+  }
+  std::string chunk_heading(const Chunk& chunk) const {
+    std::string word(phase_word(plan_.system));
+    word.front() = static_cast<char>(word.front() - 'a' + 'A');
+    const int phase = plan_.steps[chunk.first].phase;
+    const int last = plan_.steps[chunk.last - 1].phase;
+    if (last > phase) return fmt::format("{}s {} to {}: one step each", word, phase, last);
+    const std::int64_t count = std::ranges::count(plan_.steps, phase, &plan::Step::phase);
+    return fmt::format("{} {}: {}", word, phase, counted(count, "step"));
+  }
+  /// False where each step tells for itself what it has.
+  bool say_common(const Chunk& chunk, const std::vector<Line>& common,
+                  std::vector<std::pair<std::vector<Line>, std::string>>& told) {
+    if (common.empty()) return false;
+    const auto before = std::ranges::find(told, common, [](const auto& one) { return one.first; });
+    const bool is_alone = chunk.last - chunk.first == 1;
+    if (before != told.end()) {
+      line(2, fmt::format("{}as {}:", is_alone ? "" : "each ", before->second));
+      return true;
+    }
+    const int n = plan_.steps[chunk.first].n;
+    const int last = plan_.steps[chunk.last - 1].n;
+    told.emplace_back(
+        common, last > n ? fmt::format("steps {} to {}", n, last) : fmt::format("step {}", n));
+    if (is_alone) return false;
+    line(2, "each:");
+    for (const Line& fact : common) line(6, fact.text, fact.ink);
+    return true;
+  }
+  /// With open names, and without what is changed.
+  std::vector<Line> common_facts(const Chunk& chunk) const {
+    std::vector<Line> common;
+    for (std::size_t i = chunk.first; i < chunk.last; ++i) {
+      const plan::Step& step = plan_.steps[i];
+      std::vector<Line> open;
+      for (const Line& fact : lines_of(step)) {
+        if (!fact.is_change) open.push_back({with_open_names(fact.text, step), fact.ink});
+      }
+      if (i == chunk.first) {
+        common = std::move(open);
+      } else {
+        std::erase_if(common, [&](const Line& fact) { return !contains(open, fact); });
+      }
+    }
+    return common;
+  }
+
+  void print_blocked() {
+    if (plan_.blocked.empty()) return;
+    heading("Blocked");
+    for (const plan::Blocked& blocked : plan_.blocked) {
+      line(2, blocked_text(blocked), Ink::Alarm);
+      for (const std::string& text : blocked_lines(blocked)) line(6, text);
+    }
+  }
+  void print_lines(std::string_view title, const std::vector<std::string>& lines) {
+    if (lines.empty()) return;
+    heading(title);
+    for (const std::string& text : lines) line(2, text);
+  }
+  void print_warnings(std::string_view title, const std::vector<plan::Warning>& warnings, Ink ink) {
+    if (warnings.empty()) return;
+    heading(title);
+    for (const plan::Warning& warning : warnings) line(2, warning_line(plan_.system, warning), ink);
+  }
+  void print_closing() {
+    if (plan_.steps.empty() && plan_.weakest.empty() && !plan_.score) return;
+    out_ += '\n';
+    for (const std::string& text : figure_lines(plan_)) line(0, text);
+    // Whoever sees only the end of a long plan must know of them as well.
+    if (const std::size_t count = dangers_of(plan_).size(); count > 0 && !plan_.steps.empty()) {
+      line(0, fmt::format("{}: see above the first step", counted(count, "danger")), Ink::Alarm);
+    }
+  }
+
+  const plan::Plan& plan_;
+  const TextOptions& options_;
+  std::string out_;
+};
+
+}  // namespace
+
+std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
+                           std::string_view lines) {
+  return TextPrinter(plan, options).run(lines);
+}
+
+std::string plan_to_text(const plan::Plan& plan, const TextOptions& options) {
+  return full_text_with(plan, options, "");
+}
+
+namespace {
+
+bool is_word(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+         c == '_';
+}
+
+/// Whether what follows a word is the rest of an address, ".default" or ":2379".
+bool goes_on(const std::string& line, std::size_t end) {
+  return end + 1 < line.size() && (line[end] == ':' || line[end] == '.') && is_word(line[end + 1]);
+}
+
+/// Each whole word `from` becomes `to`.
+std::string with_word(const std::string& line, const std::string& from, const std::string& to) {
+  if (from.empty()) return line;
+  std::string result;
+  std::size_t at = 0;
+  for (;;) {
+    const std::size_t found = line.find(from, at);
+    if (found == std::string::npos) return result + line.substr(at);
+    const std::size_t end = found + from.size();
+    // Not a part of an address, either.
+    const bool begins = found == 0 || (!is_word(line[found - 1]) && line[found - 1] != '/');
+    const bool ends = end == line.size() || (!is_word(line[end]) && !goes_on(line, end));
+    const bool whole = begins && ends;
+    result += line.substr(at, found - at) + (whole ? to : from);
+    at = end;
+  }
+}
+
+bool has_word(const std::string& line, const std::string& word) {
+  return with_word(line, word, "\1") != line;
+}
+
+std::string in_capitals(std::string text) {
+  for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return text;
+}
+
+}  // namespace
+
+std::vector<Chunk> chunks_of(const plan::Plan& plan) {
+  const auto& steps = plan.steps;
+  const auto phase_size = [&](int phase) {
+    return std::ranges::count(steps, phase, &plan::Step::phase);
+  };
+  std::vector<Chunk> chunks;
+  for (std::size_t i = 0; i < steps.size();) {
+    Chunk chunk{i, i + 1, phase_size(steps[i].phase) > 1};
+    for (; chunk.last < steps.size(); ++chunk.last) {
+      const plan::Step& next = steps[chunk.last];
+      const bool alike =
+          next.action == steps[i].action && next.subject.group == steps[i].subject.group;
+      const bool fits =
+          chunk.one_phase ? next.phase == steps[i].phase : phase_size(next.phase) == 1;
+      if (!alike || !fits) break;
+    }
+    i = chunk.last;
+    chunks.push_back(chunk);
+  }
+  return chunks;
+}
+
+std::string with_open_names(const std::string& line, const plan::Step& step) {
+  std::string open = with_word(line, step.subject.name, "NAME");
+  open = with_word(open, fmt::format("until step {} is done", step.n), "until it is done");
+  const auto* facts = step.system.get<ValueMap>();
+  for (std::size_t i = 0; facts != nullptr && i < facts->size(); ++i) {
+    const auto& [name, value] = (*facts)[i];
+    if (name == "component" || name == "set") continue;
+    if (const auto* text = value.get<std::string>())
+      open = with_word(open, *text, in_capitals(name));
+    const auto* number = value.get<std::int64_t>();
+    if (number != nullptr && has_word(open, name))
+      open = with_word(open, fmt::format("{}", *number), in_capitals(name));
+  }
+  return open;
+}
+
+// The summary of a plan for a terminal.
+
+namespace {
+
+constexpr std::ptrdiff_t kScreenLines = 24;
+constexpr std::ptrdiff_t kAnyLines = std::numeric_limits<std::ptrdiff_t>::max();
+
+std::ptrdiff_t lines_in(std::string_view text) { return std::ranges::count(text, '\n'); }
+
+std::string_view verbose_hint(const plan::Plan& plan, const Summary& summary) {
+  if (summary.omitted.empty())
+    return plan.steps.empty() ? "" : "Use -v for every step and command.";
+  // The heading of the steps may already mention -v.
+  return has_gaps(summary.outline) ? "" : "Use -v to see everything.";
+}
+
+class SummaryPrinter {
+ public:
+  explicit SummaryPrinter(bool colour) : colour_(colour) {}
+
+  std::string run(const plan::Plan& plan, std::string_view own_lines) {
+    const Summary summary = summary_of(plan);
+    paragraph("", summary.verdict.goal, 2, Ink::Strong);
+    paragraph("", summary.verdict.assessment, 2, ink_of(summary.verdict.safety));
+    for (const std::string& detail : summary.verdict.details) paragraph("", detail, 2);
+    paragraph("", summary.verdict.effort, 2);
+    out_ += own_lines;
+    print_remarks(summary.alerts);
+    print_remarks(summary.start);
+    print_list("Changes:", summary.changes);
+    print_list("Fullest nodes, before and after:", summary.fullest);
+    const std::string head = std::exchange(out_, "");
+    print_remarks(summary.remarks);
+    paragraph("", summary.omitted, 2);
+    paragraph("", verbose_hint(plan, summary), 2, Ink::Faint);
+    const std::string foot = std::exchange(out_, head);
+    // The moves of a safe Ganeti plan need no review one by one, so it is cut to one screen.
+    const bool may_cut = !has_operator(plan.system) && summary.verdict.safety == Safety::Safe;
+    print_outline(summary.outline, may_cut ? kScreenLines - lines_in(foot) : kAnyLines);
+    return out_ + foot;
+  }
+
+ private:
+  void paragraph(std::string_view prefix, std::string_view text, std::size_t indent,
+                 Ink ink = Ink::Plain) {
+    if (text.empty()) return;
+    for (const std::string& line : wrapped(prefix, one_line(text), indent))
+      out_ += in_ink(line, ink, colour_) + '\n';
+  }
+
+  void heading(const std::string& text) {
+    out_ += '\n' + in_ink(text, Ink::Strong, colour_) + '\n';
+  }
+
+  void print_remarks(const std::vector<Remark>& remarks) {
+    if (!remarks.empty()) out_ += '\n';
+    for (const Remark& remark : remarks) {
+      paragraph(fmt::format("{}: ", remark.label), remark.text, 2,
+                remark.level == Safety::Safe ? Ink::Plain : ink_of(remark.level));
+      for (const RemarkLine& line : remark.lines) {
+        if (line.is_command) {
+          out_ += "      " + one_line(line.text) + '\n';
+        } else {
+          paragraph("  ", line.text, 4);
+        }
+      }
+    }
+  }
+
+  void print_list(const std::string& title, const std::vector<std::string>& lines) {
+    if (!lines.empty()) heading(title);
+    for (const std::string& line : lines) paragraph("  ", line, 6);
+  }
+
+  /// Leaves out the last items if the output would otherwise exceed `most_lines`.
+  void print_outline(const Outline& outline, std::ptrdiff_t most_lines) {
+    constexpr std::size_t kFewestItems = 2;
+    if (outline.items.empty()) return;
+    heading(has_gaps(outline) ? "Steps (-v adds the waits and the bookkeeping):" : "Steps:");
+    std::size_t width = 0;
+    for (std::size_t i = 0; i < outline.items.size(); ++i)
+      width = std::max(width, outline.label(i).size());
+    std::vector<std::size_t> starts;
+    for (std::size_t i = 0; i < outline.items.size(); ++i) {
+      starts.push_back(out_.size());
+      paragraph(pad_left(outline.label(i), width + 2) + ". ", outline.items[i].text, width + 4);
+      if (!outline.items[i].command.empty()) print_command(outline.items[i].command, width + 4);
+    }
+    if (lines_in(out_) > most_lines && starts.size() > kFewestItems + 1) {
+      for (; lines_in(out_) >= most_lines && starts.size() > kFewestItems; starts.pop_back())
+        out_.resize(starts.back());
+      const int rest = outline.items.back().last - outline.items[starts.size()].first + 1;
+      paragraph("  ", fmt::format("... and {}.", counted(std::int64_t{rest}, "more step")), 2);
+    }
+    const auto overlaps = [](const OutlineItem& a, const OutlineItem& b) {
+      return b.first < a.last;
+    };
+    if (std::ranges::adjacent_find(outline.items, overlaps) != outline.items.end())
+      paragraph("  ", "These steps alternate.", 2, Ink::Faint);
+  }
+
+  /// The command may list every process, so only its first line is printed.
+  void print_command(const std::string& command, std::size_t indent) {
+    constexpr std::string_view kMore = " ...";
+    // The extra indentation reserves the columns for kMore.
+    const auto lines = wrapped(
+        std::string(indent + kMore.size(), ' ') + "The operator runs: ", one_line(command), 0);
+    std::string line = lines.front().substr(kMore.size());
+    if (lines.size() > 1) line += kMore;
+    out_ += in_ink(line, Ink::Faint, colour_) + '\n';
+  }
+
+  bool colour_;
+  std::string out_;
+};
+
+}  // namespace
+
+std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines) {
+  return SummaryPrinter(colour).run(plan, lines);
+}
+
+std::string plan_to_summary(const plan::Plan& plan, bool colour) {
+  return summary_with(plan, colour, "");
+}
+
+std::string document_to_brief(const Document& document, const DocumentPage& page) {
+  std::string text = one_line(page.headline) + "\n";
+  for (const Finding& finding : document.findings) {
+    text += fmt::format("{}: {} [{}]\n", severity_word(finding.severity), one_line(finding.text),
+                        finding.code);
+  }
+  return text;
+}
+
+}  // namespace ballast::report

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The verdict that opens every plan and health report.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/plan/plan.hpp"
+#include "ballast/report/document.hpp"
+#include "ballast/report/summary.hpp"
+
+namespace ballast::report {
+
+// The verdict of a health report of an operator's cluster.
+
+/// In order of increasing concern.
+enum class Health : std::uint8_t { Healthy, Unchecked, Caution, Unhealthy };
+
+std::string_view health_word(Health health);
+
+/// The verdict of a report that has only this finding.
+Health health_of(const Finding& finding);
+
+/// Whether cron should send a mail for this finding.
+bool needs_attention(const Finding& finding);
+
+/// Whether the total time of a Ganeti plan is an estimate of all its work, and not a lower bound.
+bool is_estimated_in_full(const plan::Plan& plan);
+
+/// The last line of the verdict: counts, data and time. Empty if the plan has no steps.
+std::string effort_of(const plan::Plan& plan);
+
+/// Whether the plan copies more data than its total says.
+bool has_uncounted_bytes(const plan::Plan& plan);
+
+// The fullest node of a Ganeti cluster, for memory and for each storage unit.
+
+struct NodeFill {
+  std::string node;
+  int percent = 0;  ///< rounded down, so 100 means that nothing is free
+};
+
+struct Fullest {
+  std::string resource;  ///< "memory", "disk", or the name of a storage unit
+  NodeFill before;
+  NodeFill after;
+};
+
+bool has_storage_units(const plan::Plan& plan);
+
+/// Offline nodes are left out. Empty if the plan leaves all nodes as they are.
+std::vector<Fullest> fullest_nodes(const plan::Plan& plan);
+
+// Pieces of English that the verdict, the outline and the margins share.
+
+/// "a", "a and b", "a, b and c".
+std::string joined_with_and(std::span<const std::string> parts);
+
+/// The kind of a subject as its own system spells it: "PVC" for "claim".
+std::string kind_noun(std::string_view kind);
+
+/// The text up to its first full stop or semicolon, as a clause that can follow a colon.
+std::string first_clause(std::string text);
+
+/// "at least 2 TiKV stores stay up".
+std::string stay_up(std::int64_t count, std::string_view component);
+
+/// Whether the operator would proceed, and only the planner stops.
+inline bool is_unsafe_block(const plan::Blocked& blocked) { return blocked.code.starts_with("U-"); }
+
+/// What a margin of `component` counts: "TiKV store" for "tikv".
+std::string member_noun(std::string_view component);
+
+/// "Deadlock: a needs b, which needs a". The cycle must not be empty.
+std::string deadlock_text(const plan::Blocked& blocked);
+
+/// Each fix of a block, followed by its settings and commands.
+std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked);
+
+/// The detail of a step in words. Empty if the other lines of the step say the same.
+std::string detail_text(const plan::Step& step);
+
+/// Whether the step only waits, and its reason already says for what.
+bool is_named_wait(const plan::Step& step);
+
+}  // namespace ballast::report

@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The documents of a cluster, and the blocks of its components.
+#include "tidb/backend/documents.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/edit.hpp"
+#include "ballast/doc/toml.hpp"
+#include "ballast/kube/objects.hpp"
+#include "ballast/operators/input/map_reader.hpp"
+#include "ballast/tidb/backend/documents.hpp"
+#include "kube/objects.hpp"
+#include "tidb/backend/fields.hpp"
+#include "tidb/backend/manifests.hpp"
+#include "tidb/backend/readers.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+using doc::Tree;
+
+/// Other projects also have kinds that are called Cluster, or that end in Group.
+bool is_foreign(const Tree& document) {
+  const std::string version = text_of(document.find("apiVersion"));
+  return !version.empty() && !version.starts_with("pingcap.com/") &&
+         !version.starts_with("core.pingcap.com/");
+}
+
+bool is_group_kind(std::string_view kind) { return kind == "Cluster" || kind.ends_with("Group"); }
+
+/// "; did you mean ...?" for a kind that looks like a misspelling.
+std::string kind_hint(std::string_view kind) {
+  constexpr auto kKinds = std::to_array<std::string_view>(
+      {"TidbCluster", "Cluster", "PDGroup", "TiKVGroup", "TiDBGroup"});
+  return kind == "DMCluster" ? "" : did_you_mean(kind, kKinds);
+}
+
+/// A values file of the operator itself has none of the three components.
+bool looks_like_values(const Tree& document) {
+  return document.find("clusterName") != nullptr ||
+         std::ranges::any_of(kComponents,
+                             [&](Component c) { return document.find(name_of(c)) != nullptr; });
+}
+
+std::optional<std::vector<Tree>> parse_text(const SourceText& source, std::string_view expected,
+                                            Diagnostics& errors,
+                                            std::vector<ballast::Remark>* repeats) {
+  auto documents = kube::parse_documents(source.text, source.file, repeats);
+  if (!documents) {
+    const Error& error = documents.error();
+    errors.add("E015", "-",
+               (error.code == kube::kFailedQuery ? "" : "file cannot be parsed: ") + error.message,
+               error.place);
+    return std::nullopt;
+  }
+  if (documents->empty()) {
+    errors.add("E015", "-", fmt::format("file is empty: {}", expected), Place{source.file, 1, 1});
+    return std::nullopt;
+  }
+  return std::move(*documents);
+}
+
+class Reader {
+ public:
+  explicit Reader(Diagnostics& errors) : errors_(errors) {}
+
+  void read(const SourceText& source, bool allows_repeats) {
+    constexpr std::string_view kExpected = "expected a TidbCluster, groups or a values file";
+    auto documents =
+        parse_text(source, kExpected, errors_, allows_repeats ? &result_.repeated_keys : nullptr);
+    if (!documents) return;
+    const std::vector<Tree> flat = kube::flatten_lists(std::move(*documents));
+    if (flat.empty()) unknown(Tree(), source.file, fmt::format("the list is empty: {}", kExpected));
+    for (const Tree& document : flat) add(document, source.file);
+  }
+
+  Documents take() {
+    if (result_.kind == Documents::Kind::None && !result_.patch && skipped_) {
+      unknown(*skipped_, result_.file,
+              fmt::format("found kind {}, but no TidbCluster and no Cluster or group of "
+                          "core.pingcap.com",
+                          quoted(kind_of_object(*skipped_))));
+    }
+    return std::move(result_);
+  }
+
+ private:
+  void add(const Tree& document, const std::string& file) {
+    if (result_.file.empty()) result_.file = file;
+    if (!document.is_map()) return unknown(document, file, "expected a mapping");
+    const std::string kind = kind_of_object(document);
+    if (kind == "TidbCluster") {
+      add_object(document, file, Documents::Kind::Cluster);
+    } else if (is_group_kind(kind) && !is_foreign(document)) {
+      add_object(document, file, Documents::Kind::Groups);
+    } else if (document.find("kind") != nullptr) {
+      skip(document, file);
+    } else if (const Tree* spec = document.find("spec")) {
+      add_patch(document, *spec, file);
+    } else if (looks_like_values(document)) {
+      add_values(document, file);
+    } else {
+      needed_key(document, file);
+    }
+  }
+
+  /// The output of helm and kustomize contains other objects. A misspelled kind is still an error,
+  /// because skipping the object would plan its deletion.
+  void skip(const Tree& document, const std::string& file) {
+    const std::string kind = kind_of_object(document);
+    if (const std::string hint = kind_hint(kind); !hint.empty() && !is_foreign(document)) {
+      unknown(document, file, fmt::format("unknown kind {}{}", quoted(kind), hint));
+    } else if (!skipped_) {
+      skipped_ = document;
+    }
+  }
+
+  /// Whatever the document is, one of some keys is needed.
+  void needed_key(const Tree& document, const std::string& file) {
+    constexpr std::string_view kSaid = "unknown content";
+    for (const std::string_view key : {"kind", "spec", "clusterName", "tikv", "tidb"}) {
+      const auto is_slip = [&](const auto& entry) {
+        return operators::is_slip_for(entry.first, key);
+      };
+      if (std::ranges::any_of(document.entries(), is_slip))
+        return operators::add_missing(errors_, {"E015", "-", std::string(kSaid), ""}, document,
+                                      key);
+    }
+    unknown(document, file,
+            fmt::format("{}: found no TidbCluster, group, `spec`, pd, tikv or tidb", kSaid));
+  }
+
+  void add_object(const Tree& document, const std::string& file, Documents::Kind kind) {
+    if (!is_same_format(document, file, kind)) return;
+    check_version(document, kind);
+    const Tree* spec = document.find("spec");
+    if (spec == nullptr)
+      return operators::add_missing(errors_, {"E015", "-", "spec is missing", ""}, document,
+                                    "spec");
+    if (!spec->is_map())
+      return errors_.add("E015", "spec", "spec must be a mapping", spec->place());
+    result_.kind = kind;
+    result_.objects.push_back(document);
+  }
+
+  /// What is called the same in another group of the API, or in a version that is not known, is not
+  /// what is read here.
+  void check_version(const Tree& document, Documents::Kind kind) {
+    const Tree* version = document.find("apiVersion");
+    const std::string_view expected =
+        kind == Documents::Kind::Cluster ? "pingcap.com/v1alpha1" : "core.pingcap.com/v1alpha1";
+    if (version == nullptr || version->text() == expected) return;
+    errors_.add("E015", "apiVersion",
+                fmt::format("{} is not a known version of {}: expected {}", quoted(version->text()),
+                            kind_of_object(document), expected),
+                version->place());
+  }
+
+  void add_patch(const Tree& document, const Tree& spec, const std::string& file) {
+    if (!spec.is_map()) return unknown(spec, file, "spec must be a mapping");
+    result_.patch = result_.patch ? doc::merged(*result_.patch, document) : document;
+  }
+
+  void add_values(const Tree& document, const std::string& file) {
+    if (!is_same_format(document, file, Documents::Kind::Values)) return;
+    result_.values =
+        result_.kind == Documents::Kind::Values ? doc::merged(result_.values, document) : document;
+    result_.kind = Documents::Kind::Values;
+  }
+
+  bool is_same_format(const Tree& document, const std::string& file, Documents::Kind kind) {
+    if (result_.kind == Documents::Kind::None || result_.kind == kind) return true;
+    unknown(document, file, "this file has a different format than the earlier ones");
+    return false;
+  }
+
+  void unknown(const Tree& document, const std::string& file, std::string text) {
+    reject_document(document, file, std::move(text), errors_);
+  }
+
+  Diagnostics& errors_;
+  Documents result_;
+  std::optional<Tree> skipped_;
+};
+
+}  // namespace
+
+std::optional<std::vector<Tree>> parse_source(const SourceText& source, std::string_view expected,
+                                              Diagnostics& errors) {
+  return parse_text(source, expected, errors, nullptr);
+}
+
+Documents read_documents(const std::vector<SourceText>& sources, Diagnostics& errors) {
+  Reader reader(errors);
+  for (const SourceText& source : sources) reader.read(source, false);
+  return reader.take();
+}
+
+Documents read_desired_documents(const std::vector<SourceText>& sources, Diagnostics& errors) {
+  Reader reader(errors);
+  for (const SourceText& source : sources) reader.read(source, true);
+  return reader.take();
+}
+
+Documents with_patch(const Documents& current, const Documents& desired, Diagnostics& errors) {
+  if (desired.kind != Documents::Kind::None && !desired.patch) return desired;
+  Documents result = desired.kind == Documents::Kind::None ? current : desired;
+  if (!desired.patch) return result;
+  result.repeated_keys = desired.repeated_keys;
+  if (result.kind != Documents::Kind::Cluster || result.objects.empty()) {
+    errors.add("E015", "-",
+               "a file with `spec` and without `kind` needs a TidbCluster in --current",
+               desired.patch->place());
+    return result;
+  }
+  // Of several TidbClusters, the patch is for the one that it names, or else for the main one.
+  const std::string name = text_at(*desired.patch, {"metadata", "name"});
+  const auto target = std::ranges::find_if(result.objects, [&](const Tree& one) {
+    return name.empty() ? one.at({"spec", "cluster", "name"}) == nullptr
+                        : text_at(one, {"metadata", "name"}) == name;
+  });
+  Tree& object = target == result.objects.end() ? result.objects.front() : *target;
+  object.set("spec", doc::merged(*object.find("spec"), *desired.patch->find("spec")));
+  if (const Tree* metadata = desired.patch->find("metadata");
+      metadata != nullptr && metadata->is_map()) {
+    const Tree* old = object.find("metadata");
+    object.set("metadata", old == nullptr ? *metadata : doc::merged(*old, *metadata));
+  }
+  return result;
+}
+
+const ComponentRow* row_at_key(std::string_view key) {
+  return find_by(kComponentTable, key, &ComponentRow::key);
+}
+
+const ComponentRow* find_row(std::string_view name_or_key) {
+  const ComponentRow* row = find_by(kComponentTable, name_or_key, &ComponentRow::name);
+  return row != nullptr ? row : row_at_key(name_or_key);
+}
+
+bool holds_required_sets(std::string_view key) {
+  const ComponentRow* row = row_at_key(key);
+  if (row == nullptr && key.ends_with('s')) row = row_at_key(key.substr(0, key.size() - 1));
+  return row != nullptr && !row->is_optional;
+}
+
+const doc::Tree* find_block(const doc::Tree& spec, Component component) {
+  const ComponentRow& row = row_of(component);
+  const doc::Tree* node = spec.find(row.key());
+  if (node == nullptr || node->is_null()) return nullptr;
+  return row.list_key.empty() ? node : item_named(node, row.name);
+}
+
+void set_block(doc::Tree& spec, Component component, doc::Tree block) {
+  const ComponentRow& row = row_of(component);
+  const std::string_view key = row.key();
+  if (!row.list_key.empty()) {
+    const doc::Tree* old = spec.find(key);
+    doc::Tree list = old != nullptr && old->is_list() ? *old : doc::Tree::list();
+    auto& items = list.items();
+    auto place = std::ranges::find_if(
+        items, [&](const doc::Tree& one) { return text_of(one.find("name")) == row.name; });
+    if (place != items.end()) place = items.erase(place);
+    if (!block.is_null())
+      items.insert(place, std::move(block))->set("name", doc::Tree::string(std::string(row.name)));
+    block = items.empty() ? doc::Tree() : std::move(list);
+  }
+  if (block.is_null()) {
+    spec.erase(key);
+  } else {
+    spec.set(key, std::move(block));
+  }
+}
+
+namespace {
+
+/// The configurations below `node`, which is the value of the key `parent`.
+void collect_configs(Tree& node, std::string_view parent, std::vector<Tree*>& into) {
+  if (node.is_list()) {
+    for (Tree& item : node.items()) collect_configs(item, parent, into);
+  }
+  if (!node.is_map()) return;
+  for (auto& [key, value] : node.entries()) {
+    const bool is_parent = is_listed("extra spec template", key) || row_at_key(key) != nullptr ||
+                           holds_required_sets(key);
+    if (is_parent || (parent == "tiflash" && key == "config")) {
+      collect_configs(value, key, into);
+    } else if (is_listed("config proxyConfig", key) || (parent == "config" && key == "proxy")) {
+      into.push_back(&value);
+    }
+  }
+}
+
+std::vector<Tree*> configs_of(Tree& spec) {
+  std::vector<Tree*> configs;
+  collect_configs(spec, "", configs);
+  return configs;
+}
+
+}  // namespace
+
+Status set_through_config(Tree& spec, std::string_view assignment) {
+  struct Spelling {
+    Tree table;
+    Tree written;
+  };
+  Tree edited = spec;
+  std::vector<Spelling> originals;
+  for (Tree* config : configs_of(edited)) {
+    Tree written = *config;
+    if (auto table = doc::parse_toml(config->text()); table && config->as_string())
+      *config = std::move(*table);
+    originals.push_back({*config, std::move(written)});
+  }
+  if (Status done = doc::set_path(edited, assignment); !done) return done;
+  const std::vector<Tree*> configs = configs_of(edited);
+  for (std::size_t i = 0; i < configs.size(); ++i) {
+    Tree& config = *configs[i];
+    if (!config.is_map()) continue;
+    // The assignment may have added or removed a configuration, which moves the later ones.
+    const auto original = i < originals.size() && originals[i].table == config
+                              ? originals.begin() + static_cast<std::ptrdiff_t>(i)
+                              : std::ranges::find(originals, config, &Spelling::table);
+    config = original != originals.end() ? original->written
+                                         : Tree::string(doc::emit_toml(config), config.place());
+  }
+  spec = std::move(edited);
+  return {};
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,506 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What kubectl, the API server and `--set` do to a manifest.
+#include "tidb/backend/manifests.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <span>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/kube/objects.hpp"
+#include "ballast/tidb/backend/documents.hpp"
+#include "ballast/tidb/backend/fields.hpp"
+#include "ballast/tidb/model/spec.hpp"
+#include "tidb/backend/documents.hpp"
+#include "tidb/backend/fields.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+using doc::Tree;
+
+bool is_v2_cluster(const Tree& object) { return text_of(object.find("kind")) == "Cluster"; }
+
+/// The name of the cluster that an object is part of. A TidbCluster that joins one which is not in
+/// the input stands for itself.
+std::string cluster_of(const Tree& object, const std::set<std::string>& cluster_names) {
+  std::string joined = joined_cluster(object);
+  const bool is_group = text_of(object.find("kind")).ends_with("Group");
+  return is_group || cluster_names.contains(joined) ? joined : object_name_of(object);
+}
+
+void keep_namespace(Documents& side, const std::string& ns) {
+  if (ns.empty() || !contains(side.objects, ns, namespace_of_object)) return;
+  std::erase_if(side.objects, [&](const Tree& object) {
+    const std::string said = namespace_of_object(object);
+    return !said.empty() && said != ns;
+  });
+}
+
+bool has_duplicates(const Documents& side) {
+  return std::ranges::any_of(
+      side.objects, [&](const Tree& object) { return counterpart(side, object) != &object; });
+}
+
+bool describes_whole_cluster(const Documents& current, const Documents& desired) {
+  if (desired.kind == Documents::Kind::Groups) {
+    if (std::ranges::all_of(desired.objects, is_v2_cluster)) return false;
+    return std::ranges::any_of(desired.objects, is_v2_cluster) ||
+           std::ranges::none_of(current.objects, is_v2_cluster);
+  }
+  return !std::ranges::all_of(desired.objects, [&](const Tree& part) {
+    const std::string joined = joined_cluster(part);
+    const auto has = [&](const Documents& side) {
+      return contains(side.objects, joined, object_name_of);
+    };
+    return !joined.empty() && has(current) && !has(desired);
+  });
+}
+
+/// The CRDs accept a quantity as an integer or a string, but not as a number such as 0.5.
+void quote_fractions(Tree& node, bool is_quantity) {
+  if (is_quantity && node.kind() == Tree::Kind::Float)
+    node = Tree::string(node.text(), node.place());
+  if (node.is_list()) {
+    for (Tree& item : node.items()) quote_fractions(item, false);
+  }
+  if (!node.is_map()) return;
+  for (auto& [key, value] : node.entries()) {
+    if (key != "config") quote_fractions(value, is_listed("cpu memory storage", key));
+  }
+}
+
+}  // namespace
+
+std::string object_name_of(const Tree& object) { return text_at(object, {"metadata", "name"}); }
+
+std::string namespace_of_object(const Tree& object) {
+  return text_at(object, {"metadata", "namespace"});
+}
+
+std::string kind_of_object(const Tree& object) { return text_of(object.find("kind")); }
+
+std::string joined_cluster(const Tree& object) {
+  return text_at(object, {"spec", "cluster", "name"});
+}
+
+bool is_part(const Documents& side, const Tree& object) {
+  return std::ranges::any_of(side.objects, [&, joined = joined_cluster(object)](const Tree& other) {
+    return &other != &object && object_name_of(other) == joined;
+  });
+}
+
+Tree renamed(Tree object, const std::string& name) {
+  Tree metadata = Tree::map({{"name", Tree::string(name)}});
+  if (const Tree* ns = object.at({"metadata", "namespace"})) metadata.set("namespace", *ns);
+  object.set("metadata", std::move(metadata));
+  return object;
+}
+
+void erase_keys(Tree* node, std::string_view keys) {
+  if (node == nullptr || !node->is_map()) return;
+  for (const std::string_view key : split(keys, ' ')) node->erase(key);
+}
+
+Tree* find_below(Tree& tree, std::initializer_list<std::string_view> path) {
+  Tree* node = &tree;
+  for (const std::string_view key : path) node = node == nullptr ? nullptr : node->find(key);
+  return node;
+}
+
+const Tree* item_named(const Tree* list, std::string_view name) {
+  return find_by(items_of(list), name, [](const Tree& item) { return text_at(item, {"name"}); });
+}
+
+const Tree* find_object(const Documents& side, std::string_view kind, std::string_view name) {
+  return find_where(side.objects, [&](const Tree& object) {
+    return object_name_of(object) == name && kind_of_object(object) == kind;
+  });
+}
+
+const Tree* counterpart(const Documents& side, const Tree& like) {
+  return find_object(side, kind_of_object(like), object_name_of(like));
+}
+
+void select_cluster(Documents& current, Documents& desired, std::string name, std::string ns) {
+  keep_namespace(desired, ns);
+  if (ns.empty() && !desired.objects.empty() && has_duplicates(current))
+    ns = namespace_of_object(desired.objects.front());
+  keep_namespace(current, ns);
+
+  std::set<std::string> cluster_names;
+  for (const Documents* side : {&current, &desired}) {
+    if (side->kind != Documents::Kind::Cluster) continue;
+    for (const Tree& object : side->objects) cluster_names.insert(object_name_of(object));
+  }
+  const auto cluster = [&](const Tree& object) { return cluster_of(object, cluster_names); };
+  if (name.empty() && !desired.objects.empty()) {
+    name = cluster(desired.objects.front());
+    const auto is_other = [&](const Tree& object) { return cluster(object) != name; };
+    if (std::ranges::any_of(desired.objects, is_other)) return;
+  }
+  // After a move to a clone, the original has no PD left, and the clone stands for itself.
+  const std::string joined = joined_cluster(or_null(find_object(current, "TidbCluster", name)));
+  const Tree& original = or_null(find_object(current, "TidbCluster", joined));
+  if (value_at(original, {"spec", "pd", "replicas"}).as_int() == 0) cluster_names.erase(joined);
+  for (Documents* side : {&current, &desired}) {
+    if (name.empty() || !contains(side->objects, name, cluster)) continue;
+    std::erase_if(side->objects, [&](const Tree& object) { return cluster(object) != name; });
+  }
+}
+
+void apply_manifests(const Documents& current, Documents& desired, Diagnostics& errors) {
+  if (desired.objects.empty() || current.kind != desired.kind) return;
+  for (Tree& manifest : desired.objects) {
+    const Tree* live = counterpart(current, manifest);
+    if (live == nullptr) continue;
+    auto applied = kube::apply_manifest(*live, manifest);
+    if (!applied) {
+      errors.add("E015", "metadata.annotations", applied.error().message, applied.error().place);
+    } else if (const Tree* spec = applied->find("spec"); spec != nullptr && spec->is_map()) {
+      manifest = std::move(*applied);
+    }
+  }
+  if (describes_whole_cluster(current, desired)) return;
+  std::vector<Tree> all = mapped(current.objects, [&](const Tree& live) {
+    const Tree* applied = counterpart(desired, live);
+    return applied == nullptr ? live : *applied;
+  });
+  for (const Tree& manifest : desired.objects) {
+    if (counterpart(current, manifest) == nullptr) all.push_back(manifest);
+  }
+  desired.objects = std::move(all);
+}
+
+Tree manifest_of(Tree object) {
+  if (!object.is_map()) return object;
+  object.erase("status");
+  quote_fractions(object, false);
+  Tree* metadata = object.find("metadata");
+  if (metadata == nullptr || !metadata->is_map()) return object;
+  erase_keys(metadata, "creationTimestamp generation managedFields resourceVersion selfLink uid");
+  Tree* annotations = metadata->find("annotations");
+  if (annotations != nullptr && annotations->is_map() && annotations->erase(kube::kLastApplied) &&
+      annotations->entries().empty())
+    metadata->erase("annotations");
+  return object;
+}
+
+namespace {
+
+std::vector<operators::Violation> counterpart_violations(const Tree& object,
+                                                         const operators::Schema& schema,
+                                                         const Documents& side) {
+  return operators::object_violations(or_null(counterpart(side, object)), schema);
+}
+
+/// The validation rules of a group's CRD that its schema does not express. The reader of groups
+/// checks names and the data volume, and the plan reports changes to immutable fields.
+std::vector<operators::Violation> group_rule_violations(const Tree& group) {
+  std::vector<operators::Violation> found;
+  const Tree& spec = value_at(group, {"spec", "template", "spec"});
+  const auto reject = [&](const std::string& path, const Tree& value, const char* why) {
+    found.push_back(
+        {operators::Violation::Kind::Value, "spec.template.spec." + path, why, value.place()});
+  };
+  for (const auto& [key, value] : entries_of(spec.at({"overlay", "pod", "metadata", "labels"}))) {
+    if (key.starts_with("pingcap.com/"))
+      reject("overlay.pod.metadata.labels." + key, value, "the prefix pingcap.com/ is reserved");
+  }
+  for (const auto& [key, value] : entries_of(spec.at({"server", "labels"}))) {
+    if (is_listed("host region zone", key))
+      reject("server.labels." + key, value, "the operator sets this label itself");
+  }
+  for (const Tree& claim : items_of(spec.at({"overlay", "volumeClaims"}))) {
+    if (item_named(spec.find("volumes"), text_at(claim, {"name"})) == nullptr)
+      reject("overlay.volumeClaims", claim, "each name must be the name of a volume");
+  }
+  const Tree* cluster = group.at({"spec", "cluster", "name"});
+  if (!spec.is_null() && cluster != nullptr && !kube::is_object_name(cluster->text())) {
+    found.push_back({operators::Violation::Kind::Value, "spec.cluster.name",
+                     R"(expected lower case letters, digits, "-" and ".")", cluster->place()});
+  }
+  const Tree* version = spec.find("version");
+  if (version != nullptr && std::ranges::count(version->text(), '.') < 2)
+    reject("version", *version, "expected a semantic version such as v8.5.2");
+  return found;
+}
+
+}  // namespace
+
+const operators::Schema& input_schema(const Tree& object) {
+  const std::string kind = kind_of_object(object);
+  return operators::schema_named(kind == "TidbCluster" ? "ProposedTidbCluster" : kind);
+}
+
+void check_types(const Documents& side, const Documents& current, Diagnostics& errors) {
+  for (const operators::Violation& one :
+       violations(side.values, operators::schema_named("ChartValues"), "")) {
+    if (one.is_wrong_type()) errors.add("E015", one.path, one.message, one.place);
+  }
+  const Documents live = stored_objects(current);
+  for (const Tree& object : side.objects) {
+    const auto stored = counterpart_violations(object, input_schema(object), live);
+    for (const operators::Violation& one :
+         operators::object_violations(object, input_schema(object))) {
+      if (one.kind == operators::Violation::Kind::Unquoted && contains(stored, one)) continue;
+      if (one.is_wrong_type()) {
+        errors.add("E015", one.path, one.message, one.place);
+      } else if (one.place.line == 0 && one.kind != operators::Violation::Kind::Missing) {
+        errors.add("E019", one.path, one.message);
+      }
+    }
+  }
+}
+
+Documents stored_objects(const Documents& side) {
+  return tidb_clusters(filtered(side.objects, [](const Tree& object) {
+    return object.find("status") != nullptr || object.at({"metadata", "uid"}) != nullptr;
+  }));
+}
+
+void check_output(const Tree& document, const Documents& accepted, Diagnostics& errors) {
+  for (const Tree& object : kube::flatten_lists({document})) {
+    if (object.find("spec") == nullptr || is_proposal(tidb_clusters({object}))) continue;
+    const std::string kind = kind_of_object(object);
+    const operators::Schema& schema = operators::schema_named(kind);
+    const auto known = counterpart_violations(object, schema, accepted);
+    auto found = operators::object_violations(object, schema);
+    std::erase_if(found, [&](const operators::Violation& one) {
+      return (one.kind == operators::Violation::Kind::Unknown ||
+              one.kind == operators::Violation::Kind::Missing) &&
+             contains(known, one);
+    });
+    append_all(found, group_rule_violations(object));
+    for (const operators::Violation& one : found) {
+      errors.add("E015", one.path,
+                 fmt::format("the API server would reject the {} {}: {}", kind,
+                             object_name_of(object), one.message),
+                 one.place);
+    }
+  }
+}
+
+// --set PATH=VALUE: finds the object that a path starts in, and rejects a path that names nothing.
+
+namespace {
+
+using Keys = std::span<const std::string>;
+
+/// Rewrites "tikv[big].replicas" to "tikv[name=big].replicas", which doc::set_path reads.
+std::string with_names(std::string_view path) {
+  std::string result;
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    result += path[i];
+    if (path[i] != '[') continue;
+    const std::size_t end = path.find(']', i);
+    if (end == std::string_view::npos) continue;
+    const std::string_view inside = path.substr(i + 1, end - i - 1);
+    const bool number =
+        !inside.empty() && inside.find_first_not_of("0123456789") == std::string_view::npos;
+    if (!number && inside.find('=') == std::string_view::npos) result += "name=";
+  }
+  return result;
+}
+
+/// The position of the first '=' outside brackets.
+std::size_t end_of_path(std::string_view assignment) {
+  bool inside = false;
+  for (std::size_t i = 0; i < assignment.size(); ++i) {
+    if (assignment[i] == '[') inside = true;
+    if (assignment[i] == ']') inside = false;
+    if (assignment[i] == '=' && !inside) return i;
+  }
+  return std::string_view::npos;
+}
+
+/// The keys of a path, without list indexes.
+std::vector<std::string> path_keys(std::string_view path) {
+  std::vector<std::string> keys(1);
+  bool inside = false;
+  for (const char c : path) {
+    if (c == '[') inside = true;
+    if (c == '.' && !inside) keys.emplace_back();
+    if (!inside && c != '.') keys.back() += c;
+    if (c == ']') inside = false;
+  }
+  return keys;
+}
+
+tl::unexpected<Error> no_such_key(const std::string& key, std::optional<std::string_view> near) {
+  return fail(fmt::format("there is no field {}{}", quoted(key),
+                          near ? fmt::format("; the nearest key is {}", quoted(*near)) : ""));
+}
+
+/// Checks a field and, if the table lists them, its own keys. Deeper keys are not checked.
+Status check_field(Scope scope, std::string_view component, Keys keys) {
+  if (keys.empty()) return {};
+  const Field* field = find_field(scope, keys[0], component);
+  if (field == nullptr)
+    return no_such_key(keys[0], nearest(keys[0], field_names(scope, component)));
+  if (keys.size() < 2 || field->keys.empty() || is_listed(field->keys, keys[1])) return {};
+  return no_such_key(keys[1], nearest(keys[1], split(field->keys, ' ')));
+}
+
+Status check_values_path(Keys keys) {
+  if (!is_cluster_key(keys[0], true))
+    return no_such_key(keys[0], nearest_cluster_key(keys[0], true));
+  const auto component = component_named(keys[0]);
+  const std::size_t at = keys.size() > 1 && keys[1] == "extra" ? 2 : 1;
+  if (!component || row_of(*component).is_optional || keys.size() <= at ||
+      is_component_key(keys[at], true, *component))
+    return {};
+  return no_such_key(keys[at], nearest_component_key(keys[at], true, *component));
+}
+
+Status check_object_path(const std::string& kind, Keys keys) {
+  if (kind == "Cluster") return check_field(Scope::Cluster, "", keys);
+  if (kind != "TidbCluster") {
+    const std::string_view component = component_of_group(kind);
+    if (keys[0] == "version") return no_such_key(keys[0], "template.spec.version");
+    if (keys.size() < 3 || keys[0] != "template") return check_field(Scope::Group, component, keys);
+    if (keys[1] == "spec") return check_field(Scope::GroupTemplate, component, keys.subspan(2));
+    if (keys[1] != "metadata") return check_field(Scope::Group, component, keys);
+    constexpr std::string_view kMetadata = "annotations labels name";
+    if (is_listed(kMetadata, keys[2])) return {};
+    return no_such_key(keys[2], nearest(keys[2], split(kMetadata, ' ')));
+  }
+  std::string_view component = keys[0];
+  if (is_listed("pds tidbs tikvs", component)) component.remove_suffix(1);
+  if (component != "discovery" && row_at_key(component) == nullptr)
+    return check_field(Scope::TidbCluster, "", keys);
+  return check_field(Scope::Component, component,
+                     keys.subspan(keys.size() > 1 && keys[1] == "extra" ? 2 : 1));
+}
+
+/// Removes "PREFIX." from the start of `path`, if it is there.
+bool cut_prefix(std::string& path, const std::string& prefix) {
+  if (path.size() <= prefix.size() + 1 || !path.starts_with(prefix + ".")) return false;
+  path.erase(0, prefix.size() + 1);
+  return true;
+}
+
+/// The TidbCluster that the others join.
+Tree* main_object(Documents& side, const std::string& object_name) {
+  Tree* part = nullptr;
+  for (Tree& object : side.objects) {
+    if (!object_name.empty() && object_name_of(object) != object_name) continue;
+    if (object.at({"spec", "cluster", "name"}) == nullptr) return &object;
+    if (part == nullptr) part = &object;
+  }
+  return part;
+}
+
+/// A heterogeneous TidbCluster with the cluster-level fields of `main` and one of its components.
+Tree new_part(const Tree& main, const std::string& component) {
+  Tree part = manifest_of(main);
+  Tree& spec = *part.find("spec");
+  std::erase_if(spec.entries(), [&](const Tree::Entry& entry) {
+    return entry.first != component &&
+           (component_named(entry.first) || is_other_component(entry.first) ||
+            entry.first == "discovery");
+  });
+  spec.set("cluster", Tree::map({{"name", Tree::string(object_name_of(main))}}));
+  // A node port or a load balancer address can belong to only one Service.
+  if (Tree* block = spec.find(component))
+    erase_keys(block->find("service"), "clusterIP loadBalancerIP mysqlNodePort statusNodePort");
+  return part;
+}
+
+/// "+NAME.COMPONENT..." adds a TidbCluster and "+KIND/NAME..." a group, each as a copy.
+Result<Tree*> add_object(Documents& side, const std::string& object_name, std::string& path) {
+  const std::vector<std::string> keys = path_keys(path.substr(1));
+  const std::size_t slash = keys[0].find('/');
+  const bool is_group = side.kind == Documents::Kind::Groups;
+  const std::string name = slash == std::string::npos ? keys[0] : keys[0].substr(slash + 1);
+  const Tree* source = is_group ? find_by(side.objects, keys[0].substr(0, slash), kind_of_object)
+                                : main_object(side, object_name);
+  if (source == nullptr || keys.size() < 2 || !is_dns_label(name) ||
+      is_group == (slash == std::string::npos)) {
+    return fail(is_group ? "expected +KIND/NAME.FIELD, with a kind of group that already exists"
+                         : "expected +NAME.COMPONENT.FIELD");
+  }
+  Tree object = is_group
+                    ? manifest_of(*source)
+                    : new_part(*source, keys[1] == "spec" && keys.size() > 2 ? keys[2] : keys[1]);
+  object = renamed(std::move(object), name);
+  if (counterpart(side, object) != nullptr) return fail(quoted(name) + " already exists");
+  path.erase(0, keys[0].size() + 2);
+  return &side.objects.emplace_back(std::move(object));
+}
+
+/// The object whose name, or "KIND/NAME", starts the path. That prefix is removed.
+Result<Tree*> named_object(Documents& side, std::string& path) {
+  std::vector<Tree*> matches;
+  for (Tree& object : side.objects) {
+    if (cut_prefix(path, kind_of_object(object) + "/" + object_name_of(object))) return &object;
+    if (path.starts_with(object_name_of(object) + ".")) matches.push_back(&object);
+  }
+  // A group often has the name of its Cluster, and takes priority over it.
+  if (matches.size() > 1)
+    std::erase_if(matches, [](const Tree* one) { return kind_of_object(*one) == "Cluster"; });
+  if (matches.empty()) return nullptr;
+  const std::string name = object_name_of(*matches.front());
+  if (matches.size() > 1) {
+    return fail(
+        fmt::format("several objects are named {}; start the path with the kind, as in {}/{}",
+                    quoted(name), kind_of_object(*matches.back()), name));
+  }
+  cut_prefix(path, name);
+  return matches.front();
+}
+
+Result<Tree*> target_object(Documents& side, const std::string& object_name, std::string& path) {
+  if (path.starts_with('+')) return add_object(side, object_name, path);
+  const std::string first = path_keys(path).front();
+  const bool is_group = side.kind == Documents::Kind::Groups;
+  if (is_group || (first != "spec" && !is_cluster_key(first, false))) {
+    if (auto named = named_object(side, path); !named || *named != nullptr) return named;
+  }
+  if (is_group) {
+    const auto names = mapped(side.objects, object_name_of);
+    return fail("the path must start with the name of a group or of the Cluster" +
+                did_you_mean(first, std::vector<std::string_view>(names.begin(), names.end())));
+  }
+  Tree* main = main_object(side, object_name);
+  if (main == nullptr) return fail("there is no object to change");
+  return main;
+}
+
+Status assign(Documents& side, const std::string& assignment, const std::string& object_name) {
+  const std::size_t equals = end_of_path(assignment);
+  if (equals == std::string::npos || equals == 0) return fail("expected PATH=VALUE");
+  std::string path = assignment.substr(0, equals);
+  const std::string value = assignment.substr(equals);
+  if (side.kind == Documents::Kind::Values) {
+    if (Status valid = check_values_path(path_keys(path)); !valid) return valid;
+    return set_through_config(side.values, typed_assignment(operators::schema_named("ChartValues"),
+                                                            with_names(path) + value));
+  }
+  const auto object = target_object(side, object_name, path);
+  if (!object) return tl::unexpected(object.error());
+  cut_prefix(path, "spec");
+  if (Status valid = check_object_path(kind_of_object(**object), path_keys(path)); !valid)
+    return valid;
+  return set_through_config(*(*object)->find("spec"),
+                            typed_assignment(input_schema(**object), with_names(path) + value));
+}
+
+}  // namespace
+
+void apply_sets(Documents& side, const std::vector<std::string>& assignments,
+                const std::string& object_name, Diagnostics& errors) {
+  for (const std::string& assignment : assignments) {
+    if (const Status done = assign(side, assignment, object_name); !done)
+      errors.add("E019", "-", operators::blamed_on(assignment, done.error().message));
+  }
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,421 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What an edit of a TiDB cluster changes, and which rule accounts for each difference.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/doc/toml.hpp"
+#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/backend/fields.hpp"
+#include "tidb/checks/rules.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+using operators::Differences;
+using plan::Coverage;
+
+std::string_view text_in(const Value& value) {
+  return value.is_string() ? *value.get<std::string>() : std::string_view();
+}
+
+bool is_any(const plan::Change& /*change*/) { return true; }
+
+/// The helper needs only a shell. The operator's manual and examples use these two images.
+bool is_known_helper(const plan::Change& change) {
+  const std::string_view repository = operators::image_repository(text_in(change.to));
+  return repository == operators::image_repository(text_in(change.from)) ||
+         is_listed(" alpine busybox", repository);
+}
+
+bool is_for_prometheus(const plan::Change& change) {
+  return change.path.find(".prometheus.io/") != std::string::npos;
+}
+
+/// Each type of Service also has the addresses of the types before it.
+bool keeps_addresses(const plan::Change& change) {
+  const auto rank = [](const Value& type) {
+    return type == Value("LoadBalancer") ? 2 : type == Value("NodePort") ? 1 : 0;
+  };
+  return rank(change.to) >= rank(change.from) &&
+         is_listed(" ClusterIP LoadBalancer NodePort", text_in(change.to));
+}
+
+struct FieldRule {
+  /// The starts of paths below a spec, a component or a group's template, without list items.
+  std::string_view fields;
+  bool (*is_covered)(const plan::Change&);  ///< null: never
+  std::string_view doubt{};
+};
+
+/// The first row that matches counts. The fields of pods and PVCs have shared rules.
+constexpr auto kFieldRules = std::to_array<FieldRule>({
+    {"configUpdateStrategy dataSubDir enableConfigMapRollout enableDynamicConfiguration "
+     "extraLabels "
+     "failover haTopologyKey name paused recoverFailover replicas schedulePolicies separateRaftLog "
+     "separateRocksDBLog separateSlowLog statefulSetUpdateStrategy storageVolumes.storageSize "
+     "suspendAction timezone updateStrategy upgradePolicy version volumes.storage "
+     "volumes.storageClassName",
+     is_any},
+    // A-REFERENCE names the object that must exist.
+    {"schedulerName serviceAccount", is_any},
+    {"helper.image logTailer.image slowLog.image slowLogTailer.image", is_known_helper},
+    {"service.type services.type", keeps_addresses, "clients lose an address"},
+    {"service.exposeStatus service.portName services.name", is_any},
+    {"service.annotations", is_for_prometheus, "a controller may replace the load balancer"},
+    {"service.labels", nullptr},
+    {"additionalContainers.resources.limits initContainers.resources.limits initializer.limits "
+     "logTailer.limits logTailer.resources overlay.pod.spec.containers.resources.limits "
+     "overlay.pod.spec.initContainers.resources.limits slowLog.resources slowLogTailer.limits",
+     nullptr, "the container may not fit in its limit"},
+    {"service", nullptr, "clients may no longer reach the Service"},
+    {"enablePVCReplace enablePVReclaim pvReclaimPolicy", nullptr,
+     "it decides when volumes are deleted"},
+});
+
+/// "volumes.storage" for "volumes[data].storage".
+std::string without_items(std::string_view path) {
+  std::string keys;
+  for (std::size_t open = 0; (open = path.find('[')) != std::string_view::npos;) {
+    keys += path.substr(0, open);
+    path.remove_prefix(std::min(path.find(']', open), path.size() - 1) + 1);
+  }
+  return keys.append(path);
+}
+
+void apply_field_rules(plan::Difference& one, std::string_view field) {
+  const std::string keys = without_items(field);
+  for (const FieldRule& rule : kFieldRules) {
+    const auto matches = [&](std::string_view start) {
+      return start.size() <= keys.size() && operators::overlaps(start, keys);
+    };
+    if (std::ranges::none_of(split(rule.fields, ' '), matches)) continue;
+    if (rule.is_covered != nullptr && rule.is_covered(one.change))
+      return operators::claim(one, Coverage::Planned);
+    if (!rule.doubt.empty()) return operators::claim(one, Coverage::Unchecked, rule.doubt);
+    break;
+  }
+  operators::claim_pod_field(one, field);
+}
+
+/// The set's own mapping with its `config` parsed.
+doc::Tree fields_of(const SetSpec& spec) {
+  doc::Tree fields = *spec.block;
+  doc::Tree* holder = spec.group ? fields.find("template") : &fields;
+  if (spec.group && holder != nullptr) holder = holder->find("spec");
+  if (doc::Tree config = config_of(spec); config.is_map() && holder != nullptr)
+    holder->set("config", std::move(config));
+  return fields;
+}
+
+/// Writes the value that the pods still run with. They show it only as text, so its type is
+/// guessed.
+void set_running_value(doc::Tree& config, std::string_view path, const Value& running) {
+  const std::string_view key = path.substr(0, path.find_first_of(".["));
+  if (!config.is_map()) config = doc::Tree::map();
+  if (path.substr(key.size()).starts_with('.'))
+    return set_running_value(doc::map_at(config, key), path.substr(key.size() + 1), running);
+  config.erase(key);
+  if (running.is_null() || key != path) return;
+  const std::string text(text_in(running));
+  const auto typed = doc::parse_toml("value = " + text);
+  config.set(key, typed ? value_at(*typed, {"value"}) : doc::Tree::string(text));
+}
+
+/// The keys of SetSpec::pod_template and SetSpec::config that differ.
+std::vector<std::string> changed_inputs(const SetSpec& before, const SetSpec& after) {
+  std::vector<std::string> keys = differing(before.pod_template, after.pod_template);
+  append_all(keys, differing(before.config, after.config));
+  return keys;
+}
+
+class DifferenceReview {
+ public:
+  DifferenceReview(const Input& input, plan::Plan& plan) : input_(input), plan_(plan) {
+    for (const SetSpec& spec : all_sets(input.desired)) {
+      if (const SetSpec* old = current_set(spec)) {
+        for (std::string& key : changed_inputs(*old, spec)) changed_inputs_.insert(std::move(key));
+      }
+    }
+  }
+
+  void run() {
+    if (is_comparable()) compare_clusters();
+    for (const SetSpec& spec : all_sets(input_.desired)) compare_set(spec);
+    if (input_.current) {
+      for (const SetSpec& old : all_sets(*input_.current)) {
+        if (input_.desired.find(old.component, old.name) == nullptr)
+          found_.push_back({{block_path(old) + ".replicas", old.replicas, {}}, Coverage::Planned});
+      }
+    }
+    const auto has_effect = [](const plan::Difference& one) {
+      return one.coverage != Coverage::NoEffect;
+    };
+    if (std::ranges::none_of(found_, has_effect)) add_other_causes();
+    std::stable_partition(found_.begin(), found_.end(), has_effect);
+    plan_.differences = std::move(found_);
+  }
+
+ private:
+  [[nodiscard]] const SetSpec* current_set(const SetSpec& spec) const {
+    return input_.current ? input_.current->find(spec.component, spec.name) : nullptr;
+  }
+
+  /// A values file and an object have other keys for the same pods.
+  [[nodiscard]] bool is_comparable() const {
+    return input_.current && input_.current->shared_fields && input_.desired.shared_fields &&
+           (input_.current->form == Form::Values) == (input_.desired.form == Form::Values);
+  }
+
+  /// Paths in a heterogeneous part start with its name, as they do for --set.
+  static std::string block_path(const SetSpec& spec) {
+    if (spec.group) return spec.path + ".spec";
+    const bool is_part = spec.name != kDefaultSet && spec.path.find('[') == std::string::npos;
+    return is_part ? spec.name + "." + spec.path : spec.path;
+  }
+
+  void claim_by_edits(plan::Difference& one) const {
+    for (const Edit& edit : input_.desired.edits) {
+      if (edit.kind == Edit::Kind::InPlace || !operators::overlaps(edit.path, one.change.path))
+        continue;
+      // An ignored setting of a server still restarts its pods.
+      const bool is_inert =
+          edit.code == "W-FIELD-IGNORED" && one.change.path.find(".config.") == std::string::npos;
+      operators::claim(one, is_inert ? Coverage::NoEffect : Coverage::Reported,
+                       is_inert ? "the operator ignores it" : "");
+    }
+  }
+
+  /// Returns false for a difference that only spells out a default. `inputs` are the changed inputs
+  /// of the pods that the field can reach.
+  template <class Keys>
+  bool claim_by_effect(plan::Difference& one, const Field* field, const Keys& inputs) const {
+    if (field == nullptr) return true;
+    const auto is_default = [&](const Value& value) {
+      const auto* number = value.get<std::int64_t>();
+      const auto* flag = value.get<bool>();
+      const std::string text = number != nullptr ? std::to_string(*number)
+                               : flag != nullptr ? (*flag ? "true" : "false")
+                                                 : std::string(text_in(value));
+      return value.is_null() || (!text.empty() && text == field->fallback);
+    };
+    const bool is_spelling = is_default(one.change.from) && is_default(one.change.to);
+    const bool is_input = contains(inputs, field->name);
+    if (is_spelling && !is_input) return false;
+    // A derived field can reach the pods of other components, and under another name.
+    const bool may_reach = field->condition == Condition::Derived &&
+                           std::ranges::any_of(changed_inputs_, [](const std::string& key) {
+                             return !is_listed("image limits requests version", key);
+                           });
+    const auto is_in_place = [&](const Edit& edit) {
+      return edit.kind == Edit::Kind::InPlace && operators::overlaps(edit.path, one.change.path);
+    };
+    if (is_pod_field(field) && !is_input && !may_reach && field->name != "config" &&
+        std::ranges::none_of(input_.desired.edits, is_in_place))
+      operators::claim(one, Coverage::NoEffect, "the pods of the database stay the same");
+    if (field->effect == Effect::None)
+      operators::claim(one, Coverage::Planned, "it changes how the operator works");
+    return true;
+  }
+
+  void compare_clusters() {
+    const bool is_v2 = input_.desired.form == Form::Groups;
+    for (const auto& [path, after] : input_.desired.shared_fields->entries()) {
+      const doc::Tree* before = input_.current->shared_fields->find(path);
+      if (before == nullptr) continue;
+      for (plan::Difference& one : operators::diff(*before, after, path)) {
+        const std::string field = one.change.path.substr(path.empty() ? 0 : path.size() + 1);
+        const std::string key = field.substr(0, field.find_first_of(".["));
+        claim_by_edits(one);
+        if (!claim_by_effect(one, find_field(is_v2 ? Scope::Cluster : Scope::TidbCluster, key),
+                             changed_inputs_))
+          continue;
+        if (key == "version" && !changed_inputs_.contains("image"))
+          operators::claim(one, Coverage::NoEffect, "every component has its own version");
+        apply_field_rules(one, field);
+        found_.push_back(std::move(one));
+      }
+    }
+  }
+
+  static void claim_image(plan::Difference& one, const SetSpec& before, const SetSpec& after) {
+    if (before.image == after.image && before.version == after.version) {
+      operators::claim(one, Coverage::NoEffect, "the image stays the same");
+    } else if (has_official_image(after) || operators::image_repository(before.image) ==
+                                                operators::image_repository(after.image)) {
+      // The version check covers the tag.
+      operators::claim(one, Coverage::Planned);
+    } else {
+      operators::claim(one, Coverage::Unchecked, "the image comes from another repository");
+    }
+  }
+
+  /// Returns false for a difference that only spells out a default.
+  bool claim_in_set(plan::Difference& one, const SetSpec& before, const SetSpec& after,
+                    const std::string& path) const {
+    constexpr std::string_view kTemplate = "template.spec.";
+    std::string_view field = std::string_view(one.change.path).substr(path.size() + 1);
+    const bool is_in_template = after.group && field.starts_with(kTemplate);
+    if (is_in_template) field.remove_prefix(kTemplate.size());
+    const std::string_view key = field.substr(0, field.find_first_of(".[ "));
+    claim_by_edits(one);
+    if (key == "config") return true;
+    // The operator itself writes these two.
+    if (after.group && is_listed("bootstrapped features", key) && one.change.to.is_null())
+      return false;
+    if (is_listed("baseImage image", key) || (key == "version" && before.image == after.image)) {
+      claim_image(one, before, after);
+      return true;
+    }
+    const Scope scope = !after.group     ? Scope::Component
+                        : is_in_template ? Scope::GroupTemplate
+                                         : Scope::Group;
+    if (!claim_by_effect(one, find_field(scope, key, name_of(after.component)),
+                         changed_inputs(before, after)))
+      return false;
+    apply_field_rules(one, field);
+    return true;
+  }
+
+  /// The changes of earlier edits that have not reached the pods yet. Without a comparable current
+  /// spec, these are all changes of the pods.
+  [[nodiscard]] std::vector<plan::Change> pending_changes(const SetSpec& running,
+                                                          const SetSpec* current,
+                                                          const SetSpec& spec) const {
+    const auto changes_to = [&](const SetSpec& target) {
+      std::vector<plan::Change> changes = template_changes(running, target, input_.desired.form);
+      for (plan::Change& one : config_changes(running, target, input_.desired.form))
+        append_once(changes, std::move(one));
+      return changes;
+    };
+    if (current == nullptr) return changes_to(spec);
+    const std::vector<plan::Change> earlier = changes_to(*current);
+    if (earlier.empty()) return {};
+    return filtered(changes_to(spec), [&](const plan::Change& change) {
+      return contains(earlier, change.path, &plan::Change::path);
+    });
+  }
+
+  void compare_set(const SetSpec& spec) {
+    const LiveSet* live = input_.live.find(spec.component, spec.name);
+    const SetSpec* current = current_set(spec);
+    const SetSpec* before = current != nullptr ? current : live != nullptr ? &live->spec : nullptr;
+    const std::string path = block_path(spec);
+    const std::string config_path = path + (spec.group ? ".template.spec.config" : ".config");
+    if (before == nullptr) return add_set(spec, path, config_path);
+    if (!is_comparable() || current == nullptr || !current->block || !spec.block) current = nullptr;
+    Differences own;
+    if (current != nullptr && *current->block != *spec.block) {
+      own = operators::diff(fields_of(*current), fields_of(spec), path);
+      std::erase_if(
+          own, [&](plan::Difference& one) { return !claim_in_set(one, *current, spec, path); });
+    } else if (current == nullptr && before->replicas != spec.replicas) {
+      own.push_back({{path + ".replicas", before->replicas, spec.replicas}, Coverage::Planned});
+    }
+    const SetSpec& running = live == nullptr ? *before : live->spec;
+    auto old_settings = server_settings(*before);
+    for (plan::Change& change : pending_changes(running, current, spec)) {
+      // The steps name the field without the part, and a group without its spec.
+      if (!spec.group) change.path.insert(0, path.substr(0, path.size() - spec.path.size()));
+      const auto is_known = [&](const plan::Difference& one) {
+        return operators::overlaps(one.change.path, change.path);
+      };
+      if (std::ranges::any_of(own, is_known) || !change.path.starts_with(path + ".")) continue;
+      if (old_settings && change.path.starts_with(config_path + "."))
+        set_running_value(old_settings->settings, change.path.substr(config_path.size() + 1),
+                          change.from);
+      plan::Difference one{std::move(change)};
+      if (claim_in_set(one, running, spec, path)) own.push_back(std::move(one));
+    }
+    if (old_settings) {
+      old_settings->version = version_in(running);
+      operators::claim_settings(*old_settings, server_settings(spec).value(), config_path, own,
+                                plan_);
+    }
+    append_all(found_, own);
+  }
+
+  /// The settings of a new set are compared with those of a running set of its component.
+  void add_set(const SetSpec& spec, const std::string& path, const std::string& config_path) {
+    const auto& siblings = input_.live.of(spec.component);
+    Differences own;
+    const doc::Tree config = config_of(spec);
+    const auto runs_config = [&](const LiveSet& live) { return live.spec.config == spec.config; };
+    const bool is_proven = std::ranges::any_of(siblings, runs_config);
+    const doc::Tree known = is_proven          ? config
+                            : siblings.empty() ? doc::Tree()
+                                               : config_of(siblings.front().spec);
+    if (input_.live.exists && !input_.live.suspended_of(spec.component)) {
+      found_.push_back({{path + ".replicas", {}, spec.replicas}, Coverage::Planned});
+      own = operators::diff(known, config, config_path);
+    }
+    if (const auto after = server_settings(spec)) {
+      const std::string version =
+          siblings.empty() ? after->version : version_in(siblings.front().spec);
+      operators::claim_settings({after->server, version, known}, *after, config_path, own, plan_);
+    }
+    append_all(found_, own);
+  }
+
+  /// A pod's inputs can change although no value does: for an empty mapping, or a comment in TOML.
+  void add_other_causes() {
+    for (const SetSpec& spec : all_sets(input_.desired)) {
+      const SetSpec* old = current_set(spec);
+      if (old == nullptr || !is_comparable()) continue;
+      std::vector<std::string> keys = restart_fields(*old, spec);
+      for (std::string& key : config_fields(*old, spec)) append_once(keys, std::move(key));
+      for (const std::string& key : keys) {
+        const std::string path =
+            fmt::format("{}{}.{}", block_path(spec), spec.group ? ".template.spec" : "", key);
+        const bool is_layout = key == "config" && old->manages_config == spec.manages_config;
+        found_.push_back(is_layout
+                             ? plan::Difference{{path, {}, "the same settings in other words"},
+                                                Coverage::Planned}
+                             : plan::Difference{{path, {}, "an empty or implied value"}});
+      }
+    }
+  }
+
+  const Input& input_;
+  plan::Plan& plan_;
+  std::set<std::string> changed_inputs_;  ///< of all sets
+  Differences found_;
+};
+
+}  // namespace
+
+doc::Tree config_of(const SetSpec& spec) {
+  const doc::Tree& block = doc::or_null(spec.block.get());
+  const doc::Tree& config =
+      spec.group ? value_at(block, {"template", "spec", "config"}) : value_at(block, {"config"});
+  return config.is_map() ? config : doc::parse_toml(config.text()).value_or(doc::Tree());
+}
+
+std::optional<operators::Configuration> server_settings(const SetSpec& spec) {
+  using operators::Server;
+  constexpr auto kServers =
+      std::to_array<std::pair<Component, Server>>({{Component::Pd, Server::Pd},
+                                                   {Component::Tikv, Server::Tikv},
+                                                   {Component::Tidb, Server::Tidb}});
+  const auto* row = find_by(kServers, spec.component, &std::pair<Component, Server>::first);
+  if (row != nullptr)
+    return operators::Configuration{row->second, version_in(spec), config_of(spec)};
+  if (!row_of(spec.component).is_microservice()) return std::nullopt;
+  // A microservice is a mode of pd-server, and has the same settings for its log.
+  const doc::Tree config = config_of(spec);
+  doc::Tree log = doc::Tree::map();
+  if (const doc::Tree* own = config.find("log")) log.set("log", *own);
+  return operators::Configuration{Server::Pd, version_in(spec), std::move(log)};
+}
+
+void review_differences(const Input& input, plan::Plan& plan) {
+  DifferenceReview(input, plan).run();
+}
+
+}  // namespace ballast::tidb

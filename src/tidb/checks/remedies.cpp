@@ -1,0 +1,489 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Workarounds for a block.
+#include "tidb/checks/remedies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/tidb/model/components.hpp"
+#include "ballast/tidb/simulation/engine.hpp"
+#include "ballast/tidb/simulation/review.hpp"
+#include "ballast/tidb/simulation/scheduling.hpp"
+
+namespace ballast::tidb {
+
+std::string set_key(const ClusterSpec& spec, Component component, const std::string& set,
+                    const std::string& key) {
+  if (spec.form == Form::Groups) {
+    const auto has_name = [&](Component c) { return spec.find(c, set) != nullptr; };
+    if (std::ranges::count_if(kAllComponents, has_name) <= 1) return fmt::format("{}.{}", set, key);
+    return fmt::format("{}/{}.{}", row_of(component).group_kind, set, key);
+  }
+  if (spec.form == Form::List) return fmt::format("{}[{}].{}", name_of(component), set, key);
+  if (set == kDefaultSet) return fmt::format("{}.{}", name_of(component), key);
+  if (spec.form == Form::Hetero) return fmt::format("{}.{}.{}", set, name_of(component), key);
+  if (spec.form == Form::Merged) return fmt::format("{}s[{}].{}", name_of(component), set, key);
+  return fmt::format("{}.extra[{}].{}", name_of(component), set, key);
+}
+
+std::string name_beside(const ClusterSpec& spec, Component component, const std::string& set) {
+  std::string stem = set == kDefaultSet ? std::string(name_of(component)) : set;
+  // Without "-set", the name would be that of a pod, such as shop-tikv-2.
+  if (set == kDefaultSet && adds_tidb_cluster(spec))
+    stem = fmt::format("{}-{}-set", spec.name, stem);
+  for (int n = 2;; ++n) {
+    std::string name = fmt::format("{}-{}", stem, n);
+    if (spec.find(component, name) == nullptr) return name;
+  }
+}
+
+std::vector<Candidate> candidates_for(const Input& input, const Line& block) {
+  Candidates candidates;
+  store_remedies(candidates, input, block);
+  member_remedies(candidates, input, block);
+  rollout_remedies(candidates, input, block);
+  capacity_remedies(candidates, input, block);
+  return candidates.take();
+}
+
+namespace {
+
+std::optional<operators::DeadEnd> dead_end_of(const Outcome& outcome) {
+  const Line* stuck = outcome.first_block();
+  if (stuck == nullptr) return std::nullopt;
+  return operators::DeadEnd{stuck->code, stuck->object};
+}
+
+}  // namespace
+
+void add_remedies(const Input& input, Outcome& outcome) {
+  for (Line& step : outcome.steps) {
+    if (step.action == Action::Blocked) step.cycle = cycle_of(input, step);
+  }
+  const Line* block = outcome.first_block();
+  if (block == nullptr) return;
+  outcome.remedies =
+      operators::tried_out(input, *dead_end_of(outcome), candidates_for(input, *block),
+                           [](const Input& changed) { return dead_end_of(plan_steps(changed)); });
+  for (const Remedy& remedy : outcome.remedies) {
+    if (outcome.snippet.empty()) outcome.snippet = remedy.snippet;
+  }
+}
+
+Remedy& Candidates::add(std::string text, Price price, std::vector<std::string> set,
+                        std::vector<std::string> commands, std::function<void(Input&)> apply) {
+  Remedy remedy{std::move(text), price.loss,         std::move(price.text), "",
+                std::move(set),  std::move(commands)};
+  return list_.emplace_back(Candidate{std::move(remedy), std::move(apply)}).remedy;
+}
+
+Component component_of(const Line& block) { return block.component.value_or(Component{}); }
+
+SetSpec* wished_set(Input& input, Component c, const std::string& set) {
+  return find_by(input.desired.of(c), set, &SetSpec::name);
+}
+
+std::string block_after(const Input& input, const std::function<void(Input&)>& apply) {
+  Input tried = input;
+  apply(tried);
+  const Outcome outcome = plan_steps(tried);
+  return outcome.first_block() == nullptr ? "" : outcome.first_block()->code;
+}
+
+std::string annotate(const Input& input, const std::string& what) {
+  return kubectl(input, fmt::format("annotate tc {} {} --overwrite", input.desired.name, what));
+}
+
+std::vector<std::string> sick_members(const Input& input) {
+  return filtered(input.live.members, std::not_fn(&Member::healthy), &Member::name);
+}
+
+void heal_members(Input& input) {
+  for (Member& member : input.live.members) member.healthy = true;
+  for (LivePod& pod : all_pods(input.live, Component::Pd)) {
+    pod.ready = true;
+    pod.scheduled = true;
+    pod.waiting_reason.clear();
+  }
+}
+
+SetSpec set_beside(const Input& input, const SetSpec& spec, std::int64_t replicas) {
+  SetSpec beside = spec;
+  beside.name = name_beside(input.desired, spec.component, spec.name);
+  beside.statefulset = input.desired.form == Form::Groups || adds_tidb_cluster(input.desired)
+                           ? fmt::format("{}-{}", beside.name, name_of(spec.component))
+                           : statefulset_name(input.desired.name, spec.component, beside.name,
+                                              input.options.names.default_name);
+  beside.config_map = beside.statefulset;
+  beside.replicas = replicas;
+  beside.slots.clear();
+  return beside;
+}
+
+std::vector<std::string> set_first_extra(const Input& input, const SetSpec& beside) {
+  const Form form = input.desired.form;
+  // The new object is a copy of the first set, which is also what was tried if there is only one.
+  if (input.desired.of(beside.component).size() != 1) return {};
+  if (form == Form::Groups) {
+    return {fmt::format("+{}/{}.replicas={}", row_of(beside.component).group_kind, beside.name,
+                        beside.replicas)};
+  }
+  if (adds_tidb_cluster(input.desired)) {
+    if (input.desired.find(beside.component, kDefaultSet) == nullptr) return {};
+    return {
+        fmt::format("+{}.{}.replicas={}", beside.name, name_of(beside.component), beside.replicas)};
+  }
+  if (form != Form::Values && form != Form::Single) return {};
+  return {fmt::format("{}.extra=[{{name: {}, replicas: {}}}]", name_of(beside.component),
+                      beside.name, beside.replicas)};
+}
+
+void add_slots(Candidates& into, const Input& input, const Line& block,
+               const std::vector<std::string>& pods, const std::string& why) {
+  const BlockedSet at{input, block};
+  if (block.set != kDefaultSet || input.options.profile == Profile::V2) return;
+  if (at.live == nullptr || at.spec == nullptr || at.spec->replicas >= at.live->replicas) return;
+  std::vector<std::int64_t> named = at.spec->slots;
+  const auto most = static_cast<std::size_t>(at.live->replicas - at.spec->replicas) + named.size();
+  for (const LivePod& pod : at.live->pods) {
+    if (contains(pods, pod.name) && named.size() < most) named.push_back(pod.ordinal);
+  }
+  std::ranges::sort(named);
+  add_slots_of(into, input, block, named, why,
+               {Loss::Effort, "these pods are removed instead of the highest ordinals"});
+}
+
+void add_slots_of(Candidates& into, const Input& input, const Line& block,
+                  const std::vector<std::int64_t>& slots, const std::string& why, Price price) {
+  const Component c = component_of(block);
+  const SetSpec* spec = input.desired.find(c, block.set);
+  if (spec == nullptr || slots == spec->slots) return;
+  const std::string annotation =
+      fmt::format("{}.tidb.pingcap.com/delete-slots='[{}]'", name_of(c), joined(slots, ","));
+  into.add(
+      fmt::format("{}: annotation {} with replicas {}{}", why, annotation, spec->replicas,
+                  input.options.advanced_statefulset() ? "" : " (feature AdvancedStatefulSet)"),
+      std::move(price), {}, {annotate(input, annotation)},
+      [c, set = block.set, slots](Input& tried) {
+        tried.options.features.insert("AdvancedStatefulSet");
+        if (SetSpec* changed = wished_set(tried, c, set)) changed->slots = slots;
+      });
+}
+
+std::string pd_tolerance(std::int64_t members) {
+  const std::int64_t lost = (members - 1) / 2;
+  return lost <= 0 ? counted(members, "member") + ": PD tolerates no failure"
+                   : fmt::format("{} members: PD tolerates the loss of {}", members, lost);
+}
+
+namespace {
+
+/// Those that run, without failover pods, or that ran before they were suspended.
+std::optional<std::int64_t> old_replicas(const BlockedSet& at) {
+  if (at.live != nullptr)
+    return std::max<std::int64_t>(0, at.live->replicas - std::ssize(at.live->failures));
+  if (at.before == nullptr || !at.input.live.suspended_of(at.component)) return std::nullopt;
+  return at.before->replicas;
+}
+
+}  // namespace
+
+void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
+  const BlockedSet at{input, block};
+  const std::optional<std::int64_t> old = old_replicas(at);
+  if (!old || at.spec == nullptr) return;
+  std::int64_t replicas = *old;
+  // As many stores may leave as there are more than copies.
+  const std::int64_t up = input.live.up_stores();
+  const bool by_copies = block.code.ends_with("-TIKV-MAXREPLICAS") && up > input.max_replicas;
+  if (by_copies) replicas = std::max(at.spec->replicas + 1, replicas - (up - input.max_replicas));
+  if (replicas == 0) return;  // nothing is no way out
+  into.add("stay at " + counted(replicas, "pod"),
+           {Loss::Wish, "the desired replica count is not reached"},
+           {at.assignment("replicas", replicas)}, {},
+           at.edit([replicas](SetSpec& set) { set.replicas = replicas; }));
+}
+
+namespace {
+
+/// Failover only looks at sets that have reached their number (v1), so what would repair a set
+/// waits for its scaling.
+bool failover_waits(const Input& input) {
+  return input.options.auto_failover && input.options.profile != Profile::V2;
+}
+
+std::vector<std::string> scale_in_of_store(const Input& input, const Line& block) {
+  const std::string removal = fmt::format("scale-in of {}", block.object);
+  const std::string stores = fmt::format("more than {} Up stores", input.max_replicas);
+  const auto down = std::ranges::find_if(input.live.stores, [](const Store& s) {
+    return s.state == StoreState::Down && !s.tiflash && !s.peer;
+  });
+  if (down != input.live.stores.end() && failover_waits(input)) {
+    return {removal, stores, fmt::format("a failover pod for {}", down->pod),
+            fmt::format("{} at its desired replica count", set_label(block))};
+  }
+  return {removal, stores, "one more TiKV pod",
+          fmt::format("{} at its desired replica count, which is lower", set_label(block))};
+}
+
+std::vector<std::string> quorum_cycle(const Input& input, const Line& block) {
+  const BlockedSet at{input, block};
+  const bool leaves =
+      at.live != nullptr && (at.spec == nullptr || at.spec->replicas < at.live->replicas);
+  if (!leaves || sick_members(input).empty() || !failover_waits(input)) return {};
+  return {fmt::format("scale-in of {}", block.object), "a majority of healthy members",
+          "the unhealthy members replaced by failover",
+          fmt::format("{} at its desired replica count", set_label(block))};
+}
+
+/// A failover pod that finds no node is wanted until the failed pod is well, which is restarted
+/// after it.
+std::vector<std::string> failover_pod_without_node(const Input& input, const Line& block) {
+  if (block.code != "B-UPGRADED-NOT-WELL" || !block.component) return {};
+  const BlockedSet at{input, block};
+  const LivePod* pod = at.pod();
+  if (at.spec == nullptr || pod == nullptr || pod->scheduled ||
+      std::ranges::binary_search(ordinals(at.spec->replicas, at.spec->slots), pod->ordinal))
+    return {};
+  for (const Failure& failure : at.live->failures) {
+    const LivePod* failed = find_by(at.live->pods, failure.pod, &LivePod::name);
+    if (failed == nullptr || failed->updated) continue;
+    return {fmt::format("restart of {}", failed->name), fmt::format("{} healthy", block.object),
+            fmt::format("a node for {}, or its removal", block.object),
+            fmt::format("the failure record of {} dropped", failed->name),
+            fmt::format("{} healthy", failed->name)};
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> cycle_of(const Input& input, const Line& block) {
+  const std::string& code = block.code;
+  if (code == "B-TIKV-MAXREPLICAS" || code == "U-TIKV-MAXREPLICAS")
+    return scale_in_of_store(input, block);
+  if (code == "U-PD-QUORUM") return quorum_cycle(input, block);
+  if (code == "B-PD-NO-QUORUM" && failover_waits(input)) {
+    return {"a majority of healthy members", "the unhealthy members replaced by failover"};
+  }
+  if (code == "B-STALE-CLAIM") {
+    // Only the scale-in of a pod marks its claims.
+    return {fmt::format("scale-out to {}", block.object), "its leftover PVC deleted",
+            "the PVC marked for deletion", fmt::format("a scale-in of {}", block.object)};
+  }
+  if (auto circle = failover_pod_without_node(input, block); !circle.empty()) return circle;
+  if (code == "B-UPGRADED-NOT-WELL" && input.options.profile == Profile::V10) {
+    return {"every further restart", fmt::format("{} healthy", block.object),
+            fmt::format("{} replaced by failover", block.object), "the end of the upgrade"};
+  }
+  return {};
+}
+
+Outcome plan_cluster(const Input& input) {
+  Outcome outcome = plan_steps(input);
+  add_remedies(input, outcome);
+  review(input, outcome);
+  return outcome;
+}
+
+std::string brief(const Outcome& outcome) {
+  std::string text;
+  std::size_t n = 0;
+  for (const Line& step : outcome.steps) {
+    text += fmt::format("{}\t{}\t{}\t{}\t{}\n", ++n, set_label(step), step.object,
+                        name_of(step.action), step.detail);
+  }
+  return text;
+}
+
+namespace {
+
+constexpr std::int64_t kMostNodes = 64;  // how far is searched; it is never told
+constexpr std::int64_t kMostReplicas = 200;
+
+/// What is lost with `n` pods of the set instead of the desired number.
+Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
+  const std::int64_t total = total_replicas(input.desired.of(spec.component)) - spec.replicas + n;
+  if (row_of(spec.component).is_member()) return {Loss::Redundancy, pd_tolerance(total)};
+  if (row_of(spec.component).holds_regions() && total < input.max_replicas) {
+    return {Loss::Redundancy, fmt::format("{} cannot hold {} replicas of each Region",
+                                          counted(total, "store"), input.max_replicas)};
+  }
+  if (total == 1) return {Loss::Redundancy, "with 1 pod, any failure stops the service"};
+  return {Loss::Wish, counted(spec.replicas - n, "pod") + " fewer than desired"};
+}
+
+/// Proposes the largest replica count below the desired one whose pods fit, and at least 1.
+void fewer_pods(Candidates& into, const BlockedSet& at) {
+  const SetSpec& spec = *at.spec;
+  const std::int64_t least = std::max<std::int64_t>(1, at.live == nullptr ? 1 : at.live->replicas);
+  for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostReplicas; --n) {
+    const auto apply = at.edit([n](SetSpec& set) { set.replicas = n; });
+    if (!block_after(at.input, apply).empty()) continue;
+    into.add(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.name,
+                         of_count(n, "fits", "fit")),
+             price_of_fewer(at.input, spec, n), {at.assignment("replicas", n)}, {}, apply);
+    return;
+  }
+}
+
+std::string entry(const std::string& indent, const SetSpec& spec, std::int64_t replicas,
+                  const std::string& name) {
+  const Placement& asked = spec.placement;
+  std::string text =
+      fmt::format("{}- name: {}\n{}  replicas: {}\n", indent, name, indent, replicas);
+  text += fmt::format("{}  resources:\n{}    requests:\n", indent, indent);
+  if (asked.cpu_milli > 0)
+    text += fmt::format("{}      cpu: \"{}\"\n", indent, kube::format_cpu(asked.cpu_milli));
+  if (asked.memory_bytes > 0)
+    text += fmt::format("{}      memory: {}\n", indent, kube::format_bytes(asked.memory_bytes));
+  if (spec.storage_bytes)
+    text += fmt::format("{}      storage: {}\n", indent, kube::format_bytes(*spec.storage_bytes));
+  return text;
+}
+
+/// A new set with the wished resources beside the old one at 0, as values.
+std::string values_of(const SetSpec& old, const SetSpec& beside) {
+  std::string text = fmt::format("{}:\n", name_of(old.component));
+  if (old.name == kDefaultSet) {
+    text += "  replicas: 0\n  extra:\n";
+  } else {
+    text += fmt::format("  extra:\n  - name: {}\n    replicas: 0\n", old.name);
+  }
+  return text + entry("  ", beside, beside.replicas, beside.name);
+}
+
+/// A new set with the wished requests, and the old one drained.
+void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
+  const LiveSet* live = input.live.find(spec.component, spec.name);
+  if (live == nullptr || live->replicas == 0 || restart_fields(live->spec, spec).empty()) return;
+  const SetSpec beside = set_beside(input, spec, live->replicas);
+  // Only v1.6 drains the old set before it would restart it.
+  std::vector<std::string> set;
+  if (input.options.profile == Profile::V16) set = set_first_extra(input, beside);
+  SetSpec old = set.empty() ? live->spec : spec;
+  old.replicas = 0;
+  if (!set.empty())
+    set.push_back(set_key(input.desired, spec.component, spec.name, "replicas") + "=0");
+  Remedy& remedy =
+      into.add(fmt::format("add the {} {} with the desired resources and {}, and scale {} to 0",
+                           new_set_noun(input.desired), beside.name,
+                           counted(beside.replicas, "replica"), spec.statefulset),
+               {Loss::Effort, row_of(spec.component).holds_regions() ? "all its data is copied"
+                                                                     : "all its pods are replaced"},
+               std::move(set), {}, [c = spec.component, beside, old](Input& tried) {
+                 *wished_set(tried, c, old.name) = old;
+                 tried.desired.of(c).push_back(beside);
+               });
+  if (input.desired.form != Form::Groups && !adds_tidb_cluster(input.desired))
+    remedy.snippet = values_of(spec, beside);
+}
+
+/// No more than the smallest node that may take a pod has in all.
+void smaller_requests(Candidates& into, const BlockedSet& at) {
+  const SetSpec& spec = *at.spec;
+  const Machine* smallest = nullptr;
+  for (const Machine& node : at.input.live.nodes) {
+    if (!node_refusal(node, spec.placement).empty()) continue;
+    if (smallest == nullptr || node.memory_bytes < smallest->memory_bytes) smallest = &node;
+  }
+  if (smallest == nullptr) return;
+  const std::int64_t cpu =
+      std::min(spec.placement.cpu_milli, smallest->cpu_milli - smallest->used_cpu_milli);
+  const std::int64_t memory =
+      std::min(spec.placement.memory_bytes, smallest->memory_bytes - smallest->used_memory_bytes);
+  if (cpu == spec.placement.cpu_milli && memory == spec.placement.memory_bytes) return;
+  if (cpu <= 0 || memory <= 0) return;
+  into.add(fmt::format("lower the requests to fit the smallest node, {}", smallest->name),
+           {Loss::Wish, "the pods get fewer resources than desired"},
+           {at.assignment(at.requests_key() + ".cpu", kube::format_cpu(cpu)),
+            at.assignment(at.requests_key() + ".memory", kube::format_bytes(memory))},
+           {}, at.edit([cpu, memory](SetSpec& set) {
+             set.placement.cpu_milli = cpu;
+             set.placement.memory_bytes = memory;
+           }));
+}
+
+/// Nodes that would each take one pod of the set.
+void add_nodes(Input& input, const SetSpec& spec, std::int64_t count) {
+  for (std::int64_t n = 1; n <= count; ++n) {
+    Machine& node = input.live.nodes.emplace_back();
+    node.name = fmt::format("new-{}", n);
+    node.labels = spec.placement.node_selector;
+    node.labels["kubernetes.io/hostname"] = node.name;
+    node.cpu_milli = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
+    node.memory_bytes = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
+    input.live.volumes.push_back({node.name + "-volume", node.name, spec.storage_class,
+                                  spec.storage_bytes.value_or(0), true, ""});
+  }
+}
+
+/// The fewest nodes that help; none do where a pod is tied to its node by its volume.
+void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
+  const auto helps = [&](std::int64_t count) {
+    return block_after(input, [&](Input& tried) { add_nodes(tried, spec, count); }) != "U-CAPACITY";
+  };
+  if (!helps(kMostNodes)) return;
+  std::int64_t missing = 1;
+  while (!helps(missing)) ++missing;
+  const std::string asks_for =
+      spec.storage_class.empty() ? "volume" : fmt::format("{} volume", spec.storage_class);
+  std::vector<std::string> asked;
+  const std::int64_t cpu = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
+  const std::int64_t memory = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
+  if (cpu > 0) asked.push_back(kube::format_cpu(cpu) + " cpu");
+  if (memory > 0) asked.push_back(kube::format_bytes(memory) + " memory");
+  const std::string volume =
+      spec.storage_bytes && input.live.volumes_known
+          ? fmt::format(" and a {} of {}", asks_for, kube::format_bytes(*spec.storage_bytes))
+          : "";
+  into.add(fmt::format("add {} with {}{}{}", counted(missing, "node"),
+                       asked.empty() ? "capacity for the pod" : join(asked, ", "), volume,
+                       of_count(missing, "", " each")),
+           {Loss::Effort, missing == 1 ? "more hardware" : counted(missing, "machine")}, {}, {},
+           [spec, missing](Input& tried) { add_nodes(tried, spec, missing); });
+}
+
+/// Nodes that are kept free of pods: the first that helps alone, else all of them.
+void uncordoned(Candidates& into, const Input& input) {
+  const auto is_cordoned = [](const Machine& node) { return node.unschedulable && node.ready; };
+  std::vector<std::string> cordoned = filtered(input.live.nodes, is_cordoned, &Machine::name);
+  const auto apply = [](const std::vector<std::string>& names) {
+    return [names](Input& tried) {
+      for (Machine& node : tried.live.nodes) {
+        if (contains(names, node.name)) node.unschedulable = false;
+      }
+    };
+  };
+  if (cordoned.empty()) return;
+  for (const std::string& name : cordoned) {
+    if (block_after(input, apply({name})) == "U-CAPACITY") continue;
+    cordoned = {name};
+    break;
+  }
+  auto commands =
+      mapped(cordoned, [](const std::string& name) { return "kubectl uncordon " + name; });
+  into.add(fmt::format("uncordon {}, if the maintenance of {} has finished", join(cordoned, ", "),
+                       of_count(cordoned.size(), "it", "them")),
+           {Loss::Effort, ""}, {}, std::move(commands), apply(cordoned));
+}
+
+}  // namespace
+
+void capacity_remedies(Candidates& into, const Input& input, const Line& block) {
+  const BlockedSet at{input, block};
+  if (block.code != "U-CAPACITY" || at.spec == nullptr) return;
+  uncordoned(into, input);
+  more_nodes(into, input, *at.spec);
+  new_set(into, input, *at.spec);
+  smaller_requests(into, at);
+  fewer_pods(into, at);
+}
+
+}  // namespace ballast::tidb

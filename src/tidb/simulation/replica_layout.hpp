@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Where the replicas of the Regions are.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "tidb/model/live.hpp"
+
+namespace ballast::tidb {
+
+// Where the replicas of the Regions are. No input lists the Regions, so this is reconstructed from
+// the placement rules and from how much each store holds. docs/internals/pd-model.md has the
+// method.
+
+/// A store as PD's scheduling sees it.
+struct StoreLoad {
+  std::string pod;
+  StoreLabels labels;
+  StoreState state = StoreState::Up;
+  double weight = 0;  ///< in proportion to its replicas
+  double data_bytes = 0;
+  /// What its replicas cost against a store limit. A Region of ordinary size costs 1.
+  double limit_cost = 0;
+  double add_peer_limit = 0;  ///< per minute
+  double capacity_bytes = 0;  ///< 0 if it is not known
+  double available_bytes = 0;
+  /// PD does not call a store with few Regions low on space, so it can take this much in any case.
+  double exempt_bytes = 0;
+};
+
+/// Region counts differ by about this share while operators run and heartbeats lag.
+inline constexpr double kCountNoise = 0.01;
+
+inline constexpr std::size_t kNoStore = std::numeric_limits<std::size_t>::max();
+
+/// Regions that have the same rules and the same stores.
+struct RegionGroup {
+  std::size_t set = 0;  ///< the index of its RuleSet
+  double weight = 0;
+  /// The store of each replica, in the order of ReplicaLayout::replicas_of. It is kNoStore if the
+  /// replica is missing.
+  std::vector<std::size_t> stores;
+};
+
+/// For each store, the values of some labels as numbers. 0 stands for a missing label.
+using Locations = std::vector<std::vector<int>>;
+
+/// A rule, with what it means for each store.
+struct BoundRule : RangedRule {
+  std::vector<bool> matching{};
+  Locations locations{};               ///< of its location labels
+  std::vector<std::size_t> holders{};  ///< the matching stores that have replicas, by location
+};
+
+/// How well a Region is protected against the failure of zones, hosts or stores. With kSurvives, a
+/// replica survives any one failure, and with kSurvives + N, a majority survives any N.
+using Protection = int;
+inline constexpr Protection kSurvives = 1;
+
+class ReplicaLayout {
+ public:
+  /// `labels` are the fault domains, largest first. `has_counts` says that the weights of the
+  /// stores are their numbers of Regions.
+  ReplicaLayout(std::vector<StoreLoad> stores, const std::vector<RuleSet>& sets,
+                std::vector<std::string> labels, bool has_counts);
+
+  [[nodiscard]] const std::vector<StoreLoad>& stores() const { return stores_; }
+  [[nodiscard]] std::size_t set_count() const { return sets_.size(); }
+  /// The rule of each replica of a Region.
+  [[nodiscard]] std::span<const BoundRule* const> replicas_of(std::size_t set) const {
+    return sets_[set].replicas;
+  }
+  /// The labels that all stores have, and then "store".
+  [[nodiscard]] const std::vector<std::string>& levels() const { return levels_; }
+  /// False if the counts show that PD has not been able to isolate all Regions as well as it tries.
+  [[nodiscard]] bool is_isolated() const { return is_isolated_; }
+
+  [[nodiscard]] std::int64_t voters(std::size_t set) const;
+  /// The most replicas, or voters, that one Region of the set can have on the marked stores.
+  [[nodiscard]] std::int64_t most_on(std::size_t set, const std::vector<bool>& marked,
+                                     bool only_voters) const;
+
+  /// A placement of the Regions that fits the stores, if each rule set has the given share of all
+  /// replicas. Equal arguments give equal results.
+  [[nodiscard]] std::vector<RegionGroup> sample(const std::vector<double>& division) const;
+
+  /// Whether PD may put the replica on the store, apart from its state and its free space.
+  [[nodiscard]] bool allows(const RegionGroup& group, std::size_t replica, std::size_t store) const;
+  /// PD's isolation score of the replica on the store. Higher is better.
+  [[nodiscard]] double isolation(const RegionGroup& group, std::size_t replica,
+                                 std::size_t store) const;
+  /// With `counts_failed`, replicas on Down and Disconnected stores are lost already.
+  [[nodiscard]] Protection protection(const RegionGroup& group, std::size_t level,
+                                      bool counts_failed) const;
+
+  ReplicaLayout(const ReplicaLayout&) = delete;
+  ReplicaLayout& operator=(const ReplicaLayout&) = delete;
+
+ private:
+  struct BoundSet {
+    std::vector<BoundRule> rules;  ///< voters first, then those with the fewest stores
+    std::vector<const BoundRule*> replicas;
+  };
+
+  [[nodiscard]] BoundRule bind(const RangedRule& rule) const;
+  /// For each store, the share of the rule's Regions that have a replica on it.
+  [[nodiscard]] std::vector<double> shares(const BoundRule& rule,
+                                           const std::vector<double>& weights) const;
+
+  std::vector<StoreLoad> stores_;
+  std::vector<BoundSet> sets_;
+  std::vector<std::string> levels_;
+  Locations domains_;  ///< of the levels
+  bool is_isolated_ = true;
+};
+
+// How much of the data each set of placement rules covers. pd-ctl does not report that, but the
+// numbers of Regions on the stores bound it.
+
+/// The share of all replicas that each rule set has.
+using DataDivision = std::vector<double>;
+
+/// The first division is the expected one, and each of the others is an extreme. `regions` is their
+/// total number, if the weights of the stores are their numbers of Regions.
+std::vector<DataDivision> divisions_of(const ReplicaLayout& layout, std::optional<double> regions);
+
+// Simulates how PD moves the replicas of removed stores. docs/internals/pd-model.md has the method.
+
+/// The stores that are deleted in PD at the same time. A wave starts when the one before has ended.
+using Waves = std::vector<std::vector<std::size_t>>;
+
+/// What becomes of the stores that are Disconnected now.
+enum class Outage : std::uint8_t { Lasts, Ends, BecomesDown };
+
+struct MoveOptions {
+  /// PD gives no replica to a store that is fuller than this. None ignores the free space.
+  std::optional<double> low_space_ratio;
+  Outage outage = Outage::Lasts;
+  bool exempts_small_stores = true;
+  std::vector<std::size_t>
+      kept{};  ///< stores whose replicas stay, even if they are Down or Offline
+};
+
+struct Removal {
+  double bytes = 0;    ///< to copy, including what earlier removals have put on the store
+  double seconds = 0;  ///< from the start of its wave, under the store limits
+};
+
+struct StuckRemoval {
+  std::size_t store = 0;
+  double bytes = 0;                 ///< that stay on it
+  const BoundRule* rule = nullptr;  ///< of a replica for which PD finds no store
+  std::size_t set = 0;
+};
+
+struct Moves {
+  std::map<std::size_t, Removal> removals;  ///< by store, up to the first wave that is stuck
+  std::vector<StuckRemoval> stuck;
+  /// A rule that was satisfied only by a replica of another rule, which PD does not always try.
+  const BoundRule* refitted = nullptr;
+  std::vector<RegionGroup> groups;      ///< at the end
+  std::vector<double> available_bytes;  ///< by store, at the end
+};
+
+/// PD also moves the replicas of Down and Offline stores, which compete with those of the waves.
+Moves move_replicas(const ReplicaLayout& layout, std::vector<RegionGroup> groups,
+                    const Waves& waves, const MoveOptions& options);
+
+}  // namespace ballast::tidb

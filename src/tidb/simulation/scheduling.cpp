@@ -1,0 +1,506 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Whether new pods find a node and a volume.
+#include "ballast/tidb/simulation/scheduling.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/kube/quantity.hpp"
+#include "ballast/kube/scheduling_state.hpp"
+#include "ballast/tidb/model/live.hpp"
+#include "ballast/tidb/model/spec.hpp"
+#include "tidb/simulation/forecast.hpp"
+
+namespace ballast::tidb {
+
+// Translates the TiDB model into the input of the scheduling model in kube/.
+
+/// The nodes, the volumes, the claims, and the pods that do not belong to the cluster.
+kube::SchedulingState scheduling_state(const Live& live, const std::string& name_space);
+
+kube::PodRules pod_rules(const Placement& placement);
+
+/// A pod of the set with its claims, but without the operator's labels.
+kube::PodRules pod_rules(const SetSpec& set, const std::string& name_space, const std::string& pod);
+
+namespace {
+
+/// The high availability rule of tidb-scheduler for PD and TiKV. It limits the pods per topology
+/// and keeps only the nodes of the least used topologies.
+struct HighAvailabilityRule {
+  Component component{};
+  std::string topology_key;
+  std::int64_t replicas = 0;
+  bool is_v10 = false;
+
+  [[nodiscard]] bool allows(std::int64_t count, std::size_t used_topologies) const {
+    if (is_v10) return replicas < 3 || count + 1 < (replicas + 1) / 2;
+    if (row_of(component).is_member())
+      return count < std::max<std::int64_t>(1, (replicas + 1) / 2 - 1);
+    return replicas < 3 || count < (used_topologies < 3 ? 1 : (replicas + 2) / 3);
+  }
+
+  void operator()(const std::vector<Machine>& nodes, const std::vector<kube::NodeLoad>& loads,
+                  std::vector<std::size_t>& feasible) const {
+    const auto topology = [&](std::size_t i) -> const std::string& {
+      const auto label = nodes[i].labels.find(topology_key);
+      return label == nodes[i].labels.end() ? nodes[i].name : label->second;
+    };
+    const std::string group(name_of(component));
+    std::map<std::string, std::int64_t> counts;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      if (const std::int64_t pods = kube::amount_of(loads[i].groups, group); pods > 0)
+        counts[topology(i)] += pods;
+    }
+    const auto count_at = [&](std::size_t i) { return kube::amount_of(counts, topology(i)); };
+    std::erase_if(feasible, [&](std::size_t i) { return !allows(count_at(i), counts.size()); });
+    if (feasible.empty()) return;
+    const std::int64_t fewest = count_at(*std::ranges::min_element(feasible, {}, count_at));
+    std::erase_if(feasible, [&](std::size_t i) { return count_at(i) != fewest; });
+  }
+};
+
+kube::PodPointer shared(kube::PodRules pod) {
+  return std::make_shared<const kube::PodRules>(std::move(pod));
+}
+
+}  // namespace
+
+Capacity::Capacity(const Input& input)
+    : active_(input.live.nodes_known),
+      volumes_known_(input.live.volumes_known),
+      profile_(input.options.profile),
+      topology_key_(input.desired.topology_key.empty() ? "kubernetes.io/hostname"
+                                                       : input.desired.topology_key),
+      cluster_(input.desired.name),
+      namespace_(namespace_of(input)),
+      scheduler_(input.live.nodes.empty() ? kube::SchedulingState()
+                                          : scheduling_state(input.live, namespace_),
+                 namespace_) {
+  if (input.live.nodes.empty()) return;
+  std::map<std::string_view, const kube::PodRules*> given;
+  if (input.live.scheduling) {
+    for (const kube::PodPointer& pod : input.live.scheduling->pods) {
+      if (pod->name_space == namespace_) given.emplace(pod->name, pod.get());
+    }
+  }
+  // Only a bound volume can locate a pod whose node is not given.
+  const bool has_claims =
+      !input.live.claims.empty() ||
+      !std::ranges::all_of(input.live.volumes, &std::string::empty, &Volume::claim) ||
+      (input.live.scheduling && !input.live.scheduling->volumes.empty());
+  for (const LiveSet& set : all_sets(input.live)) {
+    for (const LivePod& pod : set.pods) {
+      const auto found = given.find(pod.name);
+      if (has_claims || !pod.node.empty())
+        scheduler_.add_running(
+            shared(running_pod(set, pod, found == given.end() ? nullptr : found->second)));
+      if (pod.scheduled && scheduler_.node_of(pod.name) == nullptr) has_unplaced_pods_ = true;
+    }
+  }
+}
+
+kube::PodRules Capacity::pod_of(const SetSpec& set, const std::string& name) const {
+  kube::PodRules pod = pod_rules(set, namespace_, name);
+  pod.labels["app.kubernetes.io/name"] = "tidb-cluster";
+  pod.labels["app.kubernetes.io/managed-by"] = "tidb-operator";
+  pod.labels["app.kubernetes.io/instance"] = cluster_;
+  pod.labels["app.kubernetes.io/component"] = pod.group;
+  if (profile_ == Profile::V2) {
+    pod.labels["pingcap.com/managed-by"] = "tidb-operator";
+    pod.labels["pingcap.com/cluster"] = cluster_;
+    pod.labels["pingcap.com/component"] = pod.group;
+    pod.labels["pingcap.com/group"] = set.name;
+  } else if (set.name != kDefaultSet) {
+    pod.labels["tidb.pingcap.com/statefulset-name"] = set.name;
+  }
+  return pod;
+}
+
+/// The template of the set stands in for whatever a shortened Pod object leaves out.
+kube::PodRules Capacity::running_pod(const LiveSet& set, const LivePod& pod,
+                                     const kube::PodRules* given) const {
+  kube::PodRules rules = pod_of(set.spec, pod.name);
+  rules.node = pod.node;
+  if (const auto node = scheduler_.volumes().bound_node(rules); node && rules.node.empty())
+    rules.node = scheduler_.nodes()[*node].name;
+  if (given == nullptr) {
+    if (pod.requests_known) rules.requests = {{"cpu", pod.cpu_milli}, {"memory", pod.memory_bytes}};
+    return rules;
+  }
+  // The API server gives every pod a scheduler name.
+  const bool is_complete = !given->scheduler.empty();
+  if (is_complete) rules.labels.clear();
+  for (const auto& [key, value] : given->labels) rules.labels[key] = value;
+  if (is_complete || !given->requests.empty()) rules.requests = given->requests;
+  if (is_complete || !given->anti_affinity.empty()) rules.anti_affinity = given->anti_affinity;
+  if (is_complete || !given->ports.empty()) rules.ports = given->ports;
+  rules.is_terminating = given->is_terminating;
+  return rules;
+}
+
+kube::SchedulingPolicy Capacity::policy_for(const SetSpec& set, std::int64_t total) const {
+  if (set.placement.scheduler != "tidb-scheduler") return {};
+  // tidb-scheduler has rules only for PD and TiKV pods.
+  if (const Membership kind = row_of(set.component).membership;
+      kind != Membership::PdMember && kind != Membership::TikvStore)
+    return {"", [](const auto&, const auto&, auto&) {}};
+  return {
+      "", HighAvailabilityRule{set.component, topology_key_, total, profile_ == Profile::V10},
+      fmt::format("tidb-scheduler allows no further {} pod in this topology, with {} pods in all",
+                  name_of(set.component), total)};
+}
+
+void Capacity::remove(const std::string& pod) { scheduler_.remove(pod); }
+
+std::string Capacity::node_of(const std::string& pod) const {
+  const Machine* found = scheduler_.node_of(pod);
+  return found == nullptr ? "" : found->name;
+}
+
+const Machine* Capacity::node(const std::string& name) const { return scheduler_.node(name); }
+
+std::optional<Capacity::Refusal> Capacity::add(const SetSpec& set,
+                                               const std::vector<std::string>& pods,
+                                               std::int64_t total, std::vector<Placed>& placed) {
+  if (!active_) return std::nullopt;
+  const auto added =
+      mapped(pods, [&](const std::string& name) { return shared(pod_of(set, name)); });
+  const auto bindings = scheduler_.schedule(added, policy_for(set, total));
+  if (!bindings) return Refusal{bindings.error().pod, bindings.error().reason};
+  for (const kube::Binding& one : *bindings) placed.push_back({one.pod, one.node, one.volume});
+  return std::nullopt;
+}
+
+std::optional<Capacity::Refusal> Capacity::restart(const SetSpec& set,
+                                                   const std::vector<std::string>& pods,
+                                                   std::int64_t total) {
+  if (!active_) return std::nullopt;
+  std::vector<kube::PodPointer> recreated;
+  for (const std::string& name : pods) {
+    const Machine* old_node = scheduler_.node_of(name);
+    if (old_node == nullptr) {
+      restarts_unplaced_pods_ = true;
+      continue;
+    }
+    kube::PodRules pod = pod_of(set, name);
+    const kube::Resources& before = scheduler_.running(name)->requests;
+    const auto is_unchanged = [&](const char* resource) {
+      return kube::amount_of(before, resource) == kube::amount_of(pod.requests, resource);
+    };
+    if (is_unchanged("cpu") && is_unchanged("memory")) pod.node = old_node->name;
+    for (kube::ClaimRequest& claim : pod.claims) claim.mounted_on = old_node->name;
+    // Operator v2 pins an instance to its topology for life.
+    if (const auto topology = topology_of(set.spread, *old_node)) {
+      for (const auto& [key, value] : set.spread[*topology].labels) pod.node_selector[key] = value;
+    }
+    recreated.push_back(shared(std::move(pod)));
+  }
+  const auto bindings = scheduler_.schedule(recreated, policy_for(set, total));
+  if (!bindings) return Refusal{bindings.error().pod, bindings.error().reason};
+  return std::nullopt;
+}
+
+std::vector<std::string> Capacity::leftovers() const {
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < scheduler_.nodes().size(); ++i) {
+    const kube::Resources& free = scheduler_.loads()[i].free;
+    std::string text = fmt::format("{}: cpu {}, memory {}", scheduler_.nodes()[i].name,
+                                   kube::format_cpu(kube::amount_of(free, "cpu")),
+                                   kube::format_bytes(kube::amount_of(free, "memory")));
+    for (const auto& [volume, count] : scheduler_.volumes().free_on(i))
+      text += fmt::format(", {} x {}", count, volume);
+    lines.push_back(std::move(text));
+  }
+  return lines;
+}
+
+std::vector<ballast::Remark> Capacity::assumptions() const {
+  std::vector<ballast::Remark> list = scheduler_.assumptions();
+  // The plan already says that no volumes were given.
+  std::erase_if(list, [&](const ballast::Remark& one) {
+    return !volumes_known_ && (one.code == "A-VOLUME-AFFINITY" || one.code == "A-PROVISIONING");
+  });
+  if (restarts_unplaced_pods_) {
+    list.push_back(
+        {"A-POD-NODES",
+         "running pods whose node is not known use no capacity and can be scheduled again"});
+  } else if (has_unplaced_pods_ && !list.empty()) {
+    list.push_back({"A-POD-NODES", "running pods whose node is not known use no capacity"});
+  }
+  return list;
+}
+
+std::string name_of(const Topology& topology) {
+  std::string name;
+  for (const auto& [key, value] : topology.labels) name += (name.empty() ? "" : "/") + value;
+  return name;
+}
+
+std::optional<std::size_t> topology_of(const std::vector<Topology>& spread, const Machine& node) {
+  const auto found = std::ranges::find_if(spread, [&](const Topology& topology) {
+    return std::ranges::includes(node.labels, topology.labels);
+  });
+  if (found == spread.end()) return std::nullopt;
+  return static_cast<std::size_t>(found - spread.begin());
+}
+
+std::vector<std::size_t> least_filled(const std::vector<Topology>& spread,
+                                      const std::vector<std::int64_t>& counts) {
+  const std::int64_t total = sum_of(counts);
+  const std::int64_t weight = sum_of(spread, &Topology::weight);
+  std::vector<std::size_t> result;
+  std::int64_t most = 0;
+  for (std::size_t i = 0; i < spread.size(); ++i) {
+    const std::int64_t count = counts[i] == 0 ? -std::ssize(spread) : counts[i];
+    const std::int64_t below = spread[i].weight * total - count * weight;
+    if (below > most) result.clear();
+    if (below >= most) result.push_back(i);
+    most = std::max(most, below);
+  }
+  return result;
+}
+
+std::size_t emptiest(const std::vector<Topology>& spread, const std::vector<std::int64_t>& counts) {
+  return spread.empty() ? 0 : least_filled(spread, counts).front();
+}
+
+std::string counts_text(const std::vector<Topology>& spread,
+                        const std::vector<std::int64_t>& counts) {
+  std::string text;
+  for (std::size_t i = 0; i < spread.size(); ++i)
+    text += fmt::format("{}{} {}", i == 0 ? "" : ", ", name_of(spread[i]), counts[i]);
+  return text;
+}
+
+bool matches_all(const std::vector<Requirement>& requirements,
+                 const std::map<std::string, std::string>& labels) {
+  return kube::selects(requirements, labels);
+}
+
+std::string node_refusal(const Machine& node, const Placement& asked) {
+  return kube::node_mismatch(node, pod_rules(asked));
+}
+
+namespace {
+
+/// The lists of `live` say which objects exist, because remedies and replays edit them. `given`
+/// adds the details of those that were read from Kubernetes objects.
+void add_persistent_volumes(const Live& live, const kube::SchedulingState& given,
+                            kube::SchedulingState& state) {
+  std::map<std::string_view, const kube::PersistentVolume*> details;
+  for (const kube::PersistentVolume& volume : given.volumes) details.emplace(volume.name, &volume);
+  state.volumes.reserve(live.volumes.size());
+  for (const Volume& volume : live.volumes) {
+    if (const auto found = details.find(volume.name); found != details.end()) {
+      state.volumes.push_back(*found->second);
+      state.volumes.back().available = volume.available && found->second->available;
+      continue;
+    }
+    kube::PersistentVolume& added = state.volumes.emplace_back();
+    added.name = volume.name;
+    added.storage_class = volume.storage_class;
+    const auto fallback = std::ranges::find(given.classes, true, &kube::StorageClass::is_default);
+    if (added.storage_class.empty() && fallback != given.classes.end())
+      added.storage_class = fallback->name;
+    added.bytes = volume.bytes;
+    added.available = volume.available;
+    added.claim = volume.claim;
+    if (!volume.node.empty())
+      added.node_terms.emplace_back().fields.push_back(
+          {"metadata.name", Requirement::Op::In, {volume.node}});
+  }
+}
+
+void add_other_pods(const Live& live, const kube::SchedulingState& given,
+                    kube::SchedulingState& state) {
+  std::multimap<std::string_view, kube::PodPointer> details;
+  for (const kube::PodPointer& pod : given.pods) details.emplace(pod->name, pod);
+  // A cluster of the same name in another namespace has pods of the same names.
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) {
+      const auto [first, last] = details.equal_range(pod.name);
+      const auto own = std::find_if(first, last, [&](const auto& entry) {
+        return live.ns.empty() || entry.second->name_space == live.ns;
+      });
+      if (own != last) details.erase(own);
+    }
+  }
+  for (const OtherPod& pod : live.other_pods) {
+    const auto [first, last] = details.equal_range(pod.name);
+    const auto found = std::find_if(first, last, [&](const auto& entry) {
+      return pod.node.empty() || entry.second->node == pod.node;
+    });
+    if (found != last) {
+      state.pods.push_back(found->second);
+      details.erase(found);
+      continue;
+    }
+    kube::PodRules rules;
+    rules.name = pod.name;
+    rules.name_space = live.ns;
+    rules.node = pod.node;
+    rules.requests = {{"cpu", pod.cpu_milli}, {"memory", pod.memory_bytes}};
+    state.pods.push_back(std::make_shared<const kube::PodRules>(std::move(rules)));
+  }
+}
+
+}  // namespace
+
+kube::SchedulingState scheduling_state(const Live& live, const std::string& name_space) {
+  static const kube::SchedulingState kNothing;
+  const kube::SchedulingState& given = live.scheduling ? *live.scheduling : kNothing;
+  kube::SchedulingState state;
+  state.nodes = live.nodes;
+  state.daemon_sets = given.daemon_sets;
+  state.classes = given.classes;
+  state.namespaces = given.namespaces;
+  if (live.volumes_known) add_persistent_volumes(live, given, state);
+  add_other_pods(live, given, state);
+  for (const Claim& claim : live.claims) {
+    // The operator deletes such a claim before it uses the ordinal again.
+    if (claim.deferred) {
+      for (kube::PersistentVolume& volume : state.volumes) {
+        if (volume.name == claim.volume) volume.claim.clear();
+      }
+      continue;
+    }
+    kube::ClaimRequest request{claim.name, std::nullopt, claim.request_bytes.value_or(0)};
+    if (!claim.storage_class.empty()) request.storage_class = claim.storage_class;
+    state.claims.push_back({name_space, std::move(request), claim.volume});
+  }
+  return state;
+}
+
+kube::PodRules pod_rules(const Placement& placement) {
+  kube::PodRules pod;
+  if (placement.pod) {
+    pod = *placement.pod;
+  } else {
+    for (const auto& term : placement.node_terms) pod.node_terms.push_back({term});
+    for (const AntiAffinity& term : placement.anti_affinity)
+      pod.anti_affinity.push_back({term.topology_key, term.selector});
+  }
+  pod.node_selector = placement.node_selector;
+  pod.tolerations = placement.tolerations;
+  pod.scheduler = placement.scheduler;
+  pod.requests["cpu"] = placement.cpu_milli + placement.extra_cpu_milli;
+  pod.requests["memory"] = placement.memory_bytes + placement.extra_memory_bytes;
+  return pod;
+}
+
+kube::PodRules pod_rules(const SetSpec& set, const std::string& name_space,
+                         const std::string& pod) {
+  kube::PodRules rules = pod_rules(set.placement);
+  rules.name = pod;
+  rules.name_space = name_space;
+  rules.group = name_of(set.component);
+  for (const std::string& name : set.claim_templates) {
+    kube::ClaimRequest claim{name, std::nullopt, set.storage_bytes.value_or(0)};
+    if (!set.storage_class.empty()) claim.storage_class = set.storage_class;
+    claim.access_modes = {"ReadWriteOnce"};
+    if (const auto* other = find_by(set.placement.claims, name, &kube::ClaimRequest::name))
+      claim = *other;
+    claim.name = claim_name(name, pod);
+    rules.claims.push_back(std::move(claim));
+  }
+  return rules;
+}
+
+Volumes::Volumes(const Live& live)
+    : namespace_(live.ns.empty() ? "default" : live.ns),
+      state_(std::make_shared<const kube::SchedulingState>(scheduling_state(live, namespace_))),
+      binder_(state_) {}
+
+std::optional<std::size_t> Volumes::node_index(std::string_view name) const {
+  const auto found = std::ranges::find(state_->nodes, name, &Machine::name);
+  if (found == state_->nodes.end()) return std::nullopt;
+  return static_cast<std::size_t>(found - state_->nodes.begin());
+}
+
+std::string Volumes::bound_node(const SetSpec& set, const std::string& pod) const {
+  const auto node = binder_.bound_node(pod_rules(set, namespace_, pod));
+  return node ? state_->nodes[*node].name : "";
+}
+
+bool Volumes::needs_local(const SetSpec& set) const {
+  const kube::PodRules pod = pod_rules(set, namespace_, "");
+  return std::ranges::any_of(pod.claims,
+                             [&](const auto& claim) { return binder_.needs_local(claim); });
+}
+
+std::optional<std::size_t> Volumes::free_for(const SetSpec& set, std::string_view node) const {
+  const auto index = node_index(node);
+  if (!index) return std::nullopt;
+  const kube::PodRules pod = pod_rules(set, namespace_, "");
+  const auto match = binder_.match(binder_.claims_of(pod), *index);
+  if (!match.refusal.empty() || match.volumes.empty()) return std::nullopt;
+  return match.volumes.begin()->second;
+}
+
+std::map<std::string, std::int64_t> Volumes::free_on(std::string_view node) const {
+  const auto index = node_index(node);
+  return index ? binder_.free_on(*index) : std::map<std::string, std::int64_t>();
+}
+
+namespace {
+
+constexpr std::array kZoneKeys{std::string_view{"topology.kubernetes.io/zone"},
+                               std::string_view{"failure-domain.beta.kubernetes.io/zone"},
+                               std::string_view{"zone"}};
+
+bool is_zone_key(std::string_view key) { return contains(kZoneKeys, key); }
+
+}  // namespace
+
+ZoneFinder::ZoneFinder(const Input& input, const Capacity& capacity)
+    : input_(input), capacity_(capacity) {
+  labels_ = input.live.location_labels;
+  if (labels_.empty() && input.current) labels_ = input.current->location_labels;
+  if (labels_.empty() && !input.live.exists) labels_ = input.desired.location_labels;
+  if (const std::string* label = find_where(labels_, is_zone_key)) label_key_ = *label;
+  if (!label_key_.empty()) keys_.push_back(label_key_);
+  for (const std::string_view key : kZoneKeys) keys_.emplace_back(key);
+}
+
+std::string ZoneFinder::of_node(const std::string& name) const {
+  const Machine* node = capacity_.node(name);
+  if (node == nullptr) return "";
+  for (const std::string& key : keys_) {
+    if (node->labels.contains(key)) return node->labels.at(key);
+  }
+  return "";
+}
+
+std::string ZoneFinder::of_store(const Store& store) const {
+  if (!label_key_.empty() && store.labels.contains(label_key_)) return store.labels.at(label_key_);
+  if (!capacity_.is_active()) return "";
+  for (const LiveSet& set : input_.live.of(Component::Tikv)) {
+    if (const LivePod* pod = find_by(set.pods, store.pod, &LivePod::name))
+      return of_node(pod->node);
+  }
+  return "";
+}
+
+std::string ZoneFinder::pinned_to(const SetSpec& set) const { return pinned_value(set, keys_); }
+
+std::string ZoneFinder::of_pod(const std::string& pod, const SetSpec& set) const {
+  if (std::string zone = pinned_to(set); !zone.empty()) return zone;
+  if (row_of(set.component).holds_regions()) {
+    if (const Store* store = input_.live.store_of(pod)) {
+      if (std::string zone = of_store(*store); !zone.empty()) return zone;
+    }
+  }
+  return of_node(capacity_.node_of(pod));
+}
+
+}  // namespace ballast::tidb
