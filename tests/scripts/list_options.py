@@ -62,6 +62,7 @@ COMMANDS = {
     "hfdb node-label": f"drain {FDB} --kube data/fdb/density/pods.json --nodes nodes.json --json",
     "htidb": f"plan {TIDB} --json",
     "htidb node": f"drain {TIDB} --kube {STATE}/kube.json --json",
+    "htidb zone": f"drain {TIDB} --kube {STATE}/kube.json --pd {STATE}/pd-store.json --json",
 }
 ITEMS = {
     "add-node": ["main,1,200g,64g,16", "main,2,100g,32g,8"],
@@ -105,6 +106,7 @@ ITEMS = {
     "together": ["a", "b"],
     "verbose": [True, True],
     "what-if": ["node=ash", "node=elm"],
+    "htidb zone": ["az-1", "az-2"],
     "zone": ["node-1", "node-2"],
 }
 ENTRY = re.compile(r"^  (?:-\w, |    )--(?P<name>[\w-]+)(?P<value>\S*)(?P<help>.*(?:\n {8,}.*)*)", re.MULTILINE)
