@@ -81,15 +81,23 @@ class Model:
     def __init__(self, inputs, plan):
         self.groups, self.pod_names = {}, {}
         self.plan = plan
+        if "--temporary" in inputs.get("words", []):
+            raise Unknown("a temporary outage has no steps of the operator, and tests/operator/fdb_outage_test.py judges it")
         dangers = {warning["code"] for warning in plan["warnings"]} | {
             risk["code"] for step in plan["steps"] for risk in step.get("risks", [])}
         self.may_skip_exclusion = "removal-without-exclusion" in dangers
         self.may_lose_coordinators = "coordinators-lost" in dangers
+        self.reports_logs_on_storage = "logs-on-storage" in dangers
         clusters = [one for one in documents(inputs["current"] + inputs.get("peer", [])) if one.get("kind") == "FoundationDBCluster"]
         if not clusters or any(field(one, f"{part}.pendingRemovals") for one in clusters for part in ("spec", "status")):
             raise Unknown("no cluster, or marks of the time before process groups")
         self.spec = clusters[0].get("spec") or {}
         self.sets = inputs.get("sets", {})
+        # The operator asks each running pod for the zone variable of the new spec. No pod has a node label's variable before it is
+        # recreated, so the operator sees a single zone. tests/operator/fdb_deletions_test.py replays what its code does.
+        variable = self.setting("faultDomain.valueFrom", "")
+        self.sees_one_zone = variable.startswith("$NODE_LABEL_") and variable != field(self.spec, "faultDomain.valueFrom")
+        self.reports_mixed_zones = "operator-ignores-zones" in dangers
         for cluster in clusters:
             self.read_groups(cluster)
         objects = list(documents(inputs.get("kube", [])))
@@ -259,6 +267,9 @@ class Model:
             group.excluded = True
         for kind in {"storage", "log"} & {group.kind for group in groups}:
             left = self.zones_of(kind)
+            # FoundationDB recruits logs on storage processes as a last resort (ProcessClass::machineClassFitness).
+            if kind == "log" and self.reports_logs_on_storage:
+                left |= self.zones_of("storage")
             if len(left) < min(self.copies, len(self.began_with[kind])) and kind in self.final.values() and not self.is_unsafe:
                 raise Broken(f"class {kind} is left in {len(left)} zones, and {self.copies} hold the copies")
 
@@ -294,7 +305,10 @@ class Model:
         for group in groups:
             if not group.has_pod:
                 raise Broken(f"{group.name} has no pod to delete")
-        if mode != "All" and self.has_limits and (len(zones) > 1 or mode == "ProcessGroup" and len(groups) > 1):
+        if mode == "Zone" and self.sees_one_zone and len(zones) > 1:
+            if not self.reports_mixed_zones:
+                raise Broken(f"pods of {sorted(zones)} are deleted in one step, and the plan does not report the danger")
+        elif mode != "All" and self.has_limits and (len(zones) > 1 or mode == "ProcessGroup" and len(groups) > 1):
             raise Broken(f"pods of {sorted(zones)} are deleted in one step, and the mode is {mode}")
         if mode != "All" and self.down - zones:
             raise Broken(f"pods of {sorted(zones)} are deleted while those of {sorted(self.down)} are not back")
@@ -375,7 +389,7 @@ class Model:
 
 
 HARMLESS = {"set_status", "update_configmap", "create_pvc", "create_service", "wait", "sync_pod_config", "kill_processes",
-            "update_sidecar_image", "update_pod_metadata"}
+            "update_sidecar_image", "update_pod_metadata", "update_pvc_metadata"}
 
 
 def at_the_end(model, plan):
