@@ -3,7 +3,7 @@
 """Every example in README.md and docs/*.md is run: in a fenced block marked `console`, a line `$ COMMAND` is executed in the project's
 folder (the tools on PATH; `scripts/run TOOL` is taken as TOOL) and the lines after it must be its output (standard error included where the
 command says 2>&1). A line `...` stands for any number of lines. A block marked `console no-run` shows a live system and is not run.
-Relative links must lead to a file, and their anchors to a heading.
+Relative links must lead to a file, and their anchors to a heading. A source path in the documents for maintainers must end an existing one.
 Usage: check_docs.py --bin DIR
 """
 import argparse
@@ -58,6 +58,15 @@ def broken_links(path):
             yield f"--- {path.relative_to(ROOT)}: the link to {link} is broken"
 
 
+def stale_sources(paths):
+    sources = [source for top in ("src", "include", "tests", "cmake", "scripts", "data", "examples") for source in (ROOT / top).rglob("*")]
+    known = "".join(f"{source}\n{source.with_suffix('')}\n" for source in sources)
+    for path in paths:
+        for name in re.findall(r"`([a-z_]+(?:/[a-z_]+)+|[a-z_/]+\.[ch]pp)`", path.read_text()):
+            if f"/{name}\n" not in known:
+                yield f"--- {path.relative_to(ROOT)}: {name} does not exist"
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--bin", type=lambda p: str(pathlib.Path(p).resolve()), required=True)
@@ -75,6 +84,7 @@ def main():
                 failed += 1
                 print(f"--- {path.relative_to(ROOT)}:{number}: $ {command}\n" + "\n".join(got[:80]) + f"\n{done.stderr[-2000:]}")
     links = [problem for path in [*ROOT.glob("*.md"), ROOT / "tests/README.md", *(ROOT / "docs").rglob("*.md")] for problem in broken_links(path)]
+    links += stale_sources([ROOT / "ARCHITECTURE.md", *(ROOT / "docs/internals").glob("*.md")])
     print(*links, sep="\n")
     count, failed = count + len(links), failed + len(links)
     print(f"{count - failed} passed, {failed} failed")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The components of a TiDB cluster, one row each. The facts come from the source of TiDB Operator
-// v1.6.6 and v2.0.0. Behavior that does not fit in a column is in src/tidb/search/components.
+// v1.6.6 and v2.0.0. Behavior that does not fit in a column is in src/tidb/simulation.
 #pragma once
 
 #include <array>
