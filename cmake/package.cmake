@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # The Debian packages that `cpack` writes to the build directory: ballast (programs and docs) and libballast-dev (libraries and headers).
 set(BALLAST_MAINTAINER "The Ballast authors <ballast@example.org>" CACHE STRING "The maintainer field of the Debian packages")
+if(NOT "$ENV{BALLAST_MAINTAINER}" STREQUAL "")
+  set(BALLAST_MAINTAINER "$ENV{BALLAST_MAINTAINER}")
+endif()
 set(package_folder "${PROJECT_BINARY_DIR}/generated/package")
 file(MAKE_DIRECTORY "${package_folder}")
 file(READ "${PROJECT_SOURCE_DIR}/LICENSE" license)

@@ -8,7 +8,7 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-latest
-    # The build of the image and the tests mount file systems.
+    # The Debian roots and the tests mount file systems.
     container: {image: "debian:12", options: --privileged}
     timeout-minutes: 180
     steps:
@@ -26,6 +26,8 @@ jobs:
       - name: The tag names the version of the source
         run: grep -F "kVersion = \"${GITHUB_REF_NAME#v}\";" include/ballast/core/version.hpp
       - run: scripts/release --output build/files --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
+        env:
+          BALLAST_MAINTAINER: ${{ vars.BALLAST_MAINTAINER }}
       - uses: actions/upload-artifact@v4
         with:
           name: release

@@ -16,9 +16,10 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/kubernetes")]
+sys.path[:0] = [str(ROOT / "tests/kubernetes"), str(ROOT / "tests/support")]
 
 import action_test  # noqa: E402
+import check_docs  # noqa: E402
 import databases  # noqa: E402
 from server import Server  # noqa: E402
 
@@ -76,6 +77,11 @@ class Archives(unittest.TestCase):
     def test_amd64_plans_in_an_empty_root(self):
         for command, output in self.plan_in_empty_root().items():
             self.assertIn(SAMPLES[command], output)
+
+    def test_arm64_gives_the_same_bytes(self):
+        root = self.unpack("arm64")
+        for command, expected in self.plan_in_empty_root().items():
+            self.assertEqual(run(shutil.which("qemu-aarch64"), *f"bin/{command}".split(), cwd=root, env={"BALLAST_CONFIG": ""}), expected, command)
 
     def test_http_is_reported_as_missing(self):
         with self.assertRaisesRegex(AssertionError, "static builds have no HTTP client"):
@@ -140,6 +146,37 @@ class Image(action_test.Action):
         repository = self.repository(action_test.kustomization(shop=action_test.SHOP))
         run("chown", "-R", "1001", repository.origin)
         self.assertIn("VERSION_CODENAME=trixie", run("bash", "-c", "git status && cat /etc/os-release", cwd=repository.origin, env=repository.environment))
+
+
+class Debian(unittest.TestCase):
+    def check(self, number, codename):
+        package = release_file(f"ballast_*_debian{number}_amd64.deb")
+        root = new_directory(self.addCleanup) / "root"
+        run("mmdebstrap", "--variant=apt", "--include=ganeti-htools", "--skip=cleanup/apt/lists", codename, root)
+
+        def shell(command):
+            return run("chroot", root, "bash", "-c", command, env=os.environ | {"LC_ALL": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"})
+
+        versions = "for tool in hbal hcheck hinfo hroller hscan hspace hsqueeze /usr/lib/ganeti/iallocators/hail; do $tool --version | head -n 1; done"
+        before = shell(versions)
+        self.assertEqual(before.count("(ganeti)"), 8, before)
+        shutil.copy(package, root / "tmp")
+        shell(f"apt-get install -y --no-install-recommends /tmp/{package.name} && ln -s /usr/share/ballast /data")
+        self.assertEqual(shell(versions).count("Ballast"), 8)
+        examples = list(check_docs.examples(ROOT / "README.md"))
+        self.assertTrue(examples)
+        for _, command, expected in examples:
+            # A blocked plan has a status other than 0.
+            output = shell(command.replace("scripts/run ", "") + " || true")
+            self.assertTrue(check_docs.matches([line.rstrip() for line in expected], [line.rstrip() for line in output.splitlines()]), command + "\n" + output)
+        shell("apt-get remove -y ballast")
+        self.assertEqual(shell(versions), before)
+
+    def test_12(self):
+        self.check(12, "bookworm")
+
+    def test_13(self):
+        self.check(13, "trixie")
 
 
 if __name__ == "__main__":
