@@ -260,10 +260,11 @@ std::int64_t stored_on_leaving(const Cluster& snapshot, const Simulation& simula
 }
 
 /// Bytes that all steps together move, and at least what the snapshot stores on groups that leave;
-/// nothing where a step's bytes are not known.
+/// nothing if the bytes of a step or of the rebalancing are not known.
 std::optional<std::int64_t> total_bytes(const Cluster& snapshot, const Simulation& simulation,
                                         std::optional<std::int64_t> rebalance) {
-  std::int64_t sum = rebalance.value_or(0);
+  if (!rebalance) return std::nullopt;
+  std::int64_t sum = *rebalance;
   for (const TraceStep& step : simulation.steps) {
     if (!step.moves_data) continue;
     if (!step.bytes) return std::nullopt;
@@ -273,20 +274,23 @@ std::optional<std::int64_t> total_bytes(const Cluster& snapshot, const Simulatio
 }
 
 /// Bytes that move onto storage groups added beyond the replaced ones. What the steps move anyway
-/// may fill them.
+/// may fill them. Nothing if storage grows and the size of no storage group is known.
 std::optional<std::int64_t> rebalance_bytes(const Cluster& snapshot, const ClusterSpec& desired,
                                             const Simulation& simulation) {
   std::int64_t stored = 0;
   int groups = 0;
   int servers = 0;
+  bool is_known = false;
   for (const ProcessGroup& group : snapshot.groups) {
     if (group.process_class != ProcessClass::Storage || group.is_marked()) continue;
+    is_known = is_known || group.stored_bytes().has_value();
     ++groups;
     servers += group.pod ? group.pod->servers : 1;
     stored += group.stored_bytes().value_or(0);
   }
   const int grown = wanted_pods(desired)[index(ProcessClass::Storage)] - groups;
-  if (grown <= 0 || servers == 0 || stored == 0) return std::nullopt;
+  if (grown <= 0 || servers == 0 || simulation.steps.empty()) return 0;
+  if (!is_known) return std::nullopt;
   const int extra = grown * desired.density(ProcessClass::Storage);
   std::int64_t moved = 0;
   for (const TraceStep& step : simulation.steps) {
