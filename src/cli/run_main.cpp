@@ -34,6 +34,7 @@
 #include "ballast/core/version.hpp"
 #include "ballast/core/wrap_width.hpp"
 #include "ballast/report/formats.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::cli {
 
@@ -113,6 +114,10 @@ bool is_ganeti_tool(std::string_view tool) {
 void Streams::out(std::string_view text) { buffer_ += text; }
 
 void Streams::err(std::string_view text) {
+  err_verbatim(fitted(text, is_err_a_terminal() ? terminal_width(err_descriptor_) : 0));
+}
+
+void Streams::err_verbatim(std::string_view text) {
   if (is_held_) {
     held_errors_ += text;
   } else {
@@ -124,7 +129,7 @@ bool Streams::is_err_a_terminal() const { return ::isatty(err_descriptor_) == 1;
 
 void Streams::release() {
   is_held_ = false;
-  err(held_errors_);
+  err_verbatim(held_errors_);
   held_errors_.clear();
 }
 

@@ -210,7 +210,7 @@ std::vector<Option> complete_table(const std::vector<Option>& options) {
   };
   append(has_reference);
   table.push_back(generic('V', "version", "print the version and exit"));
-  table.push_back(generic('h', "help", "print this help and exit"));
+  table.push_back(generic('h', "help", "print all options and exit; -h prints the common ones"));
   table.push_back(generic(0, "help-completion", "print the options for shell completion and exit"));
   table.push_back(config_option());
   if (has_reference) append(false);

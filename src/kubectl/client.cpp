@@ -153,7 +153,7 @@ Reply<ProcessEnd> Client::run(Process process) {
              line.starts_with("The connection");
     };
     if (lines.empty() || std::ranges::any_of(lines, is_from_kubectl)) return;
-    streams_.err(errors.substr(shown));
+    streams_.err_verbatim(errors.substr(shown));
     shown = errors.size();
   };
   auto end = run_process(process);

@@ -42,7 +42,7 @@ constexpr const char* kExamples = R"(Examples:
   helm template shop ./chart | kubectl ballast plan -f -
 
   # Gate a pull request without cluster access
-  kubectl ballast plan -k prod --previous ../base/prod --offline --fail-on danger
+  kubectl ballast plan -k prod --previous ../old/prod --offline --fail-on danger
 
   # Check the health of all clusters; plan the drain of a node
   kubectl ballast analyze -A

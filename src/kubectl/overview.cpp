@@ -17,6 +17,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
+#include "core/terminal_layout.hpp"
 #include "kubectl/comparison.hpp"
 #include "operators/cli/planner.hpp"
 #include "report/checks.hpp"
@@ -215,14 +216,14 @@ report::Document overview_document(const Options& options, const std::vector<Row
   return document;
 }
 
-std::string table_text(const std::vector<Row>& rows) {
+std::string table_text(const std::vector<Row>& rows, bool is_for_scripts) {
   if (rows.empty()) return "";
   std::vector<Words> lines{{"NAMESPACE", "CLUSTER", "VERDICT", "SUMMARY"}};
   for (const Row& row : rows) {
     lines.push_back({row.name_space.empty() ? "-" : visible(row.name_space), visible(row.cluster),
                      verdict_label(row), visible(row.summary)});
   }
-  return "\n" + aligned_columns(lines);
+  return "\n" + (is_for_scripts ? aligned_columns(lines) : fitted_columns(lines));
 }
 
 /// The plans that the table does not replace, each below a heading.
@@ -242,16 +243,18 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows) {
 std::string overview_text(const Options& options, const std::vector<Row>& rows) {
   const std::string headline = headline_of(options, rows);
   const Words notes = notes_on(options, rows);
-  std::string table =
-      headline + "\n" +
-      joined(notes, "", [](const std::string& note) { return visible(note) + "\n"; }) +
-      table_text(rows);
-  if (options.format == PlanFormat::Brief) return table;
+  const std::string head = headline + "\n" + joined(notes, "", [](const std::string& note) {
+                             return visible(note) + "\n";
+                           });
+  if (options.format == PlanFormat::Brief) return head + table_text(rows, true);
   std::string plans = options.format == PlanFormat::Json ? "" : plans_text(options, rows);
-  if (options.command == "drain" && !plans.empty())
-    plans +=
-        "\nCordon all nodes first. Run kubectl drain only when every cluster is ready for it.\n";
-  if (options.format == PlanFormat::Text) return table + plans;
+  const std::string advice = options.command != "drain" || plans.empty()
+                                 ? ""
+                                 : "\nCordon all nodes first. Run kubectl drain only when every "
+                                   "cluster is ready for it.\n";
+  if (options.format == PlanFormat::Text)
+    return fitted(head) + table_text(rows, false) + plans + fitted(advice);
+  plans += advice;
   const std::string text = cli::render_document(overview_document(options, rows),
                                                 {headline, join(notes, " "), {}}, options.format);
   return options.style.summary && options.format == PlanFormat::Markdown

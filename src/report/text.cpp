@@ -23,6 +23,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::report {
 
@@ -75,7 +76,9 @@ class TextPrinter {
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
     print_blocked();
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
-    print_lines("To start, run these commands", plan_.start_commands);
+    if (!plan_.start_commands.empty()) heading("To start, run these commands");
+    for (const std::string& command : plan_.start_commands)
+      line(2, Line{command, Ink::Plain, true});
     print_steps();
     print_lines("Before and after", change_lines(plan_));
     for (const Section& section : sections_of(plan_)) print_lines(section.title, section.lines);
@@ -84,9 +87,21 @@ class TextPrinter {
   }
 
  private:
+  struct Line {
+    std::string text;
+    Ink ink = Ink::Plain;
+    bool is_command = false;
+    bool is_change = false;  // of a field: never said once for several steps
+    friend bool operator==(const Line&, const Line&) = default;
+  };
+
+  void line(std::size_t indent, const Line& one) {
+    const std::string text = std::string(indent, ' ') + one_line(one.text);
+    const std::string lines = one.is_command ? text : fitted(text);
+    out_ += lines.substr(0, indent) + in_ink(lines.substr(indent), one.ink, options_.colour) + '\n';
+  }
   void line(std::size_t indent, std::string_view text, Ink ink = Ink::Plain) {
-    out_.append(indent, ' ');
-    out_ += in_ink(one_line(text), ink, options_.colour) + '\n';
+    line(indent, Line{std::string(text), ink});
   }
   void heading(std::string_view text) {
     out_ += '\n';
@@ -103,16 +118,10 @@ class TextPrinter {
       for (std::size_t i = range.first; i < range.last; ++i) print_step(plan_.steps[i]);
     }
   }
-  struct Line {
-    std::string text;
-    Ink ink = Ink::Plain;
-    bool is_change = false;  // of a field: never said once for several steps
-    friend bool operator==(const Line&, const Line&) = default;
-  };
 
   void print_step(const plan::Step& step) {
     print_head(step);
-    for (const Line& fact : lines_of(step)) line(6, fact.text, fact.ink);
+    for (const Line& fact : lines_of(step)) line(6, fact);
   }
   void print_head(const plan::Step& step) {
     plan::Subject subject = step.subject;
@@ -144,8 +153,10 @@ class TextPrinter {
       if (!fact.text.empty()) lines.back().is_change = fact.kind == FactKind::Change;
     }
     if (!options_.with_commands) return lines;
-    for (const plan::Command& command : step.commands)
+    for (const plan::Command& command : step.commands) {
       add(command_word(plan_.system, command.use), command.text);
+      if (!command.text.empty()) lines.back().is_command = true;
+    }
     return lines;
   }
 
@@ -164,9 +175,9 @@ class TextPrinter {
         const plan::Step& step = plan_.steps[i];
         print_head(step);
         for (const Line& fact : lines_of(step)) {
-          const Line open{with_open_names(fact.text, step), fact.ink};
+          const Line open{with_open_names(fact.text, step), fact.ink, fact.is_command};
           const bool is_common = contains(common, open);
-          if (!is_said || !is_common) line(6, fact.text, fact.ink);
+          if (!is_said || !is_common) line(6, fact);
         }
       }
     }
@@ -196,7 +207,7 @@ class TextPrinter {
         common, last > n ? fmt::format("steps {} to {}", n, last) : fmt::format("step {}", n));
     if (is_alone) return false;
     line(2, "each:");
-    for (const Line& fact : common) line(6, fact.text, fact.ink);
+    for (const Line& fact : common) line(6, fact);
     return true;
   }
   /// With open names, and without what is changed.
@@ -206,7 +217,8 @@ class TextPrinter {
       const plan::Step& step = plan_.steps[i];
       std::vector<Line> open;
       for (const Line& fact : lines_of(step)) {
-        if (!fact.is_change) open.push_back({with_open_names(fact.text, step), fact.ink});
+        if (!fact.is_change)
+          open.push_back({with_open_names(fact.text, step), fact.ink, fact.is_command});
       }
       if (i == chunk.first) {
         common = std::move(open);
@@ -222,7 +234,9 @@ class TextPrinter {
     heading("Blocked");
     for (const plan::Blocked& blocked : plan_.blocked) {
       line(2, blocked_text(blocked), Ink::Alarm);
-      for (const std::string& text : blocked_lines(blocked)) line(6, text);
+      if (!blocked.cycle.empty()) line(6, deadlock_text(blocked));
+      for (const RemarkLine& one : remedy_lines(blocked))
+        line(one.is_command ? 8 : 6, Line{one.text, Ink::Plain, one.is_command});
     }
   }
   void print_lines(std::string_view title, const std::vector<std::string>& lines) {
@@ -472,7 +486,7 @@ std::string document_to_brief(const Document& document, const DocumentPage& page
     text += fmt::format("{}: {} [{}]\n", severity_word(finding.severity), one_line(finding.text),
                         finding.code);
   }
-  return text;
+  return fitted(text);
 }
 
 }  // namespace ballast::report

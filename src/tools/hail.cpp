@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // hail: where new and evacuated instances go; Ganeti calls it as its allocator plugin.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 
 #include "ballast/core/file.hpp"
 #include "ballast/core/terminal_text.hpp"
+#include "ballast/core/wrap_width.hpp"
 #include "ballast/ganeti/backend/storage_overlay.hpp"
 #include "ballast/ganeti/cli/hail.hpp"
 #include "ballast/ganeti/driver/delivery.hpp"
@@ -82,8 +84,8 @@ Exit print_answer(const std::string& line, Output& output) {
 Exit finish(const ganeti::Snapshot& snapshot, const HailSettings& settings,
             const ganeti::AllocatorAnswer& answer, Output& output) {
   if (settings.output.node_fields) {
-    output.note(node_listing(snapshot.cluster, answer.state, answer.nodes,
-                             *settings.output.node_fields, "Final cluster status:"));
+    output.listing(node_listing(snapshot.cluster, answer.state, answer.nodes,
+                                *settings.output.node_fields, "Final cluster status:"));
   }
   if (!settings.output.save_file) return ballast::cli::kDone;
   const std::string path = *settings.output.save_file + ".post-ialloc";
@@ -95,12 +97,13 @@ Exit finish(const ganeti::Snapshot& snapshot, const HailSettings& settings,
 void tell_input(const ganeti::Snapshot& snapshot, const ganeti::Request& request, int verbosity,
                 Output& output) {
   if (verbosity <= 1) return;
-  output.note(fmt::format("Received request: {}\n", shown_of(request, snapshot.cluster.symbols)));
+  output.listing(
+      fmt::format("Received request: {}\n", shown_of(request, snapshot.cluster.symbols)));
   if (verbosity > 2) {
     const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
     const std::int64_t now = std::chrono::duration_cast<std::chrono::seconds>(since_1970).count();
-    output.note(fmt::format("Received cluster data: {}\n",
-                            shown_cluster_data(snapshot.cluster, snapshot.state, now)));
+    output.listing(fmt::format("Received cluster data: {}\n",
+                               shown_cluster_data(snapshot.cluster, snapshot.state, now)));
   }
   if (ganeti::is_dedicated(snapshot.cluster, request))
     output.note("Allocation on a dedicated cluster; using lost-allocations metrics.\n");
@@ -115,8 +118,12 @@ OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& re
   const auto all =
       ganeti::explain_request(snapshot.cluster, snapshot.state, request, options, is_whole);
   if (settings.tool.explain) output.note(strange_names_text(snapshot.cluster, request, options));
-  if (settings.tool.explain || settings.output.verbosity > 1)
+  if (settings.tool.explain || settings.output.verbosity > 1) {
+    // The table goes to standard error, while the response is often redirected.
+    set_wrap_width(STDERR_FILENO);
     output.note(request_explanation(snapshot.cluster, all, settings.tool.explain));
+    set_wrap_width(settings.output.output_file ? -1 : STDOUT_FILENO);
+  }
   if (wish.explanation_file) {
     report::Document document = request_document(snapshot, all);
     document.options = with_recorded(shaping_options(settings), hail_table, settings);
@@ -152,8 +159,9 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
             Output& output) {
   tell_input(snapshot, request, settings.output.verbosity, output);
   if (settings.output.node_fields) {
-    output.note(node_listing(snapshot.cluster, snapshot.state, whole_part(snapshot.cluster).nodes,
-                             *settings.output.node_fields, "Initial cluster status:"));
+    output.listing(node_listing(snapshot.cluster, snapshot.state,
+                                whole_part(snapshot.cluster).nodes, *settings.output.node_fields,
+                                "Initial cluster status:"));
   }
   if (settings.output.save_file) {
     const auto saved =

@@ -10,6 +10,7 @@
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/plan/estimate.hpp"
 
+#include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
@@ -75,11 +76,11 @@ OrExit<void> print_listings(const ganeti::Cluster& cluster, const ganeti::State&
     if (!table)
       return tl::unexpected(
           output.fail(foreign_secondary_line(cluster, table.error(), part, output)));
-    output.note(*table);
+    output.listing(*table);
   }
   if (settings.node_fields) {
-    output.note(node_listing(cluster, state, part.nodes, *settings.node_fields,
-                             fmt::format("{} cluster status:", when)));
+    output.listing(node_listing(cluster, state, part.nodes, *settings.node_fields,
+                                fmt::format("{} cluster status:", when)));
   }
   return {};
 }
@@ -90,7 +91,7 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
                         const HbalSettings& settings, Output& output) {
   const OutputSettings& how = settings.output;
   if (!found.is_said) {
-    output.say(found.heading);
+    output.say(fitted(found.heading));
     for (const std::string& line : report.step_lines()) {
       output.say(line);
       output.flush();
@@ -100,9 +101,9 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
     return tl::unexpected(
         output.fail(missing_secondary_line(snapshot.cluster, report.result().state, part)));
   }
-  output.say((found.is_settled ? std::string() : report.summary()) + found.remark);
-  output.say(
-      breach_lines("Rules that remain broken:\n", snapshot.cluster, report.result().state, part));
+  output.say((found.is_settled ? std::string() : report.summary()) + fitted(found.remark));
+  output.say(fitted(
+      breach_lines("Rules that remain broken:\n", snapshot.cluster, report.result().state, part)));
   if (how.commands_file) {
     if (auto printed = report.print_commands(*how.commands_file, output); !printed) return printed;
   }
@@ -140,7 +141,7 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
                    const HbalSettings& settings, const SearchWish& wish, Output& output) {
   const ganeti::Cluster& cluster = snapshot.cluster;
   const std::string broken =
-      breach_lines("Rules that are broken:\n", cluster, snapshot.state, part);
+      fitted(breach_lines("Rules that are broken:\n", cluster, snapshot.state, part));
   if (has_preamble(settings)) {
     output.say(fmt::format("Group size {} nodes, {} instances\nSelected node group: {}\n",
                            part.nodes.size(), part.instances.size(), cluster[part.group].name));

@@ -13,6 +13,7 @@
 #include "ballast/ganeti/cli/what_if.hpp"
 #include "ballast/ganeti/driver/delivery.hpp"
 #include "ballast/ganeti/driver/load.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
@@ -84,7 +85,7 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
     std::vector<Finding> findings =
         examine({snapshot.cluster, snapshot.state, run.parts(), settings.balance, plan});
     ganeti::cli::add_source_findings(snapshot, settings.source, findings);
-    output.say(ganeti::cli::doctor_text(findings));
+    output.say(fitted(ganeti::cli::doctor_text(findings)));
     answer.document.findings = findings;
     answer.page.no_findings = "No problems found.";
   }
@@ -104,7 +105,7 @@ const std::string* whole_question(const std::vector<std::string>& losses) {
 /// Prints the text of a what-if. Its first `lines` become the headline of the other formats.
 void say_what_if(const std::string& text, std::size_t lines, const HcheckSettings& settings,
                  Answer& answer, Output& output) {
-  output.say(text);
+  output.say(fitted(text));
   if (settings.tool.doctor) return;
   std::vector<std::string_view> head = split(text, '\n');
   head.resize(lines);
@@ -131,7 +132,7 @@ Exit answer_spare(const std::string& question, const Snapshot& snapshot,
   if (count || snapshot.cluster.groups.size() == 1) {
     say_what_if(spare.text, count ? 1 : 2, settings, answer, output);
   } else {
-    output.say(spare.text);
+    output.say(fitted(spare.text));
   }
   return spare.is_short ? ballast::cli::kFailed : ballast::cli::kDone;
 }

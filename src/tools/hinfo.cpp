@@ -80,11 +80,11 @@ void say_lists(const Snapshot& snapshot, const Part& whole, const Settings& sett
                Output& output) {
   if (settings.output.print_instances) {
     const auto table = ganeti::cli::instance_table(snapshot.cluster, snapshot.state, whole);
-    output.note("\nInstances instance map:\n" + table.value_or(""));
+    output.listing("\nInstances instance map:\n" + table.value_or(""));
   }
   if (settings.output.node_fields) {
-    output.note(ganeti::cli::node_listing(snapshot.cluster, snapshot.state, whole.nodes,
-                                          *settings.output.node_fields, "Cluster status:"));
+    output.listing(ganeti::cli::node_listing(snapshot.cluster, snapshot.state, whole.nodes,
+                                             *settings.output.node_fields, "Cluster status:"));
   }
 }
 

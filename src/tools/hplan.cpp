@@ -13,7 +13,9 @@
 #include "ballast/report/formats.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/wrap_width.hpp"
 #include "ballast/report/summary.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "report/check_output.hpp"
 #include "tools/hplan_diff.hpp"
@@ -140,7 +142,7 @@ class Run {
   int against_snapshot(const std::string& command, const plan::Plan& plan) {
     if (plan.system != plan::System::Ganeti) return against_operator(command, plan);
     if (!has_snapshot()) {
-      return failure({command + " needs a snapshot: --snapshot FILE, -L, -m or -I", {}});
+      return failure({command + " needs a snapshot: -t FILE, -L, -m or -I", {}});
     }
     // Undo returns instances to the nodes that the plan's -O or rules took them from.
     const auto load =
@@ -273,7 +275,7 @@ class Run {
     if (wishes_.output.is_json()) return recheck.json();
     if (wishes_.output.format == cli::PlanFormat::Text ||
         wishes_.output.format == cli::PlanFormat::Brief)
-      return recheck.text();
+      return fitted(recheck.text());
     report::DocumentPage page{recheck.headline(), "Every step is valid.", {}};
     page.nodes.before = plan.before;
     page.nodes.after = plan.after;
@@ -314,6 +316,7 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   const auto options = options_of(wishes);
   const cli::Opening opening = cli::open_command_line(usage(), options, invocation.words, streams);
   if (opening.status) return *opening.status;
+  if (wishes.output.file) set_wrap_width(-1);
   const auto& words = opening.arguments;
   if (words.empty())
     return wrong_usage(wishes, "missing command (show, check, resume, undo, after or diff)",

@@ -9,6 +9,7 @@
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/formats.hpp"
 
+#include "core/terminal_layout.hpp"
 #include "tools/hplan_states.hpp"
 
 #include <fmt/format.h>
@@ -63,7 +64,7 @@ class Differ {
                                     const plan::Plan& second) const {
     if (wish_.is_json()) return report::diff_to_json(diff, first, second);
     if (wish_.format == cli::PlanFormat::Text || wish_.format == cli::PlanFormat::Brief)
-      return report::diff_to_text(diff, first, second);
+      return fitted(report::diff_to_text(diff, first, second));
     report::DocumentPage page{report::diff_summary(diff), "", {}};
     page.nodes.before = first.before;
     page.nodes.after = second.before;

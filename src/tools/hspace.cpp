@@ -43,8 +43,8 @@ void note_opening(const ganeti::Snapshot& snapshot, const HspaceSettings& settin
         fmt::format("Note: Stripping common suffix of '{}' from names\n", cluster.common_suffix));
   }
   if (settings.output.node_fields) {
-    output.note(node_listing(cluster, snapshot.state, nodes, *settings.output.node_fields,
-                             "Initial cluster status:"));
+    output.listing(node_listing(cluster, snapshot.state, nodes, *settings.output.node_fields,
+                                "Initial cluster status:"));
   }
   if (verbosity > 2) {
     const ganeti::ScoreDetail score = score_detail(cluster, snapshot.state, nodes);

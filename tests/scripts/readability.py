@@ -17,7 +17,7 @@ import termios
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OFFICE, TIERS = ROOT / "data/ganeti/office.data", ROOT / "data/ganeti/two-tiers.data"
-DENSITY = ROOT / "data/fdb/density"
+DENSITY, LEDGER = ROOT / "data/fdb/density", ROOT / "data/tidb/ledger"
 FDB = ["--current", DENSITY / "cluster.yaml", "--kube", DENSITY / "pods.json", "--status", DENSITY / "status.json"]
 TIDB = ["--current", ROOT / "data/tidb/shop/cluster.yaml"]
 BRIEF = ["--format", "brief"]
@@ -48,6 +48,35 @@ EXPLANATIONS = [
     (["hcheck", "-t", TIERS, "--what-if", "each"], "4 of 6 nodes can fail"),
 ]
 HELPS = ["hail", "hbal", "hcheck", "hfdb", "hinfo", "hplan", "hroller", "hscan", "hspace", "hsqueeze", "htidb", "kubectl-ballast"]
+PLAN = [ROOT / "data/plans/moves.json", "-t", ROOT / "data/plans/moves.data"]
+OFFLINE = ["kubectl-ballast", "plan", "--offline", "-A", "-f", DENSITY / "cluster.yaml", "--previous", ROOT / "data/tidb/shop/cluster.yaml"]
+REPORTS = [
+    ["hcheck", "-t", OFFICE, "-q", "--doctor"],
+    ["hcheck", "-t", OFFICE, "--doctor", *BRIEF],
+    ["hcheck", "-t", OFFICE, "--what-if", "each"],
+    ["hcheck", "-t", OFFICE, "--what-if", "node=hv01"],
+    ["hbal", "-t", TIERS, "--explain", "db-orders"],
+    ["hspace", "-t", TIERS, "--explain"],
+    ["hplan", "check", *PLAN],
+    ["hplan", "show", "no-such-plan-with-a-long-name-in-the-current-directory"],
+    ["hfdb", "spread", *FDB, "--domains", "2"],
+    ["hfdb", "groups", *FDB],
+    ["hfdb", "plan", *FDB, "--set", "storageServersPerPod=0x"],
+    ["htidb", "show", "--current", LEDGER / "cluster.yaml", "--kube", LEDGER / "pods.yaml", "--pd", LEDGER / "pd.json"],
+    OFFLINE,
+]
+VERBATIM = [
+    ["hbal", "-t", OFFICE, "-p", "-C"],
+    ["hcheck", "-t", OFFICE, "--doctor", "--format", "markdown"],
+    ["hplan", "check", *PLAN, "--json"],
+    ["hfdb", "groups", *FDB, "--format", "html"],
+    [*OFFLINE, "-o", "brief"],
+    [*OFFLINE, "-o", "markdown"],
+]
+
+
+def words_of(text):
+    return set(re.findall(r"\w+", text))
 
 
 class Checks:
@@ -64,7 +93,7 @@ class Checks:
         master, slave = pty.openpty()
         termios.tcsetwinsize(slave, (24, columns))
         data = b""
-        with subprocess.Popen([self.bin / tool, *words], stdout=slave, env=ENVIRONMENT | {"NO_COLOR": "1"}):
+        with subprocess.Popen([self.bin / tool, *words], stdout=slave, stderr=slave, env=ENVIRONMENT | {"NO_COLOR": "1"}):
             os.close(slave)
             with contextlib.suppress(OSError):  # Linux reports the end of a terminal as an error.
                 while chunk := os.read(master, 4096):
@@ -116,13 +145,34 @@ class Checks:
     def terminals(self, folder):
         plan = ["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"]
         for command in [plan, *([tool, "--help"] for tool in HELPS)]:
-            # Examples stay on one line, so that they can be pasted.
-            text = self.on_terminal(80, *command).partition("\nExamples:")[0]
+            text = self.on_terminal(80, *command)
             self.expect(0 < max(map(len, text.splitlines()), default=0) <= 80, f"{command[0]} does not fit 80 columns", text)
         piped = self.output(*plan)
         self.expect(self.on_terminal(200, *plan) == piped, f"a wide terminal does not get {COLUMNS} columns", piped)
         self.on_terminal(60, *plan, "--output", folder / "plan.txt")
         self.expect((folder / "plan.txt").read_text() == piped, "the terminal's width applies to --output", piped)
+
+    def reports(self):
+        for command in REPORTS:
+            piped = subprocess.run([self.bin / command[0], *command[1:]], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                                   env=ENVIRONMENT, check=False).stdout
+            self.expect(max(map(len, piped.splitlines())) > 80, f"{command} has nothing to wrap", piped)
+            for columns in (80, 64):
+                text = self.on_terminal(columns, *command)
+                self.expect(max(map(len, text.splitlines())) <= columns, f"{command} does not fit {columns} columns", text)
+                # A table may leave out the header of a column that is empty. No other word may be lost or broken.
+                lost = words_of(piped) - words_of(text)
+                self.expect(all(word.isupper() or word == "hosts" for word in lost), f"{command} loses {lost} at {columns} columns", text)
+
+    def verbatim(self):
+        """A wrapped command would run in parts if it were pasted. Scripts read the other outputs, also through ssh -t."""
+        command = ["htidb", "plan", *TIDB, "--set", "tikv.replicas=5", "--set", "version=v8.5.2", "-v"]
+        lines = [line for line in self.output(*command).splitlines() if "pd-ctl -u" in line]
+        text = self.on_terminal(64, *command)
+        self.expect(lines and set(lines) <= set(text.splitlines()), "a command is wrapped", text)
+        for command in VERBATIM:
+            text = self.on_terminal(64, *command)
+            self.expect(max(map(len, text.splitlines())) > 64 and text == self.on_terminal(500, *command), f"{command} depends on the width", text)
 
     def helps(self):
         for tool in HELPS:
@@ -142,6 +192,8 @@ def main():
         checks.terminals(pathlib.Path(scratch))
     checks.verdicts()
     checks.conclusions()
+    checks.reports()
+    checks.verbatim()
     checks.helps()
     print("\n\n".join(checks.problems) or "All plans, explanations and help texts start as they should.")
     return 1 if checks.problems else 0

@@ -35,7 +35,10 @@ class Streams {
       : out_descriptor_(out_descriptor), err_descriptor_(err_descriptor) {}
 
   void out(std::string_view text);
-  void err(std::string_view text);  ///< unbuffered; does not flush standard output first
+  /// Unbuffered; does not flush standard output first. On a terminal, long lines are wrapped.
+  void err(std::string_view text);
+  /// The same without wrapping, for tables and for the output of other programs.
+  void err_verbatim(std::string_view text);
   void flush();
   /// Does a person read standard error?
   [[nodiscard]] bool is_err_a_terminal() const;

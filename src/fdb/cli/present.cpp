@@ -16,6 +16,7 @@
 #include "ballast/fdb/simulation/simulate.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
+#include "core/terminal_layout.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/simulation/replication.hpp"
 #include "operators/cli/planner.hpp"
@@ -60,8 +61,8 @@ report::Document with_remarks(report::Document document, const Cluster& snapshot
 
 constexpr std::string_view kSpreadProposal =
     "Proposal: operator 2.33 has no logical fault domains, and no field of its CRD assigns a "
-    "process\n"
-    "group to a domain. This report shows what an operator with faultDomain.distribution would do.";
+    "process group to a domain. This report shows what an operator with faultDomain.distribution "
+    "would do.";
 
 /// How the operator gets there, in a line.
 std::string operator_text(const Simulation& simulation) {
@@ -138,9 +139,8 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
     document.summary.set("operator_steps", simulation.steps.size()).set("is_blocked", is_blocked);
     streams.out(report::document_to_json(document));
   } else {
-    streams.out(std::string(kSpreadProposal) + "\n\n");
-    streams.out(spread_to_text(spread, loaded.snapshot));
-    streams.out(operator_text(simulation));
+    streams.out(fitted(std::string(kSpreadProposal) + "\n\n" +
+                       spread_to_text(spread, loaded.snapshot) + operator_text(simulation)));
   }
   if (is_blocked) return cli::kBlocked;
   return settings.detailed_exit_code && !simulation.steps.empty() ? cli::kHasChanges : cli::kDone;
@@ -329,12 +329,15 @@ Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
   }
   const FixedAddresses fixed = fix_addresses(loaded.snapshot);
   const std::string obstacle = repair_obstacle(loaded.snapshot, fixed);
-  streams.out(
-      settings.format == Format::Shell
-          ? fixed_addresses_to_shell(fixed, obstacle)
-          : render_answer(settings,
-                          with_remarks(fixed_addresses_document(fixed, obstacle), loaded.snapshot),
-                          fixed_addresses_to_text(fixed, obstacle)));
+  if (settings.format == Format::Shell) {
+    streams.out(fixed_addresses_to_shell(fixed, obstacle));
+  } else if (settings.format == Format::Text) {
+    streams.out(fixed_addresses_to_text(fixed, obstacle));  // Its commands must not be wrapped.
+  } else {
+    streams.out(render_answer(
+        settings, with_remarks(fixed_addresses_document(fixed, obstacle), loaded.snapshot),
+        "current  " + fixed.before));
+  }
   if (!obstacle.empty()) return cli::kBlocked;
   return settings.detailed_exit_code && fixed.changes() ? cli::kHasChanges : cli::kDone;
 }

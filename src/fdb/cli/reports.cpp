@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
+#include "core/terminal_layout.hpp"
 #include "fdb/cli/present.hpp"
 
 namespace ballast::fdb {
@@ -97,7 +98,7 @@ std::string class_table(const Analysis& analysis) {
                          {"zones", Align::Right},
                          {"stored", Align::Right}},
                         rows};
-  return table.render(" ");
+  return fitted_table(table, " ");
 }
 
 }  // namespace
@@ -209,7 +210,7 @@ std::string drain_to_text(const Drain& drain) {
                          {"excluded", Align::Left},
                          {"removed", Align::Left}},
                         rows};
-  return without_trailing_blanks(table.render(" "));
+  return without_trailing_blanks(fitted_table(table, " "));
 }
 
 std::vector<plan::CodedText> drain_notes(const Drain& drain) {
@@ -264,9 +265,10 @@ std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::stri
   text += "\ncoordinators\n";
   for (const FixedCoordinator& row : fixed.coordinators)
     text += "  " + coordinator_text(row) + "\n";
+  text = fitted(text);
   int number = 0;
   for (const plan::Remedy& step : fixed.steps) {
-    text += fmt::format("\n{}. {}\n", ++number, step.text);
+    text += fitted(fmt::format("\n{}. {}\n", ++number, step.text));
     for (std::size_t i = 0; i < step.commands.size() && i < kCommandsTold; ++i)
       text += "   " + step.commands[i] + "\n";
     if (step.commands.size() > kCommandsTold) {
@@ -348,7 +350,7 @@ std::string table_text(const GroupTable& table) {
   std::vector<Cells> lines{{"ID", "CLASS", "DOMAIN", "ADDRESSES", "PROCESSES", "STORED", "MARKED",
                             "EXCLUDED", "CONDITIONS", "FLAGS"}};
   append_all(lines, mapped(table.rows, cells_of));
-  return aligned_columns(lines);
+  return fitted_columns(lines);
 }
 
 }  // namespace

@@ -188,7 +188,7 @@ cli::Usage usage() {
        "  # Plan the change to an edited manifest, and print every step.",
        "  hfdb plan --current cluster.yaml --desired new.yaml -v",
        "  # Plan the drain of a Kubernetes node.",
-       "  hfdb drain --current cluster.yaml --kube pods.json --status status.json --node node-2"},
+       "  hfdb drain --current fdb.yaml --kube pods.json --status status.json --node n2"},
       {{"plan", "predict the operator's steps, with their reasons and waits"},
        {"groups", "list the process groups, their pods and their conditions"},
        {"analyze", "summarize the health of the cluster"},

@@ -12,6 +12,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/fdb/cli/reports.hpp"
 #include "ballast/kube/object.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -222,7 +223,7 @@ class ClassBlock {
       cells.front().insert(0, "  ");
       if (!changes()) cells.erase(cells.begin() + 1);
     }
-    out_ += without_trailing_blanks(aligned_columns(lines));
+    out_ += without_trailing_blanks(fitted_columns(lines));
   }
 
   /// One line for victims of the same domain and reason that follow each other; returns the

@@ -18,6 +18,7 @@
 #include "ballast/ganeti/model/fingerprint.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -304,7 +305,7 @@ std::string explanation_table(const Cluster& cluster, const Instance& wanted,
                           one.refusal->node.is_none() ? "" : cluster[one.refusal->node].name,
                           verdict_text(cluster, wanted, one)});
   }
-  return table.render();
+  return fitted_table(table, "");
 }
 
 namespace {

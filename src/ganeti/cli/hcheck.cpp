@@ -17,6 +17,7 @@
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/repair/repair.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 
 namespace ballast::ganeti::cli {
@@ -156,7 +157,7 @@ void HealthRun::say_groups(std::span<const GroupHealth> groups, Stage stage, Out
   output.say(group_blocks(snapshot_.cluster, groups, stage));
   if (with_cluster) output.say(cluster_block(groups, needs_rebalancing_, stage));
   for (const std::string& rule : broken(stage))
-    output.say(fmt::format("    Broken rule: {}\n", rule));
+    output.say(fitted(fmt::format("    Broken rule: {}\n", rule)));
 }
 
 int HealthRun::fail_as_incomplete(Output& output) const {

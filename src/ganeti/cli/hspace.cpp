@@ -13,6 +13,7 @@
 #include "ballast/ganeti/driver/load.hpp"
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 
 namespace ballast::ganeti::cli {
@@ -141,14 +142,14 @@ class CapacityPresentation::Impl {
   }
 
   OrExit<void> tell_more() {
-    if (found_.thorough && !is_for_machines()) output_.say(thorough_text(found_));
+    if (found_.thorough && !is_for_machines()) output_.say(fitted(thorough_text(found_)));
     if (!settings_.tool.explain) return {};
     for (const CapacityAnswer& answer : found_.answers) {
       auto nodes = planner_.why_full(answer.run);
       if (!nodes) return fail(nodes.error());
       found_.why.push_back(
           {answer.kind, answer.run.last_size, answer.run.is_suppressed, std::move(*nodes)});
-      if (!is_for_machines()) output_.say(why_text(found_, found_.why.back()));
+      if (!is_for_machines()) output_.say(fitted(why_text(found_, found_.why.back())));
     }
     return {};
   }
@@ -214,9 +215,9 @@ class CapacityPresentation::Impl {
     const OutputSettings& wishes = settings_.output;
     output_.say(is_for_machines() ? keys_.size(answer.kind, answer.size)
                                   : text_.size(answer.kind, answer.size));
-    if (wishes.verbosity > 1) output_.note(text_.map(answer));
+    if (wishes.verbosity > 1) output_.listing(text_.map(answer));
     if (wishes.node_fields) {
-      output_.note(node_listing(
+      output_.listing(node_listing(
           filled.cluster, filled.state, whole_part(filled.cluster).nodes, *wishes.node_fields,
           is_tiered ? "Tiered allocation status:" : "Standard allocation status:"));
     }

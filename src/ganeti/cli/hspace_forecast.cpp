@@ -20,6 +20,7 @@
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/cli/hspace.hpp"
 #include "ganeti/driver/options.hpp"
 
@@ -262,7 +263,7 @@ std::string Forecast::text() const {
   const auto first = static_cast<std::int64_t>(std::floor(first_day_));
   std::string text = fmt::format("Forecast from {} to {}, {} days:\n", date_text(first),
                                  date_text(last), fixed(day_ - first_day_, 1)) +
-                     without_trailing_blanks(table.render("  "));
+                     without_trailing_blanks(fitted_table(table, "  "));
   if (all_.begin() != all_.end() && all_.begin()->second.used.size() < 3) {
     text +=
         "The uncertainty (?) is the 95 % interval of the growth. It needs at least three "
@@ -329,7 +330,7 @@ Exit tell_forecast(const std::vector<std::string>& files, const HspaceSettings& 
   for (const Dated& one : *dated) {
     if (const auto added = forecast.add(one, &one == &dated->back()); !added) return added.error();
   }
-  output.say(forecast.text());
+  output.say(fitted(forecast.text()));
   const report::Document document = forecast.document(dated->size());
   const auto page = [&] {
     report::DocumentPage told;

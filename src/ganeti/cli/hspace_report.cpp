@@ -10,6 +10,7 @@
 #include "ballast/ganeti/cli/hspace.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -506,7 +507,7 @@ std::string unit_capacity_table(const CapacityFindings& findings) {
     table.rows.push_back(std::move(cells));
   }
   return "Storage units, and how many instances of the standard size fit in each:\n" +
-         table.render("  ");
+         fitted_table(table, "  ");
 }
 
 std::string capacity_headline(const CapacityFindings& findings) {

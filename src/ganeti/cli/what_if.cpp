@@ -19,6 +19,7 @@
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -172,7 +173,7 @@ std::string instance_rows(const Cluster& cluster, const State& state, const What
     table.rows.push_back({cluster[affected.instance].alias, nodes_text(cluster, affected.before),
                           alias_of(cluster, now), verdict_text(cluster, state, affected)});
   }
-  return table.render("  ");
+  return fitted_table(table, "  ");
 }
 
 std::string survivors_text(const Cluster& cluster, const WhatIf& answer) {
@@ -191,7 +192,7 @@ std::string survivors_text(const Cluster& cluster, const WhatIf& answer) {
                           std::to_string(one.left_mib), fixed(one.vcpu_ratio, 2),
                           fixed(one.vcpu_limit, 2), strain_text(one)});
   }
-  return table.render("  ");
+  return fitted_table(table, "  ");
 }
 
 }  // namespace

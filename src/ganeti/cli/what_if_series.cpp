@@ -17,6 +17,7 @@
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/move_trials.hpp"
 #include "ballast/ganeti/model/tier_route.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/cli/what_if.hpp"
 #include "ganeti/driver/options.hpp"
 
@@ -93,7 +94,7 @@ EachGone what_if_each(report::Document& document, const Cluster& cluster, const 
   result.is_anything_down = harmless < all.size();
   result.text = fmt::format(
       "Single node failures: {} of {} can fail while every instance keeps running.\n{}", harmless,
-      counted(all.size(), "node"), without_trailing_blanks(table.render("  ")));
+      counted(all.size(), "node"), without_trailing_blanks(fitted_table(table, "  ")));
   Value summary = Value::map();
   summary.set("nodes", all.size()).set("harmless", harmless);
   document.summary.set("what_if_each", std::move(summary));
@@ -216,7 +217,7 @@ SpareNodes what_if_leave(report::Document& document, const Cluster& cluster, con
                             found, count);
   if (found > 0) {
     const Node& first = cluster[leaving.nodes.front().node];
-    result.text += without_trailing_blanks(table.render("  ")) +
+    result.text += without_trailing_blanks(fitted_table(table, "  ")) +
                    fmt::format("To drain the first one{}: hbal -G {} -O {} -E\n",
                                cluster.rules.empty() ? "" : ", with the same rules",
                                shell_operand(cluster[first.group].name), shell_operand(first.name));
@@ -243,7 +244,7 @@ std::int64_t seconds_for(std::int64_t mib, double rate_mib) {
 std::string tier_move_lines(const Cluster& cluster, const TierMove& move,
                             std::optional<double> rate_mib) {
   const std::string& name = cluster[move.instance].name;
-  if (!move.why.empty()) return fmt::format("  {} stays: {}\n", name, move.why);
+  if (!move.why.empty()) return fitted(fmt::format("  {} stays: {}\n", name, move.why));
   const auto [local, mirror] = move.cost;
   const std::int64_t down = copied_while_down(move.cost, move.before, move.after);
   const bool is_running = cluster[move.instance].is_running();
@@ -251,7 +252,7 @@ std::string tier_move_lines(const Cluster& cluster, const TierMove& move,
   text +=
       is_running ? fmt::format(", {} MiB of it during downtime", down) : "; it is already stopped";
   if (rate_mib && is_running) text += fmt::format(" (at least {} s)", seconds_for(down, *rate_mib));
-  text += "\n";
+  text = fitted(text + "\n");
   for (const std::string& command : move.commands) text += "    " + command + "\n";
   return text;
 }
@@ -299,7 +300,7 @@ Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
   if (output.is_text()) {
     for (const plan::Warning& warning :
          tier_warnings(snapshot.cluster, snapshot.state, *wish, moves))
-      output.say("Warning: " + warning.text + "\n");
+      output.say(fitted("Warning: " + warning.text + "\n"));
   }
   const Exit delivered = deliver_plan(
       snapshot, whole_part(snapshot.cluster), settings, false,

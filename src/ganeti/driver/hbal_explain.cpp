@@ -22,6 +22,7 @@
 #include "ballast/report/document.hpp"
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/formats.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -75,8 +76,8 @@ report::Document started_document(const Snapshot& snapshot, const HbalSettings& 
 OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
                        const std::string& kind, const std::string& name, const std::string& text,
                        const std::vector<InstanceAtPlace>& all, Output& output) {
-  output.say(text);
-  if (settings.output.format == ballast::cli::PlanFormat::Brief) output.document(text);
+  output.say(fitted(text));
+  if (settings.output.format == ballast::cli::PlanFormat::Brief) output.document(fitted(text));
   report::Document document = started_document(snapshot, settings);
   document.summary.set(kind, name).set("instances", all.size());
   document.tables.push_back(
@@ -190,12 +191,13 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   Explanation explanation =
       explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
   if (!output.json()) add_fate(snapshot, part, settings.balance, explanation);
-  output.say(settings.output.verbosity > 1 ? explanation_text(snapshot.cluster, explanation)
-                                           : explanation_summary(snapshot.cluster, explanation));
+  output.say(fitted(settings.output.verbosity > 1
+                        ? explanation_text(snapshot.cluster, explanation)
+                        : explanation_summary(snapshot.cluster, explanation)));
   OutputSettings how = settings.output;
   if (output.json() || how.format == ballast::cli::PlanFormat::Brief) {
     output.document(output.json() ? document(snapshot.cluster, explanation)
-                                  : explanation_summary(snapshot.cluster, explanation));
+                                  : fitted(explanation_summary(snapshot.cluster, explanation)));
     how.format = ballast::cli::PlanFormat::Text;
   }
   return deliver_document(

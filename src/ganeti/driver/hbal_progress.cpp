@@ -65,7 +65,7 @@ Progress::Progress(Output& output, std::size_t most_steps)
       next_second_(kSilentSeconds) {}
 
 Progress::~Progress() {
-  if (!line_.empty()) output_.note(kWipeLine);
+  if (!line_.empty()) output_.listing(kWipeLine);
 }
 
 double Progress::seconds() const {
@@ -80,14 +80,14 @@ bool Progress::is_due() {
 
 void Progress::show(std::string line) {
   line_ = std::move(line);
-  output_.note(fmt::format("{}{}", kWipeLine, line_));
+  output_.listing(fmt::format("{}{}", kWipeLine, line_));
 }
 
 void Progress::say(std::string_view text) {
-  if (!line_.empty()) output_.note(kWipeLine);
+  if (!line_.empty()) output_.listing(kWipeLine);
   output_.say(text);
   output_.flush();
-  if (!line_.empty()) output_.note(line_);
+  if (!line_.empty()) output_.listing(line_);
 }
 
 void Progress::step(double score) {

@@ -32,6 +32,8 @@ void Output::say(std::string_view text) {
 
 void Output::note(std::string_view text) { streams_.err(text); }
 
+void Output::listing(std::string_view text) { streams_.err_verbatim(text); }
+
 void Output::hint(std::string_view text) {
   if (!is_text() || streams_.is_err_a_terminal()) note(fmt::format("{}: {}\n", role_, text));
 }
@@ -106,7 +108,7 @@ constexpr auto kHelpExamples = std::to_array<HelpExample>({
      "hail -t cluster.data request.json"},
     {"Count how many more instances fit, and show what limits them", "hspace -L --explain"},
     {"Size a new cluster of four nodes",
-     "hspace --simulate=p,4,100g,16g,8 --disk-template=drbd --standard-alloc=10g,1g,1"},
+     "hspace --simulate=p,4,100g,16g,8 --standard-alloc=10g,1g,1"},
     {"Estimate when the cluster will be full",
      "hspace --forecast cluster-2026-10-01.data cluster-2026-11-01.data"},
     {"List the problems of the local cluster, with advice", "hcheck -L -q --doctor"},

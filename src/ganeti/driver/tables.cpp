@@ -14,6 +14,7 @@
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/move.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "core/terminal_layout.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -445,7 +446,7 @@ std::string unit_table(const Cluster& cluster, const State& state, std::span<con
                           std::to_string(unit.largest_free_mib), fixed(unit.deviation, 8)});
     if (after != nullptr) table.rows.back().push_back(fixed(deviation_of(later, unit.unit), 8));
   }
-  return "Storage units:\n" + table.render("  ");
+  return "Storage units:\n" + fitted_table(table, "  ");
 }
 
 namespace {

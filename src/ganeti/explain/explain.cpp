@@ -21,6 +21,7 @@
 #include "ballast/ganeti/planning/move_step.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/plan/ganeti_metrics.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/drain.hpp"
 #include "ganeti/explain/request_moves.hpp"
@@ -338,7 +339,8 @@ std::string explanation_text(const Cluster& cluster, const Explanation& explanat
                           place_aliases(cluster, move.after), std::to_string(move.copied_mib),
                           score_text(move.score), candidate_verdict(explanation, i)});
   }
-  return text + without_trailing_blanks(table.render(" ")) + other_rules_text(cluster, explanation);
+  return text + without_trailing_blanks(fitted_table(table, " ")) +
+         other_rules_text(cluster, explanation);
 }
 
 Value explanation_value(const Cluster& cluster, const Explanation& explanation) {

@@ -26,6 +26,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
 #include "core/portable.hpp"
+#include "core/terminal_layout.hpp"
 #include "report/checks.hpp"
 #include "report/text.hpp"
 
@@ -229,9 +230,10 @@ std::string rendered(const CommonSettings& settings, const plan::Plan& plan, con
   const cli::PlanStyle style{settings.colour.value_or(!is_file && cli::is_colour_wanted()),
                              settings.verbosity > 0, settings.summary};
   if (settings.format != PlanFormat::Text) return cli::display_plan(plan, settings.format, style);
-  const std::string opening = own.opening.empty() ? "" : "\n" + own.opening;
-  return (style.verbose ? report::full_text_with(plan, {style.colour}, own.below_headline + opening)
-                        : report::summary_with(plan, style.colour, opening)) +
+  const std::string opening = own.opening.empty() ? "" : "\n" + fitted(own.opening);
+  return (style.verbose
+              ? report::full_text_with(plan, {style.colour}, fitted(own.below_headline) + opening)
+              : report::summary_with(plan, style.colour, opening)) +
          own.ending;
 }
 
@@ -289,7 +291,7 @@ int refuse_broken(const Program& program, const CommonSettings& settings,
 
 std::string render_answer(const CommonSettings& settings, const report::Document& document,
                           std::string text) {
-  if (settings.format == PlanFormat::Text) return text;
+  if (settings.format == PlanFormat::Text) return fitted(text);
   return cli::render_document(document, {text.substr(0, text.find('\n')), "", {}}, settings.format);
 }
 

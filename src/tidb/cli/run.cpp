@@ -24,6 +24,7 @@
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "ballast/tidb/cli/settings.hpp"
+#include "core/terminal_layout.hpp"
 #include "operators/cli/planner.hpp"
 #include "tidb/cli/drain.hpp"
 #include "tidb/cli/parts.hpp"
@@ -73,7 +74,7 @@ operators::OwnForms own_forms(const Input& input, const Outcome& outcome, const 
     own.ending += "\nThe workaround as Helm values:\n" + outcome.snippet;
   if (is_verbose && !outcome.leftovers.empty()) {
     own.ending += "\nFree capacity of the nodes at the end:\n";
-    for (const std::string& line : outcome.leftovers) own.ending += "  " + line + "\n";
+    for (const std::string& line : outcome.leftovers) own.ending += fitted("  " + line + "\n");
   }
   return own;
 }

@@ -12,6 +12,7 @@
 #include "ballast/kube/object.hpp"
 #include "ballast/tidb/cli/run.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/terminal_layout.hpp"
 #include "tidb/cli/parts.hpp"
 
 namespace ballast::tidb {
@@ -117,7 +118,7 @@ std::string show_text(const Input& input, const report::Document& document) {
       fmt::format("Cluster {}{}, profile {}\n", input.desired.name,
                   ns.empty() ? "" : ", namespace " + ns, name_of(input.options.profile));
   for (const report::DataTable& table : document.tables) {
-    if (!table.rows.empty()) text += "\n" + aligned_columns(lines_of(table));
+    if (!table.rows.empty()) text += "\n" + fitted_columns(lines_of(table));
   }
   std::string problems;
   for (const report::Finding& finding : document.findings) {

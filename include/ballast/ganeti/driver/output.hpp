@@ -35,6 +35,7 @@ class Output {
 
   void say(std::string_view text);       ///< standard output, in the text form
   void note(std::string_view text);      ///< standard error
+  void listing(std::string_view text);   ///< standard error, never wrapped
   void document(std::string_view text);  ///< standard output, in all other forms
   /// "ROLE: TEXT" on standard error, where no script can expect the reference's bytes: on a
   /// terminal, or beside a form of ours.
