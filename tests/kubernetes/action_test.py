@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The workflows of docs/automation.md on a small git repository, with real git, kubectl, Helm and actionlint.
+"""The workflows of docs/gate.md on a small git repository, with real git, kubectl, Helm and actionlint.
 
 Neither GitHub nor GitLab runs here. The test plays the runner, and a local server plays their APIs.
 Exit status 77 means that the tools cannot be installed.
@@ -27,8 +27,8 @@ from recorded import PluginTest, main
 from server import ROOT
 
 ACTION = ROOT / ".github/actions/gate"
-MANUAL = (ROOT / "docs/automation.md").read_text()
-GITHUB_JOB, GITLAB_JOB = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)
+MANUAL = (ROOT / "docs/gate.md").read_text()
+GITHUB_JOB, GITLAB_JOB, CLUSTER_STEPS = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)
 TOOLS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "ballast/action/bin"
 SHOP = (EXAMPLES / "tidb.yaml").read_text()
 CART = SHOP.replace("shop", "cart")
@@ -287,11 +287,13 @@ class Action(unittest.TestCase):
             self.assertEqual(repository.run_action({"path": "shop.yaml", "plugin": f"{repository.address}/plugin.tar.gz", "sha256": checksum}), status)
 
     def test_sample_comment(self):
-        repository = self.repository(kustomization(shop=SHOP, cart=CART))
-        repository.commit(kustomization(shop=GROWN, cart=CART.replace("cart", "basket")))
-        repository.run_action({"path": "clusters/prod"})
-        sample = [line.strip("*") for line in re.findall("^> (.+)$", MANUAL, re.MULTILINE)]
-        self.assertEqual((len(sample), [line for line in sample if line not in repository.summary]), (7, []))
+        """The action writes the comment that the manual shows for the same files."""
+        base, new = ({f"db/{file.name}": file.read_text() for file in (ROOT / "data/gate" / name).iterdir()} for name in ("base", "new"))
+        repository = self.repository(base)
+        repository.commit(new)
+        self.assertEqual(repository.run_action({"path": "db"}), 3)
+        (sample,) = re.findall(r"^\$ [^\n]* --summary\n(.+?)^\.\.\.$", MANUAL, re.DOTALL | re.MULTILINE)
+        self.assertIn(sample, repository.api.comments[0]["body"])
 
     def test_gitlab(self):
         repository = self.repository(kustomization(shop=SHOP, web=WEB))
@@ -310,7 +312,8 @@ class Action(unittest.TestCase):
         local = re.sub(r"OWNER/ballast(\S+)@VERSION", r".\1", GITHUB_JOB)
         files = {".github/workflows/gate.yml": GITHUB_JOB, ".github/workflows/local.yml": local}
         repository = self.repository(files | {str(file.relative_to(ROOT)): file.read_text() for file in (ROOT / ".github").rglob("*.yml")})
-        for workflow, status in ((local, 0), (local.replace("path:", "paht:"), 1)):
+        with_cluster = "".join(local.splitlines(keepends=True)[:-2]) + re.sub(r"OWNER/ballast(\S+)@VERSION", r".\1", CLUSTER_STEPS)
+        for workflow, status in ((local, 0), (with_cluster, 0), (local.replace("path:", "paht:"), 1)):
             repository.commit({".github/workflows/local.yml": workflow})
             done = subprocess.run([TOOLS / "actionlint"], cwd=repository.origin, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, status, done.stdout + done.stderr)
