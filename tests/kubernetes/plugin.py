@@ -8,17 +8,21 @@ import socket
 
 import databases
 from databases import EXAMPLES, NAMESPACE, write_program
-from server import ROOT, actions, assumptions, documents, resource
+from server import ROOT, actions, assumptions, documents, resource, wait_for
 
+MANUAL = (ROOT / "docs/kubernetes.md").read_text()
 RBAC = "rbac.authorization.k8s.io/v1"
 LIMITED = ["--context", "limited", "-n", NAMESPACE]
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: password}\nstringData: {root: hunter2}\n---\n"
 GROWN = (EXAMPLES / "tidb.yaml").read_text().replace("replicas: 2", "replicas: 3")
 
 
+def blocks(language, text):
+    return re.findall(rf"```{language}\n(.*?)```", text, re.DOTALL)
+
+
 def documented_roles():
-    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/kubernetes.md").read_text(), re.DOTALL)
-    return [item for block in blocks for item in documents(block) if item.get("kind") in ("Role", "ClusterRole")]
+    return [item for block in blocks("yaml", MANUAL) for item in documents(block) if item.get("kind") in ("Role", "ClusterRole")]
 
 
 def grant(server, roles):
@@ -183,6 +187,27 @@ def test_read_only_account(server, directory):
     finally:
         for cluster in live:
             server.patch(cluster, {"metadata": {"annotations": {"argocd.argoproj.io/tracking-id": None}}})
+
+
+def test_documented_account(server, directory):
+    """The manual's commands make a kubeconfig that has only the token, and that can do what the manual shows."""
+    section = MANUAL.partition("\n## Set up a read-only account\n")[2].partition("\n## ")[0]
+    (role,), (session,) = blocks("yaml", section), blocks("console no-run", section)
+    (directory / "ballast-read.yaml").write_text(role)
+    grant(server, [])
+    try:
+        done = server.run("bash", "-eo", "pipefail", "-c", "".join(blocks("sh", section)), directory=directory)
+        assert done.returncode == 0, done.stderr
+        kubeconfig = directory / "ballast.kubeconfig"
+        assert server.token not in kubeconfig.read_text() and kubeconfig.stat().st_mode & 0o077 == 0
+        *questions, (analyze, _) = re.findall(r"^\$ (.*)\n(.*)", session, re.MULTILINE)
+        for command, expected in questions:
+            wait_for(f"{command} prints {expected}", lambda command=command, expected=expected:
+                     server.run(*command.split(), directory=directory).stdout.strip() == expected, 10)
+        done = server.run(*analyze.split(), directory=directory)
+        assert questions and done.returncode == 0 and re.search(r"fdb/orders +unchecked .*exec was denied", done.stdout), done.stdout + done.stderr
+    finally:
+        server.run("kubectl", "delete", "clusterrole,clusterrolebinding", "ballast-read")
 
 
 def test_drain_of_all_clusters(server, _directory):
