@@ -3,7 +3,7 @@
 
     fdb_deletions_test.py --bin DIR [SEED ...]
 
-Each line of fdb_deletions.jsonl is one edit of a healthy cluster. docs/validation.md describes how they were recorded.
+Each line of fdb_deletions.jsonl is one edit of a healthy cluster. docs/internals/validation-methods.md describes how they were recorded.
 
     before, edit   settings, which spec_of() turns into a spec
     racks          the rack of each node; `relabelled` has the racks that changed just before the edit, with null for a removed label
