@@ -52,6 +52,7 @@ EXACT = [
 
 FDB_STATE = "--current stored/fdb-state/cluster.yaml --kube stored/fdb-state/kube.json --status stored/fdb-state/status.json"
 TIDB_STATE = "--current stored/tidb-state/current.yaml --desired stored/tidb-state/desired.yaml --kube stored/tidb-state/kube.json"
+GATE = "kubectl-ballast plan --offline --fail-on danger --previous tidb/tidbcluster-fig3.yaml -f fdb/cluster.yaml"
 
 # The exit status, JSON keys and codes, `brief` rows and metric names are interfaces; prose is not.
 STRUCTURED = [
@@ -89,6 +90,12 @@ STRUCTURED = [
     f"htidb show {TIDB} --kube tidb/kube.json --json",
     f"htidb plan {TIDB_PLAIN} --detailed-exit-code --json",
     "htidb plan --current tidb/14-current.yaml --desired tidb/14-desired.yaml --now 0 --json",
+    f"{GATE} --json",
+    f"{GATE} --accept tidb/tc/demo=deleted --json",
+    f"hfdb drain {FDB} --node node-2 --temporary --json",
+    f"hfdb analyze {FDB} --metrics out.prom >/dev/null; cat out.prom",
+    "htidb drain --current stored/saved-tidb --node worker-1 --json",
+    "hbal -t two-tiers.data --minimize=time --json",
     "hbal -t missing.data --json",
     "hfdb plan --current missing.yaml --json",
     "htidb plan --current missing.yaml --json",
