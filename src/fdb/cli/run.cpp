@@ -256,7 +256,13 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
   if (!opening.goal.empty())
     set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
   append_all(planned.plan.notes, opening.notes);
-  planned.plan.start_commands = opening.commands;
+  if (planned.plan.blocked.empty()) {
+    planned.plan.start_commands = opening.commands;
+  } else {
+    // The removal could be neither finished nor cancelled, so the plan does not say how to start
+    // it.
+    std::erase_if(planned.plan.notes, [](const auto& note) { return note.code == "drain-start"; });
+  }
   return present(planned.plan, &planned.simulation.steps, opening.text, settings, streams);
 }
 
