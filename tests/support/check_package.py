@@ -116,6 +116,7 @@ def main():
         root.dpkg("-i", ganeti_package(folder))
         root.dpkg("-i", package)
         problems += owner_problems(root, True, "both installed")
+        problems += [f"Ganeti's page {page} is not there as NAME.ganeti.1.gz" for page in PAGES if not root.real(page.replace(".1.gz", ".ganeti.1.gz"))]
         for tool in [*TOOLS, "hail", "hfdb", "htidb", "hplan", "kubectl-ballast"]:
             program = root.folder / (f"usr/lib/ballast/bin/{tool}" if tool in [*TOOLS, "hail"] else f"usr/bin/{tool}")
             said = run(program, "--version", env={})
