@@ -2,6 +2,7 @@
 #include "kubectl/overview.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -13,6 +14,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
+#include "ballast/core/wrap_width.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/formats.hpp"
@@ -388,14 +390,14 @@ Row analysis_row(const Options& options, const Capture& capture, const std::stri
   for (const doc::Tree& item : doc::items_of(document.find("findings"))) {
     const Finding finding = finding_in(item);
     const report::Health health = report::health_of(finding);
-    texts[health].push_back((health == report::Health::Unchecked ? "assumed: " : "") +
-                            finding.text);
+    texts[health].push_back(finding.text);
     row.needs_attention = row.needs_attention || report::needs_attention(finding);
   }
   texts[report::Health::Healthy] = {"No problems were found."};
   const auto& [health, worst] = *texts.rbegin();
   row.rank = rank_named(report::health_word(health));
-  row.summary = listed(worst, 2);
+  row.summary =
+      (health == report::Health::Unchecked ? "Assumed or not checked: " : "") + listed(worst, 2);
   row.status = status_of(options, row.rank);
   row.report = document.to_value();
   return row;
@@ -415,6 +417,8 @@ bool may_lack_nodes(const Capture& capture, const Row& row) {
 }
 
 int present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
+  // The planners wrote to files, which turned the terminal's width off.
+  set_wrap_width(STDOUT_FILENO);
   flag_shared_capacity(options, rows);
   for (Row& row : rows) settle(options, row);
   std::ranges::stable_sort(

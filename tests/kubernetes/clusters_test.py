@@ -4,8 +4,10 @@
 import collections
 import copy
 import json
+import os
 import pathlib
 import re
+import unittest.mock
 
 import yaml
 from recorded import PluginTest, example, main, pod, tidb_labels
@@ -211,6 +213,12 @@ class Clusters(ReadOnlyTest):
         clusters[1]["status"]["tikv"]["stores"]["2"]["state"] = "Down"
         self.serve(tidbclusters=clusters)
         self.assertEqual(report("--fail-on=danger"), (3, True, [("shop", "unhealthy"), ("cart", "unchecked")]))
+
+    def test_the_health_table_fits_the_terminal(self):
+        self.serve(tidbclusters=[tidb("cart"), tidb("shop")])
+        with unittest.mock.patch.dict(os.environ, COLUMNS="80"):
+            lines = self.plugin("analyze", "-A").stdout.splitlines()
+        self.assertIn(max(map(len, lines)), range(60, 81), lines)
 
     def test_saved_plan_keeps_its_assignments(self):
         plan, unedited = self.directory / "plan.json", self.directory / "unedited"

@@ -392,8 +392,8 @@ void warn_of_upgrade(WarningList& list) {
     return;
   if (!list.snapshot.database.is_given) {
     return list.warn("clients-unchecked",
-                     fmt::format("Clients without a library for {} lose access. Give --status to "
-                                 "check the connected clients.",
+                     fmt::format("Clients without a library for {} lose access. Without the "
+                                 "database's status, the connected clients are not checked.",
                                  to_string(list.desired.version)),
                      restarts);
   }

@@ -157,7 +157,7 @@ void warn_of_unchecked(WarningList& list) {
       list.desired.shares_database()) {
     list.warn_for(list.steps_of(Action::ConfigureDatabase), "configure-unchecked",
                   "FoundationDB rejects the configuration if too few processes run in the other "
-                  "parts of the database. Give --status to check this.");
+                  "parts of the database. Without the database's status, this is not checked.");
   }
   const auto blind = list.steps_with([](const TraceStep& step) {
     return step.action == Action::Exclude && step.moves_data && step.checks.empty() &&

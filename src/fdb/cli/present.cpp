@@ -247,11 +247,12 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
   const Cluster& snapshot = loaded.snapshot;
   const Database& db = snapshot.database;
   if (!db.is_given || (db.is_available && (!db.lists_processes || db.coordinators.empty()))) {
-    return refuse("F017", "--temporary",
-                  fmt::format("the processes and coordinators of the database are unknown; {}",
-                              settings.is_plugin
-                                  ? "check that you may run fdbcli in a pod, and omit --no-exec"
-                                  : "give the output of status json with --status"));
+    return refuse(
+        "F017", "--temporary",
+        fmt::format("the processes and coordinators of the database are unknown; {}",
+                    settings.is_plugin ? "this check must run fdbcli in a pod, which needs the "
+                                         "permission to exec and is turned off by --no-exec"
+                                       : "give the output of status json with --status"));
   }
   if (const std::string& mode = live_configuration(db, snapshot.spec).redundancy_mode;
       !is_known_redundancy_mode(mode))

@@ -194,7 +194,7 @@ void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan
       std::string line = fmt::format("{}: remedy: {}", tool, remedy.text);
       for (const std::string& set : remedy.set) line += " (--set '" + set + "')";
       for (const std::string& command : remedy.commands) line += " (" + command + ")";
-      streams.err(line + "\n");
+      streams.err_verbatim(line + "\n");  // It can hold commands.
     }
   }
   for (const plan::Warning& warning : plan.warnings) {
