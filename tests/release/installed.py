@@ -26,11 +26,12 @@ from server import Server  # noqa: E402
 DIST = pathlib.Path(sys.argv[1]).resolve()
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "ballast"
 FDB = "hfdb plan --current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.json --status data/fdb/density/status.json"
+NOW = "--now 2026-03-01T12:00:00Z"
 # Each command, with a part of its output.
 SAMPLES = {
     "htidb plan --current data/tidb/shop/cluster.yaml --set tikv.replicas=5": "tikv pods 3 -> 5",
-    "htidb plan --current data/tidb/shop/cluster.yaml --set version=v8.5.4 --json": '"steps"',
-    f"{FDB} --set storageServersPerPod=2 --json": '"steps"',
+    f"htidb plan --current data/tidb/shop/cluster.yaml --set version=v8.5.4 {NOW} --json": '"steps"',
+    f"{FDB} --set storageServersPerPod=2 {NOW} --json": '"steps"',
     "hplan check -t data/plans/moves.data data/plans/moves.json": "valid",
     "kubectl-ballast plan --offline -f data/tidb/shop/cluster.yaml --previous /dev/null": "Create shop",
 }
