@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"

@@ -24,6 +24,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 

@@ -12,6 +12,7 @@
 #include "ballast/ganeti/explain/allocation.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/model/tags.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
