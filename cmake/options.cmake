@@ -21,12 +21,18 @@ target_compile_options(ballast_options INTERFACE -ffp-contract=off)
 # Integers wrap as the reference's do.
 target_compile_options(ballast_options INTERFACE -fwrapv)
 
-target_compile_options(ballast_options INTERFACE
-  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor
-  -Woverloaded-virtual -Wformat=2 -Wnull-dereference)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+option(BALLAST_QUICK_BUILD "Optimize only the inner loops fully" OFF)
+# The scripts do not show the warnings of a quick build, and finding them slows the compiler down.
+if(BALLAST_WERROR OR NOT BALLAST_QUICK_BUILD)
   target_compile_options(ballast_options INTERFACE
-    -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast -Wzero-as-null-pointer-constant)
+    -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor
+    -Woverloaded-virtual -Wformat=2 -Wnull-dereference)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_options(ballast_options INTERFACE
+      -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast -Wzero-as-null-pointer-constant)
+  endif()
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC takes an included source for a header, in which local types would be a mistake.
   target_compile_options(ballast_options INTERFACE -Wno-subobject-linkage)
   # GCC's garbage collector finds little to free in a large unit. Starting it at 1 GiB saves time and adds little to the peak.
@@ -86,7 +92,6 @@ function(ballast_unity target)
 endfunction()
 
 # ballast_cold(TARGET): in a quick build, its compile time matters more than its speed. GCC compiles faster with -Og than with -O0.
-option(BALLAST_QUICK_BUILD "Optimize only the inner loops fully" OFF)
 function(ballast_cold target)
   if(BALLAST_QUICK_BUILD)
     target_compile_options(${target} PRIVATE -Og)
