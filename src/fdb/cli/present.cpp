@@ -287,11 +287,12 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   }
   const std::vector<std::string> ids = groups_of(parts);
   const ClusterSpec desired = with_removals(loaded.desired, ids);
-  const auto preface = [&](const std::vector<TraceStep>& steps) -> Opening {
+  const auto preface = [&](const std::vector<TraceStep>& steps, bool is_blocked) -> Opening {
     const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
     Opening opening{"Process groups to replace:\n" + drain_to_text(drain), drain_notes(drain),
-                    drain_goal(loaded.snapshot, parts, ids),
-                    drain_commands(loaded.snapshot, parts, wanted, desired)};
+                    drain_goal(loaded.snapshot, parts, ids)};
+    // A blocked removal could be neither finished nor cancelled, so it gets no commands.
+    if (!is_blocked) opening.commands = drain_commands(loaded.snapshot, parts, wanted, desired);
     // Without a status, nothing shows that there is any fault tolerance to keep.
     if (!given.database && drain.weak_moments.empty()) opening.notes.clear();
     for (const std::string& command : opening.commands)
@@ -330,14 +331,14 @@ Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
   }
   const FixedAddresses fixed = fix_addresses(loaded.snapshot);
   const std::string obstacle = repair_obstacle(loaded.snapshot, fixed);
+  const std::string text = fixed_addresses_to_text(fixed, obstacle);
   if (settings.format == Format::Shell) {
     streams.out(fixed_addresses_to_shell(fixed, obstacle));
   } else if (settings.format == Format::Text) {
-    streams.out(fixed_addresses_to_text(fixed, obstacle));  // Its commands must not be wrapped.
+    streams.out(text);  // Its commands must not be wrapped.
   } else {
     streams.out(render_answer(
-        settings, with_remarks(fixed_addresses_document(fixed, obstacle), loaded.snapshot),
-        "current  " + fixed.before));
+        settings, with_remarks(fixed_addresses_document(fixed, obstacle), loaded.snapshot), text));
   }
   if (!obstacle.empty()) return cli::kBlocked;
   return settings.detailed_exit_code && fixed.changes() ? cli::kHasChanges : cli::kDone;

@@ -252,17 +252,12 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
     if (auto written = write_state(loaded, desired, settings, planned.simulation); !written)
       return tl::unexpected(written.error());
   }
-  const Opening opening = preface ? preface(planned.simulation.steps) : Opening{};
+  const Opening opening =
+      preface ? preface(planned.simulation.steps, !planned.plan.blocked.empty()) : Opening{};
   if (!opening.goal.empty())
     set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
   append_all(planned.plan.notes, opening.notes);
-  if (planned.plan.blocked.empty()) {
-    planned.plan.start_commands = opening.commands;
-  } else {
-    // The removal could be neither finished nor cancelled, so the plan does not say how to start
-    // it.
-    std::erase_if(planned.plan.notes, [](const auto& note) { return note.code == "drain-start"; });
-  }
+  planned.plan.start_commands = opening.commands;
   return present(planned.plan, &planned.simulation.steps, opening.text, settings, streams);
 }
 
