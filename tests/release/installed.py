@@ -168,7 +168,7 @@ class Debian(unittest.TestCase):
         self.assertTrue(examples)
         for _, command, expected in examples:
             # A blocked plan has a status other than 0.
-            output = shell(command.replace("scripts/run ", "") + " || true")
+            output = shell(command + " || true")
             self.assertTrue(check_docs.matches([line.rstrip() for line in expected], [line.rstrip() for line in output.splitlines()]), command + "\n" + output)
         shell("apt-get remove -y ballast")
         self.assertEqual(shell(versions), before)
