@@ -125,6 +125,11 @@ void Streams::err_verbatim(std::string_view text) {
   }
 }
 
+void Streams::write_to(std::string file) {
+  file_ = std::move(file);
+  set_wrap_width(-1);
+}
+
 bool Streams::is_err_a_terminal() const { return ::isatty(err_descriptor_) == 1; }
 
 void Streams::release() {

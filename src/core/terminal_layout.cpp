@@ -110,6 +110,38 @@ std::size_t widest_part(std::string_view text, char separator) {
   return widest;
 }
 
+using Cells = std::vector<std::string>;
+
+Cells headers_of(const TextTable& table) {
+  return mapped(table.columns, [](const TextTable::Column& column) { return column.header; });
+}
+
+/// The first line is the header.
+TextTable as_table(const std::vector<Cells>& lines) {
+  auto columns =
+      mapped(lines.at(0), [](const std::string& header) { return TextTable::Column{header}; });
+  return {std::move(columns), {lines.begin() + 1, lines.end()}};
+}
+
+std::vector<std::size_t> column_widths(const TextTable& table) {
+  auto widths = mapped(table.columns, [](const auto& one) { return utf8_length(one.header); });
+  for (const Cells& row : table.rows) {
+    for (std::size_t c = 0; c < std::min(row.size(), widths.size()); ++c)
+      widths[c] = std::max(widths[c], utf8_length(row[c]));
+  }
+  return widths;
+}
+
+/// The leading cells that have a width, each aligned as its column is.
+Cells padded(const TextTable& table, const Cells& row, const std::vector<std::size_t>& widths) {
+  Cells cells;
+  for (std::size_t c = 0; c < std::min(row.size(), widths.size()); ++c) {
+    const bool is_right = table.columns[c].align == TextTable::Align::Right;
+    cells.push_back(is_right ? pad_left(row[c], widths[c]) : pad_right(row[c], widths[c]));
+  }
+  return cells;
+}
+
 /// Lays out a table that is too wide for the terminal.
 class NarrowTable {
  public:
@@ -118,14 +150,11 @@ class NarrowTable {
     // A last column that is narrower than this would make rows of a few words to the line.
     constexpr std::size_t kLeastTextWidth = 30;
     std::size_t used = prefix_.size();
-    for (std::size_t c = 0; c < table.columns.size(); ++c) {
-      std::size_t width = utf8_length(table.columns[c].header);
-      std::size_t least = kLeastTextWidth;
-      for (const auto& row : table.rows) {
-        width = std::max(width, utf8_length(row[c]));
-        least = std::max(least, widest_part(row[c], ' '));
-      }
+    for (const std::size_t width : column_widths(table)) {
+      const std::size_t c = widths_.size();
       if (c > 0 && used + width > output_width) {
+        std::size_t least = kLeastTextWidth;
+        for (const Cells& row : table.rows) least = std::max(least, widest_part(row[c], ' '));
         wraps_last_ = c + 1 == table.columns.size() && used + least <= output_width;
         break;
       }
@@ -135,9 +164,7 @@ class NarrowTable {
   }
 
   [[nodiscard]] std::string render() const {
-    std::vector<std::string> headers;
-    for (const TextTable::Column& column : table_.columns) headers.push_back(column.header);
-    std::string text = head_of(headers);
+    std::string text = head_of(headers_of(table_));
     for (const auto& row : table_.rows) text += head_of(row) + rest_of(row);
     return without_trailing_blanks(text);
   }
@@ -145,11 +172,8 @@ class NarrowTable {
  private:
   [[nodiscard]] std::string head_of(const std::vector<std::string>& row) const {
     std::string line = prefix_;
-    for (std::size_t c = 0; c < widths_.size(); ++c) {
-      const bool is_right = table_.columns[c].align == TextTable::Align::Right;
-      line += is_right ? pad_left(row[c], widths_[c]) : pad_right(row[c], widths_[c]);
-      line.append(gap_, ' ');
-    }
+    for (const std::string& cell : padded(table_, row, widths_))
+      line.append(cell).append(gap_, ' ');
     if (!wraps_last_) return line + "\n";
     return join(wrapped_at(output_width, line, row.back(), utf8_length(line)), "\n") + "\n";
   }
@@ -195,6 +219,16 @@ void set_wrap_width(int descriptor) {
   output_width = descriptor < 0 ? 0 : columns;
 }
 
+ScopedWidth::ScopedWidth(int descriptor)
+    : outer_wrap_width_(wrap_width), outer_output_width_(output_width) {
+  set_wrap_width(descriptor);
+}
+
+ScopedWidth::~ScopedWidth() {
+  wrap_width = outer_wrap_width_;
+  output_width = outer_output_width_;
+}
+
 std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,
                                  std::size_t indent) {
   return wrapped_at(wrap_width, prefix, text, indent);
@@ -214,49 +248,28 @@ std::string fitted_table(const TextTable& table, std::string_view prefix) {
 }
 
 std::string fitted_columns(const std::vector<std::vector<std::string>>& lines) {
-  std::string text = aligned_columns(lines);
-  if (fits(text)) return text;
-  TextTable table{{}, {lines.begin() + 1, lines.end()}};
-  for (const std::string& header : lines.front()) table.columns.push_back({header});
-  return NarrowTable(table, "", 2).render();
+  const std::string text = aligned_columns(lines);
+  return fits(text) ? text : NarrowTable(as_table(lines), "", 2).render();
 }
 
 std::string TextTable::render(std::string_view prefix) const {
-  std::vector<std::size_t> widths;
-  for (std::size_t c = 0; c < columns.size(); ++c) {
-    std::size_t width = utf8_length(columns[c].header);
-    for (const auto& row : rows) width = std::max(width, utf8_length(row[c]));
-    widths.push_back(width);
-  }
-  std::string text;
-  const auto add_line = [&](auto&& cell) {
-    text += prefix;
-    for (std::size_t c = 0; c < columns.size(); ++c) {
-      text += ' ';
-      text += columns[c].align == Align::Right ? pad_left(cell(c), widths[c])
-                                               : pad_right(cell(c), widths[c]);
-    }
-    text += '\n';
+  const std::vector<std::size_t> widths = column_widths(*this);
+  const auto line_of = [&](const Cells& cells) {
+    return std::string(prefix) + (columns.empty() ? "" : " ") +
+           join(padded(*this, cells, widths), " ") + "\n";
   };
-  add_line([&](std::size_t c) -> const std::string& { return columns[c].header; });
-  for (const auto& row : rows) {
-    add_line([&](std::size_t c) -> const std::string& { return row[c]; });
-  }
-  return text;
+  return line_of(headers_of(*this)) + joined(rows, "", line_of);
 }
 
 std::string aligned_columns(const std::vector<std::vector<std::string>>& lines) {
-  std::vector<std::size_t> widths(lines.at(0).size());
-  for (const auto& line : lines) {
-    for (std::size_t i = 0; i < line.size(); ++i)
-      widths.at(i) = std::max(widths.at(i), utf8_length(line[i]));
-  }
-  std::string text;
-  for (const auto& line : lines) {
-    for (std::size_t i = 0; i < line.size(); ++i)
-      text += i + 1 == line.size() ? line[i] + "\n" : pad_right(line[i], widths[i]) + "  ";
-  }
-  return text;
+  const TextTable table = as_table(lines);
+  const std::vector<std::size_t> widths = column_widths(table);
+  return joined(lines, "", [&](const Cells& line) {
+    if (line.empty()) return std::string();
+    Cells cells = padded(table, line, widths);
+    cells.back() = line.back();
+    return join(cells, "  ") + "\n";
+  });
 }
 
 std::string without_trailing_blanks(std::string_view lines) {

@@ -16,6 +16,19 @@ namespace ballast {
 /// is neither.
 std::size_t terminal_width(int descriptor);
 
+/// Applies set_wrap_width() until the end of the scope.
+class ScopedWidth {
+ public:
+  explicit ScopedWidth(int descriptor);
+  ScopedWidth(const ScopedWidth&) = delete;
+  ScopedWidth& operator=(const ScopedWidth&) = delete;
+  ~ScopedWidth();
+
+ private:
+  std::size_t outer_wrap_width_;
+  std::size_t outer_output_width_;
+};
+
 /// Wraps the lines that are too wide, with a hanging indent. Do not pass a command: if it were
 /// pasted, its first part would run alone. A `width` of 0 is no limit.
 std::string fitted(std::string_view text, std::size_t width);

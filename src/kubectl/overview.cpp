@@ -2,7 +2,6 @@
 #include "kubectl/overview.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -14,7 +13,6 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
-#include "ballast/core/wrap_width.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/formats.hpp"
@@ -417,8 +415,6 @@ bool may_lack_nodes(const Capture& capture, const Row& row) {
 }
 
 int present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
-  // The planners wrote to files, which turned the terminal's width off.
-  set_wrap_width(STDOUT_FILENO);
   flag_shared_capacity(options, rows);
   for (Row& row : rows) settle(options, row);
   std::ranges::stable_sort(

@@ -20,6 +20,7 @@
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/tidb/cli/run.hpp"
+#include "core/terminal_layout.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/comparison.hpp"
 #include "kubectl/origins.hpp"
@@ -366,6 +367,8 @@ class PluginRun {
   Row planned_row(const Capture& capture, Surroundings::Extent extent) {
     if (Status written = write_input(capture, extent); !written)
       return error_row(capture, to_string(written.error()));
+    // The planner writes to a file, and the overview is then fitted to the terminal again.
+    const ScopedWidth for_file(-1);
     // The row repeats what the planner would print on standard error.
     cli::Streams held;
     held.hold();

@@ -8,7 +8,6 @@
 
 #include "ballast/core/file.hpp"
 #include "ballast/core/terminal_text.hpp"
-#include "ballast/core/wrap_width.hpp"
 #include "ballast/ganeti/backend/storage_overlay.hpp"
 #include "ballast/ganeti/cli/hail.hpp"
 #include "ballast/ganeti/driver/delivery.hpp"
@@ -19,6 +18,7 @@
 #include "ballast/ganeti/loading/tags.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/model/verbose.hpp"
+#include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/sources.hpp"
 #include "tools/ganeti_tools.hpp"
@@ -120,9 +120,8 @@ OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& re
   if (settings.tool.explain) output.note(strange_names_text(snapshot.cluster, request, options));
   if (settings.tool.explain || settings.output.verbosity > 1) {
     // The table goes to standard error, while the response is often redirected.
-    set_wrap_width(STDERR_FILENO);
+    const ScopedWidth for_errors(STDERR_FILENO);
     output.note(request_explanation(snapshot.cluster, all, settings.tool.explain));
-    set_wrap_width(settings.output.output_file ? -1 : STDOUT_FILENO);
   }
   if (wish.explanation_file) {
     report::Document document = request_document(snapshot, all);

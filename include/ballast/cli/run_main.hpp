@@ -47,7 +47,8 @@ class Streams {
   void release();
   void forget();
   /// From now on standard output goes into a file, written as a whole at the end of the run.
-  void write_to(std::string file) { file_ = std::move(file); }
+  /// Its text is not fitted to the terminal.
+  void write_to(std::string file);
   [[nodiscard]] const std::optional<std::string>& file() const { return file_; }
   /// What is still buffered, taken out.
   std::string take() { return std::exchange(buffer_, {}); }

@@ -10,7 +10,6 @@
 #include <filesystem>
 
 #include "ballast/core/find.hpp"
-#include "ballast/core/wrap_width.hpp"
 #include "ballast/ganeti/driver/options.hpp"
 #include "ballast/report/formats.hpp"
 
@@ -187,10 +186,7 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
                                                  frame.completion_of_arguments);
   if (opening.status) return tl::unexpected(*opening.status);
   drop_unused_storage_default(settings.source, invocation.words);
-  if (const auto& file = settings.output.output_file) {
-    streams.write_to(*file);
-    set_wrap_width(-1);
-  }
+  if (const auto& file = settings.output.output_file) streams.write_to(*file);
   const bool takes_arguments = !frame.completion_of_arguments.empty() || frame.hides_arguments;
   if (!opening.arguments.empty() && !takes_arguments) {
     Output output(streams, usage.tool, invocation.program, settings.output.format);

@@ -20,7 +20,6 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
-#include "ballast/core/wrap_width.hpp"
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include "ballast/plan/estimate.hpp"
@@ -73,10 +72,7 @@ class Run {
     if (parsed->wish != Wish::Run) return tell_of_itself(*parsed, words);
     for (const std::string& note : parsed->notes)
       streams_.err(fmt::format("{}: {}\n", planner_.program.tool, note));
-    if (!settings_.output.empty()) {
-      streams_.write_to(settings_.output);
-      set_wrap_width(-1);
-    }
+    if (!settings_.output.empty()) streams_.write_to(settings_.output);
     separate_saved_sets(settings_);
     return command(parsed->arguments);
   }
