@@ -267,7 +267,7 @@ std::string aligned_columns(const std::vector<std::vector<std::string>>& lines) 
   return joined(lines, "", [&](const Cells& line) {
     if (line.empty()) return std::string();
     Cells cells = padded(table, line, widths);
-    cells.back() = line.back();
+    cells.at(line.size() - 1) = line.back();
     return join(cells, "  ") + "\n";
   });
 }

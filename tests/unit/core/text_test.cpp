@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
+#include <stdexcept>
+
 #include "ballast/core/error.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
@@ -75,4 +77,10 @@ TEST_CASE("an error prints its place in front") {
   CHECK(to_string(Error{"bad", {"a.data", 3, 7}, Fault::Input}) == "a.data:3:7: bad");
   CHECK(to_string(Error{"bad", {"a.data", 0, 0}, Fault::Input}) == "a.data: bad");
   CHECK(to_string(Error{"bad", {}, Fault::Input}) == "bad");
+}
+
+TEST_CASE("aligned columns reject a row that is longer than the header") {
+  CHECK(aligned_columns({{"A", "B"}, {"one", "two"}, {"x"}}) == "A    B\none  two\nx\n");
+  CHECK_THROWS_AS(static_cast<void>(aligned_columns({{"A", "B"}, {"one", "two", "three"}})),
+                  std::out_of_range);
 }
