@@ -19,6 +19,7 @@
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
 #include "kubectl/comparison.hpp"
+#include "operators/cli/metrics_file.hpp"
 #include "operators/cli/planner.hpp"
 #include "report/checks.hpp"
 
@@ -278,7 +279,7 @@ Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
                                  {"kind", row.cluster.substr(0, row.cluster.find('/'))}};
     operators::add_health_metric(cluster, word_of(row.rank), metrics);
   }
-  return write_file(file, metrics.text());
+  return operators::replace_metrics(file, operators::MetricSet::Health, metrics);
 }
 
 }  // namespace

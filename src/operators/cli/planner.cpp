@@ -27,6 +27,7 @@
 #include "ballast/report/words.hpp"
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
+#include "operators/cli/metrics_file.hpp"
 #include "report/checks.hpp"
 #include "report/text.hpp"
 
@@ -221,6 +222,15 @@ bool is_in_doubt(const plan::Plan& plan) {
          (plan.differences && std::ranges::any_of(*plan.differences, is_open));
 }
 
+Status save_plan_and_metrics(const plan::Plan& plan, cli::PlanFiles files) {
+  const std::string metrics_file = std::exchange(files.metrics, {});
+  if (Status saved = cli::write_plan_files(plan, files); !saved || metrics_file.empty())
+    return saved;
+  report::Metrics metrics;
+  report::add_plan(plan, metrics);
+  return replace_metrics(metrics_file, MetricSet::Plan, metrics);
+}
+
 std::string rendered(const CommonSettings& settings, const plan::Plan& plan, const OwnForms& own) {
   if (settings.format == PlanFormat::Brief && own.brief) return own.brief();
   const bool is_file = !settings.output.empty();
@@ -243,7 +253,7 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
     if (const Status written = write_file(settings.report, report::plan_to_html(plan)); !written)
       return refusal({code, "--report", written.error().message, written.error().place});
   }
-  if (const Status written = cli::write_plan_files(plan, settings.files); !written)
+  if (const Status written = save_plan_and_metrics(plan, settings.files); !written)
     return refusal({code, "-", written.error().message, written.error().place});
   const bool fails = cli::fails(plan, settings.fail_on);
   if (settings.files.quiet_if_nothing && cli::is_nothing(plan) && !own.needs_attention && !fails &&
@@ -369,7 +379,7 @@ void write_error_metric(const std::string& file, report::Labels cluster) {
   if (file.empty()) return;
   report::Metrics metrics;
   add_health_metric(std::move(cluster), "error", metrics);
-  static_cast<void>(write_file(file, metrics.text()));
+  static_cast<void>(replace_metrics(file, MetricSet::Health, metrics));
 }
 
 Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
@@ -384,7 +394,8 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
     add_health_metric({{"namespace", health.name_space}, {"cluster", health.name}},
                       std::string(report::health_word(verdict)), metrics);
     report::add_document(document, metrics);
-    if (const Status written = write_file(settings.files.metrics, metrics.text()); !written) {
+    if (const Status written = replace_metrics(settings.files.metrics, MetricSet::Health, metrics);
+        !written) {
       return refusal({std::string(program.file_code), "--metrics", written.error().message,
                       written.error().place});
     }

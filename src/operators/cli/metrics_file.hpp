@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The file of --metrics, which a plan and a health report can share.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "ballast/core/result.hpp"
+#include "ballast/report/formats.hpp"
+
+namespace ballast::operators {
+
+enum class MetricSet : std::uint8_t { Plan, Health };
+
+/// Replaces all metrics of `set` in the file, and keeps those of the other set.
+Status replace_metrics(const std::string& file, MetricSet set, const report::Metrics& metrics);
+
+}  // namespace ballast::operators
