@@ -278,6 +278,27 @@ namespace {
 constexpr std::array<std::string_view, 11> kSections{"hail",   "hbal",     "hcheck",  "hfdb",
                                                      "hinfo",  "hplan",    "hroller", "hscan",
                                                      "hspace", "hsqueeze", "htidb"};
+constexpr std::array<std::string_view, 3> kToolsWithSubcommands{"hfdb", "hplan", "htidb"};
+
+/// "hfdb" for [hfdb] and for [hfdb.plan].
+std::string_view tool_of_section(std::string_view section) {
+  const std::string_view head = trimmed(section.substr(0, section.find('.')));
+  return contains(kToolsWithSubcommands, head) ? head : section;
+}
+
+/// "plan" for an entry of [hfdb.plan], and empty for one of [hfdb].
+Result<std::string> subcommand_of_entry(const ConfigEntry& entry, const Usage& usage) {
+  const std::size_t dot = entry.section.find('.');
+  if (dot == kNowhere) return std::string();
+  const std::string_view command = trimmed(std::string_view(entry.section).substr(dot + 1));
+  std::vector<std::string_view> known;
+  known.reserve(usage.commands.size());
+  for (const Subcommand& one : usage.commands) known.push_back(one.name);
+  if (contains(known, command)) return std::string(command);
+  return fail(fmt::format("[{}]: {} has no such subcommand{}", entry.section, usage.tool,
+                          did_you_mean(command, known)),
+              entry.section_place);
+}
 
 /// Hands settings to CLI11 as if they stood in a file: values stay what they are, whatever they
 /// begin with, and the first setting of an option counts.
@@ -349,8 +370,9 @@ std::string key_of(const Option& option) {
 }
 
 Result<std::vector<Setting>> read_site_settings(std::string_view text, const std::string& file,
-                                                std::string_view tool,
+                                                const Usage& usage,
                                                 const std::vector<Option>& table) {
+  const std::string& tool = usage.tool;
   auto entries = read_config(std::string(text), file);
   if (!entries) return fail(entries.error());
   std::vector<Setting> settings;
@@ -360,13 +382,16 @@ Result<std::vector<Setting>> read_site_settings(std::string_view text, const std
                               ballast::quoted(entry.key), tool),
                   entry.place);
     }
-    if (!contains(kSections, entry.section)) {
+    if (!contains(kSections, tool_of_section(entry.section))) {
       return fail(fmt::format("[{}]: expected the name of a tool{}", entry.section,
                               did_you_mean(entry.section, kSections)),
                   entry.section_place);
     }
-    if (entry.section != tool) continue;
-    if (std::ranges::find(table, entry.key, key_of) == table.end()) {
+    if (tool_of_section(entry.section) != tool) continue;
+    const auto command = subcommand_of_entry(entry, usage);
+    if (!command) return fail(command.error());
+    const auto found = std::ranges::find(table, entry.key, key_of);
+    if (found == table.end()) {
       std::vector<std::string_view> known;
       known.reserve(table.size());
       for (const Option& option : table) known.push_back(option.name);
@@ -374,8 +399,16 @@ Result<std::vector<Setting>> read_site_settings(std::string_view text, const std
                               did_you_mean(entry.key, known)),
                   entry.place);
     }
-    settings.push_back({entry.key, std::move(entry.values), to_string(entry.place)});
+    if (!belongs_to(*found, *command)) {
+      return fail(
+          fmt::format("{}: {} {} has no such option; move it to [{}.{}]",
+                      ballast::quoted(entry.key), tool, *command, tool, found->commands.front()),
+          entry.place);
+    }
+    settings.push_back({entry.key, std::move(entry.values), to_string(entry.place), *command});
   }
+  std::stable_partition(settings.begin(), settings.end(),
+                        [](const Setting& setting) { return !setting.command.empty(); });
   return settings;
 }
 
@@ -477,7 +510,7 @@ std::vector<std::string> misspelt_variables(const std::vector<Option>& table) {
   return notes;
 }
 
-Result<std::vector<Setting>> site_settings(std::string_view tool, const std::vector<Option>& table,
+Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector<Option>& table,
                                            const std::optional<std::string>& config_file) {
   std::vector<Option> own;
   std::ranges::remove_copy_if(table, std::back_inserter(own),
@@ -494,7 +527,7 @@ Result<std::vector<Setting>> site_settings(std::string_view tool, const std::vec
   if (!file) return without_execution(std::move(settings));
   const auto text = read_input(*file);
   if (!text) return fail(text.error());
-  auto from_file = read_site_settings(*text, *file, tool, own);
+  auto from_file = read_site_settings(*text, *file, usage, own);
   if (!from_file) return fail(from_file.error());
   std::ranges::move(*from_file, std::back_inserter(settings));
   return without_execution(std::move(settings));

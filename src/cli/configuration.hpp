@@ -43,13 +43,14 @@ std::string key_of(const Option& option);
 struct Setting {
   std::string name;                 ///< see key_of
   std::vector<std::string> values;  ///< of a flag: "true" or "false"
-  std::string origin;  ///< "BALLAST_MAX_CPU", "ballast.toml:3:1"; empty: the command line
+  std::string origin;        ///< "BALLAST_MAX_CPU", "ballast.toml:3:1"; empty: the command line
+  std::string command = {};  ///< the subcommand that its section names; empty: none
 };
 
-/// Section [`tool`] of a file in TOML. Errors have a place: a section that is no tool's, a line
-/// outside of any section, what is no option of the table.
+/// The settings of the sections [TOOL.SUBCOMMAND], and then those of [TOOL]. An unknown section or
+/// option, and a line outside of any section, are errors with a place.
 Result<std::vector<Setting>> read_site_settings(std::string_view text, const std::string& file,
-                                                std::string_view tool,
+                                                const Usage& usage,
                                                 const std::vector<Option>& table);
 
 /// For each option the first of `settings` that names it; those that are not from the command line
@@ -63,7 +64,7 @@ Result<std::vector<Setting>> chosen_settings(const std::vector<Option>& table,
 /// The settings of the environment, then those of the file. `config_file` is what --config gives.
 /// Options that every tool has (--help, --version, --config, ...) are read from neither. An error
 /// where a named file cannot be read.
-Result<std::vector<Setting>> site_settings(std::string_view tool, const std::vector<Option>& table,
+Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector<Option>& table,
                                            const std::optional<std::string>& config_file);
 
 /// Variables BALLAST_NAME that this tool does not read and whose name is near to one that it does,

@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "cli/configuration.hpp"
+#include "cli/options.hpp"
 #include "cli/scan.hpp"
 
 namespace ballast::cli {
@@ -139,23 +140,26 @@ std::vector<Setting> line_settings(const Scan& scan) {
 
 /// What the site says of options that the words do not give, and whether all of it goes together.
 Status apply_site(const Usage& usage, const std::vector<Option>& table, const Scan& scan,
-                  std::string_view command, std::vector<std::string>& notes) {
+                  std::string_view command, std::vector<std::string>& notes,
+                  std::vector<std::string>& inherited) {
   const auto told = [&](const Error& error) {
     return fail(Error{fmt::format("{}: {}\n", usage.tool, to_string(error)), {}, error.fault});
   };
   std::vector<Setting> settings = line_settings(scan);
-  const auto site = site_settings(usage.tool, table, config_file_of(scan));
+  const auto site = site_settings(usage, table, config_file_of(scan));
   if (!site) return told(site.error());
   const auto option_of = [&](const Setting& setting) {
     return std::ranges::find(table, setting.name, key_of);
   };
   std::ranges::copy_if(*site, std::back_inserter(settings), [&](const Setting& setting) {
-    return belongs_to(*option_of(setting), command);
+    return setting.command.empty() ? belongs_to(*option_of(setting), command)
+                                   : setting.command == command;
   });
   const auto chosen = chosen_settings(table, settings);
   if (!chosen) return told(chosen.error());
   for (const Setting& setting : *chosen) {
     if (setting.origin.empty()) continue;
+    if (setting.command.empty()) inherited.push_back(setting.name);
     if (Status applied = apply_setting(usage, *option_of(setting), setting); !applied)
       return applied;
     if (setting.values.size() > 1 && option_of(setting)->list == ListKind::None) {
@@ -171,6 +175,13 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
 
 Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Option>& options,
                                       const std::vector<std::string>& words) {
+  std::vector<std::string> inherited;
+  return parse_with_origins(usage, options, words, inherited);
+}
+
+Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Option>& options,
+                                      const std::vector<std::string>& words,
+                                      std::vector<std::string>& inherited) {
   const std::vector<Option> table = complete_table(options);
   Scan scan =
       usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words);
@@ -188,7 +199,7 @@ Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Opti
                         {},
                         Fault::Usage});
     }
-    if (const Status applied = apply_site(usage, table, scan, command, notes); !applied)
+    if (const Status applied = apply_site(usage, table, scan, command, notes, inherited); !applied)
       return fail(applied.error());
   }
   for (const Found& found : scan.found) {

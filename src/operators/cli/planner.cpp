@@ -25,6 +25,7 @@
 #include "ballast/plan/estimate.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
+#include "cli/options.hpp"
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/metrics_file.hpp"
@@ -53,6 +54,16 @@ void separate_saved_sets(CommonSettings& settings) {
   if (rest == settings.saved_sets.end()) settings.sets.erase(settings.sets.begin(), own);
 }
 
+bool is_health_command(std::string_view command) {
+  return command == "analyze" || command == "show";
+}
+
+/// Whether a program or a person reads the output, as opposed to cron, which would mail it.
+bool is_output_awaited(cli::PlanFormat format) {
+  return (format != cli::PlanFormat::Text && format != cli::PlanFormat::Brief) ||
+         ::isatty(STDOUT_FILENO) == 1;
+}
+
 class Run {
  public:
   Run(const Planner& planner, bool is_plugin, cli::Streams& streams)
@@ -61,7 +72,8 @@ class Run {
   }
 
   int run(const std::vector<std::string>& words) {
-    const auto parsed = cli::parse_command_line(planner_.usage, planner_.options, words);
+    std::vector<std::string> inherited;
+    const auto parsed = cli::parse_with_origins(planner_.usage, planner_.options, words, inherited);
     if (!parsed) {
       if (cli::is_json_wanted(planner_.options, words)) settings_.format = cli::PlanFormat::Json;
       if (cli::is_given(planner_.options, words, "detailed-exit-code"))
@@ -74,6 +86,9 @@ class Run {
     for (const std::string& note : parsed->notes)
       streams_.err(fmt::format("{}: {}\n", planner_.program.tool, note));
     if (!settings_.output.empty()) streams_.write_to(settings_.output);
+    if (is_health_command(parsed->command) && contains(inherited, "quiet-if-nothing") &&
+        is_output_awaited(settings_.format))
+      settings_.files.quiet_if_nothing = false;
     separate_saved_sets(settings_);
     return command(parsed->arguments);
   }
@@ -106,7 +121,7 @@ class Run {
     }
     const Answer answer = planner_.answer(word, streams_);
     if (answer) return *answer;
-    if (word == "analyze" || word == "show") {
+    if (is_health_command(word)) {
       write_error_metric(settings_.files.metrics,
                          {{"namespace", settings_.name_space}, {"cluster", settings_.name}});
     }
