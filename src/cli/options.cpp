@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <limits>
 
 #include "ballast/cli/option_table.hpp"
@@ -83,6 +84,24 @@ Status apply_value(const Usage& usage, const Found& found) {
   // The reference exits with 1 on values that it refuses; ours are wrong usage like any other.
   const Fault fault = found.option->is_reference ? Fault::Input : Fault::Usage;
   return fail(Error{value_error(usage, *found.option, applied.error()), {}, fault});
+}
+
+/// Programs that were written before Option::list existed rely on these names to take a list.
+/// The names are frozen: a new option sets Option::list.
+ListKind implied_list_kind(std::string_view name) {
+  constexpr auto kJoined = std::to_array<std::string_view>(
+      {"dates", "exclude-instances", "exclude-nodes", "exclusion-tags", "features", "make-room",
+       "node-tags", "only-above", "print-nodes", "restrict-allocation-to", "select-instances",
+       "standard-alloc", "tiered-alloc"});
+  constexpr auto kRepeated = std::to_array<std::string_view>(
+      {"add-node", "default-storage", "dynu-file", "forbid-unit", "kube", "node-label",
+       "operator-flag", "order", "pd", "peer", "peer-set", "quiet", "reserve", "rules", "set",
+       "simulate", "since", "verbose", "what-if"});
+  constexpr auto kCommaFree = std::to_array<std::string_view>(
+      {"apart", "class", "condition", "node", "offline", "pin", "together", "zone"});
+  if (contains(kJoined, name)) return ListKind::Joined;
+  if (contains(kRepeated, name)) return ListKind::Repeated;
+  return contains(kCommaFree, name) ? ListKind::Names : ListKind::None;
 }
 
 /// The value of each use of the option, as on a command line.
@@ -182,7 +201,10 @@ Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Opti
 Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Option>& options,
                                       const std::vector<std::string>& words,
                                       std::vector<std::string>& inherited) {
-  const std::vector<Option> table = complete_table(options);
+  std::vector<Option> table = complete_table(options);
+  for (Option& option : table) {
+    if (option.list == ListKind::None) option.list = implied_list_kind(option.name);
+  }
   Scan scan =
       usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words);
   if (!scan.errors.empty() || !scan.unrecognized.empty())
