@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
@@ -32,6 +33,32 @@ namespace ballast::fdb {
 namespace {
 
 using doc::Tree;
+
+/// Every operator of a database enforces these fields on the whole database or its coordinators,
+/// or uses them to cooperate with the others. They must therefore agree across the objects.
+constexpr auto kDatabaseWideFields = std::to_array<std::string_view>(
+    {"automationOptions.synchronizationMode", "coordinatorSelection", "databaseConfiguration",
+     "lockOptions.disableLocks", "lockOptions.lockKeyPrefix", "mainContainer.enableTls",
+     "routing.useDNSInClusterFile", "version"});
+
+/// The part of a spec or a patch that also applies to the peers, as a merge patch.
+Tree database_wide_part(const Tree& spec) {
+  Tree part = Tree::map();
+  for (const std::string_view path : kDatabaseWideFields) {
+    const std::vector<std::string_view> keys = split(path, '.');
+    const bool is_nested = keys.size() > 1;
+    const Tree* value = is_nested ? spec.at({keys.front(), keys.back()}) : spec.find(path);
+    if (value == nullptr) continue;
+    if (is_nested && part.find(keys.front()) == nullptr) part.set(keys.front(), Tree::map());
+    (is_nested ? *part.find(keys.front()) : part).set(keys.back(), *value);
+  }
+  // This count is no setting of the database. It sizes the pods of one object.
+  Tree* database = part.find("databaseConfiguration");
+  if (database != nullptr && database->is_map() && database->erase("storage") &&
+      database->entries().empty())
+    part.erase("databaseConfiguration");
+  return part;
+}
 
 constexpr std::string_view kGroup = "apps.foundationdb.org/";
 constexpr std::size_t kLongestCommand = 10'000;
@@ -653,7 +680,6 @@ class Loader {
         result_.desired_generation = *generation;
       return *object->find("spec");
     }
-    if (request_.is_peer) return current;
     if (objects.size() != 1 || !objects.front().is_map()) {
       errors_.add("F004", "",
                   "expected one mapping: a FoundationDBCluster, a spec, or a patch below spec",
@@ -667,6 +693,7 @@ class Loader {
     }
     Tree wrapped = Tree::map({{"spec", patch != nullptr ? *patch : objects.front()}});
     resolve_aliases(wrapped, context_);
+    if (request_.is_peer) return doc::merged(current, database_wide_part(*wrapped.find("spec")));
     return patch != nullptr ? doc::merged(current, *wrapped.find("spec")) : *wrapped.find("spec");
   }
 
