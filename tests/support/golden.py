@@ -38,6 +38,7 @@ def environment(bin_folder):
     env["LC_ALL"] = "C.UTF-8"
     env["BALLAST_DATA"] = str(ROOT / "data")
     env["BALLAST_CONFIG"] = ""  # no options of this machine
+    env["BALLAST_BRIEF_VERDICT"] = "true"  # The cases check the warnings that a terminal would show.
     shared = shared_folder()
     if shared:
         env["BALLAST_SHARED"] = str(shared)

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -192,11 +193,25 @@ namespace {
 
 using cli::PlanFormat;
 
-void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan,
+/// How much the brief format writes to standard error.
+enum class BriefDetail : std::uint8_t { Dangers, Warnings, Everything };
+
+/// Cron mails standard error, so a job gets the warnings only if it asks for them.
+BriefDetail brief_detail(const CommonSettings& settings, bool needs_reason,
+                         const cli::Streams& streams) {
+  if (settings.verbosity > 0) return BriefDetail::Everything;
+  return settings.brief_verdict || needs_reason || streams.is_err_a_terminal()
+             ? BriefDetail::Warnings
+             : BriefDetail::Dangers;
+}
+
+void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& plan,
                   cli::Streams& streams) {
+  const bool is_verbose = detail == BriefDetail::Everything;
+  const bool only_dangers = detail == BriefDetail::Dangers;
   // An empty list of steps would otherwise read as "no changes".
   if (const report::Review review = report::review_of(plan);
-      review.level != report::Level::Unchanged) {
+      review.level >= (only_dangers ? report::Level::Unsafe : report::Level::Safe)) {
     streams.err(
         fmt::format("{}: verdict: {}: {}\n", tool, report::verdict_word(review.level),
                     report::one_line(report::assessment_text(report::verdict_from(plan, review)))));
@@ -212,6 +227,7 @@ void tell_dangers(std::string_view tool, bool is_verbose, const plan::Plan& plan
   }
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity == plan::Severity::Note && !is_verbose) continue;
+    if (warning.severity != plan::Severity::Danger && only_dangers) continue;
     streams.err(fmt::format("{}: {}: {}: {}\n", tool, to_string(warning.severity), warning.code,
                             warning.text));
   }
@@ -271,12 +287,14 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
   if (const Status written = save_plan_and_metrics(plan, settings.files); !written)
     return refusal({code, "-", written.error().message, written.error().place});
   const bool fails = cli::fails(plan, settings.fail_on);
-  if (settings.files.quiet_if_nothing && cli::is_nothing(plan) && !own.needs_attention && !fails &&
-      !is_in_doubt(plan))
-    return cli::kDone;
+  const bool expects_silence = settings.files.quiet_if_nothing && cli::is_nothing(plan);
+  if (expects_silence && !own.needs_attention && !fails && !is_in_doubt(plan)) return cli::kDone;
   streams.out(rendered(settings, plan, own));
-  if (settings.format == PlanFormat::Brief && (own.brief || own.tells_dangers))
-    tell_dangers(program.tool, settings.verbosity > 0, plan, streams);
+  if (settings.format == PlanFormat::Brief && (own.brief || own.tells_dangers)) {
+    // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
+    tell_dangers(program.tool, brief_detail(settings, fails || expects_silence, streams), plan,
+                 streams);
+  }
   if (plan.result == plan::Outcome::Blocked || own.is_blocked || fails) return cli::kBlocked;
   const bool has_changes = !plan.steps.empty() || plan.result == plan::Outcome::Changes;
   return settings.detailed_exit_code && has_changes ? cli::kHasChanges : cli::kDone;

@@ -114,6 +114,8 @@ cli::OptionTable output_rows(CommonSettings& s, const SubcommandRoles& roles, st
       TableRow{formats.front(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
       TableRow{formats.back(), "all", kPlanOutputHeading, InPlan::No}.for_one_cluster(),
       {cli::summary_option(s.summary), roles.planning + " kubectl", kPlanOutputHeading, InPlan::No},
+      {"brief-verdict", roles.planning + " kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(s.brief_verdict),
+       "brief format: print the verdict and warnings even if standard error is not a terminal"},
       TableRow{"output", "all", kPlanOutputHeading, InPlan::No, cli::field::text(s.output, "FILE", "file"),
        "write to FILE instead of standard output"}.for_one_cluster(),
       TableRow{"report", roles.planning + " kubectl", kPlanOutputHeading, InPlan::No, cli::field::text(s.report, "FILE.html", "file"),

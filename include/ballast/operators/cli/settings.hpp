@@ -47,6 +47,8 @@ struct CommonSettings {
   /// The --set assignments with which the directory in `current` was saved. It supplies them
   /// itself, but a plan must record them, because it outlives the directory.
   std::vector<std::string> saved_sets{};
+  /// The brief format prints its verdict and warnings even if standard error is not a terminal.
+  bool brief_verdict = false;
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };
