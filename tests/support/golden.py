@@ -8,12 +8,14 @@ tests/golden/TOOL/CASE/ holds `cmd` (shell line; the tools are on PATH, the curr
 `statuses` lists the nonzero exit statuses of all tool calls, which a pipe or a later line would hide (absent: none, other than `exit`).
 A case must expect some output or a nonzero exit status. Otherwise it would pass even if the tools did nothing.
 A line `# needs: shared` in cmd skips the case where other projects' sample data is absent ($BALLAST_SHARED points there).
+Where the tools print their own version, the expected output may have any version, so a release changes no case.
 Usage: golden.py --bin DIR [--update] [TOOL[/CASE] ...]
 """
 import argparse
 import difflib
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -25,6 +27,9 @@ GOLDEN = ROOT / "tests" / "golden"
 RESULTS = {"cmd", "stdout", "stderr", "exit", "statuses", "want"}
 TOOLS = "hail hbal hcheck hfdb hinfo hplan hroller hscan hspace hsqueeze htidb statefulset-plan".split()
 TIMEOUT = 600  # builds with sanitizers, on busy machines
+VERSION = re.search(rb'kVersion = "(.+)"', (ROOT / "include/ballast/core/version.hpp").read_bytes())[1]
+VERSION_FIELD = re.compile(rb'("tool_version": "|\(Ballast\) version |\b(?:Ballast|%b) )(\d+\.\d+\.\d+)' % "|".join(TOOLS).encode())
+CHECKSUM_FIELD = re.compile(rb'("seal": ")[0-9a-f]{64}')
 
 
 def shared_folder():
@@ -82,6 +87,22 @@ def expected(case, name):
     return b"0\n" if name == "exit" else b""
 
 
+def with_expected_version(got, want):
+    """The output with the present version replaced by the one that `want` has in the same field."""
+    versions = (match[2] for match in VERSION_FIELD.finditer(want))
+
+    def replace(match):
+        recorded = next(versions, match[2])
+        return match[1] + recorded if match[2] == VERSION else match[0]
+
+    masked = VERSION_FIELD.sub(replace, got)
+    if masked == got:
+        return got
+    # The checksum of a plan covers its version.
+    checksums = (match[0] for match in CHECKSUM_FIELD.finditer(want))
+    return CHECKSUM_FIELD.sub(lambda match: next(checksums, match[0]), masked)
+
+
 def difference(name, want, got):
     lines = difflib.unified_diff(want.decode("utf-8", "backslashreplace").splitlines(),
                                  got.decode("utf-8", "backslashreplace").splitlines(),
@@ -109,6 +130,10 @@ def check(case, args):
         got = execute(case, args.bin)
     except subprocess.TimeoutExpired:
         return "failed", f"no end after {TIMEOUT} s"
+    for name, content in got.items():
+        masked = with_expected_version(content, expected(case, name))
+        if not args.update or masked == expected(case, name):
+            got[name] = masked
     wanted = got if args.update else {name: expected(case, name) for name in got}
     if is_silent(wanted):
         return "failed", "the case expects no output and exit status 0, so it cannot tell whether the tool ran; make cmd print a result"
