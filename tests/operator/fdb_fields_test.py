@@ -9,7 +9,7 @@ Fields inside a pod or PVC spec were not reconciled one by one. Their rows say w
 The plan must also list the field among its differences.
 If both images behave alike, a field is tested with only one of them, unless BALLAST_LONG is set.
 
---crd instead checks that the rows cover the real CRD. It needs $BALLAST_SHARED."""
+--crd instead checks that the rows cover the real CRD. tests/README.md says where to put it."""
 import argparse
 import collections
 import copy
@@ -113,9 +113,9 @@ def is_listed(plan, path):
 
 
 def check_coverage(rows):
-    crd = pathlib.Path(os.environ.get("BALLAST_SHARED", "")) / "samples/kubernetes/crds/fdb-v2.33.0.yaml.gz"
+    crd = pathlib.Path(os.environ.get("BALLAST_SHARED") or HERE.parents[2] / "shared") / "samples/kubernetes/crds/fdb-v2.33.0.yaml.gz"
     if not crd.is_file():
-        print("skipped: the operator's CRD is not available")
+        print(f"skipped: {crd} does not exist")
         return SKIPPED
     import yaml
     version = next(yaml.safe_load_all(gzip.decompress(crd.read_bytes())))["spec"]["versions"][-1]

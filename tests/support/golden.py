@@ -34,7 +34,7 @@ CHECKSUM_FIELD = re.compile(rb'("seal": ")[0-9a-f]{64}')
 
 def shared_folder():
     folder = pathlib.Path(os.environ.get("BALLAST_SHARED") or ROOT.parent / "shared")
-    return folder if folder.is_dir() else None
+    return folder if (folder / "samples/fdb/public").is_dir() else None
 
 
 def environment(bin_folder):

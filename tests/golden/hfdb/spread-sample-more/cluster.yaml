@@ -1,0 +1,1 @@
+../inputs/three-domains-cluster.yaml
