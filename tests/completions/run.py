@@ -112,7 +112,7 @@ def main():
             shutil.copy(ROOT / "completions/ballast.fish", f"{folder}/{tool}.fish")
         for name in (*SETUP, "fish"):
             if not shutil.which(name):
-                print(f"completions: no {name} here")
+                print(f"skipped: {name} is not installed")
                 continue
             tried.append(name)
             problems += problems_of(name, folder, bin_folder)

@@ -134,7 +134,7 @@ def abort(failure):
 def main():
     options = parse_options()
     if not options.operator:
-        print("skipping: give --operator or set BALLAST_TIDB_OPERATOR")
+        print("skipped: give --operator or set BALLAST_TIDB_OPERATOR")
         return SKIP
     for file in filter(None, (options.operator, options.crds, options.flux)):
         if not file.is_file():
@@ -150,7 +150,7 @@ def main():
     directory = pathlib.Path(tempfile.mkdtemp(prefix="ballast-operator-"))
     try:
         if not sandbox.is_available() or not install_tools(directory / "install"):
-            print("skipping: this needs unshare, ip, the control plane and Helm")
+            print("skipped: this needs unshare, ip, the control plane and Helm")
             return SKIP
         return sandbox.run([sys.executable, *sys.argv, "--inside", directory])
     finally:

@@ -55,6 +55,8 @@ def main():
     parser.add_argument("--bin", required=True)
     env = {**os.environ, "PATH": f"{pathlib.Path(parser.parse_args().bin).resolve()}:{os.environ['PATH']}"}
     promtool = os.environ.get("PROMTOOL") or shutil.which("promtool")
+    if not promtool:
+        print("skipped: promtool is not installed")
     problems = []
     with tempfile.TemporaryDirectory() as scratch:
         for name, command in COMMANDS.items():

@@ -27,6 +27,7 @@ SHARED = "ballast-options.7"
 
 def lint(page):
     if not shutil.which("mandoc"):
+        print("skipped: mandoc is not installed")
         return []
     done = subprocess.run(["mandoc", "-T", "lint", "-W", "warning", str(page)], capture_output=True, text=True, check=False)
     return [line for line in done.stdout.splitlines() if line.strip()]

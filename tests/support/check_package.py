@@ -111,6 +111,8 @@ def main():
         problems += content_problems(package, libraries)
         if shutil.which("lintian"):
             problems += [line for line in run("lintian", "--fail-on", "none", package).splitlines() if line.startswith("E:")]
+        else:
+            print("skipped: lintian is not installed")
         problems += problems_without_ganeti(folder, package)
         root = Root(folder / "root")
         root.dpkg("-i", ganeti_package(folder))

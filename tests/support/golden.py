@@ -175,6 +175,8 @@ def main():
         print(f"failed: {' '.join(name for name, _ in failures)}\n")  # first: a report may be cut off
     for name, text in failures:
         print(f"--- {name}\n{text}\n")
+    if count["skipped"]:
+        print(f"skipped: {count['skipped']} cases need the public files in $BALLAST_SHARED/samples/fdb")
     print(f"{count['passed']} passed, {count['failed']} failed, {count['skipped']} skipped")
     if not cases:
         print("no such case")

@@ -51,4 +51,7 @@ def main():
     parser.add_argument("--bin", type=pathlib.Path, required=True)
     args, rest = parser.parse_known_args()
     MasterTest.bin = args.bin.resolve()
-    unittest.main(argv=["test", *rest])
+    result = unittest.main(argv=["test", *rest], exit=False).result
+    for _, reason in result.skipped:
+        print(f"skipped: {reason}")
+    raise SystemExit(not result.wasSuccessful())

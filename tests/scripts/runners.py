@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""The golden runner masks only Ballast's present version, and a test run lists what it skipped."""
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import golden
+import harness
+
+CTEST_FILE = """
+add_test(complete echo fine)
+add_test(partial sh -c "echo skipped: no zsh; echo fine")
+add_test(whole sh -c "echo starting; echo no browser; exit 77")
+set_tests_properties(whole PROPERTIES SKIP_RETURN_CODE 77)
+"""
+
+
+def matches(got, want):
+    return golden.with_expected_version(got, want) == want
+
+
+class Runners(unittest.TestCase):
+    def test_only_the_present_version_is_masked(self):
+        for line in (b'"tool_version": "%b"', b"<sub>hbal %b, group", b"hfdb (Ballast) version %b", b"3.0.2-3, Ballast %b"):
+            self.assertTrue(matches(line % golden.VERSION, line % b"0.0.1"))
+            self.assertFalse(matches(line % b"0.0.2", line % b"0.0.1"))
+        self.assertFalse(matches(b"version " + golden.VERSION, b"version 0.0.1"))
+
+    def test_the_checksum_is_masked_only_with_the_version(self):
+        plan = b'"tool_version": "%b", "seal": "%064d"'
+        self.assertTrue(matches(plan % (golden.VERSION, 1), plan % (b"0.0.1", 2)))
+        self.assertFalse(matches(plan % (golden.VERSION, 1), plan % (golden.VERSION, 2)))
+
+    def test_skipped_tests_are_listed_with_their_reasons(self):
+        with tempfile.TemporaryDirectory() as directory:
+            pathlib.Path(directory, "CTestTestfile.cmake").write_text(CTEST_FILE)
+            subprocess.run(["ctest", "--quiet", "--output-junit", "report.xml"], cwd=directory, check=True)
+            listed = subprocess.check_output([sys.executable, harness.ROOT / "scripts/support/skipped_tests.py", "report.xml"], cwd=directory, text=True)
+        self.assertEqual(listed.splitlines()[2:], ["  partial (in part): no zsh", "  whole: no browser"])
+
+
+if __name__ == "__main__":
+    harness.main()
