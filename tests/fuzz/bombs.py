@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Small inputs that ask for much: huge counts and numbers, aliases of aliases, depth. Each command ends by itself within MOST_SECONDS of
 processor time and MOST_MIB of memory, with the exit status and the words that stand here, and no internal error.
+The time counts only with --timed, which `scripts/bench growth` gives.
 
 Usage: bombs.py --bin DIR [NAME...]
 """
@@ -132,7 +133,7 @@ def guard():
     resource.setrlimit(resource.RLIMIT_CPU, (300, 300))
 
 
-def complaint(binaries, name, is_unmeasured):
+def complaint(binaries, name, is_unmeasured, is_timed):
     command, status, words, limits, files = BOMBS[name]
     with tempfile.TemporaryDirectory() as folder:
         for file, text in files.items():
@@ -143,7 +144,7 @@ def complaint(binaries, name, is_unmeasured):
             _, ended, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(ended)
     seconds, mib = usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
-    if not is_unmeasured and (seconds > limits[0] or mib > limits[1]):
+    if not is_unmeasured and ((is_timed and seconds > limits[0]) or mib > limits[1]):
         return f"{seconds:.1f} s, {mib:.0f} MiB"
     if process.returncode != status or words not in output or "internal error" in output:
         return f"status {process.returncode}, expected {status} and {words!r}: {output[:300]}"
@@ -154,11 +155,12 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     parser.add_argument("--unmeasured", action="store_true", help="only how they end: the limits are for optimised builds without sanitizers")
+    parser.add_argument("--timed", action="store_true", help="also check the CPU times, which needs an idle machine")
     parser.add_argument("name", nargs="*", help="all of them otherwise")
     options = parser.parse_args()
     faults = 0
     for name in options.name or BOMBS:
-        fault = complaint(options.bin.resolve(), name, options.unmeasured)
+        fault = complaint(options.bin.resolve(), name, options.unmeasured, options.timed)
         if fault is not None:
             faults += 1
             print(f"{name}: {fault}", file=sys.stderr, flush=True)

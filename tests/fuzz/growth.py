@@ -6,6 +6,7 @@ growing_operators.py say of what).
 Asked for: four times the input takes at most TIMES_MORE times the time (n log n stays far below, a square is sixteen times; times below
 LEAST_SECONDS say nothing, and what fails is measured again), and a further byte of input at most BYTES_PER_BYTE of memory. Processor time
 is that of the process, not of the clock; --list names the cases, --table shows what each takes.
+Times count only with --timed, which `scripts/bench growth` gives.
 """
 import argparse
 import os
@@ -49,14 +50,14 @@ def measured(binaries, maker, n):
         return given, *run([str(binaries / words[0]), *words[1:]], folder)
 
 
-def complaint(rows, is_unmeasured):
+def complaint(rows, is_unmeasured, is_timed):
     small, large = rows[0], rows[-1]
     for given, seconds, mib, status in rows:
         if status < 0 or status > 5:
             return f"ends with status {status} after {seconds:.1f} s on {given} bytes"
         if not is_unmeasured and mib > MIB_OF_ITS_OWN + BYTES_PER_BYTE * given / 2**20:
             return f"{mib:.0f} MiB for {given} bytes"
-    if large[1] > TIMES_MORE * max(small[1], LEAST_SECONDS / TIMES_MORE):
+    if is_timed and large[1] > TIMES_MORE * max(small[1], LEAST_SECONDS / TIMES_MORE):
         return f"{small[1]:.2f} s for {small[0]} bytes, {large[1]:.2f} s for {large[0]}"
     return None
 
@@ -68,6 +69,7 @@ def main():
     parser.add_argument("--table", action="store_true")
     parser.add_argument("--divide", type=int, default=1, help="smaller inputs, for builds that are not optimised")
     parser.add_argument("--unmeasured", action="store_true", help="small inputs, and only how they end: the limits are for optimised builds without sanitizers")
+    parser.add_argument("--timed", action="store_true", help="also check the CPU times, which needs an idle machine")
     parser.add_argument("--tries", type=int, default=3)
     parser.add_argument("case", nargs="*", help="beginnings of the names of cases; all of them otherwise")
     options = parser.parse_args()
@@ -83,9 +85,9 @@ def main():
         for _ in range(options.tries):
             rows = [measured(options.bin.resolve(), maker, sizes[-1] // options.divide)]
             # A large input that takes so little time passes whatever the small one takes.
-            if options.table or os.environ.get("BALLAST_LONG") or rows[0][1] > LEAST_SECONDS:
+            if options.table or os.environ.get("BALLAST_LONG") or (options.timed and rows[0][1] > LEAST_SECONDS):
                 rows[:0] = [measured(options.bin.resolve(), maker, size // options.divide) for size in sizes[:-1]]
-            fault = complaint(rows, options.unmeasured)
+            fault = complaint(rows, options.unmeasured, options.timed)
             if fault is None:
                 break
         done += 1
