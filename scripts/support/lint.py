@@ -38,6 +38,12 @@ def changed(base: str, kinds: str, *patterns: str) -> list[str]:
     return git("diff", "--name-only", "--no-renames", f"--diff-filter={kinds}", base, "--", *patterns) + untracked
 
 
+def new_cpp_tests() -> list[str]:
+    """A test that has only moved is not new."""
+    moved = git("diff", "--name-only", "--find-renames", "--diff-filter=R", BEFORE_CHECKS, "--", "tests/unit")
+    return [file for file in changed(BEFORE_CHECKS, "A", "tests/*.[ch]pp") if file not in moved]
+
+
 def last_release() -> str:
     releases = sorted(pathlib.Path("tests/compat/releases").glob("*/commit"))
     return os.environ.get("BALLAST_BASE") or (releases[-1].read_text().strip() if releases else BEFORE_CHECKS)
@@ -130,7 +136,7 @@ def main() -> int:
             older = set(git("ls-tree", "-r", "--name-only", moved))
             lines = {file: newer_lines(file, moved) for file in set(changed(moved, "M", *sources)) & older}
             files = [file for file in files if lines.get(file) or file not in older]
-        files += changed(BEFORE_CHECKS, "A", "tests/*.[ch]pp")
+        files += new_cpp_tests()
     prefixes = tuple(args.paths) or ("",)
     files = [file for file in files if file.startswith(prefixes) or directory_of(file).startswith(prefixes)]
     return 0 if (lint_python(files) if args.linter == "python" else lint_cpp(files, lines, args.build, args.jobs)) else 1
