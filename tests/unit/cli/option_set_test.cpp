@@ -176,7 +176,7 @@ TEST_CASE_FIXTURE(Site, "whatever the file holds, its errors have a line and a c
   };
   CHECK(told("[hfdb]\nrate = 1\n[hbal]\n[hfdb]\nrate = 2\n") ==
         "5:1: \"rate\": the option is set twice, first on line 2");
-  CHECK(told("[hfdb]\nhfdb.rate = 1\n").starts_with("2:1: [hfdb.hfdb]: expected the name of a"));
+  CHECK(told("[hfdb]\nhfdb.rate = 1\n").starts_with("2:1: [hfdb.hfdb]: hfdb has no such sub"));
   CHECK(told("hfdb.rata = 1\n") ==
         "1:1: \"rata\": hfdb has no such option; did you mean \"rate\"?");
   CHECK(told("[hfdb]\n\"rata\" = 1\n") ==
@@ -184,7 +184,7 @@ TEST_CASE_FIXTURE(Site, "whatever the file holds, its errors have a line and a c
   CHECK(told("# ours\r[hfdb]\rrata = 1\r").starts_with("3:1: \"rata\""));
   CHECK(told("\xEF\xBB\xBF[ hfdb ] # ours\r\nrata = 1\r\n").starts_with("2:1: \"rata\""));
   CHECK(told("[hfdb\nrate = 1\n") == "1:1: [hfdb: expected ] after it");
-  CHECK(told("[hfdb.plan]\nrate = 1\n").starts_with("1:1: [hfdb.plan]: expected the name of a"));
+  CHECK(told("[hbal.plan]\nrate = 1\n").starts_with("1:1: [hbal.plan]: expected the name of a"));
   CHECK(told("[default]\nrate = 1\n").starts_with("1:1: [default]: expected the name of a"));
   CHECK(told("[hfdb]\nset = \"a\n") ==
         "2:1: \"set\": \"\\\"a\": expected a closing quotation mark");
