@@ -16,6 +16,7 @@
 #include <set>
 #include <utility>
 
+#include "core/file.hpp"
 #include "core/portable.hpp"
 
 namespace ballast {
@@ -63,12 +64,13 @@ bool is_input(const std::string& path) {
          inputs().files.contains({status.st_dev, status.st_ino});
 }
 
-tl::expected<std::string, FileError> read_all(int fd, std::size_t max_bytes) {
+tl::expected<std::string, FileError> read_all(int fd, std::size_t max_bytes,
+                                              bool is_guarded = true) {
   std::string content;
   struct stat status {};
   if (::fstat(fd, &status) == 0) {
     if (S_ISDIR(status.st_mode)) return failure(EISDIR);
-    note_input(status);
+    if (is_guarded) note_input(status);
     if (std::cmp_greater(status.st_size, max_bytes)) return failure(EFBIG);
     if (status.st_size > 0) content.reserve(static_cast<std::size_t>(status.st_size) + 1);
   }
@@ -294,6 +296,20 @@ Result<std::string> read_file(const std::string& path) {
   auto content = read_file_raw(path);
   if (!content) return fail(describe_file_error(path, content.error()));
   return std::move(*content);
+}
+
+std::string read_earlier_output(const std::string& path) {
+  constexpr std::size_t kMostBytes = std::size_t{64} << 20U;
+  struct stat file {};
+  if (path == "-" || ::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
+  for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO}) {
+    struct stat stream {};
+    if (::fstat(descriptor, &stream) == 0 && stream.st_dev == file.st_dev &&
+        stream.st_ino == file.st_ino)
+      return "";
+  }
+  const Descriptor fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  return fd.get() < 0 ? "" : read_all(fd.get(), kMostBytes, false).value_or("");
 }
 
 tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content) {

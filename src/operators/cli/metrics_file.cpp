@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/cli/metrics_file.hpp"
 
-#include <filesystem>
-#include <fstream>
 #include <optional>
 #include <string_view>
-#include <system_error>
 
 #include "ballast/core/file.hpp"
+#include "ballast/core/strings.hpp"
+#include "core/file.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -26,16 +25,10 @@ std::optional<MetricSet> metric_set_of(std::string_view line) {
 }
 
 std::string stored_metrics(const std::string& file, MetricSet set) {
-  // Standard output can be redirected to a regular file, whose content must not be repeated.
-  const bool is_stream = file == "-" || file.starts_with("/dev/std") ||
-                         file.starts_with("/dev/fd/") || file.starts_with("/proc/");
-  std::error_code absent;
-  if (is_stream || !std::filesystem::is_regular_file(file, absent)) return "";
-  // read_file() would make it an input of this run, and inputs cannot be overwritten.
-  std::ifstream stream(file);
+  const std::string stored = read_earlier_output(file);
   std::string kept;
-  for (std::string line; std::getline(stream, line) && !stream.eof();) {
-    if (metric_set_of(line) == set) kept += line + "\n";
+  for (const std::string_view line : split(stored, '\n')) {
+    if (metric_set_of(line) == set) kept.append(line).append("\n");
   }
   return kept;
 }
