@@ -12,10 +12,13 @@ from server import READY, ApiError, resource
 WATCHED = {"Pod": "v1", "PersistentVolumeClaim": "v1", "StatefulSet": "apps/v1", "TidbCluster": "pingcap.com/v1alpha1"}
 
 
-def add_nodes(server):
+def add_storage_class(server):
     storage_class = resource("StorageClass", "fast", version="storage.k8s.io/v1", provisioner="ballast.test/stand-in")
     storage_class["metadata"]["annotations"] = {"storageclass.kubernetes.io/is-default-class": "true"}
     server.create(storage_class)
+
+
+def add_nodes(server):
     room = {"cpu": "10000", "memory": "100Ti", "pods": "2000"}
     for node in ("worker-1", "worker-2", "worker-3"):
         server.create(resource("Node", node, labels={"kubernetes.io/hostname": node, "pool": "db", "disk": "ssd"},
@@ -49,8 +52,9 @@ def report_stopped(server, pod):
         server.request("DELETE", server.path(pod), {"gracePeriodSeconds": 0, "preconditions": {"uid": pod["metadata"]["uid"]}})
 
 
-def watch(server, kind, sites):
-    path = server.path(resource(kind, version=WATCHED[kind]), named=False)
+def changes(server, kind, api_version="v1"):
+    """Yields ("ADDED", "MODIFIED" or "DELETED", object) for all namespaces, and never ends."""
+    path = server.path(resource(kind, version=api_version), named=False)
     context = ssl.create_default_context(cafile=server.directory / "server.crt")
     version = "0"
     while True:  # The server ends each watch after some time.
@@ -66,12 +70,18 @@ def watch(server, kind, sites):
             assert event["type"] != "ERROR", event
             item = event["object"]
             version = item["metadata"]["resourceVersion"]
-            if kind == "PersistentVolumeClaim" and event["type"] == "ADDED":
-                provision(server, item)
-            sites[item["metadata"]["namespace"]].observe(event["type"], item)
+            yield event["type"], item
+
+
+def watch(server, kind, sites):
+    for change, item in changes(server, kind, WATCHED[kind]):
+        if kind == "PersistentVolumeClaim" and change == "ADDED":
+            provision(server, item)
+        sites[item["metadata"]["namespace"]].observe(change, item)
 
 
 def start(server, sites):
+    add_storage_class(server)
     add_nodes(server)
     for kind in WATCHED:
         threading.Thread(target=watch, args=[server, kind, sites], daemon=True).start()

@@ -19,21 +19,31 @@ def run(command):
     return subprocess.run([*UNSHARE, *command], check=False).returncode
 
 
-def answer_dns_queries(listener):
-    """Every name has the address 127.0.0.1, and no other record."""
-    record = b"\xc0\x0c\0\1\0\1\0\0\0\x3c\0\4" + socket.inet_aton("127.0.0.1")
+def name_in(question):
+    labels = []
+    while length := question[0]:
+        labels.append(question[1:length + 1].decode())
+        question = question[length + 1:]
+    return ".".join(labels)
+
+
+def answer_dns_queries(listener, address_of):
+    """A name has one IPv4 address and no other record. It does not exist if `address_of` returns None."""
+    record = b"\xc0\x0c\0\1\0\1\0\0\0\x3c\0\4"
     while True:
         query, client = listener.recvfrom(1500)
         question = query[12:query.index(0, 12) + 5]
-        count = int(question.endswith(b"\0\1\0\1"))
-        listener.sendto(query[:2] + b"\x85\x80\0\1" + bytes([0, count, 0, 0, 0, 0]) + question + record * count, client)
+        address = address_of(name_in(question))
+        answer = record + socket.inet_aton(address) if address and question.endswith(b"\0\1\0\1") else b""
+        flags = b"\x85\x80" if address else b"\x85\x83"
+        listener.sendto(query[:2] + flags + bytes([0, 1, 0, bool(answer), 0, 0, 0, 0]) + question + answer, client)
 
 
-def start_network(directory):
+def start_network(directory, address_of=lambda _name: "127.0.0.1"):
     assert os.getpid() == 1, "this changes the network and the mounts, so it must run in the sandbox"
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     (directory / "resolv.conf").write_text("nameserver 127.0.0.1\n")
     subprocess.run(["mount", "--bind", directory / "resolv.conf", "/etc/resolv.conf"], check=True)
     listener = socket.socket(type=socket.SOCK_DGRAM)
     listener.bind(("127.0.0.1", 53))
-    threading.Thread(target=answer_dns_queries, args=[listener], daemon=True).start()
+    threading.Thread(target=answer_dns_queries, args=[listener, address_of], daemon=True).start()
