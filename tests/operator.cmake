@@ -15,6 +15,9 @@ endforeach()
 # Skips unless BALLAST_TIDB_OPERATOR names the operator's program.
 ballast_script_test(kubernetes/operator kubernetes kubernetes/operator_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+# Skips unless BALLAST_FDB_OPERATOR names the operator's program, and FoundationDB is installed.
+ballast_script_test(kubernetes/fdb-operator kubernetes kubernetes/fdb_operator_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+set_tests_properties(kubernetes/fdb-operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/spellings kubernetes kubernetes/spellings.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-fields operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-crd operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin" --crd)
