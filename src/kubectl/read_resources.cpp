@@ -49,8 +49,8 @@ bool has_tidb_service(const Capture& capture) {
   });
 }
 
-/// The scheduling fields of a pod of the FoundationDB operator, and the image from which hfdb reads
-/// the operator's release. None for other pods.
+/// The scheduling fields of a pod of the FoundationDB operator, and the image and arguments from
+/// which hfdb reads the operator's release and flags. None for other pods.
 std::optional<doc::Tree> reduced_operator_pod(const doc::Tree& pod) {
   for (const doc::Tree& container : doc::items_of(pod.at({"spec", "containers"}))) {
     const std::string image = text_at(container, {"image"});
@@ -58,6 +58,9 @@ std::optional<doc::Tree> reduced_operator_pod(const doc::Tree& pod) {
     doc::Tree kept = scheduling_fields(pod);
     doc::Tree* containers = doc::map_at(kept, "spec").find("containers");
     containers->items().push_back(doc::Tree::map({{"image", doc::Tree::string(image)}}));
+    for (const char* key : {"command", "args"}) {
+      if (const doc::Tree* words = container.find(key)) containers->items().back().set(key, *words);
+    }
     return kept;
   }
   return std::nullopt;

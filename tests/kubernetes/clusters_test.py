@@ -271,6 +271,13 @@ class Clusters(ReadOnlyTest):
             done = self.plugin("plan", "fdb/orders", "-n", "db", "--json")
             self.assertEqual(f"Operator {version[1:]} is not modelled" in done.stdout, expected, done.stdout + done.stderr)
 
+    def test_flags_of_the_foundationdb_operator(self):
+        operator = pod("operator", {})
+        operator["spec"]["containers"][0] |= {"image": "foundationdb/fdb-kubernetes-operator:v2.33.0", "args": ["--allow-host-network=false"]}
+        self.serve(foundationdbclusters=example("fdb.yaml"), pods=[operator])
+        done = self.plugin("plan", "fdb/orders", "-n", "db", "--json", "--set", "processes.general.podTemplate.spec.hostNetwork=true")
+        self.assertIn("operator-forbids", done.stdout, done.stderr)
+
     def test_foundationdb_cluster_without_pods(self):
         (orders,) = example("fdb.yaml")
         orders["status"] = {"configured": True, "processGroups": [{"processGroupID": "storage-1", "processClass": "storage"}]}

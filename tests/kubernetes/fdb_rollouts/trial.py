@@ -68,10 +68,8 @@ class Trial:
         wait_for(f"{QUIET_SECONDS} s of commits without a recovery", is_quiet)
 
     def plan(self, name):
-        """The plugin does not read the arguments of the operator's pod, so the flags are repeated here."""
-        flags = [f"--operator-flag={flag}" for flag in manifests.WAIT_FLAGS]
         inputs, file = self.directory / name, self.directory / f"{name}.json"
-        done = self.server.run("kubectl", "ballast", "plan", "-f", "-", "--save", inputs, "--save-plan", file, "--", *flags, text=json.dumps(self.manifest))
+        done = self.server.run("kubectl", "ballast", "plan", "-f", "-", "--save", inputs, "--save-plan", file, text=json.dumps(self.manifest))
         assert done.returncode in (0, 3), done.stderr
         file.with_suffix(".txt").write_text(done.stdout)
         assert (inputs / "status.json").exists(), f"the plugin did not get the status of the database:\n{done.stdout}"
