@@ -236,6 +236,7 @@ void describe(Archive& a, Field<Archive, plan::Totals> totals) {
   a.optional("moved", totals.moved);
   a.optional("peak", totals.peak);
   a.optional("per_node", totals.per_node);
+  a.optional("fullest_disk_percent", totals.fullest_disk_percent);
 }
 
 template <class Archive>

@@ -225,7 +225,8 @@ struct Totals {
   std::optional<std::int64_t> seconds_at_least;
   std::optional<std::int64_t> added, removed, replaced, restarted, recreated, moved;
   std::optional<Peak> peak;
-  std::vector<NodeTraffic> per_node;  ///< nodes with any, by name
+  std::vector<NodeTraffic> per_node;                   ///< nodes with any, by name
+  std::optional<std::int64_t> fullest_disk_percent{};  ///< at its peak
   friend bool operator==(const Totals&, const Totals&) = default;
 };
 
