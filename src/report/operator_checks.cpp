@@ -71,7 +71,11 @@ void check_storage_space(Findings& found) {
     return step.action == "exclude" && (step.subject.group == "storage" ||
                                         contains(step.targets, "storage", &plan::Subject::group));
   };
-  if (const plan::Weakest* least = lowest_margin(found.plan, "free space")) {
+  const plan::Weakest* least = lowest_margin(found.plan, "free space");
+  const plan::Totals& totals = found.plan.totals;
+  if (totals.fullest_disk_percent && (least != nullptr || totals.bytes > 0)) {
+    found.pass(fmt::format("the fullest disk peaks at {} %", *totals.fullest_disk_percent));
+  } else if (least != nullptr) {
     found.pass(fmt::format("at least {} of disk stays free", size_text(number_in(least->left))));
   } else if (std::ranges::any_of(found.plan.steps, moves_storage)) {
     found.unknown("");

@@ -62,7 +62,7 @@ class Space(Case):
 
     def test_a_large_zone_holds_only_one_replica(self):
         layout = changed(database("double", 4, used=55), {"storage-1"}, disk=1000, used=165)
-        self.assertIn("outside zone s1", self.finding(self.plan(layout, "processCounts.storage=3"), "tight-space", "warning"))
+        self.assertIn("outside zone s1", self.finding(self.plan(layout, "processCounts.storage=3"), "tight-space", "danger"))
         self.assert_passes(self.plan(layout, "processCounts.storage=5"))
 
     def test_each_region_holds_all_replicas(self):
@@ -91,7 +91,7 @@ class Space(Case):
         remove = "processGroupsToRemove=[storage-2]"
         self.assert_passes(self.plan(changed(database("double", 5), {"storage-2"}, is_down=True), remove, "processCounts.storage=4"), "free-space")
         full = changed(database("double", 5, used=70), {"storage-2"}, is_down=True)
-        self.assertIn("87.5 %", self.finding(self.plan(full, remove, "processCounts.storage=4"), "tight-space", "danger"))
+        self.assertIn("88 %", self.finding(self.plan(full, remove, "processCounts.storage=4"), "tight-space", "danger"))
 
 
 class Recruitment(Case):
@@ -103,7 +103,7 @@ class Recruitment(Case):
 
     def test_a_hall_cannot_lose_its_last_storage_server(self):
         plan = self.plan(database("three_data_hall", 3, logs=9), "processCounts.storage=2")
-        self.assertIn("only 2 data halls (a, b) would have storage processes", self.finding(plan, "zone-shortage"))
+        self.assertIn("the log pods in c", self.finding(plan, "storage-on-logs", "danger"))
 
     def test_the_hall_that_lacks_coordinators_is_named(self):
         plan = self.plan(database("three_data_hall", 3, logs=9), "processCounts.log=8", "coordinatorSelection=[{processClass: log}]")
@@ -116,7 +116,8 @@ class Engines(Case):
         self.assertIn("there are 3", self.finding(self.plan(database("triple", 3, configuration=WIGGLE), ROCKSDB), "wiggle-paused", "warning"))
         full = database("triple", 4, used=76, configuration=WIGGLE)
         self.assertIn("76 %", self.finding(self.plan(full, ROCKSDB), "wiggle-paused", "warning"))
-        self.assert_passes(self.plan(dataclasses.replace(full, version="7.3.43"), ROCKSDB))
+        # Older releases do not pause, so the other three servers overflow.
+        self.assertIn("101 %", self.finding(self.plan(dataclasses.replace(full, version="7.3.43"), ROCKSDB), "replicas-do-not-fit", "danger"))
 
     def test_a_shrink_can_stall_a_conversion(self):
         converting = WIGGLE | {"storage_engine": "ssd-rocksdb-v1"}
@@ -153,7 +154,9 @@ class TemporaryDrain(Case):
         down = changed(layout, {"storage-2"}, is_down=True)
         for degraded in (down, dataclasses.replace(layout, replicas_left=1), dataclasses.replace(layout, status={"maintenance_zone": "s2"})):
             self.finding(self.drain(degraded, "s1"), "outage")
-        self.assertEqual(self.drain(dataclasses.replace(down, replicas_left=2), "s1")["result"], "changes")
+        unnoticed = dataclasses.replace(down, replicas_left=2)
+        self.finding(self.drain(unnoticed, "s1"), "outage")
+        self.assertEqual(self.drain(changed(unnoticed, {"storage-2"}, used=0), "s1")["result"], "changes")
 
     def test_a_pod_that_is_going_down_counts_as_down(self):
         layout = database("triple", 8)

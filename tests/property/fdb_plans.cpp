@@ -241,21 +241,20 @@ std::string breaks_repetition(std::uint64_t seed, unsigned features, const Case&
              : "depends on a clock beside the snapshot's";
 }
 
-/// The weakest moments of the plan agree with a count of pods that are down, step by step.
-std::string breaks_weakest(const Case& it, const Simulation& simulation) {
-  const plan::Plan plan = make_plan(it.snapshot, it.desired, {}, 1).plan;
+/// The most zones in which pods are down at once. With `is_certain`, only the storage pods that a
+/// step recreates count. Otherwise, every stateful pod counts until it is back or has been emptied.
+std::int64_t most_zones_down(const Case& it, const Simulation& simulation, bool is_certain) {
   std::map<std::string, std::string> down;
   std::set<std::string> excluded;
-  std::optional<std::int64_t> least;
+  std::int64_t most = 0;
   for (const ProcessGroup& group : it.snapshot.groups) {
-    if (is_stateful(group.process_class) && group.processes.empty())
+    if (!is_certain && is_stateful(group.process_class) && group.processes.empty())
       down[group.id] = group.fault_domain;
   }
   const auto look = [&] {
     std::set<std::string> zones;
     for (const auto& entry : down) zones.insert(entry.second);
-    const auto left = it.desired.redundancy().fault_tolerance - static_cast<int>(zones.size());
-    if (!zones.empty()) least = std::min<std::int64_t>(least.value_or(left), left);
+    most = std::max<std::int64_t>(most, std::ssize(zones));
   };
   look();
   for (const TraceStep& step : simulation.steps) {
@@ -264,18 +263,30 @@ std::string breaks_weakest(const Case& it, const Simulation& simulation) {
       if (step.action == Action::Exclude) excluded.insert(id);
       if (step.action == Action::CreatePod) down.erase(id);
       if (step.action == Action::DeleteResources && excluded.contains(id)) down.erase(id);
-      const bool goes = step.action == Action::DeletePod ||
-                        (step.action == Action::DeleteResources && !excluded.contains(id));
-      if (goes && group != nullptr && is_stateful(group->process_class))
+      const bool goes =
+          step.action == Action::DeletePod ||
+          (!is_certain && step.action == Action::DeleteResources && !excluded.contains(id));
+      if (goes && group != nullptr &&
+          (is_certain ? group->process_class == ProcessClass::Storage
+                      : is_stateful(group->process_class)))
         down[id] = group->fault_domain;
     }
-    if (step.action == Action::DeletePod || step.action == Action::DeleteResources) look();
+    look();
   }
-  for (const plan::Weakest& moment : plan.weakest) {
-    if (moment.what != "redundancy") continue;
-    return least && moment.left == Value(*least) ? "" : "another least redundancy than counted";
-  }
-  return least && !plan.steps.empty() ? "the least redundancy is not told" : "";
+  return most;
+}
+
+/// The lowest margin of the plan lies between those that the two counts give.
+std::string breaks_weakest(const Case& it, const Simulation& simulation) {
+  const plan::Plan plan = make_plan(it.snapshot, it.desired, {}, 1).plan;
+  const auto [low, high] = std::minmax(
+      {it.snapshot.spec.redundancy().fault_tolerance, it.desired.redundancy().fault_tolerance});
+  const plan::Weakest* moment = find_by(plan.weakest, "redundancy", &plan::Weakest::what);
+  const std::int64_t left = moment != nullptr ? *moment->left.get<std::int64_t>() : high;
+  if (left > high - most_zones_down(it, simulation, true))
+    return "the least redundancy is too high";
+  return left < low - most_zones_down(it, simulation, false) ? "the least redundancy is too low"
+                                                             : "";
 }
 
 std::string problem_of(std::uint64_t seed, unsigned features) {

@@ -198,7 +198,8 @@ inline std::vector<std::string> edits(Random& random, unsigned features, const W
 }
 
 /// The same seed and features give the same case.
-inline FileCase make_file_case(const Folder& folder, std::uint64_t seed, unsigned features) {
+inline FileCase make_file_case(const Folder& folder, std::uint64_t seed, unsigned features,
+                               void (*adjust)(Random&, World&) = nullptr) {
   Random random(seed);
   LoadRequest request;
   request.current = folder.write("first.yaml", first_yaml(random, features));
@@ -210,6 +211,7 @@ inline FileCase make_file_case(const Folder& folder, std::uint64_t seed, unsigne
   }
   World world = make_world(loaded->snapshot, loaded->snapshot.spec, {});
   fill_database(random, features, world);
+  if (adjust != nullptr) adjust(random, world);
   return {state_files(*loaded, world), edits(random, features, world)};
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <climits>
 #include <cmath>
 #include <tuple>
@@ -28,6 +29,9 @@ std::optional<std::int64_t> whole(const MapReader& reader, std::string_view key)
 }
 
 void read_roles(const MapReader& node, Process& process) {
+  constexpr auto kTransactionRoles =
+      std::to_array<std::string_view>({"cluster_controller", "master", "proxy", "commit_proxy",
+                                       "grv_proxy", "resolver", "log", "router"});
   for (const MapReader& role : node.children("roles")) {
     const std::string kind = role.string("role");
     if (kind == "coordinator") {
@@ -37,12 +41,14 @@ void read_roles(const MapReader& node, Process& process) {
     process.has_role = true;
     process.has_storage_role = process.has_storage_role || kind == "storage";
     process.has_log_role = process.has_log_role || kind == "log";
+    process.has_transaction_role |= contains(kTransactionRoles, kind);
     if (kind != "storage") continue;
     add_known(process.stored_bytes, whole(role, "stored_bytes"));
     add_known(process.used_bytes, whole(role, "kvstore_used_bytes"));
     process.store_free_bytes = whole(role, "kvstore_free_bytes");
     process.store_total_bytes = whole(role, "kvstore_total_bytes");
     process.engine = role.child("storage_metadata").string("storage_engine");
+    if (process.engine == "unknown") process.engine.clear();
     const auto available = whole(role, "kvstore_available_bytes");
     if (available && process.store_free_bytes.value_or(-1) >= 0 &&
         *available > *process.store_free_bytes)
@@ -211,6 +217,11 @@ void read_data(const MapReader& data, Database& db) {
   db.total_disk_used_bytes = whole(data, "total_disk_used_bytes");
   db.data_is_healthy = data.child("state").flag("healthy", true);
   db.is_healing = data.child("state").string("name") == "healing";
+  for (const char* key : {"in_flight_bytes", "in_queue_bytes"}) {
+    constexpr std::int64_t kMostBytes = std::int64_t{1} << 60;  // keeps the sum from overflowing
+    db.moving_bytes +=
+        std::clamp<std::int64_t>(whole(data.child("moving_data"), key).value_or(0), 0, kMostBytes);
+  }
   if (data.find("team_trackers") != nullptr) db.replicas_remaining.emplace();
   for (const MapReader& tracker : data.children("team_trackers")) {
     if (const auto least = whole(tracker.child("state"), "min_replicas_remaining"))
@@ -309,6 +320,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
     if (const auto zones = whole(section.child("fault_tolerance"), key))
       db.zone_failures = std::min(db.zone_failures.value_or(INT_MAX), static_cast<int>(*zones));
   }
+  db.is_wiggling = !section.child("storage_wiggler").value("wiggle_server_ids").items().empty();
   db.active_primary = section.string("active_primary_dc");
   for (const MapReader& message : section.children("messages"))
     db.messages.insert(message.string("name"));

@@ -14,7 +14,7 @@
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/simulation/exclude.hpp"
 #include "ballast/fdb/simulation/space.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/checks/states.hpp"
 
 namespace ballast::fdb {
 
@@ -339,24 +339,6 @@ void warn_of_removals(WarningList& list) {
 
 namespace {
 
-// The data distributor aims to keep 30 per cent free; from 85 per cent in use on, nothing is left
-// to react with.
-constexpr double kComfort = 0.3;
-constexpr double kDanger = 1 - kDangerousShare;
-
-plan::Severity severity_of(double free_share) {
-  return free_share < kDanger ? plan::Severity::Danger : plan::Severity::Warning;
-}
-
-void warn_of_moves(WarningList& list) {
-  for (const TraceStep& step : list.simulation.steps) {
-    if (is_block(step, "no-space")) list.warn("no-space", step.observed);
-    if (list.number_of(step) == 0 || !step.free_share || *step.free_share >= kComfort) continue;
-    list.add("tight-space", severity_of(*step.free_share),
-             fmt::format("After the exclusion, {}.", step.checks.front()), {list.number_of(step)});
-  }
-}
-
 /// Servers that are nearly full before anything moves, and what the database says of it.
 void warn_of_scarcity(WarningList& list) {
   const std::vector<std::string> scarce = nearly_full_groups(list.snapshot);
@@ -370,54 +352,6 @@ void warn_of_scarcity(WarningList& list) {
     list.add("tight-space", plan::Severity::Danger,
              "the database is throttled because it is low on space: " + limit);
   }
-}
-
-void report_unknown_fit(WarningList& list, std::string_view missing) {
-  list.warn("space-unchecked",
-            fmt::format("Whether the data fits afterwards was not checked: {}.", missing));
-}
-
-/// Whether the edit asks for more space although it may exclude nothing.
-bool needs_more_space(const WarningList& list, const DatabaseConfiguration& live,
-                      const DatabaseConfiguration& last) {
-  const auto memory_of = [](const ClusterSpec& spec) {
-    return spec.parameter(ProcessClass::Storage, "storage_memory", "");
-  };
-  return total_replicas(last) > total_replicas(live) ||
-         (final_engine(last).starts_with("memory") &&
-          (!final_engine(live).starts_with("memory") ||
-           memory_of(list.snapshot.spec) != memory_of(list.desired)));
-}
-
-/// Neither the operator nor `configure` looks at the space that the replicas need in the end.
-void warn_of_final_fit(WarningList& list, const DatabaseConfiguration& live,
-                       const DatabaseConfiguration& last) {
-  const World& world = list.simulation.world;
-  const auto fit = storage_fit(world, last, workers_of(world));
-  const bool needs_more = needs_more_space(list, live, last);
-  if (!fit && needs_more) report_unknown_fit(list, fit.error().message);
-  if (!fit) return;
-  const auto has_sizes = [](const TraceStep& step) { return step.free_share.has_value(); };
-  if (fit->has_unknown_places && (needs_more || !list.steps_with(has_sizes).empty()))
-    report_unknown_fit(list, "without --nodes, the data halls or centers of new pods are unknown");
-  const double free = 1 - fit->share();
-  if (free >= kComfort) return;
-  constexpr double kRounding = 1e-3;
-  const auto before = storage_fit(list.start(), live, workers_of(list.start()));
-  const auto reports_it = [&](const TraceStep& step) {
-    return step.free_share.value_or(1) < free + kRounding;
-  };
-  if (!needs_more && ((before && fit->share() < before->share() + kRounding) ||
-                      std::ranges::any_of(list.simulation.steps, reports_it)))
-    return;
-  const auto steps = list.steps_with([](const TraceStep& step) {
-    return step.action == Action::ConfigureDatabase || step.action == Action::KillProcesses;
-  });
-  list.add(free < kDanger ? "replicas-do-not-fit" : "tight-space", severity_of(free),
-           fmt::format("Afterwards {}. Add storage first, because FoundationDB stops accepting "
-                       "writes when it runs out of space.",
-                       fit->text()),
-           steps);
 }
 
 /// Logs hold no lasting data, so their present use says little. Ratekeeper lets each queue grow to
@@ -440,10 +374,10 @@ void warn_of_small_log_volumes(WarningList& list) {
 }  // namespace
 
 void warn_of_space(WarningList& list) {
-  const auto& live = list.snapshot.database.configuration;
-  const auto& last = list.simulation.world.db.configuration;
-  if (live && last && !list.simulation.steps.empty()) warn_of_final_fit(list, *live, *last);
-  warn_of_moves(list);
+  warn_of_data_movement(list);
+  for (const TraceStep& step : list.simulation.steps) {
+    if (is_block(step, "no-space")) list.warn("no-space", step.observed);
+  }
   warn_of_small_log_volumes(list);
   warn_of_scarcity(list);
 }

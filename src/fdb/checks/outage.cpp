@@ -18,8 +18,7 @@
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
-#include "fdb/simulation/replication.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/checks/states.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::fdb {
@@ -40,12 +39,7 @@ class OutagePlanner {
         options_(options),
         world_(make_world(snapshot, snapshot.spec, options)),
         redundancy_(redundancy_of(live_configuration(world_.db, world_.spec).redundancy_mode)),
-        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {
-    if (!snapshot.scheduling) return;
-    for (const kube::Machine& node : snapshot.scheduling->nodes) {
-      if (!node.ready) failed_nodes_.insert(node.name);
-    }
-  }
+        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {}
 
   plan::Plan run() {
     const Availability now = before(world_);
@@ -84,20 +78,7 @@ class OutagePlanner {
     return ids;
   }
 
-  /// The status lists a process for a while after its pod or node has failed, and the storage
-  /// servers of a zone under maintenance may stop at any moment.
-  [[nodiscard]] bool is_failing(const Worker& worker) const {
-    if (worker.process_class == ProcessClass::Storage && worker.zone == world_.db.maintenance_zone)
-      return true;
-    if (worker.group != nullptr && worker.group->pod &&
-        (worker.group->pod->terminating_since || worker.group->pod->phase != Phase::Running))
-      return true;
-    return failed_nodes_.contains(std::string(node_of(worker)));
-  }
-
-  [[nodiscard]] Availability before(const World& world) const {
-    return Availability(world).without([&](const Worker& worker) { return is_failing(worker); });
-  }
+  static Availability before(const World& world) { return {world, workers_of(world)}; }
 
   [[nodiscard]] Availability during(const World& world) const {
     return before(world).without([&](const Worker& worker) { return stops(worker); });
@@ -112,10 +93,11 @@ class OutagePlanner {
   /// The world with coordinators that the operator would accept, if there are any. If it can, the
   /// choice spares the outage, and otherwise only the processes that are failing.
   [[nodiscard]] std::optional<World> with_other_coordinators() const {
+    const Availability now = before(world_);
     for (const bool spares_outage : {true, false}) {
       std::set<std::string_view> avoided;
-      for (const Worker& worker : workers_of(world_)) {
-        if (is_failing(worker) || (spares_outage && stops(worker))) avoided.insert(worker.id);
+      for (const Worker& worker : now.workers()) {
+        if (!worker.is_up || (spares_outage && stops(worker))) avoided.insert(worker.id);
       }
       // The choice skips excluded processes.
       World rest = world_;
@@ -153,8 +135,9 @@ class OutagePlanner {
     }
     cordon();
     if (moves) change_coordinators(*moved);
-    prepare_storage(down);
+    const bool keeps_data = prepare_storage(down);
     stop_pods();
+    assess_outage(moves ? *moved : world_, keeps_data);
     warn_of_strain(down, margin);
     warn_of_taints();
     const int step = plan_.steps.back().n;
@@ -162,9 +145,7 @@ class OutagePlanner {
     plan_.weakest = {
         {step, "redundancy", listed(stopped_ids(), 3), margin, 0},
         {step, "quorum", counted(all, "coordinator"), down.reachable_coordinators(), all / 2 + 1}};
-    if (contains(stopped_, true,
-                 [](const Worker& one) { return is_transaction_system(one.process_class); }) ||
-        moves)
+    if (outage_state_->displaced > 0 || moves)
       plan_.weakest.push_back({step, "availability", "a recovery", "a pause of a few seconds", {}});
     if (margin < 0) return warn("outage", "The database is not available: " + down.loss() + ".");
     plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
@@ -222,14 +203,13 @@ class OutagePlanner {
   }
 
   /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
-  void prepare_storage(const Availability& down) {
-    const auto holds_data = [](const Worker& one) {
-      return one.process_class == ProcessClass::Storage;
-    };
-    if (std::ranges::none_of(stopped_, holds_data)) return;
+  /// Returns false if the database will copy the data of the stopped servers.
+  bool prepare_storage(const Availability& down) {
+    if (std::ranges::none_of(stopped_, &Worker::holds_data) || !reacts_to_failures(world_.db))
+      return true;
     const std::vector<std::string> zones = down.degraded_zones();
-    if (zones.size() > 1) return warn_of_copies(down, zones);
-    if (zones.empty() || zones.front() == world_.db.maintenance_zone) return;
+    if (zones.size() != 1) return false;
+    if (zones.front() == world_.db.maintenance_zone) return true;
     constexpr int kSeconds = 3600;
     // fdbcli splits words and commands outside of double quotes.
     const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
@@ -248,34 +228,48 @@ class OutagePlanner {
            "The operator ends a maintenance that it has not started. Set UseMaintenanceModeChecker "
            "and resetMaintenanceMode in automationOptions.maintenanceModeOptions to false first.");
     }
+    return !automation.use_maintenance_checker && !automation.reset_maintenance;
   }
 
-  void warn_of_copies(const Availability& down, const std::vector<std::string>& zones) {
-    const DatabaseConfiguration& live = live_configuration(world_.db, world_.spec);
-    const Workers running = filtered(down.workers(), [&](const Worker& worker) {
-      return worker.process != nullptr && !stops(worker);
-    });
-    // Without a complete team, the data distributor has nowhere to copy to.
-    const ReplicaPool pool = pools_of(live, world_.db).front();
-    if (filled_places(pool, pool.policy, running, std::not_fn(&Worker::is_excluded)) <
-        pool.policy.places)
+  void assess_outage(const World& world, bool keeps_data) {
+    const auto state_if = [&](bool is_back_in_time) {
+      Workers workers = workers_of(world);
+      for (Worker& worker : workers) {
+        if (!stops(worker)) continue;
+        worker.is_expected = worker.is_up && is_back_in_time;
+        worker.is_up = false;
+      }
+      return assess(world, workers);
+    };
+    outage_state_ = std::make_shared<const Assessment>(state_if(keeps_data));
+    if (std::ranges::none_of(stopped_, &Worker::holds_data) || !reacts_to_failures(world.db))
       return;
-    const std::string text = fmt::format(
-        "Storage servers of {} would be down ({}), but maintenance mode covers only one. After a "
-        "minute, the database copies their data to the other servers",
-        counted(zones.size(), "zone"), listed(zones, 3));
-    const auto fit = storage_fit(world_, live, running);
-    if (!fit) return warn("space-unchecked", text + "; " + fit.error().message + ".");
-    if (fit->share() < kDangerousShare) return warn("outage-copies", text + ".");
-    warn("replicas-do-not-fit", text + ", where " + fit->text() + ".");
-    plan_.warnings.back().severity = plan::Severity::Danger;
+    if (keeps_data) {
+      const Forecast late = state_if(false).forecast;
+      if (late.fullest() <= kDangerousShare) return;
+      return warn("maintenance-expiry",
+                  "Renew the maintenance before it expires, if the pods are not back by then. "
+                  "Otherwise the database copies their data, and " +
+                      late.peak->text() + ".");
+    }
+    // Without a complete team, the data distributor has nowhere to copy to.
+    if (!outage_state_->forecast.shortage.empty()) return;
+    plan_.totals.bytes.reset();
+    for (const Worker& worker : stopped_)
+      add_known(plan_.totals.bytes, worker.process->stored_bytes);
+    const std::vector<std::string> zones = during(world).degraded_zones();
+    if (zones.size() < 2) return;
+    warn("outage-copies",
+         fmt::format("Storage servers of {} would be down ({}), but maintenance mode covers only "
+                     "one. After a minute, the database copies their data to the other servers.",
+                     counted(zones.size(), "zone"), listed(zones, 3)));
   }
 
   /// While storage servers are down, the others must serve their reads, and the logs keep their
   /// writes.
   void warn_of_strain(const Availability& down, int margin) {
     constexpr double kMostLag = 60;
-    if (!contains(stopped_, ProcessClass::Storage, &Worker::process_class)) return;
+    if (std::ranges::none_of(stopped_, &Worker::holds_data)) return;
     const auto add = [&](const char* code, bool is_danger, std::string text) {
       plan_.warnings.push_back({code,
                                 is_danger ? plan::Severity::Danger : plan::Severity::Warning,
@@ -384,11 +378,18 @@ class OutagePlanner {
                          : "you can take down " + joined(phrases, " or ") + " at a time");
   }
 
-  /// The checks of the inputs are those of any plan that stops pods.
+  /// The checks of the inputs and the states are those of any plan that stops pods.
   void judge_inputs() {
     Simulation simulation{world_, Ending::Reconciled, {}, {}, {}, 0};
-    if (!plan_.steps.empty()) simulation.steps.emplace_back();
+    for (const plan::Step& step : plan_.steps) simulation.steps.emplace_back().serial = step.n;
+    for (const plan::Blocked& one : plan_.blocked)
+      simulation.steps.push_back(final_block(world_, one.code, one.text));
+    std::vector<AssessedState>& states = simulation.world.states;
+    states.front().lasts = true;
+    if (outage_state_) states.push_back({plan_.steps.back().n, 0, true, outage_state_});
+    plan_.totals.fullest_disk_percent = peak_fill_percent(simulation);
     WarningList list(snapshot_, snapshot_.spec, options_, simulation);
+    warn_of_space(list);
     warn_of_snapshot(list);
     append_all(plan_.warnings, list.take());
     plan_.assumptions = list_assumptions(snapshot_, options_, simulation);
@@ -426,7 +427,7 @@ class OutagePlanner {
   const World world_;
   const Redundancy redundancy_;
   plan::Plan plan_;
-  std::set<std::string> failed_nodes_;
+  std::shared_ptr<const Assessment> outage_state_;  ///< null if no process stops
   Workers stopped_;
   std::vector<std::string> afterwards_;  ///< what ends the maintenance
 };

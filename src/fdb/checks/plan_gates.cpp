@@ -314,6 +314,16 @@ class GateWriter {
                       fmt::format("[.cluster.processes[] | select({}) | .excluded == true and "
                                   "([.roles[]?.role] | all(. == \"coordinator\"))] | all",
                                   is_target(".locality.instance_id")));
+    // The status omits a process that is down, so only the operator can confirm its exclusion.
+    const auto silent = filtered(ids_, [&](const std::string& id) {
+      const ProcessGroup* group = snapshot_.find(id);
+      return group != nullptr && group->processes.empty();
+    });
+    if (silent.empty()) return;
+    require(listed(silent, 3) + ": the operator has confirmed the exclusion", object_,
+            fmt::format("[.status.processGroups[] | select(.processGroupID as $i | {} | index($i)) "
+                        "| .exclusionTimestamp != null] | all",
+                        plan::jq_list(silent)));
   }
 
   void coordinators_are_well() {

@@ -68,6 +68,7 @@ std::optional<std::int64_t> seconds_waited(const std::vector<TraceStep>& steps, 
 std::string wait_reason(const TraceStep& step) {
   constexpr auto kReasons = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"recovery-age", "{} s must pass after the last recovery"},
+      {"recovery-state", "the database must finish its recovery"},
       {"uptime", "every process must have run for {} s"},
       {"between-removals", "{} s must pass after the previous removal"},
       {"failure-detection", "the operator replaces a failed process group only after {} s"},

@@ -23,8 +23,8 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/estimate.hpp"
+#include "fdb/checks/states.hpp"
 #include "fdb/checks/warnings.hpp"
-#include "fdb/simulation/replication.hpp"
 #include "operators/rules/diff.hpp"
 
 namespace ballast::fdb {
@@ -59,20 +59,18 @@ class WaitNames {
 
 /// Whether the steps end the only lack of fault tolerance that the plan warns of. A failed pod
 /// that is only recreated may fail again, so it must be removed.
-bool restores_tolerance(const Cluster& snapshot, const ClusterSpec& desired,
-                        const PlanOptions& options, const Simulation& simulation,
+bool restores_tolerance(const Cluster& snapshot, const Simulation& simulation,
                         const plan::Plan& plan) {
-  if (std::ranges::count(plan.warnings, "degraded", &plan::Warning::code) != 1 ||
+  if (!contains(plan.warnings, "degraded", &plan::Warning::code) ||
       simulation.ending == Ending::Blocked)
     return false;
-  const World start = make_world(snapshot, desired, options);
-  const auto stays = [&](const ProcessGroup& group) {
-    return is_stateful(group.process_class) && group.processes.empty() &&
-           simulation.world.find(group.id) != nullptr;
+  const auto has_failed = [](const ProcessGroup& group) {
+    return is_stateful(group.process_class) && group.processes.empty();
   };
-  return lacks_fault_tolerance(start) && lacks_data(start) &&
-         std::ranges::none_of(snapshot.groups, stays) && !lacks_fault_tolerance(simulation.world) &&
-         !lacks_data(simulation.world);
+  const auto failed = filtered(snapshot.groups, has_failed, &ProcessGroup::id);
+  const auto stays = [&](const std::string& id) { return simulation.world.find(id) != nullptr; };
+  return !failed.empty() && std::ranges::none_of(failed, stays) &&
+         simulation.world.states.back().assessment->lack.empty();
 }
 
 }  // namespace
@@ -133,12 +131,13 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
     if (note.code != "not-in-crd") plan.notes.push_back({note.code, note.text});
   }
   plan.warnings = find_warnings(snapshot, desired, options, simulation);
-  if (restores_tolerance(snapshot, desired, options, simulation, plan)) {
+  if (restores_tolerance(snapshot, simulation, plan)) {
     plan.notes.push_back({"tolerance-restored",
                           "the failed process groups are removed or replaced, which restores the "
                           "fault tolerance"});
   }
   plan.totals = totals_of(snapshot, desired, simulation);
+  plan.totals.fullest_disk_percent = peak_fill_percent(simulation);
   if (options.rate_mib)
     plan::estimate_time(plan, {options.rate_mib, std::max(1, options.parallel)});
   add_byte_notes(snapshot, desired, simulation, plan);
@@ -149,7 +148,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   const CopiesDown copies =
       follow_copies(snapshot, desired.redundancy().fault_tolerance, simulation.steps);
   add_exposures(snapshot, copies, plan);
-  plan.weakest = weakest_moments(snapshot, copies, simulation.steps);
+  plan.weakest = weakest_moments(snapshot, {degraded_moments(simulation), {}}, simulation.steps);
   plan.result =
       simulation.ending == Ending::Skipped ? plan::Outcome::Skipped : plan::outcome_of(plan);
   review_differences(snapshot, desired, plan);
@@ -365,6 +364,7 @@ class Merger {
     for (const auto total : {&Totals::bytes, &Totals::added, &Totals::removed, &Totals::replaced,
                              &Totals::restarted, &Totals::recreated, &Totals::moved})
       add_known(sum.*total, own.*total);
+    sum.fullest_disk_percent = std::max(sum.fullest_disk_percent, own.fullest_disk_percent);
     if (own.seconds_at_least)
       sum.seconds_at_least = std::max(sum.seconds_at_least.value_or(0), *own.seconds_at_least);
   }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <set>
 #include <tuple>
@@ -21,8 +22,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
-#include "fdb/simulation/replication.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/checks/states.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -147,6 +147,30 @@ std::vector<Remark> stalled_conversion(const World& world) {
                        counted(std::int64_t{left}, "server"), final_engine(live), obstacle)}};
 }
 
+/// Adds the state of the snapshot, and what a plan would say about the moves that lie ahead.
+void add_assessment(WarningList& list, Analysis& result) {
+  const Assessment& now = *list.simulation.world.states.front().assessment;
+  result.commits = now.commits;
+  result.is_readable = now.is_readable;
+  result.zone_failures = now.outage.empty() ? std::max(0, now.zone_failures) : 0;
+  result.replication = now.missing;
+  if (now.missing.empty() && list.snapshot.database.replicas_remaining == std::vector<int>())
+    result.replication = "not known, because the data distributor is starting";
+  if (now.fullest)
+    result.fullest_disk_percent = std::llround(100 * std::clamp(*now.fullest, 0.0, 1.0));
+  result.peak_disk_percent = peak_fill_percent(list.simulation);
+  if (result.is_known && result.is_available && !(now.commits && now.is_readable)) {
+    result.dangers.push_back({"unavailable", now.outage.empty()
+                                                 ? "more zones are down than the database tolerates"
+                                                 : now.outage});
+  }
+  warn_of_data_movement(list);
+  for (plan::Warning& one : list.take()) {
+    (one.severity == plan::Severity::Danger ? result.dangers : result.problems)
+        .push_back({std::move(one.code), std::move(one.text)});
+  }
+}
+
 }  // namespace
 
 Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options) {
@@ -156,11 +180,6 @@ Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   result.is_known = snapshot.database.is_given;
   result.is_available = snapshot.database.is_available;
   result.primary = snapshot.database.active_primary;
-  if (result.is_known) {
-    result.replication = lacks_fault_tolerance(world).value_or("");
-  } else if (!snapshot.database.full_replication.value_or(true)) {
-    result.replication = "not fully replicated";
-  }
   result.coordinators_total = static_cast<int>(snapshot.database.coordinators.size());
   result.coordinators_reachable = static_cast<int>(
       std::ranges::count(snapshot.database.coordinators, true, &CoordinatorState::is_reachable));
@@ -179,6 +198,10 @@ Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   result.maintenance_zone = snapshot.database.maintenance_zone;
   result.left = remaining_differences(world);
   const Simulation simulation = simulate(snapshot, desired, options);
+  WarningList outlook(snapshot, desired, options, simulation);
+  add_assessment(outlook, result);
+  result.unconverted_servers =
+      unconverted_servers(live_configuration(world.db, world.spec), workers_of(world));
   for (const TraceStep& step : simulation.steps) {
     if (step.action == Action::Blocked) {
       result.blocked.push_back(step.gate + (step.observed.empty() ? "" : ": " + step.observed));

@@ -15,7 +15,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/assessment.hpp"
 
 namespace ballast::fdb {
 
@@ -41,8 +41,9 @@ Simulation trial_of(const RemedyContext& context, const RemedyEdit& edit, int nu
 operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const RemedyEdit& edit) {
   plan::Remedy remedy = operators::worded(edit);
   if (!edit.apply) return {remedy, false};
-  const auto is_too_full = [](const TraceStep& step) {
-    return step.free_share.value_or(1) < 1 - kDangerousShare;
+  const auto is_too_full = [](const AssessedState& state) {
+    const Forecast& forecast = state.assessment->forecast;
+    return state.lasts && (forecast.fullest() > kDangerousShare || forecast.uses_log_pods());
   };
   std::string gate;
   std::optional<int> working;
@@ -54,7 +55,8 @@ operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const Remed
     }
     // A number with which the disks fill up is offered only if no larger one is better.
     const bool fits =
-        context.dead_end.gate != "no-space" || std::ranges::none_of(trial.steps, is_too_full);
+        (context.dead_end.gate != "no-space" && context.dead_end.gate != "zone-shortage") ||
+        std::ranges::none_of(trial.world.states, is_too_full);
     if (fits || !working) working = number;
     if (fits) break;
   }

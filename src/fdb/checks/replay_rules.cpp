@@ -13,8 +13,8 @@
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/checks/replay.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/distributor.hpp"
 #include "fdb/simulation/operator_flags.hpp"
-#include "fdb/simulation/replication.hpp"
 
 namespace ballast::fdb {
 
@@ -142,11 +142,13 @@ class ZonesOfGroups {
   std::map<std::string, int> groups_in_;
 };
 
-/// Zones that hold storage data and are not being emptied.
+bool can_store(ProcessClass c) { return c == ProcessClass::Storage || is_log_class(c); }
+
+/// Zones that can hold storage data and are not being emptied.
 ZonesOfGroups storage_zones(const Evidence& evidence) {
   ZonesOfGroups zones;
   for (const ProcessGroup& group : evidence.snapshot.groups) {
-    if (group.process_class != ProcessClass::Storage || group.is_excluded()) continue;
+    if (!can_store(group.process_class) || group.is_excluded()) continue;
     // Where a pod that is still to come lands is not known; it may be anywhere.
     const bool is_to_come = !group.pod || is_starting(evidence.snapshot, evidence.desired, group);
     const std::string zone = group.fault_domain.empty() && is_to_come ? "" : zone_of_group(group);
@@ -155,8 +157,7 @@ ZonesOfGroups storage_zones(const Evidence& evidence) {
   // Servers of other objects in the same data centre hold copies, too.
   for (const ForeignProcess& other : evidence.snapshot.database.foreign) {
     const Process& process = other.process;
-    if (process.process_class == ProcessClass::Storage &&
-        process.data_center == evidence.desired.data_center)
+    if (can_store(process.process_class) && process.data_center == evidence.desired.data_center)
       zones.place("other " + other.group, process.zone);
   }
   return zones;
@@ -193,7 +194,7 @@ class Copies final : public Rule {
     const ProcessGroup* group = evidence_.snapshot.find(id);
     const auto c = class_of(evidence_, id);
     // Where a new pod lands is not known; it may be anywhere.
-    if (step.action == Action::AddProcessGroup && c == ProcessClass::Storage)
+    if (step.action == Action::AddProcessGroup && c && can_store(*c))
       data_.place(id, "<" + id + ">");
     if (step.action == Action::CreatePod) down_.remove(id);
     if (excludes_servers(step)) data_.remove(id);

@@ -18,8 +18,8 @@
 #include "ballast/kube/quantity.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/distributor.hpp"
 #include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/space.hpp"
 #include "fdb/simulation/upgrade.hpp"
 
 namespace ballast::fdb {

@@ -12,6 +12,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/fdb/checks/warnings.hpp"
 #include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/checks/states.hpp"
 #include "fdb/model/spec.hpp"
 #include "report/system_table.hpp"
 
@@ -98,16 +99,24 @@ namespace {
 
 constexpr std::int64_t kLongWait = 600;
 
+/// Any other step causes one only if it displaces a process of the transaction system.
 bool causes_recovery(const TraceStep& step) {
-  return step.action == Action::Exclude || step.action == Action::Include ||
-         step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses ||
+  return step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses ||
          step.action == Action::ConfigureDatabase;
 }
 
 void warn_of_pauses(WarningList& list) {
   list.warn_for(list.steps_of(Action::KillProcesses), "bounce-all",
                 "All affected processes restart at once.");
-  const auto recoveries = list.steps_with(causes_recovery);
+  std::set<int> stops;
+  std::ptrdiff_t displaced = 0;
+  for (const PlanState& state : states_of(list.simulation)) {
+    if (state.assessment->displaced > displaced) stops.insert(state.step);
+    displaced = state.assessment->displaced;
+  }
+  const auto recoveries = list.steps_with([&](const TraceStep& step) {
+    return causes_recovery(step) || stops.contains(list.number_of(step));
+  });
   list.warn_for(recoveries, "recovery",
                 fmt::format("{} step{} a recovery, which pauses writes for a few seconds{}",
                             recoveries.size(), recoveries.size() == 1 ? " causes" : "s cause",

@@ -18,7 +18,7 @@
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/checks/planner.hpp"
-#include "fdb/simulation/replication.hpp"
+#include "fdb/checks/states.hpp"
 #include "operators/cli/planner.hpp"
 
 namespace ballast::fdb {
@@ -287,8 +287,9 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   }
   const std::vector<std::string> ids = groups_of(parts);
   const ClusterSpec desired = with_removals(loaded.desired, ids);
-  const auto preface = [&](const std::vector<TraceStep>& steps, bool is_blocked) -> Opening {
-    const Drain drain = follow_drain(loaded.snapshot, desired, ids, steps);
+  const auto preface = [&](const Simulation& simulation, bool is_blocked) -> Opening {
+    Drain drain = follow_drain(loaded.snapshot, desired, ids, simulation.steps);
+    drain.weak_moments = degraded_moments(simulation);
     Opening opening{"Process groups to replace:\n" + drain_to_text(drain), drain_notes(drain),
                     drain_goal(loaded.snapshot, parts, ids)};
     // A blocked removal could be neither finished nor cancelled, so it gets no commands.

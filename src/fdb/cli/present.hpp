@@ -37,8 +37,8 @@ struct Opening {
   std::vector<std::string> commands{};  ///< those with which the user starts the plan
 };
 
-/// Gets the plan's steps, and whether the plan is blocked. May be empty.
-using Preface = std::function<Opening(const std::vector<TraceStep>&, bool)>;
+/// Gets the plan's simulation, and whether the plan is blocked. May be empty.
+using Preface = std::function<Opening(const Simulation&, bool)>;
 
 /// The plan for `desired`, in the form that the settings ask for.
 Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Settings& settings,

@@ -71,14 +71,28 @@ std::string database_lines(const Analysis& analysis) {
     return line("database", problem.empty() ? "unknown (no database status was given)"
                                             : problem + ", as the operator last reported");
   }
-  std::string available = analysis.is_available ? "yes" : "NO";
+  std::string available =
+      analysis.is_available && analysis.commits && analysis.is_readable ? "yes" : "NO";
   if (!analysis.primary.empty()) available += ", primary data center " + analysis.primary;
   std::string text = line("available", available);
   text += line("replication", analysis.replication.empty() ? "full" : analysis.replication);
   std::string coordinators = fmt::format("{} of {} reachable", analysis.coordinators_reachable,
                                          analysis.coordinators_total);
   if (!analysis.coordinators.empty()) coordinators += "; " + analysis.coordinators;
-  return text + line("coordinators", coordinators);
+  text += line("coordinators", coordinators);
+  if (analysis.is_readable)
+    text += line("tolerates", counted(std::int64_t{analysis.zone_failures}, "zone failure"));
+  if (const auto& now = analysis.fullest_disk_percent) {
+    const std::int64_t peak = analysis.peak_disk_percent.value_or(0);
+    text +=
+        line("fullest disk", peak > *now ? fmt::format("{} %, and will peak at {} %", *now, peak)
+                                         : fmt::format("{} %", *now));
+  }
+  if (analysis.unconverted_servers > 0) {
+    text += line("engine", counted(std::int64_t{analysis.unconverted_servers}, "storage server") +
+                               " left to convert");
+  }
+  return text;
 }
 
 std::string class_table(const Analysis& analysis) {
@@ -107,6 +121,7 @@ std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
   std::string text = fmt::format("{}/{} at {}: {}\n", cluster.name_space, cluster.name,
                                  kube::format_time(cluster.now), health_text(analysis, cluster));
   text += database_lines(analysis);
+  for (const Remark& danger : analysis.dangers) text += line("danger", danger.text);
   for (const Remark& problem : analysis.problems) text += line("problem", problem.text);
   for (const Remark& remark : cluster.disagreements) {
     if (!contains(analysis.problems, remark.code, &Remark::code))
@@ -135,12 +150,19 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
     document.summary.set("is_available", analysis.is_available)
         .set("is_fully_replicated", analysis.replication.empty())
         .set("coordinators_reachable", analysis.coordinators_reachable)
-        .set("coordinators", analysis.coordinators_total);
+        .set("coordinators", analysis.coordinators_total)
+        .set("commits", analysis.commits)
+        .set("is_readable", analysis.is_readable)
+        .set("zone_failures", analysis.zone_failures)
+        .set("fullest_disk_percent", value_or_null(analysis.fullest_disk_percent))
+        .set("peak_disk_percent", value_or_null(analysis.peak_disk_percent))
+        .set("unconverted_servers", analysis.unconverted_servers);
   }
   const auto find = [&](Severity severity, const char* code, const std::string& text) {
     if (!text.empty()) document.findings.push_back({severity, code, text});
   };
   if (!analysis.is_available) find(Severity::Error, "unavailable", "the database is not available");
+  for (const Remark& one : analysis.dangers) find(Severity::Error, one.code.c_str(), one.text);
   find(Severity::Error, "replication", analysis.replication);
   find(Severity::Warning, "coordinators", analysis.coordinators);
   for (const Remark& one : analysis.problems) find(Severity::Warning, one.code.c_str(), one.text);

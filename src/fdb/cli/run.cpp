@@ -253,7 +253,7 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
       return tl::unexpected(written.error());
   }
   const Opening opening =
-      preface ? preface(planned.simulation.steps, !planned.plan.blocked.empty()) : Opening{};
+      preface ? preface(planned.simulation, !planned.plan.blocked.empty()) : Opening{};
   if (!opening.goal.empty())
     set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
   append_all(planned.plan.notes, opening.notes);

@@ -80,10 +80,9 @@ class DatabaseStatus {
       cluster.set("maintenance_seconds_remaining",
                   Tree::integer(std::max<Time>(0, *db_.maintenance_until - world_.now)));
     }
-    if (!given_.is_map()) {
-      cluster.set("messages", messages_node(db_.messages));
-      map_at(cluster, "bounce_impact").set("can_clean_bounce", Tree::boolean(db_.can_clean_bounce));
-    }
+    if (!given_.is_map()) cluster.set("messages", messages_node(db_.messages));
+    map_at(cluster, "bounce_impact").set("can_clean_bounce", Tree::boolean(db_.can_clean_bounce));
+    if (!db_.zone_failures) cluster.erase("fault_tolerance");
     if (!world_.status.is_configured)
       map_at(cluster, "layers").set("_error", text("configurationMissing"));
     cluster.set("processes", processes());
@@ -117,6 +116,7 @@ class DatabaseStatus {
       if (group.exclude_running) moving += group.stored_bytes().value_or(0);
     }
     map_at(data, "moving_data").set("in_queue_bytes", Tree::integer(moving));
+    map_at(data, "moving_data").set("in_flight_bytes", Tree::integer(db_.moving_bytes));
     map_at(data, "state").set("healthy", Tree::boolean(db_.data_is_healthy));
     if (!db_.replicas_remaining) return;
     const Tree& old = value_at(data, {"team_trackers"});
@@ -132,7 +132,11 @@ class DatabaseStatus {
   }
 
   void set_logs(Tree& cluster) const {
-    if (!db_.logs || cluster.find("logs") != nullptr) return;
+    const auto& given = world_.snapshot->database.logs;
+    if (!db_.logs ||
+        (cluster.find("logs") != nullptr && given &&
+         std::ranges::equal(*db_.logs, *given, {}, &LogSet::tolerance, &LogSet::tolerance)))
+      return;
     Tree list = Tree::list();
     for (const LogSet& set : *db_.logs) {
       list.items().push_back(
@@ -160,7 +164,7 @@ class DatabaseStatus {
     Tree map = Tree::map();
     for (const Tree::Entry& entry : entries_of(given_.at({"cluster", "processes"}))) {
       if (is_foreign(entry.second)) {
-        map.entries().push_back(entry);
+        map.entries().emplace_back(entry.first, foreign_process(entry.second));
       } else if (const Tree* address = entry.second.find("address")) {
         by_address[address->text()] = &entry;
       }
@@ -186,6 +190,18 @@ class DatabaseStatus {
     return world_.snapshot->find(id != nullptr ? id->text()
                                                : group_of_process_id(text_at(
                                                      node, {"locality", "process_id"}))) == nullptr;
+  }
+
+  /// A process of another object, with the data that has moved to or from it.
+  [[nodiscard]] Tree foreign_process(Tree node) const {
+    const auto address = parse_address(text_at(node, {"address"}));
+    const ForeignProcess* other = find_where(db_.foreign, [&](const ForeignProcess& one) {
+      return address && one.process.stored_bytes && contains(one.process.addresses, *address);
+    });
+    if (other == nullptr) return node;
+    node.set("roles", roles(node.find("roles"), other->process));
+    set_disk(node, other->process);
+    return node;
   }
 
   [[nodiscard]] std::int64_t uptime(const Process& process) const {
@@ -244,11 +260,14 @@ class DatabaseStatus {
     Tree role = given;
     put(role, "stored_bytes", process.stored_bytes);
     put(role, "kvstore_used_bytes", process.used_bytes);
-    put(role, "kvstore_free_bytes", process.store_free_bytes);
+    const auto free = process.store_free_bytes || process.reusable_bytes == 0
+                          ? process.store_free_bytes
+                          : process.disk_free_bytes;
+    put(role, "kvstore_free_bytes", free);
     put(role, "kvstore_total_bytes", process.store_total_bytes);
-    if (process.store_free_bytes)
-      role.set("kvstore_available_bytes",
-               Tree::integer(*process.store_free_bytes + process.reusable_bytes));
+    if (!process.engine.empty())
+      map_at(role, "storage_metadata").set("storage_engine", text(process.engine));
+    if (free) role.set("kvstore_available_bytes", Tree::integer(*free + process.reusable_bytes));
     return role;
   }
 
@@ -259,23 +278,19 @@ class DatabaseStatus {
     };
     if (process.is_coordinator) add("coordinator");
     const bool has_data = process.has_storage_role && (process.has_role || !process.is_excluded);
-    bool has_storage = false;
-    if (given != nullptr && given->is_list() && process.has_role) {
-      for (const Tree& role : given->items()) {
-        const Tree* kind = role.find("role");
-        if (kind == nullptr || kind->text() == "coordinator") continue;
-        const bool is_storage = kind->text() == "storage";
-        // The sums of several roles of one process lie on the first.
-        list.items().push_back(is_storage && !has_storage ? storage_role(role, process) : role);
-        has_storage = has_storage || is_storage;
+    const auto given_role = [&](std::string_view kind) {
+      for (const Tree& role : items_of(given)) {
+        if (text_at(role, {"role"}) == kind) return role;
       }
-      return list;
+      return Tree::map({{"role", text(kind)}});
+    };
+    if (has_data) list.items().push_back(storage_role(given_role("storage"), process));
+    if (!process.has_role) return list;
+    if (process.has_log_role) list.items().push_back(given_role("log"));
+    for (const Tree& role : items_of(given)) {
+      const std::string kind = text_at(role, {"role"});
+      if (kind != "coordinator" && kind != "storage" && kind != "log") list.items().push_back(role);
     }
-    if (has_data) {
-      add("storage");
-      list.items().back() = storage_role(list.items().back(), process);
-    }
-    if (process.has_log_role && process.has_role) add("log");
     return list;
   }
 

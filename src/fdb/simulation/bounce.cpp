@@ -10,6 +10,7 @@
 #include "ballast/fdb/simulation/pods.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/assessment.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -67,6 +68,10 @@ bool may_restart(World& world, const std::vector<std::string>& ids) {
     } else if (world.db.active_generations.value_or(1) > 10) {
       world.block(self, "generations", ids, "more than 10 active generations");
     } else if (!world.db.can_clean_bounce) {
+      if (wait_for_recovery(world, self, ids)) {
+        world.end_pass(15);
+        return false;
+      }
       world.block(self, "bounce", ids, "the database cannot restart cleanly now");
     }
     if (!world.pass.blocks.empty() && world.pass.blocks.back().reconciler == self) {

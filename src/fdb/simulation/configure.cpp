@@ -12,7 +12,7 @@
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/pods.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
-#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/distributor.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -48,7 +48,8 @@ std::optional<std::int64_t> bytes_to_move(const World& world, const DatabaseConf
                                           const DatabaseConfiguration& next) {
   const auto total = world.db.total_kv_bytes;
   if (!total) return std::nullopt;
-  if (live.storage_engine != next.storage_engine)
+  // The wiggle rewrites every server, even if the engine stays the same.
+  if (live.storage_engine != next.storage_engine || (has_wiggle(next) && !has_wiggle(live)))
     return *total * redundancy_of(live.redundancy_mode).replicas;
   return *total * std::max(0, total_replicas(next) - total_replicas(live));
 }

@@ -15,8 +15,8 @@
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/kube/object.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/reconcilers.hpp"
-#include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
 
@@ -104,13 +104,6 @@ std::string place_shortage(const World& world, const std::vector<const Member*>&
   return live.empty() ? replica_shortage(world.spec.database, world.db, after, &before) : live;
 }
 
-/// The database accepts an exclusion that overfills one place, because it adds up all disks.
-bool overfills(const World& world, const SpaceCheck& space) {
-  if (space.utilisation < kFullShare || world.options.allow_unsafe) return false;
-  const auto now = storage_fit(world, live_configuration(world.db, world.spec), workers_of(world));
-  return now && now->share() < space.utilisation;
-}
-
 void replace_excluded_coordinators(World& world, Reconciler by = Reconciler::ExcludeProcesses) {
   if (const auto choice = choose_coordinators(world)) {
     set_coordinators(world, by, *choice, "coordinator-excluded",
@@ -169,11 +162,6 @@ bool try_exclude(World& world, const std::vector<Member*>& leaving, bool uses_sl
     world.block(self, "no-space", ids_of(leaving), joined(space.numbers, "; "));
   } else if (!shortage.empty() && !world.options.allow_unsafe) {
     world.block(self, "zone-shortage", ids_of(leaving), shortage);
-  } else if (shortage.empty() && overfills(world, space)) {
-    world.block(self, "no-space", ids_of(leaving),
-                space.numbers.front() +
-                    ". FoundationDB accepts the exclusion, because it adds up the free space of "
-                    "all servers, but cannot finish it");
   } else if (!takes_lock(world, self, ids_of(leaving))) {
     world.delay_pass(10);
   } else {
@@ -456,7 +444,8 @@ bool verify_exclusions(World& world, Removals& work) {
     return false;
   }
   if (const auto hidden = hides_roles(world)) {
-    world.block(kRemover, "generations", ids_of(work.to_verify), *hidden);
+    if (!wait_for_recovery(world, kRemover, ids_of(work.to_verify)))
+      world.block(kRemover, "generations", ids_of(work.to_verify), *hidden);
     work.waiting = work.to_verify;
     return true;
   }
@@ -469,7 +458,14 @@ bool verify_exclusions(World& world, Removals& work) {
     }
   }
   exclude_unseen(world, confirmed, true);
+  if (std::ranges::any_of(confirmed, &Member::has_stranded_data)) record_state(world).lasts = true;
   exclude_unseen(world, work.to_verify, false);
+  // That command returns only when the replicas of a silent group have been restored elsewhere.
+  bool has_moved = false;
+  for (Member* group : confirmed) {
+    if (group->processes.empty()) has_moved |= std::exchange(group->has_stranded_data, false);
+  }
+  if (has_moved) spread_data(world);
   for (Member* group : confirmed) {
     if (!group->excluded) {
       group->excluded = world.now;

@@ -15,6 +15,7 @@
 #include "ballast/fdb/simulation/exclude.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
@@ -140,7 +141,9 @@ void include(World& world, const std::vector<Member*>& terminating) {
     const auto& state = world.db.recovery_state;
     if (!state.empty() && state != "fully_recovered" && state != "all_logs_recruited" &&
         !world.options.assume_healthy) {
-      world.block(kRemover, "recovery-state", ids_of(listed_groups), "recovery state is " + state);
+      if (!wait_for_recovery(world, kRemover, ids_of(listed_groups)))
+        world.block(kRemover, "recovery-state", ids_of(listed_groups),
+                    "recovery state is " + state);
       world.delay_pass(60);
       return;
     }

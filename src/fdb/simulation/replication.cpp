@@ -9,13 +9,17 @@
 #include <cassert>
 #include <map>
 #include <set>
+#include <span>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/simulation/coordinators.hpp"
+#include "ballast/fdb/simulation/exclude.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -39,30 +43,121 @@ const SatelliteMode* satellite_mode(const Region& region) {
   return find_by(kSatelliteModes, region.satellite_redundancy_mode, &SatelliteMode::name);
 }
 
-template <class Group>
-Workers list_workers(const std::vector<Group>& groups, const Database& db,
-                     const ClusterSpec& spec) {
-  Workers workers;
-  workers.reserve(groups.size() + db.foreign.size());
-  const auto add = [&](std::string_view id, const ProcessGroup* group, const Process& process) {
-    const bool is_first = workers.empty() || id.empty() || workers.back().id != id;
-    workers.push_back(
-        {id, group, &process, group != nullptr ? group->process_class : process.process_class,
-         process.zone.empty() ? id : process.zone, process.data_hall, process.data_center,
-         process.is_excluded || (group != nullptr && group->is_excluded()), is_first});
-  };
-  for (const ProcessGroup& group : groups) {
-    for (const Process& process : group.processes) add(group.id, &group, process);
-    if (!group.processes.empty()) continue;
-    const std::string_view hall = spec.data_hall;
-    workers.push_back({group.id, &group, nullptr, group.process_class,
-                       group.fault_domain.empty() ? group.id : group.fault_domain,
-                       hall.empty() ? "<unknown>" : hall, spec.data_center, group.is_excluded()});
-  }
+void add_worker(Workers& workers, std::string_view id, const ProcessGroup* group,
+                const Process& process) {
+  const bool is_first = workers.empty() || id.empty() || workers.back().id != id;
+  workers.push_back(
+      {id, group, &process, group != nullptr ? group->process_class : process.process_class,
+       process.zone.empty() ? id : process.zone, process.data_hall, process.data_center,
+       process.is_excluded || (group != nullptr && group->is_excluded()), is_first});
+  Worker& worker = workers.back();
+  worker.holds_data = holds_data(process, worker.process_class);
+  worker.holds_log = process.has_role && process.has_log_role;
+  worker.has_transaction_role =
+      worker.holds_log || (process.has_role && process.has_transaction_role);
+}
+
+void add_workers(Workers& workers, const ProcessGroup& group, const ClusterSpec& spec,
+                 bool has_stranded_data) {
+  for (const Process& process : group.processes) add_worker(workers, group.id, &group, process);
+  if (!group.processes.empty() && !has_stranded_data) return;
+  const std::string_view hall = spec.data_hall;
+  workers.push_back({group.id, &group, nullptr, group.process_class,
+                     group.fault_domain.empty() ? group.id : group.fault_domain,
+                     hall.empty() ? "<unknown>" : hall, spec.data_center, group.is_excluded()});
+  workers.back().is_up = false;
+  workers.back().holds_data = has_stranded_data;
+}
+
+void add_foreign_workers(Workers& workers, const Database& db) {
   for (const ForeignProcess& other : db.foreign) {
-    if (!other.is_assumed) add(other.group, nullptr, other.process);
+    // For some seconds after a process has died, the status lists it without any locality.
+    const bool is_dead = other.group.empty() && other.process.zone.empty();
+    if (!other.is_assumed && !is_dead) add_worker(workers, other.group, nullptr, other.process);
   }
-  return workers;
+}
+
+/// The status lists a process for a while after its pod has stopped.
+void apply_pod_state(const World& world, const Member& group, Worker& worker) {
+  const bool is_deleted = group.pod_deleted || (group.pod && group.pod->terminating_since);
+  worker.member = &group;
+  worker.is_up = worker.is_up && !is_deleted && !group.resources_deleted &&
+                 (!group.pod || group.pod->phase == Phase::Running);
+  if (worker.process == nullptr) {
+    worker.is_excluded =
+        worker.is_excluded || (group.is_marked() && has_exclusion(world.db, group));
+  } else if (group.exclude_running && !world.db.is_given) {
+    worker.holds_data = worker.holds_data || group.process_class == ProcessClass::Storage;
+  }
+  worker.is_expected = !worker.is_up && (!group.pod || group.pod_created || group.pod_deleted ||
+                                         is_vanishing(world, group));
+}
+
+/// Which processes a recovery may give a role. It uses storage processes only if it lacks others
+/// (machineClassFitness).
+class Recruitment {
+ public:
+  Recruitment(const World& world, const Workers& workers) {
+    const Workers running = filtered(workers, [](const Worker& one) {
+      return one.process != nullptr && !one.is_excluded &&
+             one.process_class != ProcessClass::Storage;
+    });
+    has_logs_ = !knows_all_processes(world) ||
+                has_dedicated_logs(live_configuration(world.db, world.spec), world.db, running);
+    has_stateless_ = contains(running, ProcessClass::Stateless, &Worker::process_class);
+  }
+
+  [[nodiscard]] bool may_log(ProcessClass c) const {
+    return is_log_class(c) || (c == ProcessClass::Storage && !has_logs_);
+  }
+  [[nodiscard]] bool may_transact(ProcessClass c) const {
+    return c == ProcessClass::Storage ? !has_logs_ || !has_stateless_ : is_transaction_system(c);
+  }
+
+ private:
+  bool has_logs_ = false;
+  bool has_stateless_ = false;
+};
+
+/// A running database has logs and a cluster controller. If no input says where, they may be on any
+/// process that a recovery could choose.
+void assume_roles(const World& world, Workers& workers) {
+  const bool knows_logs = std::ranges::any_of(workers, &Worker::holds_log);
+  const bool knows_others = std::ranges::any_of(
+      workers, [](const Worker& one) { return one.has_transaction_role && !one.holds_log; });
+  if (knows_logs && knows_others) return;
+  const Recruitment recruitment(world, workers);
+  for (Worker& worker : workers) {
+    const bool is_draining = worker.member != nullptr && worker.member->exclude_running;
+    if (worker.process == nullptr || (worker.process->is_excluded && !is_draining)) continue;
+    if (!knows_logs) worker.holds_log = recruitment.may_log(worker.process_class);
+    worker.has_transaction_role |= recruitment.may_transact(worker.process_class);
+  }
+}
+
+/// A process that is down reports no locality. Its pod may show the data hall, and the other
+/// processes of its zone have the same localities.
+void complete_localities(Workers& workers, const Cluster& cluster) {
+  const auto has_locality = [](const Worker& one) {
+    return one.process != nullptr &&
+           !(is_unknown_place(one.hall) || (one.hall.empty() && one.center.empty()));
+  };
+  if (std::ranges::none_of(workers, has_locality)) return;
+  for (Worker& worker : workers) {
+    if (worker.process != nullptr || worker.group->addresses.empty()) continue;
+    const StartValue hall =
+        worker.group->pod
+            ? localities_of(cluster.spec, {cluster, cluster.spec, *worker.group}).data_hall
+            : StartValue();
+    const Worker* neighbor = find_where(workers, [&](const Worker& other) {
+      return other.process != nullptr &&
+             (other.zone == worker.zone ||
+              (hall.is_known() && !hall.text.empty() && other.hall == hall.text));
+    });
+    if (neighbor == nullptr) continue;
+    worker.hall = neighbor->hall;
+    worker.center = neighbor->center;
+  }
 }
 
 /// The regions that hold data, starting with the primary one.
@@ -91,21 +186,54 @@ std::string shortage_of(const ReplicaPool& pool, const Workers& workers, int fil
           .at(static_cast<std::size_t>(pool.kind));
   const bool names_places = policy.level == Locality::Hall && policy.zones == 1 && filled > 0;
   const std::string noun(noun_of(policy.level));
-  return fmt::format("{}{}{} would have {} processes{}, but {} need {}",
+  return fmt::format("{}{}{} would have log or storage processes{}, but {} need {}",
                      filled == 0 ? "no " + noun : "only " + counted(std::int64_t{filled}, noun),
                      names_places ? " (" + joined(places, ", ") + ")" : "",
                      pool.region.empty() ? "" : " of region " + pool.region,
-                     pool.kind == Replicas::Storage ? "storage" : "log or storage",
                      policy.zones > 1 ? fmt::format(" in {} zones", policy.zones) : "", what,
                      policy.places);
 }
 
 }  // namespace
 
-Workers workers_of(const World& world) { return list_workers(world.groups, world.db, world.spec); }
+Workers workers_of(const World& world) {
+  Workers workers;
+  workers.reserve(world.groups.size() + world.db.foreign.size());
+  for (const Member& group : world.groups) {
+    const std::size_t first = workers.size();
+    add_workers(workers, group, world.spec, group.has_stranded_data);
+    for (std::size_t i = first; i < workers.size(); ++i) apply_pod_state(world, group, workers[i]);
+  }
+  add_foreign_workers(workers, world.db);
+  complete_localities(workers, *world.snapshot);
+  assume_roles(world, workers);
+  if (!world.snapshot->scheduling) return workers;
+  for (const kube::Machine& node : world.snapshot->scheduling->nodes) {
+    if (node.ready) continue;
+    for (Worker& worker : workers) worker.is_up = worker.is_up && node_of(worker) != node.name;
+  }
+  return workers;
+}
 
 Workers snapshot_workers(const Cluster& snapshot) {
-  return list_workers(snapshot.groups, snapshot.database, snapshot.spec);
+  Workers workers;
+  for (const ProcessGroup& group : snapshot.groups)
+    add_workers(workers, group, snapshot.spec, false);
+  add_foreign_workers(workers, snapshot.database);
+  complete_localities(workers, snapshot);
+  return workers;
+}
+
+void recruit_roles(World& world) {
+  const Recruitment recruitment(world, workers_of(world));
+  for (Member& group : world.groups) {
+    for (Process& process : group.processes) {
+      if (process.is_excluded) continue;
+      process.has_log_role = recruitment.may_log(group.process_class);
+      process.has_transaction_role = recruitment.may_transact(group.process_class);
+      process.has_role = process.has_role || process.has_transaction_role;
+    }
+  }
 }
 
 Workers with_exclusions(Workers workers, const std::vector<const Member*>& leaving) {
@@ -123,17 +251,14 @@ std::string_view noun_of(Locality level) {
 std::string_view place_of(const Worker& worker, Locality level) {
   if (level == Locality::Zone) return worker.zone;
   const std::string_view place = level == Locality::Hall ? worker.hall : worker.center;
-  return is_unknown_place(place) ? worker.id : place;
+  return is_unknown_place(place) ? worker.zone : place;
 }
 
 bool ReplicaPool::admits(const Worker& worker) const {
   const ProcessClass c = worker.process_class;
-  // Logs fall back to storage processes (machineClassFitness). Data moves to log processes only
-  // when no team is left, which no plan should rely on.
-  const bool has_class =
-      c == ProcessClass::Storage || c == ProcessClass::Unset ||
-      (kind == Replicas::Storage ? worker.process != nullptr && worker.process->has_storage_role
-                                 : is_log_class(c));
+  // Logs fall back to storage processes, and data to log processes (machineClassFitness).
+  const bool has_class = c == ProcessClass::Storage || c == ProcessClass::Unset ||
+                         is_log_class(c) || worker.holds_data;
   const bool is_anywhere = centers.empty() || is_unknown_place(worker.center) ||
                            (worker.process == nullptr && worker.center.empty());
   return has_class && (is_anywhere || contains(centers, worker.center));
@@ -178,11 +303,13 @@ int filled_places(const ReplicaPool& pool, const ReplicationPolicy& policy, cons
   int filled = 0;
   for (const Worker& worker : workers) {
     if (filled == policy.places) break;
-    if (!pool.admits(worker) || !is_chosen(worker)) continue;
+    if (!is_chosen(worker) || !pool.admits(worker)) continue;
     const std::string_view place = place_of(worker, policy.level);
     if (place.empty()) continue;
     // A worker of an unknown place may be the one that completes another place.
-    const int needed = place == worker.id ? 1 : policy.zones;
+    const bool is_unknown =
+        is_unknown_place(policy.level == Locality::Hall ? worker.hall : worker.center);
+    const int needed = is_unknown ? 1 : policy.zones;
     auto& own = zones[place];
     if (own.insert(worker.zone).second && std::ssize(own) == needed) ++filled;
   }
@@ -217,37 +344,6 @@ bool has_dedicated_logs(const DatabaseConfiguration& configuration, const Databa
 
 namespace {
 
-/// The data distributor notices a failure only after a minute, and the status says "healthy" until
-/// then. In maintenance mode it never does.
-bool has_been_healed(const World& world, const ProcessGroup& group) {
-  constexpr Time kNoticed = 300;
-  const bool is_long_ago =
-      group.conditions.has(Condition::MissingProcesses) &&
-      world.now - group.conditions.since(Condition::MissingProcesses) > kNoticed;
-  return group.addresses.empty() || (world.db.data_is_healthy && !is_maintained(world.db, group) &&
-                                     (is_long_ago || group.excluded));
-}
-
-/// A process that is down reports no locality. Its pod may show the data hall, and the other
-/// processes of its zone have the same localities.
-void complete_localities(Workers& workers, const Cluster& cluster) {
-  for (Worker& worker : workers) {
-    if (worker.process != nullptr) continue;
-    const StartValue hall =
-        worker.group->pod
-            ? localities_of(cluster.spec, {cluster, cluster.spec, *worker.group}).data_hall
-            : StartValue();
-    const Worker* neighbor = find_where(workers, [&](const Worker& other) {
-      return other.process != nullptr &&
-             (other.zone == worker.zone ||
-              (hall.is_known() && !hall.text.empty() && other.hall == hall.text));
-    });
-    if (neighbor == nullptr) continue;
-    worker.hall = neighbor->hall;
-    worker.center = neighbor->center;
-  }
-}
-
 std::string_view unit_of(const Worker& worker, FailureUnit unit) {
   if (unit == FailureUnit::Node && !node_of(worker).empty()) return node_of(worker);
   if (unit == FailureUnit::Hall) return place_of(worker, Locality::Hall);
@@ -264,8 +360,7 @@ std::string_view node_of(const Worker& worker) {
 ZoneMembers zone_members(const Cluster& cluster, std::string_view name) {
   ZoneMembers members;
   if (name.empty()) return members;
-  Workers workers = snapshot_workers(cluster);
-  complete_localities(workers, cluster);
+  const Workers workers = snapshot_workers(cluster);
   const auto add = [&](const WorkerFilter& is_member) {
     if (!members.groups.empty()) return;
     for (const Worker& worker : filtered(workers, is_member)) {
@@ -293,55 +388,57 @@ ZoneMembers zone_members(const Cluster& cluster, std::string_view name) {
   return members;
 }
 
-Availability::Availability(const World& world)
-    : workers_(workers_of(world)),
+Availability::Availability(const World& world, Workers workers)
+    : workers_(std::move(workers)),
       pools_(pools_of(live_configuration(world.db, world.spec), world.db)),
       coordinators_(static_cast<int>(world.db.coordinators.size())) {
-  complete_localities(workers_, *world.snapshot);
-  const bool knows_logs = std::ranges::any_of(workers_, [](const Worker& one) {
-    return one.process != nullptr && one.process->has_log_role;
-  });
-  for (const Worker& worker : workers_) {
-    const bool is_storage = worker.process_class == ProcessClass::Storage;
-    if (worker.process == nullptr) {
-      states_.push_back({false, is_storage && !has_been_healed(world, *worker.group)});
-      continue;
-    }
-    states_.push_back(
-        {true, worker.process->has_storage_role || (is_storage && !worker.is_excluded),
-         knows_logs ? worker.process->has_log_role : is_stateful(worker.process_class)});
-  }
   const std::vector<Server> servers = holders(world).any;
   for (std::size_t i = 0; i < servers.size(); ++i) {
     if (!world.db.coordinators[i].is_reachable) continue;
-    const auto holder = std::ranges::find(workers_, servers[i].process, &Worker::process);
-    const bool is_listed = servers[i].process != nullptr && holder != workers_.end();
-    ++(is_listed ? states_[static_cast<std::size_t>(holder - workers_.begin())].coordinators
-                 : unlisted_coordinators_);
+    Worker* holder = find_by(workers_, servers[i].process, &Worker::process);
+    const bool is_listed = servers[i].process != nullptr && holder != nullptr;
+    ++(is_listed ? holder->coordinators : unlisted_coordinators_);
   }
-  count_hidden_losses(world.db);
+  if (!world.ignores_health()) count_hidden_losses(world);
+  // The storage servers of a zone under maintenance may stop at any moment.
+  for (Worker& worker : workers_) {
+    if (worker.holds_data && worker.zone == world.db.maintenance_zone) worker.is_up = false;
+  }
+  const auto has_workers = [&](const ReplicaPool& pool) {
+    return pool.kind == Replicas::Storage || pool.region != pools_.front().region ||
+           filled_places(pool, pool.fallback, workers_, [](const Worker&) { return true; }) ==
+               pool.fallback.places;
+  };
+  is_complete_ = knows_all_processes(world) && std::ranges::all_of(pools_, has_workers);
 }
 
-void Availability::count_hidden_losses(const Database& db) {
-  int known = 0;
-  for (const ReplicaPool& pool : pools_) {
-    if (pool.kind == Replicas::Storage) known = std::max(known, lost_places(pool, pool.policy));
+void Availability::count_hidden_losses(const World& world) {
+  const std::vector<int> left = world.db.replicas_remaining.value_or(std::vector<int>());
+  const auto is_silent = [](const Worker& one) { return one.process == nullptr && one.holds_data; };
+  const bool is_by_region =
+      std::ssize(left) == std::ranges::count(pools_, Replicas::Storage, &ReplicaPool::kind);
+  std::size_t region = 0;
+  for (ReplicaPool& pool : pools_) {
+    if (pool.kind != Replicas::Storage) {
+      for (const LogSet& set : world.db.logs.value_or(std::vector<LogSet>()))
+        pool.hidden_losses = std::max(pool.hidden_losses, set.factor - 1 - set.tolerance);
+      continue;
+    }
+    if (left.empty()) continue;
+    const int replicas = pool.policy.replicas();
+    const int reported = std::max(0, is_by_region ? left[region++] : std::ranges::min(left));
+    int known = 0;
+    for (const ReplicaPool& other : pools_) {
+      if (other.kind == Replicas::Storage && (!is_by_region || &other == &pool))
+        known = std::max(known, filled_places(other, other.policy, workers_, is_silent));
+    }
+    pool.hidden_losses = std::max(replicas - reported - known, world.lacks_foreign_replica ? 1 : 0);
   }
-  const int replicas = pools_.front().policy.replicas();
-  for (const int left : db.replicas_remaining.value_or(std::vector<int>()))
-    hidden_data_losses_ = std::clamp(replicas - left - known, hidden_data_losses_, replicas);
-  for (const LogSet& set : db.logs.value_or(std::vector<LogSet>()))
-    hidden_log_losses_ = std::max(hidden_log_losses_, set.factor - 1 - set.tolerance);
-}
-
-const Availability::State& Availability::state_of(const Worker& worker) const {
-  return states_.at(static_cast<std::size_t>(&worker - workers_.data()));
 }
 
 Availability Availability::without(const WorkerFilter& fails) const {
   Availability after = *this;
-  for (std::size_t i = 0; i < workers_.size(); ++i)
-    after.states_[i].is_up = states_[i].is_up && !fails(workers_[i]);
+  for (Worker& worker : after.workers_) worker.is_up = worker.is_up && !fails(worker);
   return after;
 }
 
@@ -349,7 +446,7 @@ Availability Availability::recovered() const {
   assert(loss().empty());
   Availability after = *this;
   // The new logs may be on any eligible worker, in the first region that can recruit them.
-  for (State& state : after.states_) state.holds_log = state.is_up;
+  for (Worker& worker : after.workers_) worker.holds_log = worker.is_up;
   std::stable_partition(after.pools_.begin(), after.pools_.end(),
                         [&](const ReplicaPool& pool) { return can_be_primary(pool.region); });
   return after;
@@ -357,45 +454,45 @@ Availability Availability::recovered() const {
 
 int Availability::reachable_coordinators() const {
   return unlisted_coordinators_ +
-         sum_of(states_, [](const State& state) { return state.is_up ? state.coordinators : 0; });
+         sum_of(workers_, [](const Worker& one) { return one.is_up ? one.coordinators : 0; });
 }
 
 std::vector<std::string> Availability::degraded_zones() const {
   std::vector<std::string> zones;
   for (const Worker& worker : workers_) {
-    if (!state_of(worker).is_up && state_of(worker).holds_data)
-      append_once(zones, std::string(worker.zone));
+    if (!worker.is_up && worker.holds_data) append_once(zones, std::string(worker.zone));
   }
   return zones;
 }
 
 int Availability::lost_places(const ReplicaPool& pool, const ReplicationPolicy& policy) const {
   return filled_places(pool, policy, workers_, [&](const Worker& worker) {
-    const State& state = state_of(worker);
-    return !state.is_up && (pool.kind == Replicas::Storage ? state.holds_data : state.holds_log);
+    return !worker.is_up && (pool.kind == Replicas::Storage ? worker.holds_data : worker.holds_log);
   });
 }
 
 bool Availability::is_lost(const ReplicaPool& pool) const {
-  const auto holds_log = [&](const Worker& worker) { return state_of(worker).holds_log; };
+  // The status omits the processes of a data center that is down.
+  const auto runs = [&](const Worker& worker) { return worker.is_up && pool.admits(worker); };
+  if (pool.kind == Replicas::Storage && (is_complete_ || pool.region != pools_.front().region) &&
+      std::ranges::none_of(workers_, runs))
+    return true;
   // A write may be on one satellite only, if it did not wait for both or only one has logs.
-  const bool is_complete =
+  const bool is_whole =
       pool.kind != Replicas::SatelliteLogs ||
       (!pool.has_anti_quorum &&
-       filled_places(pool, pool.policy, workers_, holds_log) == pool.policy.places);
-  ReplicationPolicy policy = is_complete ? pool.policy : pool.fallback;
+       filled_places(pool, pool.policy, workers_, &Worker::holds_log) == pool.policy.places);
+  ReplicationPolicy policy = is_whole ? pool.policy : pool.fallback;
   if (pool.kind == Replicas::Storage) {
-    policy.places -= hidden_data_losses_;
-  } else if (hidden_log_losses_ > 0) {
-    policy = {Locality::Zone, std::max(0, policy.replicas() - hidden_log_losses_)};
+    policy.places -= pool.hidden_losses;
+  } else if (pool.hidden_losses > 0) {
+    policy = {Locality::Zone, std::max(0, policy.replicas() - pool.hidden_losses)};
   }
   return lost_places(pool, policy) == policy.places;
 }
 
 bool Availability::can_be_primary(const std::string& region) const {
-  const auto is_usable = [&](const Worker& worker) {
-    return state_of(worker).is_up && !worker.is_excluded;
-  };
+  const auto is_usable = [](const Worker& worker) { return worker.is_up && !worker.is_excluded; };
   return std::ranges::all_of(pools_, [&](const ReplicaPool& pool) {
     return pool.region != region || pool.kind == Replicas::Storage ||
            (!pool.is_standby &&
@@ -403,109 +500,141 @@ bool Availability::can_be_primary(const std::string& region) const {
   });
 }
 
-std::string Availability::loss() const {
-  if (const int reachable = reachable_coordinators(); reachable <= coordinators_ / 2) {
+bool Availability::has_all_data() const {
+  // Clients also read from the remote region.
+  return std::ranges::any_of(pools_, [&](const ReplicaPool& pool) {
+    return pool.kind == Replicas::Storage && !is_lost(pool);
+  });
+}
+
+std::string Availability::commit_loss() const {
+  const int reachable = reachable_coordinators();
+  if (coordinators_ > 0 && reachable <= coordinators_ / 2) {
     return fmt::format("only {} of {} coordinators would be reachable, but a quorum needs {}",
                        reachable, coordinators_, coordinators_ / 2 + 1);
   }
-  const auto survives = [&](bool is_storage) {
-    return std::ranges::any_of(pools_, [&](const ReplicaPool& pool) {
-      // Clients also read from the remote region, but its logs lag behind.
-      return is_storage == (pool.kind == Replicas::Storage) &&
-             (is_storage || pool.region == pools_.front().region) && !is_lost(pool);
-    });
+  // The logs of the remote region lag behind.
+  const auto has_all_writes = [&](const ReplicaPool& pool) {
+    return pool.kind != Replicas::Storage && pool.region == pools_.front().region && !is_lost(pool);
   };
-  if (!survives(true)) return "some data would have no replica on a running storage server";
-  if (!survives(false)) return "the latest writes would have no replica on a running log server";
-  if (std::ranges::none_of(pools_, [&](const auto& pool) { return can_be_primary(pool.region); }))
+  if (std::ranges::none_of(pools_, has_all_writes))
+    return "the latest writes would have no replica on a running log server";
+  if (is_complete_ &&
+      std::ranges::none_of(pools_, [&](const auto& pool) { return can_be_primary(pool.region); }))
     return "the remaining log and storage processes would be in too few zones to recruit logs";
   return {};
 }
 
-std::vector<std::vector<std::vector<std::size_t>>> Availability::equal_units(
-    FailureUnit unit) const {
-  std::map<std::string_view, std::map<std::string_view, std::vector<std::size_t>>> units;
-  std::map<std::string_view, std::size_t> zone_sizes;
-  for (std::size_t i = 0; i < workers_.size(); ++i) {
-    units[unit_of(workers_[i], unit)][workers_[i].zone].push_back(i);
-    ++zone_sizes[workers_[i].zone];
-  }
-  std::map<std::multiset<std::set<std::string>>, std::vector<std::vector<std::size_t>>> kinds;
-  for (const auto& [name, zones] : units) {
-    std::multiset<std::set<std::string>> kind;
-    std::vector<std::size_t> members;
-    for (const auto& [zone, positions] : zones) {
-      // The name of a zone matters only if other units have workers in it too.
-      std::set<std::string> traits = {fmt::format(
-          "{} {}",
-          sum_of(positions,
-                 [&](std::size_t i) { return states_[i].is_up ? states_[i].coordinators : 0; }),
-          positions.size() == zone_sizes[zone] ? "" : zone)};
-      for (const std::size_t i : positions) {
-        const Worker& worker = workers_[i];
-        const State& state = states_[i];
-        traits.insert(fmt::format("{}\n{}\n{} {} {} {} {}", place_of(worker, Locality::Center),
-                                  place_of(worker, Locality::Hall), index(worker.process_class),
-                                  worker.is_excluded, state.is_up, state.holds_data,
-                                  state.holds_log));
-      }
-      kind.insert(std::move(traits));
-      append_all(members, positions);
+std::string Availability::loss() const {
+  return has_all_data() ? commit_loss()
+                        : "some data would have no replica on a running storage server";
+}
+
+namespace {
+
+/// A worker with numbers instead of names, because large plans compare millions of them.
+struct NumberedWorker {
+  std::size_t unit = 0;
+  std::size_t zone = 0;
+  std::size_t traits = 0;  ///< the same for workers that differ only in their zones
+  const Worker* worker = nullptr;
+};
+
+/// Sorted by unit, zone and traits.
+std::vector<NumberedWorker> numbered_workers(const Workers& workers, FailureUnit unit) {
+  const auto traits_of = [](const Worker& one) {
+    const auto named = [](std::string_view place) { return is_unknown_place(place) ? "<" : place; };
+    return std::tuple(one.process_class, one.is_excluded, one.is_up, one.holds_data, one.holds_log,
+                      one.coordinators, named(one.hall), named(one.center));
+  };
+  std::vector<decltype(traits_of(Worker()))> traits;
+  std::unordered_map<std::string_view, std::size_t> names(workers.size());
+  const auto number_of = [&](std::string_view name) {
+    return names.try_emplace(name, names.size()).first->second;
+  };
+  auto rows = mapped(workers, [&](const Worker& worker) {
+    auto known = std::ranges::find(traits, traits_of(worker));
+    if (known == traits.end()) known = traits.insert(known, traits_of(worker));
+    return NumberedWorker{number_of(unit_of(worker, unit)), number_of(worker.zone),
+                          static_cast<std::size_t>(known - traits.begin()), &worker};
+  });
+  std::ranges::sort(rows, {}, [](const NumberedWorker& one) {
+    return std::tuple(one.unit, one.zone, one.traits);
+  });
+  return rows;
+}
+
+/// The workers of each unit. Up to `enough` units whose failures have the same effect are listed
+/// together.
+std::vector<std::vector<Workers>> equal_units(const Workers& workers, FailureUnit unit,
+                                              std::size_t enough) {
+  std::vector<NumberedWorker> rows = numbered_workers(workers, unit);
+  const auto is_same_part = [](const NumberedWorker& a, const NumberedWorker& b) {
+    return a.unit == b.unit && a.zone == b.zone;
+  };
+  // Of equal workers, one stands for all, but every coordinator has a vote.
+  const auto is_repeated = [&](const NumberedWorker& a, const NumberedWorker& b) {
+    return is_same_part(a, b) && a.traits == b.traits && a.worker->coordinators == 0;
+  };
+  rows.erase(std::unique(rows.begin(), rows.end(), is_repeated), rows.end());
+  const auto starts_part = [&](std::size_t i) {
+    return i == 0 || !is_same_part(rows[i - 1], rows[i]);
+  };
+  std::vector<int> units_in_zone(2 * workers.size());
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    units_in_zone[rows[i].zone] += starts_part(i) ? 1 : 0;
+  std::vector<std::tuple<bool, std::size_t, std::size_t>> kind;
+  std::map<decltype(kind), std::vector<Workers>> kinds;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    // The name of a zone matters only if other units have workers in it too.
+    kind.emplace_back(starts_part(i), units_in_zone[rows[i].zone] > 1 ? rows[i].zone + 1 : 0,
+                      rows[i].traits);
+    if (i + 1 < rows.size() && rows[i + 1].unit == rows[i].unit) continue;
+    if (std::vector<Workers>& equal = kinds[kind]; equal.size() < enough) {
+      equal.push_back(mapped(std::span(rows).first(i + 1).last(kind.size()),
+                             [](const NumberedWorker& one) { return *one.worker; }));
     }
-    kinds[kind].push_back(std::move(members));
+    kind.clear();
   }
   return mapped(kinds, [](const auto& entry) { return entry.second; });
 }
 
+}  // namespace
+
 int Availability::tolerated(FailureUnit unit, int most) const {
   assert(loss().empty() && most >= 0);
-  const auto kinds = equal_units(unit);
+  if (most == 0) return 0;
+  // No policy needs more than four zones, so further units of a kind make no difference.
+  const auto kinds =
+      equal_units(workers_, unit, static_cast<std::size_t>(std::max(coordinators_, most + 4)));
   Availability trial = *this;
+  trial.workers_.clear();
+  std::vector<std::vector<std::size_t>> offsets;
+  for (const auto& kind : kinds) {
+    offsets.emplace_back();
+    for (const Workers& members : kind) {
+      offsets.back().push_back(trial.workers_.size());
+      append_all(trial.workers_, members);
+    }
+  }
+  assert(trial.reachable_coordinators() == reachable_coordinators());
   // Fails `more` further units, from the `next` one of `kind` on. Within a kind, only the first
   // units need to be tried.
   const auto breaks = [&](const auto& self, int more, std::size_t kind, std::size_t next) -> bool {
     if (more == 0) return !trial.loss().empty();
     for (; kind < kinds.size(); ++kind, next = 0) {
       if (next == kinds[kind].size()) continue;
-      for (const std::size_t i : kinds[kind][next]) trial.states_[i].is_up = false;
+      const Workers& members = kinds[kind][next];
+      const auto failed = std::span(trial.workers_).subspan(offsets[kind][next], members.size());
+      for (Worker& worker : failed) worker.is_up = false;
       if (self(self, more - 1, kind, next + 1)) return true;
-      for (const std::size_t i : kinds[kind][next]) trial.states_[i].is_up = states_[i].is_up;
+      std::ranges::copy(members, failed.begin());
     }
     return false;
   };
   int count = 0;
   while (count < most && !breaks(breaks, count + 1, 0, 0)) ++count;
   return count;
-}
-
-namespace {
-
-/// The status says "healing" also if the data has nowhere to go.
-bool has_room_to_heal(const World& world) {
-  constexpr double kMostFull = 0.9;
-  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
-  const Workers running =
-      filtered(workers_of(world), [](const Worker& worker) { return worker.process != nullptr; });
-  const auto fit = storage_fit(world, live, running);
-  return fit && fit->share() <= kMostFull && replica_shortage(live, world.db, running).empty();
-}
-
-}  // namespace
-
-bool wait_for_healing(World& world, Reconciler reconciler, std::vector<std::string> targets) {
-  const Database& db = world.db;
-  // In maintenance mode, the data distributor leaves the replicas of the failed zone alone.
-  const bool is_moving = db.is_available && db.is_healing && !db.data_is_healthy &&
-                         db.maintenance_zone.empty() &&
-                         !db.messages.contains("data_distribution_disabled") &&
-                         !db.messages.contains("data_distribution_disabled_for_ss_failures");
-  if (!is_moving || !db.replicas_remaining || db.replicas_remaining->empty()) return false;
-  const int least = std::ranges::min(*db.replicas_remaining);
-  if (least < 1 || !has_room_to_heal(world)) return false;
-  world.wait(reconciler, std::string(kHealingGate), 1, std::move(targets), std::nullopt,
-             fmt::format("only {} of {} replicas remain", least, required_zones(db, world.spec)),
-             {}, true);
-  return true;
 }
 
 }  // namespace ballast::fdb

@@ -16,25 +16,46 @@ namespace ballast::fdb {
 // Where FoundationDB puts replicas: the processes of all cluster objects, and the replication
 // policies that choose among them (configForToken and DatabaseConfiguration.cpp in its source).
 
-/// A process of any cluster object, or a process group of this one that has none now. It points
+/// A process of any cluster object, or a process group of this one that lacks processes. It points
 /// into the world or the snapshot that it was made from.
 struct Worker {
   std::string_view id;                  ///< of its process group; empty for a stranger
   const ProcessGroup* group = nullptr;  ///< null if it belongs to another object
-  const Process* process = nullptr;     ///< null if the group has no running process
+  const Process* process = nullptr;     ///< null if it does not report
   ProcessClass process_class = ProcessClass::Unset;
   std::string_view zone;  ///< the ID stands for a zone that is not known
   std::string_view hall;  ///< empty if it has none
   std::string_view center;
   bool is_excluded = false;
   bool owns_disk = false;  ///< true for one process of each pod, because they share a volume
+  const Member* member = nullptr;  ///< the group, if the worker is that of a world
+  bool is_up = true;
+  bool is_expected = false;  ///< it is down, but will run before its data has been copied elsewhere
+  bool holds_data = false;
+  bool holds_log = false;
+  bool has_transaction_role = false;
+  int coordinators = 0;  ///< reachable ones; only Availability counts them
 };
 using Workers = std::vector<Worker>;
+
+/// A storage process without a role gets one within seconds, unless it is excluded.
+inline bool holds_data(const Process& process, ProcessClass c) {
+  return (process.has_role && process.has_storage_role) ||
+         (c == ProcessClass::Storage && !process.is_excluded);
+}
 
 Workers workers_of(const World& world);
 Workers snapshot_workers(const Cluster& snapshot);
 /// The workers as they are once the groups in `leaving` are excluded too.
 Workers with_exclusions(Workers workers, const std::vector<const Member*>& leaving);
+
+/// Without a status, the processes of the other cluster objects are not known.
+inline bool knows_all_processes(const World& world) {
+  return (world.db.is_given && world.db.lists_processes) || !world.spec.shares_database();
+}
+
+/// After a recovery, the roles of the transaction system can be on any process of the best class.
+void recruit_roles(World& world);
 
 /// A placeholder or a variable stands for a place that no input names.
 inline bool is_unknown_place(std::string_view place) {
@@ -45,7 +66,7 @@ enum class Locality : std::uint8_t { Zone, Hall, Center };
 
 /// "zone", "data hall" or "data center".
 std::string_view noun_of(Locality level);
-/// A worker whose place is not known counts as a place of its own.
+/// If the place of a worker is not known, its zone counts as a place of its own.
 std::string_view place_of(const Worker& worker, Locality level);
 
 /// Replicas lie in `places` different places, and in `zones` different zones of each.
@@ -68,6 +89,8 @@ struct ReplicaPool {
   std::vector<std::string> centers;  ///< empty means any data center
   bool is_standby = false;           ///< its region has a negative priority, so it never takes over
   bool has_anti_quorum = false;      ///< a commit waits only for the logs of `fallback`
+  /// Replicas that the status reports as missing, beyond those of the workers that are down.
+  int hidden_losses = 0;
 
   [[nodiscard]] bool admits(const Worker& worker) const;
 };
@@ -118,7 +141,7 @@ ZoneMembers zone_members(const Cluster& cluster, std::string_view name);
 class Availability {
  public:
   /// The world must outlive the object.
-  explicit Availability(const World& world);
+  Availability(const World& world, Workers workers);
 
   /// The state at the moment when the chosen workers fail together.
   [[nodiscard]] Availability without(const WorkerFilter& fails) const;
@@ -127,6 +150,11 @@ class Availability {
 
   /// Why the database is not available; empty if it is.
   [[nodiscard]] std::string loss() const;
+  /// The same for commits alone, which need no storage server.
+  [[nodiscard]] std::string commit_loss() const;
+  [[nodiscard]] bool has_all_data() const;
+  /// False if the database must have processes that are not among the workers.
+  [[nodiscard]] bool is_complete() const { return is_complete_; }
   /// How many more units may fail together, whichever they are, from 0 to `most`. The database must
   /// be available.
   [[nodiscard]] int tolerated(FailureUnit unit, int most) const;
@@ -137,44 +165,16 @@ class Availability {
   [[nodiscard]] std::vector<std::string> degraded_zones() const;
 
  private:
-  struct State {
-    bool is_up = true;
-    bool holds_data = false;
-    bool holds_log = false;
-    int coordinators = 0;
-  };
-
-  [[nodiscard]] const State& state_of(const Worker& worker) const;
   [[nodiscard]] int lost_places(const ReplicaPool& pool, const ReplicationPolicy& policy) const;
   [[nodiscard]] bool is_lost(const ReplicaPool& pool) const;
   [[nodiscard]] bool can_be_primary(const std::string& region) const;
-  void count_hidden_losses(const Database& db);
-  /// The positions of the workers of each unit. Units whose failures have the same effect are
-  /// listed together.
-  [[nodiscard]] std::vector<std::vector<std::vector<std::size_t>>> equal_units(
-      FailureUnit unit) const;
+  void count_hidden_losses(const World& world);
 
   Workers workers_;
-  std::vector<State> states_;  ///< one for each worker
   std::vector<ReplicaPool> pools_;
   int coordinators_ = 0;
   int unlisted_coordinators_ = 0;  ///< reachable, but no process of the status
-  /// Replicas that the status reports as missing, beyond those of the workers that are down.
-  int hidden_data_losses_ = 0;
-  int hidden_log_losses_ = 0;
+  bool is_complete_ = true;
 };
-
-// FoundationDB restores lost replicas on the remaining storage servers without the operator.
-
-/// The gate of the wait after which all replicas exist again.
-inline constexpr std::string_view kHealingGate = "healing";
-
-inline bool is_healing_wait(const TraceStep& step) {
-  return step.action == Action::Wait && step.gate == kHealingGate;
-}
-
-/// Records that `reconciler` waits for the replicas. Returns false, and records nothing, unless the
-/// status shows that the database is healing and has the zones and the space to finish.
-bool wait_for_healing(World& world, Reconciler reconciler, std::vector<std::string> targets);
 
 }  // namespace ballast::fdb

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/exclude.hpp"
@@ -14,8 +15,8 @@
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/replication.hpp"
 
 namespace ballast::fdb {
 
@@ -35,7 +36,10 @@ bool hangs(World& world, Member& group) {
 void remove_pod(World& world, Member& group) {
   world.coordinators_moved = world.coordinators_moved || holds_coordinator(world, group);
   world.edit_pod(group).pod.reset();
-  group.processes.clear();
+  group.has_stranded_data |= std::ranges::any_of(group.processes, [&](const Process& process) {
+    return holds_data(process, group.process_class);
+  });
+  if (!group.processes.empty()) group.stopped = std::exchange(group.processes, {});
 }
 
 void delete_everything(World& world, Member& group) {
@@ -49,6 +53,7 @@ void delete_everything(World& world, Member& group) {
   group.resources_deleted = false;
   group.pod_created = false;
   group.volume.reset();
+  group.stopped.clear();
 }
 
 void delete_pod(World& world, Member& group) {
@@ -61,6 +66,7 @@ void delete_pod(World& world, Member& group) {
 
 void drain(Member& group) {
   group.exclude_running = false;
+  if (std::ranges::all_of(group.processes, &Process::is_excluded)) group.has_stranded_data = false;
   for (Process& process : group.processes) {
     if (process.is_excluded) process.has_role = false;
   }
@@ -90,16 +96,34 @@ void replicate(World& world) {
   if (world.replication_pending && world.db.replicas_remaining) {
     for (int& left : *world.db.replicas_remaining) left = world.spec.redundancy().minimum_domains;
   }
+  const Cluster& old = *world.snapshot;
+  if (world.replication_pending && total_replicas(live_configuration(world.db, world.spec)) !=
+                                       total_replicas(live_configuration(old.database, old.spec))) {
+    world.db.zone_failures.reset();
+    spread_data(world);
+  }
   world.replication_pending = false;
 }
 
 /// Teams of storage servers have all their copies again.
 void heal_data(World& world) {
   Database& db = world.db;
+  if (!db.data_is_healthy) db.zone_failures.reset();
   db.data_is_healthy = true;
+  db.is_healing = false;
   if (!db.replicas_remaining) return;
   const int copies = required_zones(db, world.spec);
   for (int& left : *db.replicas_remaining) left = std::max(left, copies);
+}
+
+void heal_logs(Database& db) {
+  db.zone_failures.reset();
+  if (!db.logs) return;
+  for (LogSet& set : *db.logs) {
+    set.tolerance = std::max(0, set.factor - 1);
+    set.remote_tolerance = std::max(0, set.remote_factor - 1);
+    set.satellite_tolerance = std::max(0, set.satellite_factor - 1);
+  }
 }
 
 /// Groups that the snapshot missed are back or have been replaced: the copies are made. Those of
@@ -111,12 +135,41 @@ void heal(World& world) {
     heal_data(world);
   if (any_lacks) return;
   world.heals = false;
-  if (!world.db.logs) return;
-  for (LogSet& set : *world.db.logs) {
-    set.tolerance = std::max(0, set.factor - 1);
-    set.remote_tolerance = std::max(0, set.remote_factor - 1);
-    set.satellite_tolerance = std::max(0, set.satellite_factor - 1);
+  heal_logs(world.db);
+}
+
+/// Ends what the operator has waited for, and returns whether there was anything.
+bool end_database_waits(World& world) {
+  const bool recovers = contains(world.pass.waits, kRecoveryGate, &TraceStep::gate);
+  if (recovers) {
+    world.db.recovery_state = "fully_recovered";
+    world.db.can_clean_bounce = true;
+    world.db.active_generations = 1;
+    heal_logs(world.db);
   }
+  // Healing takes long, so it ends only when the operator has nothing else to do.
+  if (world.pass.made_progress || std::ranges::none_of(world.pass.waits, is_healing_wait))
+    return recovers;
+  heal_data(world);
+  for (Member& group : world.groups) group.has_stranded_data = false;
+  spread_data(world);
+  return true;
+}
+
+/// Blocks the running exclusions if their data has nowhere to go. The database accepts such an
+/// exclusion, because it only adds up the free space of all servers.
+bool are_exclusions_stuck(World& world, const Forecast& forecast) {
+  const bool overflows = forecast.settled && forecast.settled->share() >= kFullShare;
+  if (forecast.movement != Movement::Exclusion || world.options.allow_unsafe ||
+      (!overflows && forecast.shortage.empty()))
+    return false;
+  auto ids = filtered(world.groups, &Member::exclude_running, &Member::id);
+  if (ids.empty()) return false;
+  world.block(Reconciler::RemoveProcessGroups, overflows ? "no-space" : "zone-shortage",
+              std::move(ids),
+              "the exclusion cannot finish, because " +
+                  (overflows ? forecast.settled->text() : forecast.shortage));
+  return true;
 }
 
 void finish_upgrade(World& world) {
@@ -161,9 +214,10 @@ struct Events {
   bool happened = false;
   bool drained = false;
   bool killed = false;
+  bool refilled = false;  ///< a group is back with data whose size no input has shown
 };
 
-void settle_group(World& world, NewZones& zones, Member& group, Events& events) {
+void settle_group(World& world, NewZones& zones, Member& group, bool may_drain, Events& events) {
   if (group.resources_deleted) {
     delete_everything(world, group);
     events.happened = true;
@@ -176,6 +230,7 @@ void settle_group(World& world, NewZones& zones, Member& group, Events& events) 
   // A pod that is deleted before it has started never starts.
   if (!group.pod) group.pod_created = false;
   if (group.pod_created) {
+    events.refilled |= group.has_stranded_data && group.stopped.empty();
     start_pod(world, zones, group);
     events.happened = true;
   }
@@ -183,7 +238,7 @@ void settle_group(World& world, NewZones& zones, Member& group, Events& events) 
     restart(world, group);
     events.killed = true;
   }
-  if (group.exclude_running) {
+  if (group.exclude_running && may_drain) {
     drain(group);
     events.drained = true;
   }
@@ -206,44 +261,42 @@ void settle_restarts(World& world) {
 
 bool settle(World& world) {
   world.scheduling.run(world);
+  AssessedState& state = record_state(world);
+  state.lasts = true;
+  const bool recovers = state.assessment->displaced > 0 || world.recovery_pending ||
+                        world.db.recovered_at == world.now;
+  const bool may_drain = !are_exclusions_stuck(world, state.assessment->forecast);
   Events events;
   NewZones zones(world);
   for (const std::size_t i : world.pass.is_quiet ? world.departing() : world.awake())
-    settle_group(world, zones, world.groups[i], events);
-  if (events.drained) spread_data(world);
+    settle_group(world, zones, world.groups[i], may_drain, events);
+  if (may_drain && (events.drained || events.refilled)) spread_data(world);
+  if (recovers && !world.pass.is_quiet) recruit_roles(world);
   if (events.killed) finish_upgrade(world);
   if (world.coordinators_moved || events.killed) follow_coordinators(world);
   world.coordinators_moved = false;
   if (world.recovery_pending) world.recovered();
   replicate(world);
   heal(world);
-  // Healing takes long, so it ends only when the operator has nothing else to do.
-  if (!world.pass.made_progress && std::ranges::any_of(world.pass.waits, is_healing_wait)) {
-    heal_data(world);
-    events.happened = true;
-  }
+  events.happened |= end_database_waits(world);
   const bool happened =
       events.happened || events.drained || events.killed || world.recovery_pending;
   world.recovery_pending = false;
+  record_state(world);
   return happened;
 }
 
 namespace {
 
-/// Whether the object is new, and joins a database whose other storage servers report their sizes.
-bool joins_with_sizes(const World& world) {
-  const auto has_size = [](const auto& other) { return other.process.stored_bytes.has_value(); };
-  return world.snapshot->groups.empty() && std::ranges::any_of(world.db.foreign, has_size);
-}
-
-/// A pod's disk as seen on another pod of the class, scaled by what the claims ask for.
-std::optional<std::int64_t> disk_total(const World& world, const Member& group) {
-  auto ratio = world.sizes[index(group.process_class)].disk_per_request;
-  // A volume has at least the requested size, of which the file system takes a few percent.
-  constexpr double kUsableShare = 0.95;
-  if (!ratio && joins_with_sizes(world)) ratio = kUsableShare;
-  if (!ratio || !group.volume || group.volume->request_bytes <= 0) return std::nullopt;
-  return static_cast<std::int64_t>(*ratio * static_cast<double>(group.volume->request_bytes));
+/// A server that starts on its old volume finds its data again.
+void restore_store(const Process& old, Process& process) {
+  for (const auto figure :
+       {&Process::stored_bytes, &Process::used_bytes, &Process::store_free_bytes,
+        &Process::store_total_bytes, &Process::disk_free_bytes, &Process::disk_total_bytes})
+    process.*figure = old.*figure;
+  process.reusable_bytes = old.reusable_bytes;
+  process.engine = old.engine;
+  process.has_storage_role = old.has_storage_role;
 }
 
 void set_addresses(const World& world, const Member& group, Process& process) {
@@ -496,10 +549,10 @@ std::string deletion_zone(const World& world, const Member& group) {
 
 void start_processes(World& world, Member& group) {
   const Pod& pod = *group.pod;
-  const auto total = disk_total(world, group);
+  const auto total = expected_disk_bytes(world, group);
   const bool has_sizes =
       group.process_class == ProcessClass::Storage &&
-      (world.sizes[index(group.process_class)].has_stored || joins_with_sizes(world));
+      (world.sizes[index(group.process_class)].has_stored || world.replica.stored);
   world.edit_pod(group).processes.clear();
   if (!load_configuration(world, group)) return;
   const Localities localities = wanted_localities(world, group);
@@ -519,13 +572,17 @@ void start_processes(World& world, Member& group) {
       process.stored_bytes = 0;
       process.used_bytes = 0;
       process.has_storage_role = true;
-      process.disk_total_bytes = total;
-      process.disk_free_bytes = total;
     }
+    process.disk_total_bytes = process.disk_free_bytes = total;
+    if (const Process* old = find_by(group.stopped, i, &Process::number))
+      restore_store(*old, process);
     set_addresses(world, group, process);
     process.is_excluded = is_under_exclusion(world, group, process);
+    process.has_role = process.has_storage_role && (!process.is_excluded || group.exclude_running);
     group.processes.push_back(std::move(process));
   }
+  group.stopped.clear();
+  group.has_stranded_data = false;
   group.conditions.clear(Condition::MissingProcesses);
 }
 

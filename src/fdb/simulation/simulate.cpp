@@ -19,6 +19,7 @@
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/kube/object.hpp"
+#include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/operator_faults.hpp"
 #include "fdb/simulation/pods.hpp"
 
@@ -67,6 +68,7 @@ std::optional<Time> next_opening(const World& world) {
 
 void finish(Simulation& result) {
   World& world = result.world;
+  record_state(world).lasts = true;
   result.left = left_unhealthy(world);
   result.differences = remaining_differences(world);
   block_on_rejections(world);
@@ -78,8 +80,10 @@ void finish(Simulation& result) {
     step.detail = step.gate;
     dead_ends.push_back(std::move(step));
   }
-  if (dead_ends.empty() && !world.db.is_available && !world.ignores_health()) {
-    world.block(Reconciler::UpdateStatus, "unavailable", {}, unavailable_text(world.db));
+  // Without any step, only the assumption that young pods will start has ended an outage.
+  const Database& db = result.steps.empty() ? world.snapshot->database : world.db;
+  if (dead_ends.empty() && !db.is_available && !world.ignores_health()) {
+    world.block(Reconciler::UpdateStatus, "unavailable", {}, unavailable_text(db));
     dead_ends = world.pass.blocks;
   }
   // What hangs in deletion is gone for the operator.
@@ -165,6 +169,7 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
   result.world.captures.wanted = std::move(captures);
   World& world = result.world;
   if (desired.skip) {
+    record_state(world).lasts = true;
     result.ending = Ending::Skipped;
     return result;
   }
@@ -239,6 +244,7 @@ class Meeting {
       cap_ += pass_cap(*wish.snapshot, options);
       operators_.push_back(std::move(own));
     }
+    shared_.replicas_remaining = operators_.front().simulation.world.db.replicas_remaining;
   }
 
   JointSimulation run() {

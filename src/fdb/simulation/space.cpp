@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <cmath>
 #include <unordered_map>
 
 #include "ballast/core/collect.hpp"
@@ -14,11 +15,9 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "fdb/simulation/distributor.hpp"
 
 namespace ballast::fdb {
-
-// Space for the data: what the replicas need, what the database checks before an exclusion, and the
-// even spread afterwards.
 
 namespace {
 
@@ -31,189 +30,138 @@ std::string bytes_text(double bytes) {
   return size_text(static_cast<std::int64_t>(std::clamp(bytes, 0.0, 9e18)));
 }
 
-bool is_memory_engine(std::string_view engine) { return engine.starts_with("memory"); }
-
-bool is_storage_server(const Worker& worker) {
-  return worker.process != nullptr &&
-         (worker.process_class == ProcessClass::Storage || worker.process->has_storage_role);
-}
-
-/// What one replica of all data takes, in bytes.
-struct ReplicaSize {
-  std::optional<double> on_disk;
-  double reusable = 0;  ///< the part of `on_disk` that the engine can fill again
-  std::optional<double> in_memory;
-};
-
 ReplicaSize size_in(const ReplicaPool& pool, const Workers& workers, const Database& db) {
-  ReplicaSize sum;
+  double stored = 0;
+  double on_disk = 0;
+  double in_memory = 0;
   double pods = 0;
   double lost = 0;
+  bool knows_stored = true;
+  bool knows_used = true;
   for (const Worker& worker : workers) {
-    if (!pool.admits(worker)) continue;
+    if (!worker.holds_data || !pool.admits(worker)) continue;
     if (worker.process == nullptr) {
-      lost += worker.group->addresses.empty() || worker.is_excluded ? 0 : 1;
+      ++lost;
       continue;
     }
     const Process& process = *worker.process;
-    if (!process.used_bytes && process.has_storage_role) return {};
-    if (!process.used_bytes) continue;
+    if (!process.has_storage_role && !process.stored_bytes && !process.used_bytes) continue;
+    knows_stored = knows_stored && process.stored_bytes;
+    knows_used = knows_used && process.used_bytes;
     pods += worker.owns_disk ? 1 : 0;
-    sum.on_disk = sum.on_disk.value_or(0) + real(process.used_bytes);
-    sum.reusable += real(process.reusable_bytes);
-    if (process.store_total_bytes && process.store_free_bytes)
-      sum.in_memory = sum.in_memory.value_or(0) + real(process.store_total_bytes) -
-                      real(process.store_free_bytes);
+    stored += real(process.stored_bytes);
+    on_disk += std::max(0.0, real(process.used_bytes) - real(process.reusable_bytes));
+    in_memory += real(process.store_total_bytes) - real(process.store_free_bytes);
   }
-  // The status has no sizes of lost servers, so each counts as an average one until it is healed.
-  const bool lacks_replicas = !db.data_is_healthy || !db.maintenance_zone.empty();
+  if (pods == 0) return {};
+  // Replicas may be missing. The total of the status then gives the size, and without it each lost
+  // pod counts as an average one.
   const double scale =
-      (1 + (lacks_replicas ? lost / std::max(1.0, pods) : 0)) / pool.policy.replicas();
-  sum.reusable *= scale;
-  if (sum.on_disk) *sum.on_disk *= scale;
-  if (sum.in_memory) *sum.in_memory *= scale;
-  return sum;
+      db.total_kv_bytes > 0 && knows_stored && stored > 0
+          ? std::max(1.0 / pool.policy.replicas(), real(db.total_kv_bytes) / stored)
+          : (1 + lost / pods) / pool.policy.replicas();
+  const auto scaled = [&](bool is_known, double bytes) {
+    return is_known ? std::optional(std::clamp(bytes * scale, 0.0, 1e18)) : std::nullopt;
+  };
+  return {scaled(knows_stored, stored), scaled(knows_used, on_disk),
+          scaled(in_memory > 0, in_memory)};
 }
 
-/// The largest size among the regions counts, because a region may still be filling.
-ReplicaSize replica_size(const Cluster& snapshot) {
-  const Database& db = snapshot.database;
-  const DatabaseConfiguration& live = live_configuration(db, snapshot.spec);
-  const Workers workers = snapshot_workers(snapshot);
-  ReplicaSize size;
-  for (const ReplicaPool& pool : pools_of(live, db)) {
-    if (pool.kind != Replicas::Storage) continue;
-    if (const ReplicaSize own = size_in(pool, workers, db); own.on_disk > size.on_disk) size = own;
-  }
-  if (!size.on_disk && db.total_disk_used_bytes)
-    size.on_disk = real(db.total_disk_used_bytes) / total_replicas(live);
-  // The free and total bytes of a store describe memory only under a memory engine.
-  if (!is_memory_engine(live.storage_engine)) size.in_memory.reset();
-  if (!size.in_memory && db.total_kv_bytes) size.in_memory = real(db.total_kv_bytes);
-  return size;
+/// The storage_memory of each server, in bytes; 0 if its value is not understood.
+double memory_limit_of(const ClusterSpec& spec) {
+  const std::string limit = spec.parameter(ProcessClass::Storage, "storage_memory", "1GiB");
+  // Without the B, fdbserver's units are those of Kubernetes, apart from KB. Its default is MB.
+  const auto bytes =
+      kube::parse_quantity(limit.ends_with('B') ? limit.substr(0, limit.size() - 1) : limit + "M");
+  return bytes ? real(bytes->value()) : 0;
 }
 
-/// What each storage server can hold, in bytes.
-class Stores {
- public:
-  explicit Stores(const World& world)
-      : reports_memory_(is_memory_engine(
-            live_configuration(world.snapshot->database, world.snapshot->spec).storage_engine)),
-        limit_(limit_of(world.spec)),
-        keeps_limit_(limit_ == limit_of(world.snapshot->spec)) {}
-
-  /// The processes of a pod share the free space of its volume, so it counts for one of them.
-  [[nodiscard]] std::optional<double> free_on_disk(const Worker& worker) const {
-    const Process& process = *worker.process;
-    auto free = process.disk_free_bytes;
-    if (process.store_free_bytes && !reports_memory_ && (!free || process.store_free_bytes < free))
-      free = process.store_free_bytes;
-    if (!free) return std::nullopt;
-    return worker.owns_disk ? real(free) : 0;
+void measure_disk(const World& world, Store& store) {
+  std::optional<std::int64_t> free;
+  double used = 0;
+  const auto add = [&](const Process& process) {
+    if (!free) free = process.disk_free_bytes;
+    store.total = std::max(store.total, real(process.disk_total_bytes));
+    if (process.store_free_bytes && !world.replica.is_in_memory)
+      free = std::min(free.value_or(*process.store_free_bytes), *process.store_free_bytes);
+    used += real(process.used_bytes);
+    store.data += real(process.used_bytes) - real(process.reusable_bytes);
+  };
+  for (const Worker& worker : store.workers) {
+    if (worker.process != nullptr) add(*worker.process);
   }
-
-  /// A memory engine also needs four times its contents on the disk (KeyValueStoreMemory).
-  [[nodiscard]] std::optional<double> memory(const Worker& worker) const {
-    const Process& process = *worker.process;
-    if (reports_memory_ && process.store_total_bytes && (keeps_limit_ || worker.group == nullptr))
-      return real(process.store_total_bytes);
-    if (!limit_ || !process.disk_total_bytes) return limit_;
-    return std::min(*limit_, real(process.disk_total_bytes) / 4);
+  if (const Worker& first = store.workers.front(); first.process == nullptr) {
+    for (const Process& process : first.member->stopped) add(process);
+    if (!free) free = expected_disk_bytes(world, *first.member);
   }
-
-  [[nodiscard]] std::optional<double> capacity(const Worker& worker, bool in_memory) const {
-    if (in_memory) return memory(worker);
-    const auto free = free_on_disk(worker);
-    return free ? std::optional(*free + real(worker.process->used_bytes)) : std::nullopt;
-  }
-
-  /// The capacity that the database sees before an exclusion: kvstore_used_bytes and
-  /// kvstore_free_bytes, whatever the engine.
-  [[nodiscard]] std::optional<double> reported(const Worker& worker) const {
-    if (!reports_memory_) return capacity(worker, false);
-    const Process& process = *worker.process;
-    if (!process.store_free_bytes) return memory(worker);
-    return real(process.used_bytes) + (worker.owns_disk ? real(process.store_free_bytes) : 0);
-  }
-
-  [[nodiscard]] bool reports_memory() const { return reports_memory_; }
-
- private:
-  static std::optional<double> limit_of(const ClusterSpec& spec) {
-    const std::string limit = spec.parameter(ProcessClass::Storage, "storage_memory", "1GiB");
-    // Without the B, fdbserver's units are those of Kubernetes, apart from KB. Its default is MB.
-    const auto bytes = kube::parse_quantity(limit.ends_with('B') ? limit.substr(0, limit.size() - 1)
-                                                                 : limit + "M");
-    return bytes ? std::optional(real(bytes->value())) : std::nullopt;
-  }
-
-  bool reports_memory_;
-  std::optional<double> limit_;
-  bool keeps_limit_;
-};
-
-using PlaceCapacities = std::vector<std::pair<std::string_view, double>>;
-
-/// No place holds more than one replica, so the largest k places may take k replicas, and the
-/// others must hold the rest. The data fits exactly if it does so for every k.
-StorageFit fit_in(const ReplicaPool& pool, PlaceCapacities places, double replica, bool in_memory) {
-  const int replicas = pool.policy.places;
-  assert(pool.policy.zones == 1 && !places.empty());
-  const auto largest = std::min<std::ptrdiff_t>(replicas, std::ssize(places));
-  std::partial_sort(places.begin(), places.begin() + largest, places.end(),
-                    [](const auto& a, const auto& b) {
-                      return std::pair(b.second, a.first) < std::pair(a.second, b.first);
-                    });
-  StorageFit fit{replica * replicas, sum_of(places, &PlaceCapacities::value_type::second), ""};
-  double rest = fit.capacity;
-  std::ptrdiff_t skipped = 0;
-  for (std::ptrdiff_t k = 1; k < largest; ++k) {
-    rest -= places[static_cast<std::size_t>(k) - 1].second;
-    const StorageFit other{replica * static_cast<double>(replicas - k), rest, ""};
-    if (other.share() <= fit.share() * (1 + 1e-6)) continue;
-    fit = other;
-    skipped = k;
-  }
-  auto names = mapped(places, [](const auto& place) { return std::string(place.first); });
-  const std::string_view noun = noun_of(pool.policy.level);
-  fit.place = in_memory ? "the storage_memory" : "the storage disks";
-  if (skipped > 0 && skipped + 1 == std::ssize(places)) {
-    fit.place += fmt::format(" of {} {}", noun, names.back());
-  } else if (skipped > 0) {
-    names.resize(static_cast<std::size_t>(skipped));
-    fit.place += fmt::format(" outside {}{} {}", noun, skipped > 1 ? "s" : "", listed(names));
-  }
-  if (!pool.region.empty()) fit.place += " in " + pool.region;
-  return fit;
+  if (!free) store.total = 0;
+  if (free && store.total <= 0) store.total = std::max(0.0, real(free) + used);
+  store.other = std::max(0.0, store.total - real(free) - used);
 }
 
-/// The rule of checkExclusion in FoundationDB, which adds up all servers wherever they are.
+/// A memory engine also needs four times its contents on the disk (KeyValueStoreMemory).
+void measure_memory(const World& world, double limit, bool is_new_limit, Store& store) {
+  const Worker& first = store.workers.front();
+  const double on_disk = store.total > 0 ? store.total / 4 : limit;
+  store.total = std::min(limit, on_disk) * store.servers;
+  store.other = store.data = 0;
+  if (!world.replica.is_in_memory || first.process == nullptr || !first.process->store_total_bytes)
+    return;
+  if (!is_new_limit || first.group == nullptr)
+    store.total = std::max(0.0, real(first.process->store_total_bytes)) * store.servers;
+  for (const Worker& worker : store.workers) {
+    if (worker.process != nullptr)
+      store.data +=
+          real(worker.process->store_total_bytes) - real(worker.process->store_free_bytes);
+  }
+}
+
+/// The fill of the fullest store that gains data under equal loads. The distributor spares a team
+/// that is both above its target and fuller than the median one (AVAILABLE_SPACE_PIVOT_RATIO).
+double fullest_under_equal_loads(const ReplicaPool& pool, const Stores& stores, double replica) {
+  std::vector<double> fills = loads_of(pool, stores, replica, std::nullopt);
+  double fullest = 0;
+  for (std::size_t i = 0; i < fills.size(); ++i) {
+    const bool grows = fills[i] > stores[i].data * (1 + 1e-6);
+    fills[i] = (fills[i] + stores[i].other) / stores[i].total;
+    if (grows) fullest = std::max(fullest, fills[i]);
+  }
+  // Half of all teams have a member among this share of the stores.
+  const double share = 1 - std::pow(0.5, 1.0 / pool.policy.replicas());
+  const auto pivot = fills.begin() + static_cast<std::ptrdiff_t>(share * real(std::ssize(fills)));
+  std::ranges::nth_element(fills, pivot, std::greater<>());
+  return std::min(fullest, std::clamp(*pivot, kTargetShare, kFullShare));
+}
+
+/// The rule of checkExclusion in FoundationDB, which adds up all servers wherever they are. It
+/// counts the free space of a shared disk once for each server.
 SpaceCheck check_totals(const World& world, const Workers& workers) {
-  const Stores stores(world);
-  const ReplicaSize size = replica_size(*world.snapshot);
+  const SpaceRule rule = release_of(world.status.running_version).space_rule;
   SpaceCheck check;
   double smallest = 1;
-  bool is_known = size.on_disk.has_value();
+  double used = 0;
+  bool is_known = true;
   for (const Worker& worker : workers) {
-    if (!is_storage_server(worker)) continue;
+    if (worker.process == nullptr || !worker.holds_data) continue;
+    const Process& process = *worker.process;
     ++check.processes;
     check.excluded += worker.is_excluded ? 1 : 0;
+    used += real(process.used_bytes) -
+            (rule == SpaceRule::TotalsReusable ? real(process.reusable_bytes) : 0);
     if (worker.is_excluded) continue;
-    const auto capacity = stores.reported(worker);
-    is_known = is_known && capacity;
-    check.room += capacity.value_or(0);
-    smallest = std::min(smallest, free_share(*worker.process).value_or(1));
+    const auto free = process.store_free_bytes ? process.store_free_bytes : process.disk_free_bytes;
+    is_known = is_known && free;
+    const bool is_new_memory = world.replica.is_in_memory && !process.store_free_bytes;
+    check.room +=
+        is_new_memory ? memory_limit_of(world.spec) : real(free) + real(process.used_bytes);
+    smallest = std::min(smallest, free_share(process).value_or(1));
   }
   const int kept = check.processes - check.excluded;
   if (kept == 0) {
     check.is_refused = true;
     check.numbers = {"no storage process would be left"};
   }
-  if (kept == 0 || !is_known) return check;
-  const SpaceRule rule = release_of(world.status.running_version).space_rule;
-  const double used = std::max(0.0, size.on_disk.value_or(0) -
-                                        (rule == SpaceRule::TotalsReusable ? size.reusable : 0)) *
-                      total_replicas(live_configuration(world.db, world.spec));
+  if (kept == 0 || !is_known || !world.replica.on_disk) return check;
   check.is_checked = true;
   check.ratio_a = (1 - smallest) * check.processes / kept;
   check.utilisation = used / std::max(1.0, check.room);
@@ -222,7 +170,7 @@ SpaceCheck check_totals(const World& world, const Workers& workers) {
   check.is_refused = check.ratio_b <= 0.1;
   check.numbers = {
       fmt::format("the remaining {} would be {:.1f} % full ({} of {}; the limit is 90 %)",
-                  stores.reports_memory() ? "memory stores" : "storage disks",
+                  world.replica.is_in_memory ? "memory stores" : "storage disks",
                   100 * check.utilisation, bytes_text(used), bytes_text(check.room))};
   if (rule == SpaceRule::FullestDisk) {
     check.is_refused = check.is_refused || check.ratio_a > 0.9;
@@ -233,26 +181,6 @@ SpaceCheck check_totals(const World& world, const Workers& workers) {
                     100 * (1 - smallest), kept, check.processes));
   }
   return check;
-}
-
-/// Takes `freed` bytes off (or gives them to) the disk that the group's processes share.
-void change_free(Member& group, std::int64_t freed) {
-  for (Process& process : group.processes) {
-    if (process.disk_free_bytes) *process.disk_free_bytes += freed;
-    if (process.store_free_bytes) *process.store_free_bytes += freed;
-  }
-}
-
-void empty_group(Member& group) {
-  std::int64_t freed = 0;
-  for (Process& process : group.processes) {
-    freed += process.used_bytes.value_or(0);
-    process.stored_bytes = 0;
-    process.used_bytes = 0;
-    process.reusable_bytes = 0;
-    process.has_role = false;
-  }
-  change_free(group, freed);
 }
 
 }  // namespace
@@ -266,84 +194,148 @@ std::optional<double> free_share(const Process& process) {
   return least;
 }
 
-std::string StorageFit::text() const {
-  return fmt::format("the replicas need {:.0f} % of {} ({} of {})", 100 * share(), place,
-                     bytes_text(needed), bytes_text(capacity));
-}
-
-Result<StorageFit> storage_fit(const World& world, const DatabaseConfiguration& configuration,
-                               const Workers& workers) {
-  const bool in_memory = is_memory_engine(final_engine(configuration));
-  const ReplicaSize size = replica_size(*world.snapshot);
-  const auto& bytes = in_memory ? size.in_memory : size.on_disk;
-  if (!bytes) return fail("no database status gives the size of the data");
-  const double replica = std::max(0.0, *bytes - (in_memory ? 0 : size.reusable));
-  const Stores stores(world);
-  StorageFit tightest;
-  bool has_unknown_places = false;
-  for (const ReplicaPool& pool : pools_of(configuration, world.db)) {
-    if (pool.kind != Replicas::Storage) continue;
-    std::unordered_map<std::string_view, double> places;
-    for (const Worker& worker : workers) {
-      if (worker.process == nullptr || worker.is_excluded || !pool.admits(worker)) continue;
-      const auto capacity = stores.capacity(worker, in_memory);
-      if (!capacity && in_memory) return fail("the value of storage_memory is not understood");
-      if (!capacity) return fail("no database status gives the sizes of all storage disks");
-      places[place_of(worker, pool.policy.level)] += *capacity;
-      has_unknown_places = has_unknown_places ||
-                           (pool.policy.level == Locality::Hall && is_unknown_place(worker.hall)) ||
-                           (!pool.centers.empty() && is_unknown_place(worker.center));
-    }
-    if (places.empty()) return fail("no database status gives the sizes of all storage disks");
-    StorageFit fit = fit_in(pool, {places.begin(), places.end()}, replica, in_memory);
-    if (tightest.place.empty() || fit.share() > tightest.share()) tightest = std::move(fit);
-  }
-  tightest.has_unknown_places = has_unknown_places;
-  return tightest;
-}
-
-bool has_wiggle(const DatabaseConfiguration& configuration) {
-  return lookup(configuration.knobs, "perpetual_storage_wiggle", "0") != "0";
-}
-
-std::string final_engine(const DatabaseConfiguration& configuration) {
-  // With gradual migration, every new storage server gets the wiggle's engine, and the wiggle
-  // replaces all others (initializeStorage in DDTeamCollection).
-  const std::string engine = lookup(configuration.knobs, "perpetual_storage_wiggle_engine", "none");
-  const bool migrates = engine != "none" && !engine.empty() && has_wiggle(configuration) &&
-                        migration_type(configuration, configuration) == "gradual";
-  return migrates ? engine : configuration.storage_engine;
-}
-
-int unconverted_servers(const DatabaseConfiguration& configuration, const Workers& workers) {
-  const std::string engine = final_engine(configuration);
-  return static_cast<int>(std::ranges::count_if(workers, [&](const Worker& worker) {
-    return is_storage_server(worker) && !worker.is_excluded && !worker.process->engine.empty() &&
-           !is_same_engine(worker.process->engine, engine);
-  }));
-}
-
-// The rules are those of perpetualStorageWiggleRest in DDTeamCollection.
-std::string wiggle_obstacle(const World& world) {
-  constexpr double kWiggleFree = 0.3;
-  const DatabaseConfiguration& configuration = live_configuration(world.db, world.spec);
-  const bool knows_all =
-      (world.db.is_given && world.db.lists_processes) || !world.spec.shares_database();
-  if (!has_wiggle(configuration) || !knows_all) return {};
+ReplicaSize replica_size(const World& world) {
+  const Database& db = world.db;
+  const DatabaseConfiguration& live = live_configuration(db, world.snapshot->spec);
   const Workers workers = workers_of(world);
-  for (const ReplicaPool& pool : pools_of(configuration, world.db)) {
-    const auto servers = std::ranges::count_if(workers, [&](const Worker& worker) {
-      return is_storage_server(worker) && !worker.is_excluded && pool.admits(worker);
-    });
-    if (pool.kind == Replicas::Storage && servers <= pool.policy.replicas()) {
-      return fmt::format("it needs more storage servers than the {} replicas, but there are {}",
-                         pool.policy.replicas(), servers);
-    }
+  ReplicaSize size;
+  // The largest size among the regions counts, because a region may still be filling.
+  for (const ReplicaPool& pool : pools_of(live, db)) {
+    if (pool.kind != Replicas::Storage) continue;
+    const ReplicaSize own = size_in(pool, workers, db);
+    if (std::tie(own.on_disk, own.stored) > std::tie(size.on_disk, size.stored)) size = own;
   }
-  if (world.status.running_version < Version{7, 3, 60}) return {};
-  const auto fit = storage_fit(world, configuration, workers);
-  if (!fit || 1 - fit->share() >= kWiggleFree) return {};
-  return "it needs 30 % of free space on every storage server, but " + fit->text();
+  if (!size.on_disk && db.total_disk_used_bytes)
+    size.on_disk = std::max(0.0, real(db.total_disk_used_bytes)) / total_replicas(live);
+  // The free and total bytes of a store describe memory only under a memory engine.
+  size.is_in_memory =
+      is_memory_engine(live.storage_engine) && unconverted_servers(live, workers) == 0;
+  if (!size.is_in_memory) size.in_memory.reset();
+  if (!size.in_memory && db.total_kv_bytes) size.in_memory = std::max(0.0, real(db.total_kv_bytes));
+  return size;
+}
+
+std::optional<std::int64_t> expected_disk_bytes(const World& world, const Member& group) {
+  auto ratio = world.sizes[index(group.process_class)].disk_per_request;
+  // A volume has at least the requested size, of which the file system takes a few percent.
+  constexpr double kUsableShare = 0.95;
+  if (!ratio && world.snapshot->groups.empty() && world.replica.stored) ratio = kUsableShare;
+  const std::int64_t request =
+      group.volume ? group.volume->request_bytes : world.spec.of(group.process_class).volume.bytes;
+  if (!ratio || request <= 0) return std::nullopt;
+  return static_cast<std::int64_t>(std::clamp(*ratio * static_cast<double>(request), 0.0, 1e18));
+}
+
+Stores stores_of(const World& world, const Workers& workers, Locality level, bool in_memory,
+                 const WorkerFilter& is_chosen) {
+  const double limit = in_memory ? memory_limit_of(world.spec) : 0;
+  const bool is_new_limit = in_memory && limit != memory_limit_of(world.snapshot->spec);
+  Stores stores;
+  stores.reserve(workers.size());
+  std::unordered_map<std::string_view, std::size_t> places;
+  for (auto first = workers.begin(), last = first; first != workers.end(); first = last) {
+    last = std::find_if(first + 1, workers.end(), [&](const Worker& worker) {
+      return worker.owns_disk || worker.group != first->group;
+    });
+    Store store{{first, last}};
+    store.servers = static_cast<int>(std::count_if(first, last, std::cref(is_chosen)));
+    if (store.servers == 0) continue;
+    if (first->process == nullptr)
+      store.servers = std::max(1, world.expected_processes(*first->member));
+    store.place = places.try_emplace(place_of(*first, level), places.size()).first->second;
+    measure_disk(world, store);
+    if (in_memory) measure_memory(world, limit, is_new_limit, store);
+    stores.push_back(store);
+  }
+  return stores;
+}
+
+std::string StorageFit::text() const {
+  std::string text = fmt::format("the replicas need {:.0f} % of {} ({} of {})", 100 * share(),
+                                 place, bytes_text(needed), bytes_text(capacity));
+  if (fullest > share() + 0.01)
+    text += fmt::format(", and {:.0f} % of the fullest one", 100 * fullest);
+  return text;
+}
+
+std::vector<double> loads_of(const ReplicaPool& pool, const Stores& stores, double replica,
+                             std::optional<double> limit) {
+  const double needed = replica * pool.policy.places;
+  std::vector<double> loads(stores.size());
+  std::vector<double> places(std::ranges::max(stores, {}, &Store::place).place + 1);
+  // Gives each server up to `level` bytes, and returns whether all replicas have found a place.
+  const auto pour = [&](double level) {
+    std::ranges::fill(places, 0);
+    for (std::size_t i = 0; i < stores.size(); ++i) {
+      const Store& store = stores[i];
+      loads[i] = level * store.servers;
+      if (limit)
+        loads[i] =
+            std::min(loads[i], std::max({0.0, store.data, *limit * store.total - store.other}));
+      places[store.place] += loads[i];
+    }
+    for (std::size_t i = 0; i < stores.size(); ++i) {
+      if (const double sum = places[stores[i].place]; sum > replica) loads[i] *= replica / sum;
+    }
+    return sum_of(loads) >= needed * (1 - 1e-12);
+  };
+  double low = needed / sum_of(stores, &Store::servers);
+  if (pour(low)) return loads;
+  double high = replica;
+  constexpr int kBisections = 32;
+  for (int i = 0; i < kBisections; ++i) {
+    const double middle = (low + high) / 2;
+    (pour(middle) ? high : low) = middle;
+  }
+  pour(high);
+  return loads;
+}
+
+// No place holds more than one replica, so the largest k places may take k replicas, and the others
+// must hold the rest. The data fits exactly if it does so for every k.
+StorageFit fit_in(const ReplicaPool& pool, const Stores& stores, double replica, bool in_memory) {
+  const int replicas = pool.policy.places;
+  Stores places(std::ranges::max(stores, {}, &Store::place).place + 1);
+  for (const Store& store : stores) {
+    Store& place = places[store.place];
+    place.workers = store.workers;
+    place.total += store.total;
+    place.other += store.other;
+  }
+  std::erase_if(places, [](const Store& place) { return place.workers.empty(); });
+  assert(pool.policy.zones == 1 && std::ssize(places) >= replicas);
+  const auto name_of = [&](const Store& one) {
+    return place_of(one.workers.front(), pool.policy.level);
+  };
+  std::ranges::partial_sort(places, places.begin() + replicas, {}, [&](const Store& place) {
+    return std::pair(place.other - place.total, name_of(place));
+  });
+  StorageFit fit{replica * replicas + sum_of(places, &Store::other), sum_of(places, &Store::total),
+                 ""};
+  StorageFit rest = fit;
+  std::size_t skipped = 0;
+  for (std::size_t k = 1; std::cmp_less(k, replicas); ++k) {
+    rest.needed -= replica + places[k - 1].other;
+    rest.capacity -= places[k - 1].total;
+    if (rest.share() <= fit.share() * (1 + 1e-6)) continue;
+    fit = rest;
+    skipped = k;
+  }
+  const bool has_logs = std::ranges::any_of(
+      stores, [](const Store& store) { return is_log_class(store.workers.front().process_class); });
+  const std::string_view noun = noun_of(pool.policy.level);
+  fit.place = in_memory  ? "the storage_memory"
+              : has_logs ? "the storage and log disks"
+                         : "the storage disks";
+  if (skipped > 0 && skipped + 1 == places.size()) {
+    fit.place += fmt::format(" of {} {}", noun, name_of(places.back()));
+  } else if (skipped > 0) {
+    fit.place += fmt::format(" outside {}{} {}", noun, skipped > 1 ? "s" : "",
+                             joined(std::span(places).first(skipped), ", ", name_of));
+  }
+  if (!pool.region.empty()) fit.place += " in " + pool.region;
+  fit.fullest = std::max(fit.share(), fullest_under_equal_loads(pool, stores, replica));
+  return fit;
 }
 
 SpaceCheck check_space(const World& world, const std::vector<const Member*>& leaving) {
@@ -359,14 +351,13 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
   SpaceCheck check = check_totals(world, workers);
   // The database skips its check if no running storage server is excluded.
   check.is_refused = check.is_refused && std::ranges::any_of(leaving, runs);
-  const auto fit = storage_fit(world, live_configuration(world.db, world.spec), workers);
-  if (check.is_refused || !check.is_checked || !fit ||
-      fit->share() <= check.utilisation * (1 + 1e-6))
-    return check;
+  if (check.is_refused || !check.is_checked) return check;
+  const auto fit = forecast_of(world, workers).settled;
+  if (!fit || std::abs(fit->share() - check.utilisation) < 1e-3) return check;
   check.utilisation = fit->share();
   check.ratio_b = 1 - fit->share();
   check.room = fit->capacity;
-  check.numbers.insert(check.numbers.begin(), fit->text());
+  check.numbers.front() = fit->text();
   return check;
 }
 
@@ -377,45 +368,6 @@ std::vector<std::string> nearly_full_groups(const Cluster& cluster) {
     });
   };
   return filtered(cluster.groups, is_full, &ProcessGroup::id);
-}
-
-void spread_data(World& world) {
-  std::int64_t stored = 0;
-  std::int64_t used = 0;
-  std::int64_t count = 0;
-  bool is_known = true;
-  for (const Worker& worker : workers_of(world)) {
-    // Other objects take a share only if they are in the same data center and data hall.
-    const bool takes_share = worker.group != nullptr || (worker.center == world.spec.data_center &&
-                                                         worker.hall == world.spec.data_hall);
-    if (worker.process == nullptr || worker.process_class != ProcessClass::Storage || !takes_share)
-      continue;
-    is_known = is_known && worker.process->stored_bytes.has_value();
-    stored += worker.process->stored_bytes.value_or(0);
-    used += worker.process->used_bytes.value_or(0);
-    count += worker.process->is_excluded ? 0 : 1;
-  }
-  if (count == 0 || !is_known) return;
-  std::int64_t position = 0;
-  for (Member& group : world.groups) {
-    if (group.process_class != ProcessClass::Storage || group.processes.empty()) continue;
-    if (group.processes.front().is_excluded) {
-      empty_group(group);
-      continue;
-    }
-    std::int64_t grown = 0;
-    for (Process& process : group.processes) {
-      // The first ones take what does not divide evenly.
-      process.stored_bytes = stored / count + (position < stored % count ? 1 : 0);
-      const std::int64_t share = used / count + (position < used % count ? 1 : 0);
-      grown += share - process.used_bytes.value_or(0);
-      process.used_bytes = share;
-      process.has_storage_role = true;
-      process.has_role = true;
-      ++position;
-    }
-    change_free(group, -grown);
-  }
 }
 
 // Sizes that the database does not tell per server.
@@ -433,10 +385,19 @@ bool share_out(std::vector<Member>& groups, const std::optional<std::int64_t>& t
   const std::int64_t servers = sum_of(groups, [](const Member& group) {
     return is_storage(group) ? std::ssize(group.processes) : 0;
   });
+  const bool has_figures = std::ranges::any_of(groups, [&](const Member& group) {
+    return std::ranges::any_of(group.processes,
+                               [&](const Process& one) { return (one.*figure).has_value(); });
+  });
   bool lacks_any = false;
   for (Member& group : groups) {
     for (Process& process : group.processes) {
       if (!is_storage(group) || process.*figure) continue;
+      // If others report their sizes, a process without a storage role is known to be empty.
+      if (has_figures && !process.has_storage_role) {
+        process.*figure = 0;
+        continue;
+      }
       process.*figure = *total / servers;
       lacks_any = true;
     }

@@ -4,48 +4,72 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
-#include "ballast/core/result.hpp"
 #include "fdb/simulation/replication.hpp"
 
 namespace ballast::fdb {
 
-/// From this share on, the data distributor moves nothing to a server and writes are throttled
+/// From this share on, the data distributor moves nothing to a server and writes stop
 /// (MIN_AVAILABLE_SPACE_RATIO).
 inline constexpr double kFullShare = 0.95;
 
 /// Above this share, too little space is left to react to a failure.
 inline constexpr double kDangerousShare = 0.85;
 
+/// Above this share, the data distributor prefers other servers (TARGET_AVAILABLE_SPACE_RATIO).
+inline constexpr double kTargetShare = 0.7;
+
+inline bool is_memory_engine(std::string_view engine) { return engine.starts_with("memory"); }
+
 /// The share of the process's disk or store that is free, as it reports it.
 std::optional<double> free_share(const Process& process);
+
+/// The size of the data in a world that no step has changed yet.
+ReplicaSize replica_size(const World& world);
+
+/// The size of the disk that the group's PVC gets, as other pods of its class show it.
+std::optional<std::int64_t> expected_disk_bytes(const World& world, const Member& group);
+
+/// The disk that the servers of a pod share, or their memory under a memory engine. Sizes are in
+/// bytes.
+struct Store {
+  std::span<const Worker> workers;
+  std::size_t place = 0;  ///< the number of its zone or data hall, from 0
+  int servers = 0;        ///< that take data
+  double total = 0;       ///< 0 if it is not known
+  double other = 0;       ///< taken by logs and by files that are no part of the database
+  double data = 0;        ///< taken by replicas now
+};
+using Stores = std::vector<Store>;
+
+/// The stores of the pods that have a chosen worker. They point into `workers`.
+Stores stores_of(const World& world, const Workers& workers, Locality level, bool in_memory,
+                 const WorkerFilter& is_chosen);
 
 /// The part of the database that fills first. Sizes are in bytes.
 struct StorageFit {
   double needed = 0;
   double capacity = 0;
-  std::string place;          ///< "the storage disks of data hall a"
-  bool has_unknown_places{};  ///< the best places were assumed for some servers
+  std::string place;  ///< "the storage disks of data hall a"
+  /// The share of the fullest store. It exceeds share() if small and large stores get equal loads.
+  double fullest = 0;
 
   [[nodiscard]] double share() const { return needed / std::max(1.0, capacity); }
   /// "the replicas need 80 % of the storage disks (8 GiB of 10 GiB)"
   [[nodiscard]] std::string text() const;
 };
 
-/// The fit once the workers that run and are not excluded hold all replicas of `configuration`.
-/// The amount of data is that of the snapshot. The error says which size is not known.
-Result<StorageFit> storage_fit(const World& world, const DatabaseConfiguration& configuration,
-                               const Workers& workers);
+/// The fit once the stores hold the pool's replicas, each of `replica` bytes. The stores must have
+/// known sizes, and the places that the pool needs.
+StorageFit fit_in(const ReplicaPool& pool, const Stores& stores, double replica, bool in_memory);
 
-/// The engine that all storage servers get in the end, which may be that of the wiggle.
-std::string final_engine(const DatabaseConfiguration& configuration);
-bool has_wiggle(const DatabaseConfiguration& configuration);
-
-/// The storage servers that report another engine than the final one.
-int unconverted_servers(const DatabaseConfiguration& configuration, const Workers& workers);
-
-/// Why the perpetual storage wiggle pauses in this world; empty if it runs or is turned off.
-std::string wiggle_obstacle(const World& world);
+/// The bytes that each store gets. The data distributor gives every server the same, but no place
+/// more than one replica. No store grows beyond `limit`, which must be at least the fit's
+/// share.
+std::vector<double> loads_of(const ReplicaPool& pool, const Stores& stores, double replica,
+                             std::optional<double> limit);
 
 }  // namespace ballast::fdb

@@ -106,14 +106,21 @@ std::vector<Member*> batch(const World& world, const std::vector<Member*>& list,
   const std::string& maintained = world.db.maintenance_zone.empty()
                                       ? world.pass.former_maintenance_zone
                                       : world.db.maintenance_zone;
+  std::vector<Member*> chosen;
   for (const auto& [name, members] : zones) {
     const bool has_storage = contains(members, ProcessClass::Storage, &Member::process_class);
     // One by one, nobody asks for a maintenance that the operator itself did not begin.
     if (mode == Mode::Zone && !maintained.empty() && name != maintained && has_storage) continue;
+    // The operator picks a zone at random, so the plan must not rely on it to repair a failed
+    // storage server before it stops another.
+    const bool repairs =
+        world.db.is_given && std::ranges::any_of(members, &Member::has_stranded_data);
+    if (!chosen.empty() && (repairs || !has_storage)) continue;
     zone = name;
-    return mode == Mode::Zone ? members : std::vector<Member*>{members.front()};
+    chosen = mode == Mode::Zone ? members : std::vector<Member*>{members.front()};
+    if (!repairs) break;
   }
-  return {};
+  return chosen;
 }
 
 /// Another zone is under maintenance, until that is ended or ends by itself.
@@ -222,6 +229,8 @@ void update_pods(World& world) {
 }
 
 void end_maintenance(World& world) {
+  // The tolerance in the status is lower by one during a maintenance.
+  if (!world.snapshot->database.maintenance_zone.empty()) world.db.zone_failures.reset();
   world.db.maintenance_zone.clear();
   world.db.maintenance_until.reset();
   world.maintenance_groups.clear();

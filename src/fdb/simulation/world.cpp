@@ -17,8 +17,8 @@
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/operator_flags.hpp"
-#include "fdb/simulation/replication.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -121,6 +121,9 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   world.options.flags = effective_flags(snapshot, options.flags);
   world.status = snapshot.status;
   world.db = snapshot.database;
+  // A data distributor that is starting lists no teams, so the replication is not known yet.
+  if (world.db.replicas_remaining == std::vector<int>() && has_just_recovered(snapshot))
+    world.db.replicas_remaining.reset();
   world.now = snapshot.now;
   world.has_headless_service = snapshot.has_headless_service;
   world.wanted = wanted_pods(desired);
@@ -153,9 +156,12 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   if (!world.has_config_map) world.config_map.clear();
   number_commands(world, old);
   find_work_under_way(world);
+  find_stranded_data(world);
+  world.replica = replica_size(world);
   world.latest_footprint = world.footprint();
   world.is_upgrading = world.status.running_version.is_known() &&
                        !is_protocol_compatible(world.status.running_version, desired.version);
+  record_state(world);
   return world;
 }
 
@@ -370,10 +376,12 @@ void World::release_gate(Reconciler reconciler, std::string_view gate) {
 }
 
 void World::capture() {
+  if (!states.empty() && std::exchange(assessed_serial, serial) != serial) record_state(*this);
   for (const int done : captures.due) {
     auto copy = std::make_shared<World>(*this);
     copy->captures = {};
     settle_restarts(*copy);
+    record_state(*copy);
     captures.taken[done] = std::move(copy);
   }
   captures.due.clear();
@@ -426,7 +434,8 @@ bool is_tolerant(World& world, const DatabaseGate& gate) {
     world.wait(gate.reconciler, "fault-tolerance", 1, gate.targets, std::nullopt, *lack);
   } else if (world.ignores_health()) {
     return true;
-  } else if (!wait_for_healing(world, gate.reconciler, gate.targets)) {
+  } else if (!wait_for_healing(world, gate.reconciler, gate.targets) &&
+             !wait_for_recovery(world, gate.reconciler, gate.targets)) {
     world.block(gate.reconciler, "fault-tolerance", gate.targets, *lack);
   }
   return false;

@@ -57,12 +57,19 @@ struct Analysis {
   std::vector<TerminatingResource> terminating;
   std::string maintenance_zone;
   std::vector<Remark> problems{};  ///< that the status reports: space, rate limit, lag, a lock
+  bool commits = true;
+  bool is_readable = true;
+  int zone_failures{};  ///< how many more zones may fail
+  std::optional<std::int64_t> fullest_disk_percent{};
+  std::optional<std::int64_t> peak_disk_percent{};  ///< until the operator and the database finish
+  int unconverted_servers{};                        ///< that still have an old storage engine
+  std::vector<Remark> dangers{};                    ///< that the database is heading for
 
   /// Nothing to do and nothing to worry about.
   [[nodiscard]] bool is_well() const {
     return is_available && replication.empty() && coordinators.empty() && left.empty() &&
            steps == 0 && blocked.empty() && unhealthy.empty() && exclusions.empty() &&
-           terminating.empty() && maintenance_zone.empty() && problems.empty();
+           terminating.empty() && maintenance_zone.empty() && problems.empty() && dangers.empty();
   }
 };
 

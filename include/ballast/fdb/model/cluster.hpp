@@ -103,6 +103,7 @@ struct Process {
   int command = 0;                  ///< number of the start command it runs with; the planner's
   std::int64_t reusable_bytes = 0;  ///< part of `used_bytes` that the storage engine can reuse
   std::string engine{};             ///< of its storage server; empty: not reported
+  bool has_transaction_role{};      ///< a role whose loss causes a recovery
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {
@@ -269,7 +270,9 @@ struct Database {
   bool reports_healthy{};           ///< client.database_status.healthy
   Clients connected{};
   Backups backups{};
-  std::string tenant_mode{};  ///< empty: not reported
+  std::string tenant_mode{};    ///< empty: not reported
+  std::int64_t moving_bytes{};  ///< of the shards that are being moved or are queued
+  bool is_wiggling{};           ///< the storage wiggle has chosen a server to empty
 };
 
 // The snapshot that is planned on.

@@ -30,7 +30,7 @@ struct SpaceCheck {
 SpaceCheck check_space(const World& world, const std::vector<const Member*>& leaving);
 /// The groups whose disks or memory stores have less than 10 % of free space.
 std::vector<std::string> nearly_full_groups(const Cluster& cluster);
-/// After the data of `leaving` has moved away: the stored bytes lie evenly on the rest.
+/// Moves the data to where the data distributor would put it.
 void spread_data(World& world);
 
 /// Storage servers that tell no size of their own get an even share of what the database tells for

@@ -41,12 +41,32 @@ struct Member : ProcessGroup {
   bool has_reloaded{};            ///< its monitor has accepted a configuration since the snapshot
   std::string rejection{};        ///< why its pod cannot load the monitor configuration
   std::optional<std::string> reported_zone{};  ///< cache of deletion_zone()
+  bool has_stranded_data{};        ///< a server that is down has replicas that were not restored
+  std::vector<Process> stopped{};  ///< the servers of its last pod, whose files the volume keeps
 };
 
 /// What the snapshot's pods of a class tell of sizes.
 struct ClassSizes {
   std::optional<double> disk_per_request;  ///< bytes of the disk for each byte of the claim
   bool has_stored = false;                 ///< some of them tell what they store
+};
+
+/// What one replica of all data takes, in bytes. No step changes it.
+struct ReplicaSize {
+  std::optional<double> stored;   ///< keys and values
+  std::optional<double> on_disk;  ///< without the space that the engine can reuse
+  std::optional<double> in_memory;
+  bool is_in_memory = false;  ///< the stores of the snapshot report memory instead of disk space
+};
+
+struct Assessment;
+
+/// A state that a simulation has passed through.
+struct AssessedState {
+  int serial = 0;  ///< of the last step before it
+  std::uint64_t checksum = 0;
+  bool lasts = false;  ///< a reconcile ends in it, so the database has time to move data
+  std::shared_ptr<const Assessment> assessment;
 };
 
 /// Texts as small numbers, so that 2,000 groups compare quickly.
@@ -146,6 +166,10 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   Captures captures;
   PodScheduling scheduling;
   std::set<std::string> injected_variables{};  ///< set by a webhook or the image
+  ReplicaSize replica{};
+  bool lacks_foreign_replica{};         ///< a storage server of another cluster object is down
+  std::vector<AssessedState> states{};  ///< starting with that of the snapshot
+  int assessed_serial{};                ///< of the last step whose state is among them
 
   [[nodiscard]] CommandInputs inputs() const {
     return {&spec, &status, &snapshot->name, &snapshot->name_space};
@@ -212,7 +236,8 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   void release(Reconciler reconciler, std::string_view gate, std::int64_t required);
   /// The same for every wait at the gate, whatever it required.
   void release_gate(Reconciler reconciler, std::string_view gate);
-  /// Takes the captures that are due: between two steps, or after a reconciler.
+  /// Assesses the state, and takes the captures that are due: between two steps, or after a
+  /// reconciler.
   void capture();
   void end_pass(std::int64_t delay);
   void delay_pass(std::int64_t delay);

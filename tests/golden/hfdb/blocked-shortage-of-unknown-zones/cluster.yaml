@@ -9,7 +9,7 @@ spec:
   instanceIDPrefix: ''
   processCounts:
     storage: 1
-    log: 4
+    log: -1
     stateless: -1
   instancesToRemove:
   - storage-2

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the assessments of a plan's states mean for the plan.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ballast/fdb/checks/margins.hpp"
+#include "ballast/fdb/checks/warnings.hpp"
+#include "fdb/simulation/assessment.hpp"
+
+namespace ballast::fdb {
+
+struct PlanState {
+  int step = 0;        ///< the number of the step after which it begins; 0 before the first
+  bool lasts = false;  ///< for long enough that data moves as forecast
+  const Assessment* assessment = nullptr;
+};
+
+/// The states in their order, starting with the snapshot. They point into the simulation.
+std::vector<PlanState> states_of(const Simulation& simulation);
+
+/// The states in which data or logs are down.
+std::vector<WeakMoment> degraded_moments(const Simulation& simulation);
+
+/// The highest fill of any store with replicas, if the sizes are known.
+std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation);
+
+/// Sentences on the moves and the space that they need. For moves that have begun, they also say
+/// how to stop them. The forecast must have a peak.
+std::string forecast_text(const Forecast& forecast, bool has_begun);
+
+/// An outage or a lack of fault tolerance in the snapshot, and the restarts that add to it.
+void warn_of_health(WarningList& list);
+
+/// Full disks, data on log pods, and data that cannot move.
+void warn_of_data_movement(WarningList& list);
+
+}  // namespace ballast::fdb

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The one assessment of a state of the database.
+#include "fdb/simulation/assessment.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+#include <memory>
+#include <set>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/fdb/model/counts.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+/// A message that the status has if one of its own transactions has timed out.
+struct Probe {
+  const char* message;
+  bool stops_reads;
+};
+
+/// Batch transactions are left out, because the ratekeeper delays them on purpose.
+constexpr auto kProbes = std::to_array<Probe>({
+    {"immediate_priority_transaction_start_probe_timeout", true},
+    {"transaction_start_probe_timeout", true},
+    {"read_probe_timeout", true},
+    {"commit_probe_timeout", false},
+});
+
+void add_reported_outage(const Database& db, Assessment& state) {
+  const Probe* failed =
+      find_where(kProbes, [&](const Probe& probe) { return db.messages.contains(probe.message); });
+  if (db.is_available && failed == nullptr) return;
+  state.outage = db.is_available
+                     ? fmt::format("transactions time out (the status reports {})", failed->message)
+                     : unavailable_text(db);
+  state.commits = false;
+  state.is_readable = state.is_readable && failed != nullptr && !failed->stops_reads;
+}
+
+std::string missing_replicas(const World& world, const Workers& workers) {
+  const Database& db = world.db;
+  if (!db.is_given) return db.full_replication == false ? "not fully replicated" : "";
+  if (auto reported = lacks_fault_tolerance(world)) return std::move(*reported);
+  const auto stranded = filtered(
+      workers, [](const Worker& one) { return one.process == nullptr && one.holds_data; },
+      [](const Worker& one) { return std::string(one.id); });
+  if (!stranded.empty())
+    return fmt::format("the replicas on {} are down, and have not been restored elsewhere",
+                       listed(stranded, 3));
+  if (world.lacks_foreign_replica) return "the running servers store less than all replicas need";
+  if (db.messages.contains("possibly_losing_data")) return "the logs report possibly_losing_data";
+  return "";
+}
+
+std::optional<double> fullest_store(const World& world, const Workers& workers) {
+  const auto reports = [](const Worker& one) { return one.process != nullptr && one.holds_data; };
+  std::optional<double> fullest;
+  for (const Store& store :
+       stores_of(world, workers, Locality::Center, world.replica.is_in_memory, reports)) {
+    if (store.total > 0)
+      fullest = std::max(fullest.value_or(0), (store.data + store.other) / store.total);
+  }
+  return fullest;
+}
+
+/// A checksum of all that a simulation changes and assess() reads. Most steps change none of it,
+/// and a plan can have thousands.
+std::uint64_t checksum_of(const World& world) {
+  std::uint64_t sum = 0;
+  const auto add = [&](auto... values) {
+    constexpr std::uint64_t kOddMultiplier = 0x9E3779B97F4A7C15;
+    ((sum = (sum ^ (sum >> 29U) ^ static_cast<std::uint64_t>(values)) * kOddMultiplier + 1), ...);
+  };
+  const auto add_process = [&](const Process& one) {
+    add(one.is_excluded, one.has_role, one.has_log_role, one.has_storage_role, one.is_coordinator,
+        one.has_transaction_role, one.started.value_or(0), one.stored_bytes.value_or(0));
+  };
+  for (const Member& group : world.groups) {
+    const auto is_idle = [](const Process& one) {
+      return one.is_excluded && !one.has_role && !one.is_coordinator;
+    };
+    if (group.is_marked() && !group.has_stranded_data && !group.exclude_running &&
+        std::ranges::all_of(group.processes, is_idle))
+      continue;
+    add(group.number, group.pod_deleted, group.resources_deleted, group.exclude_running,
+        group.is_excluded(), group.has_stranded_data, !group.pod || group.pod_created);
+    for (const Process& process : group.processes) add_process(process);
+  }
+  const Database& db = world.db;
+  for (const ForeignProcess& other : db.foreign) add_process(other.process);
+  for (const CoordinatorState& coordinator : db.coordinators) add(coordinator.is_reachable);
+  for (const int left : db.replicas_remaining.value_or(std::vector<int>())) add(left);
+  for (const LogSet& set : db.logs.value_or(std::vector<LogSet>())) add(set.tolerance);
+  const DatabaseConfiguration& live = live_configuration(db, world.spec);
+  const std::hash<std::string> hash;
+  add(db.is_available, db.data_is_healthy, db.zone_failures.value_or(-2), hash(db.maintenance_zone),
+      hash(configure_text(live, false)), world.replication_pending, world.status.is_configured);
+  return sum;
+}
+
+}  // namespace
+
+Assessment assess(const World& world, const Workers& workers) {
+  Assessment state;
+  // A database that does not exist yet has nothing to lose.
+  if (!world.status.is_configured) return state;
+  const int promised =
+      redundancy_of(live_configuration(world.db, world.spec).redundancy_mode).fault_tolerance;
+  const Availability availability(world, workers);
+  std::set<std::string_view> zones;
+  for (const Worker& worker : availability.workers()) {
+    if (worker.is_up) continue;
+    if (!worker.holds_data && !worker.holds_log) continue;
+    if (state.down.empty() || state.down.back() != worker.id) state.down.emplace_back(worker.id);
+    zones.insert(worker.zone);
+  }
+  state.displaced = std::ranges::count_if(workers, [](const Worker& one) {
+    return one.has_transaction_role && (!one.is_up || one.process->is_excluded);
+  });
+  state.down_zones = static_cast<int>(zones.size());
+  state.commits = availability.commit_loss().empty();
+  // A client needs a read version from the transaction system before it can read.
+  state.is_readable = state.commits && availability.has_all_data();
+  if (!state.is_readable) {
+    state.zone_failures = std::min(-1, promised - state.down_zones);
+  } else {
+    // Servers that no input lists can fail too.
+    const int most = availability.is_complete() ? promised : promised - state.down_zones;
+    state.zone_failures = availability.tolerated(
+        FailureUnit::Zone, std::max(0, std::min(most, world.db.zone_failures.value_or(most))));
+  }
+  add_reported_outage(world.db, state);
+  state.lack = state.missing = missing_replicas(world, workers);
+  if (state.lack.empty() && world.db.zone_failures)
+    state.lack = low_zone_tolerance(*world.snapshot);
+  state.fullest = fullest_store(world, workers);
+  state.forecast = forecast_of(world, workers);
+  assert(state.zone_failures <= promised && (state.zone_failures >= 0 || !state.is_readable));
+  return state;
+}
+
+AssessedState& record_state(World& world) {
+  const std::uint64_t checksum = checksum_of(world);
+  if (world.states.empty() || world.states.back().checksum != checksum) {
+    world.states.push_back({world.serial, checksum, false,
+                            std::make_shared<const Assessment>(assess(world, workers_of(world)))});
+  }
+  return world.states.back();
+}
+
+bool wait_for_recovery(World& world, Reconciler reconciler, std::vector<std::string> targets) {
+  // In these phases the database commits, and waits until no storage server needs the old logs.
+  constexpr auto kLastPhases = std::to_array<std::string_view>(
+      {"accepting_commits", "all_logs_recruited", "storage_recovered"});
+  const Database& db = world.db;
+  if (!contains(kLastPhases, db.recovery_state) || !db.is_available) return false;
+  const Workers workers = workers_of(world);
+  if (std::ranges::any_of(world.groups, &Member::has_stranded_data)) {
+    if (!Availability(world, workers).has_all_data() || !can_heal(world)) return false;
+    world.wait(reconciler, std::string(kHealingGate), 1, std::move(targets), std::nullopt,
+               "the recovery keeps the old logs for a storage server that is down", {}, true);
+    return true;
+  }
+  if ((!has_just_recovered(*world.snapshot) && !world.heals_storage) ||
+      world.lacks_foreign_replica ||
+      !replica_shortage(live_configuration(db, world.spec), db, filtered(workers, &Worker::is_up))
+           .empty())
+    return false;
+  world.wait(reconciler, std::string(kRecoveryGate), 1, std::move(targets), std::nullopt,
+             "the recovery state is " + db.recovery_state, {}, true);
+  world.release(reconciler, kRecoveryGate, 1);
+  return true;
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,424 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the data distributor does by itself, and where that leaves the data.
+#include "fdb/simulation/distributor.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+#include <cmath>
+#include <map>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/simulation/exclude.hpp"
+#include "ballast/fdb/simulation/space.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+bool takes_data(const Worker& worker) {
+  return !worker.is_excluded && (worker.is_up || worker.is_expected);
+}
+
+std::vector<ReplicaPool> storage_pools(const World& world) {
+  return filtered(pools_of(live_configuration(world.db, world.spec), world.db),
+                  [](const ReplicaPool& pool) { return pool.kind == Replicas::Storage; });
+}
+
+/// The stores that get the replicas of one region.
+struct Destination {
+  Stores stores;  ///< empty if they would be in too few places
+  bool uses_log_pods = false;
+  bool in_memory = false;
+  std::optional<double> replica;  ///< in bytes
+  std::optional<StorageFit> fit;
+};
+
+/// Without a complete team, FoundationDB recruits storage servers on log processes
+/// (criticalRecruitment). It empties them again once the storage class has a team.
+Destination destination_of(const World& world, const ReplicaPool& pool, const Workers& workers) {
+  Destination to;
+  to.in_memory = is_memory_engine(final_engine(live_configuration(world.db, world.spec)));
+  to.replica = to.in_memory ? world.replica.in_memory : world.replica.on_disk;
+  const auto is_chosen = [&](const Worker& worker) {
+    return takes_data(worker) && pool.admits(worker) &&
+           (to.uses_log_pods || !is_log_class(worker.process_class));
+  };
+  const auto has_team = [&] {
+    return filled_places(pool, pool.policy, workers, is_chosen) == pool.policy.places;
+  };
+  to.uses_log_pods = !has_team();
+  if (!has_team()) return {};
+  to.stores = stores_of(world, workers, pool.policy.level, to.in_memory, is_chosen);
+  if (to.replica && !contains(to.stores, 0.0, &Store::total))
+    to.fit = fit_in(pool, to.stores, *to.replica, to.in_memory);
+  return to;
+}
+
+std::string unknown_of(const ReplicaPool& pool, const Destination& to) {
+  if (!to.replica) return "no database status gives the size of the data";
+  if (!to.fit) {
+    return to.in_memory ? "the value of storage_memory is not understood"
+                        : "no database status gives the sizes of all storage disks";
+  }
+  const bool lacks_places = std::ranges::any_of(to.stores, [&](const Store& store) {
+    const Worker& worker = store.workers.front();
+    return worker.is_up &&
+           ((pool.policy.level == Locality::Hall && is_unknown_place(worker.hall)) ||
+            (!pool.centers.empty() && is_unknown_place(worker.center)));
+  });
+  return lacks_places ? "without --nodes, the data halls or centers of new pods are unknown" : "";
+}
+
+/// Names the places that have only log pods.
+std::string log_pods_of(const ReplicaPool& pool, const Stores& stores) {
+  std::map<std::string, bool> has_storage;
+  for (const Store& store : stores) {
+    const Worker& worker = store.workers.front();
+    if (worker.process == nullptr) continue;
+    has_storage[std::string(place_of(worker, pool.policy.level))] |=
+        !is_log_class(worker.process_class);
+  }
+  const auto places = filtered(
+      has_storage, [](const auto& one) { return !one.second && !is_unknown_place(one.first); },
+      [](const auto& one) { return one.first; });
+  return places.empty() ? "the log pods" : "the log pods in " + listed(places, 3);
+}
+
+/// The rules of perpetualStorageWiggleRest.
+std::string wiggle_rest(const World& world, const ReplicaPool& pool, const Destination& to) {
+  if (const int servers = sum_of(to.stores, &Store::servers); servers <= pool.policy.replicas()) {
+    return fmt::format("it needs more storage servers than the {} replicas, but there are {}",
+                       pool.policy.replicas(), servers);
+  }
+  if (world.status.running_version < Version{7, 3, 60} || !to.fit ||
+      to.fit->share() <= kTargetShare)
+    return {};
+  return "it needs 30 % of free space on every storage server, but " + to.fit->text();
+}
+
+void keep_tighter(std::optional<StorageFit>& fit, const std::optional<StorageFit>& other) {
+  if (other && (!fit || other->fullest > fit->fullest)) fit = other;
+}
+
+/// The tightest fit while one server is emptied. Nothing if none can be spared. The worst server to
+/// lose is the largest one, either of all or of the smallest place.
+std::optional<StorageFit> fit_without_a_server(const ReplicaPool& pool, const Destination& to) {
+  std::vector<double> bytes(std::ranges::max(to.stores, {}, &Store::place).place + 1);
+  std::vector<int> servers(bytes.size());
+  for (const Store& store : to.stores) {
+    bytes[store.place] += store.total;
+    servers[store.place] += store.servers;
+  }
+  const auto can_be_spared = [&](const Store& store) {
+    return servers[store.place] > 1 || std::ssize(servers) > pool.policy.places;
+  };
+  std::optional<StorageFit> tightest;
+  for (const bool by_place : {false, true}) {
+    Stores rest = to.stores;
+    const auto emptied = std::ranges::max_element(rest, {}, [&](const Store& store) {
+      return std::tuple(can_be_spared(store), by_place ? -bytes[store.place] : 0,
+                        store.total / store.servers);
+    });
+    if (!can_be_spared(*emptied)) break;
+    if (to.in_memory) emptied->total -= emptied->total / emptied->servers;
+    if (--emptied->servers == 0) rest.erase(emptied);
+    keep_tighter(tightest, fit_in(pool, rest, to.replica.value_or(0), to.in_memory));
+  }
+  return tightest;
+}
+
+bool is_converting(const World& world, const Workers& workers) {
+  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
+  const Cluster& old = *world.snapshot;
+  return unconverted_servers(live, workers) > 0 ||
+         !is_same_engine(final_engine(live),
+                         final_engine(live_configuration(old.database, old.spec)));
+}
+
+/// The cause of the moves that the database has been told to make, or must make.
+Movement movement_of(const World& world, const Workers& workers) {
+  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
+  const auto memory_of = [](const ClusterSpec& spec) {
+    return spec.parameter(ProcessClass::Storage, "storage_memory", "");
+  };
+  bool lacks_replicas = !world.db.data_is_healthy;
+  for (const Worker& worker : workers) {
+    if (!worker.holds_data || takes_data(worker)) continue;
+    if (worker.is_excluded) return Movement::Exclusion;
+    lacks_replicas = true;
+  }
+  const bool in_memory = is_memory_engine(final_engine(live));
+  if ((in_memory && memory_of(world.spec) != memory_of(world.snapshot->spec)) ||
+      ((in_memory || migration_type(live, live) == "aggressive") && is_converting(world, workers)))
+    return Movement::Conversion;
+  const DatabaseConfiguration& old =
+      live_configuration(world.snapshot->database, world.snapshot->spec);
+  const int added = total_replicas(live) - total_replicas(old);
+  if (world.replication_pending &&
+      (added > 0 || (added == 0 && live.redundancy_mode != old.redundancy_mode)))
+    return Movement::Replication;
+  return lacks_replicas ? Movement::Healing : Movement::None;
+}
+
+/// A store that has less than half the average load is still being filled.
+bool is_unbalanced(const Stores& stores) {
+  const double average = sum_of(stores, &Store::data) / sum_of(stores, &Store::servers);
+  return std::ranges::any_of(stores, [&](const Store& store) {
+    return store.data < std::min(average * store.servers, store.total) / 2;
+  });
+}
+
+}  // namespace
+
+Forecast forecast_of(const World& world, const Workers& workers) {
+  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
+  Forecast forecast;
+  forecast.movement = movement_of(world, workers);
+  const bool is_aggressive =
+      migration_type(live, live) == "aggressive" && is_converting(world, workers);
+  if (world.db.messages.contains("data_distribution_disabled")) {
+    forecast.is_stopped = forecast.movement > Movement::Healing ||
+                          (has_wiggle(live) && is_converting(world, workers));
+    if (!forecast.is_stopped) return {};
+  }
+  if (!knows_all_processes(world)) {
+    forecast.unknown = "no database status gives the size of the data";
+    return forecast;
+  }
+  for (const ReplicaPool& pool : storage_pools(world)) {
+    Destination to = destination_of(world, pool, workers);
+    if (to.stores.empty()) {
+      forecast.shortage = replica_shortage(live, world.db, filtered(workers, takes_data));
+      continue;
+    }
+    if (to.uses_log_pods) forecast.log_pods = log_pods_of(pool, to.stores);
+    if (forecast.unknown.empty()) forecast.unknown = unknown_of(pool, to);
+    const bool wiggles =
+        has_wiggle(live) && (world.db.is_wiggling || wiggle_rest(world, pool, to).empty());
+    if (wiggles && forecast.movement == Movement::None) forecast.movement = Movement::Wiggle;
+    if (!to.fit) continue;
+    if (is_unbalanced(to.stores))
+      forecast.movement = std::max(forecast.movement, Movement::Rebalancing);
+    // The loads of a database at rest are known, so they need no estimate.
+    if (forecast.movement == Movement::None) to.fit->fullest = to.fit->share();
+    keep_tighter(forecast.settled, to.fit);
+    keep_tighter(forecast.peak, to.fit);
+    if (!wiggles && !is_aggressive) continue;
+    auto peak = fit_without_a_server(pool, to);
+    // Without a spare server, the new store grows beside the old one.
+    if (!peak && is_aggressive && !to.in_memory)
+      peak = fit_in(pool, to.stores, 2 * to.replica.value_or(0), false);
+    keep_tighter(forecast.peak, peak);
+    if (wiggles && peak && peak->fullest > kTargetShare && to.fit->fullest <= kDangerousShare)
+      forecast.movement = Movement::Wiggle;
+  }
+  assert(forecast.peak.has_value() == forecast.settled.has_value());
+  return forecast;
+}
+
+namespace {
+
+/// Gives each server that is not excluded the part `share` of one replica.
+void fill_pod(const std::vector<std::reference_wrapper<Process>>& servers, bool is_log,
+              double share, const ReplicaSize& replica) {
+  std::int64_t grown = 0;
+  for (Process& process : servers) {
+    const double own = process.is_excluded ? 0 : share;
+    if (own == 0 && !process.has_storage_role) continue;
+    process.has_storage_role = own > 0 || !is_log;
+    process.has_role = process.has_role || own > 0;
+    if (replica.stored) process.stored_bytes = std::llround(own * *replica.stored);
+    if (!replica.on_disk) continue;
+    // An engine keeps its files when data leaves, unless the whole server is removed.
+    const std::int64_t before = process.used_bytes.value_or(0);
+    const std::int64_t needed = std::llround(own * *replica.on_disk);
+    process.used_bytes = own > 0 ? std::max(before, needed) : 0;
+    process.reusable_bytes = *process.used_bytes - needed;
+    grown += *process.used_bytes - before;
+  }
+  for (Process& process : servers) {
+    if (process.disk_free_bytes) *process.disk_free_bytes -= grown;
+    if (!process.store_free_bytes) continue;
+    *process.store_free_bytes -= grown;
+    if (!replica.is_in_memory || !process.store_total_bytes) continue;
+    process.store_free_bytes =
+        *process.store_total_bytes - std::llround(share * replica.in_memory.value_or(0));
+    process.reusable_bytes = 0;
+  }
+}
+
+}  // namespace
+
+void spread_data(World& world) {
+  if (!knows_all_processes(world)) return;
+  if (!world.replica.stored) world.replica = replica_size(world);
+  Workers workers = workers_of(world);
+  // Stranded data stays where it is until the simulation heals it.
+  for (Worker& worker : workers) worker.is_expected = worker.holds_data;
+  const auto fill = [&](const Store& store, double share) {
+    const auto reports = [](const Worker& one) { return one.process != nullptr; };
+    // The workers point into the world, which is not constant here.
+    const auto server = [](const Worker& one) {
+      return std::ref(const_cast<Process&>(*one.process));
+    };
+    fill_pod(filtered(store.workers, reports, server),
+             is_log_class(store.workers.front().process_class), share, world.replica);
+  };
+  for (const ReplicaPool& pool : storage_pools(world)) {
+    const Destination to = destination_of(world, pool, workers);
+    if (to.stores.empty()) continue;
+    const auto is_emptied = [&](const Worker& one) {
+      return one.process != nullptr && one.process->has_storage_role && pool.admits(one) &&
+             (one.process->is_excluded || (is_log_class(one.process_class) && !to.uses_log_pods));
+    };
+    for (const Store& store : stores_of(world, workers, pool.policy.level, false, is_emptied))
+      fill(store, 0);
+    const double replica = std::max(1.0, to.replica.value_or(1));
+    const auto limit = to.fit && replica > 1
+                           ? std::optional(std::max(to.fit->fullest, kTargetShare))
+                           : std::nullopt;
+    const std::vector<double> loads = loads_of(pool, to.stores, replica, limit);
+    for (std::size_t i = 0; i < loads.size(); ++i)
+      fill(to.stores[i], loads[i] / replica / to.stores[i].servers);
+  }
+  world.db.moving_bytes = 0;
+}
+
+// Healing.
+
+bool reacts_to_failures(const Database& db) {
+  return !db.messages.contains("data_distribution_disabled") &&
+         !db.messages.contains("data_distribution_disabled_for_ss_failures");
+}
+
+namespace {
+
+/// What the stored bytes say about the replicas. The status calls the data healthy until the
+/// distributor reacts to a failure, which takes a minute and may never happen.
+enum class ByteCount : std::uint8_t { Short, Inconclusive, Complete };
+
+ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers& workers) {
+  // The total is an estimate within a few percent, which hides the loss of one among many servers.
+  constexpr double kShort = 0.95;
+  constexpr double kComplete = 0.99;
+  constexpr int kFewServers = 6;
+  const auto needed =
+      static_cast<double>(world.db.total_kv_bytes.value_or(0)) * pool.policy.replicas();
+  if (needed <= 0 || world.has_estimated_sizes) return ByteCount::Inconclusive;
+  double stored = 0;
+  int servers = 0;
+  for (const Worker& worker : workers) {
+    if (worker.process == nullptr || !worker.holds_data || !pool.admits(worker)) continue;
+    stored += static_cast<double>(worker.process->stored_bytes.value_or(0));
+    ++servers;
+  }
+  if (stored < kShort * needed) return ByteCount::Short;
+  // A shard that is moving counts on its old servers and on its new ones.
+  stored -= static_cast<double>(world.db.moving_bytes) * pool.policy.replicas();
+  return servers <= kFewServers && stored >= kComplete * needed ? ByteCount::Complete
+                                                                : ByteCount::Inconclusive;
+}
+
+/// Whether a status that calls the data healthy must already reflect the group's failure.
+bool is_noticed(const World& world, const Member& group) {
+  // The distributor reacts after 60 s, and starts counting again after a recovery.
+  constexpr Time kNoticed = 300;
+  if (!reacts_to_failures(world.db)) return false;
+  if (has_exclusion(world.db, group) && world.db.moving_bytes == 0) return true;
+  return !is_maintained(world.db, group) && group.conditions.has(Condition::MissingProcesses) &&
+         world.now - group.conditions.since(Condition::MissingProcesses) > kNoticed;
+}
+
+}  // namespace
+
+void find_stranded_data(World& world) {
+  const Database& db = world.db;
+  const Workers workers = workers_of(world);
+  ByteCount bytes = ByteCount::Complete;
+  for (const ReplicaPool& pool : storage_pools(world))
+    bytes = std::min(bytes, count_bytes(world, pool, workers));
+  const bool logs_hold_data = std::ranges::any_of(workers, [](const Worker& worker) {
+    return worker.holds_data && is_log_class(worker.process_class);
+  });
+  const bool looks_healthy = db.is_given && db.data_is_healthy && bytes != ByteCount::Short &&
+                             (db.replicas_remaining || db.reports_healthy);
+  for (Member& group : world.groups) {
+    const bool may_hold = group.process_class == ProcessClass::Storage ||
+                          (logs_hold_data && is_log_class(group.process_class));
+    // The operator records a group's zone when one of its processes first reports.
+    const bool has_run =
+        !group.addresses.empty() && !(group.pod_created && group.fault_domain.empty());
+    const bool is_down = std::ssize(group.processes) < (group.pod ? group.pod->servers : 1);
+    const bool is_emptied = group.excluded && !group.exclusion_skipped;
+    group.has_stranded_data =
+        may_hold && has_run && is_down && !is_emptied &&
+        !(looks_healthy && (bytes == ByteCount::Complete || is_noticed(world, group)));
+  }
+  // The status omits a server that is down, so only the bytes show one of another cluster object.
+  world.lacks_foreign_replica = bytes == ByteCount::Short && db.data_is_healthy &&
+                                db.moving_bytes == 0 && db.replicas_remaining &&
+                                !db.foreign.empty() && world.spec.shares_database() &&
+                                std::ranges::none_of(world.groups, &Member::has_stranded_data);
+}
+
+bool can_heal(const World& world) {
+  // In maintenance mode, the data distributor leaves the replicas of the failed zone alone.
+  if (!world.db.is_available || !world.db.maintenance_zone.empty() || !reacts_to_failures(world.db))
+    return false;
+  constexpr double kMostFull = 0.9;
+  const Forecast forecast = forecast_of(world, workers_of(world));
+  return forecast.settled && forecast.settled->share() <= kMostFull && forecast.shortage.empty();
+}
+
+bool wait_for_healing(World& world, Reconciler reconciler, std::vector<std::string> targets) {
+  const Database& db = world.db;
+  if (!db.is_healing || db.data_is_healthy || !db.replicas_remaining ||
+      db.replicas_remaining->empty())
+    return false;
+  const int least = std::ranges::min(*db.replicas_remaining);
+  // The status says "healing" also if the data has nowhere to go.
+  if (least < 1 || !can_heal(world)) return false;
+  world.wait(reconciler, std::string(kHealingGate), 1, std::move(targets), std::nullopt,
+             fmt::format("only {} of {} replicas remain", least, required_zones(db, world.spec)),
+             {}, true);
+  return true;
+}
+
+// The storage wiggle.
+
+bool has_wiggle(const DatabaseConfiguration& configuration) {
+  return lookup(configuration.knobs, "perpetual_storage_wiggle", "0") != "0";
+}
+
+std::string final_engine(const DatabaseConfiguration& configuration) {
+  // With gradual migration, every new storage server gets the wiggle's engine, and the wiggle
+  // replaces all others (initializeStorage in DDTeamCollection).
+  const std::string engine = lookup(configuration.knobs, "perpetual_storage_wiggle_engine", "none");
+  const bool migrates = engine != "none" && !engine.empty() && has_wiggle(configuration) &&
+                        migration_type(configuration, configuration) == "gradual";
+  return migrates ? engine : configuration.storage_engine;
+}
+
+int unconverted_servers(const DatabaseConfiguration& configuration, const Workers& workers) {
+  const std::string engine = final_engine(configuration);
+  return static_cast<int>(std::ranges::count_if(workers, [&](const Worker& worker) {
+    return worker.process != nullptr && !worker.is_excluded && !worker.process->engine.empty() &&
+           !is_same_engine(worker.process->engine, engine);
+  }));
+}
+
+std::string wiggle_obstacle(const World& world) {
+  if (!has_wiggle(live_configuration(world.db, world.spec)) || !knows_all_processes(world))
+    return {};
+  const Workers workers = workers_of(world);
+  for (const ReplicaPool& pool : storage_pools(world)) {
+    std::string text = wiggle_rest(world, pool, destination_of(world, pool, workers));
+    if (!text.empty()) return text;
+  }
+  return {};
+}
+
+}  // namespace ballast::fdb
