@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""A client that commits and reads across the whole key range, and remembers what the database has acknowledged."""
+import collections
+import itertools
+import random
+import time
+
+from . import scale
+from .binding import DatabaseError
+
+# Small keys between the large values. Even the smallest shard has one.
+PROBES = [b"%05d/probe" % index for index in range(0, scale.VALUES, 4)]
+
+
+def batches(keys, size):
+    """Splits the keys so that each batch is spread over the whole range."""
+    count = -(-len(keys) // size)
+    return [keys[start::count] for start in range(count)]
+
+
+class Client:
+    def __init__(self, connection, clock):
+        self._connection, self._clock = connection, clock
+        rng = random.Random(0)
+        self._expected = dict.fromkeys(PROBES, b"probe") | {b"%05d" % index: rng.randbytes(scale.VALUE_BYTES) for index in range(scale.VALUES)}
+        self._waiting_since = None
+        self.requested = collections.deque()  # Batches of keys that are read without a rest.
+        self.lost = set()
+        self._commits = 0
+        self.longest_pause = 0.0
+        self.operation = "commit"
+
+    def pause(self):
+        """The seconds for which the current transaction has been tried."""
+        since = self._waiting_since
+        return 0 if since is None else self._clock.now - since
+
+    def request_probes(self):
+        self.requested.extend(batches(PROBES, 30))
+
+    def request_all_keys(self):
+        self.requested.extend(batches(list(self._expected), 30))
+
+    def load(self):
+        for keys in batches(list(self._expected), 10):
+            self._transact([], {key: self._expected[key] for key in keys})
+
+    def run(self):
+        rng = random.Random(0)
+        routine = itertools.cycle(batches(PROBES, 5))
+        while True:
+            write = {b"%05d/%d" % (rng.randrange(scale.VALUES), self._commits): rng.randbytes(8)}
+            if self.requested:
+                self._transact(self.requested[0], write)
+                self.requested.popleft()
+            else:
+                self._transact(next(routine), write)
+                time.sleep(1.5)
+            self._commits += 1
+
+    def _transact(self, keys, writes):
+        """Retries with the same keys, so that one unreadable shard stalls the client."""
+        self._waiting_since = self._clock.now
+        while True:
+            try:
+                self.operation = "commit"
+                with self._connection.transaction() as transaction:
+                    transaction.commit(writes)
+                self._expected.update(writes)
+                self.operation = "read"
+                with self._connection.transaction() as transaction:
+                    self.lost.update(key for key, value in zip(keys, transaction.read(keys), strict=True) if value != self._expected[key])
+                break
+            except DatabaseError:
+                time.sleep(0.3)
+        self.longest_pause = max(self.longest_pause, self.pause())
+        self._waiting_since = None

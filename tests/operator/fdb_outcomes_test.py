@@ -1,0 +1,42 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Plans the scenarios that `scripts/test-live fdb --record=FILE` has recorded, and compares the verdicts with what the real database did."""
+import argparse
+import pathlib
+import shlex
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
+import harness
+from fdb import judge, recording
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("recording", nargs="?", type=pathlib.Path, default=pathlib.Path(__file__).with_name("fdb_outcomes.jsonl.xz"))
+    parser.add_argument("-v", "--verbose", action="count", default=0, help="print a line for each scenario; twice adds hfdb's assessment")
+    parser.add_argument("--extract", nargs=2, metavar=("SEED", "DIR"), help="write the inputs of one scenario, and print its command")
+    options = harness.parse_args(parser)
+    records = recording.read(options.recording)
+    if options.extract:
+        seed, directory = options.extract[0], pathlib.Path(options.extract[1])
+        record = next((record for record in records if str(record["scenario"]["seed"]) == seed and "inputs" in record), None)
+        if record is None:
+            parser.error(f"{options.recording} has no inputs for seed {seed}")
+        directory.mkdir(parents=True, exist_ok=True)
+        recording.extract(record, directory)
+        print(shlex.join(["hfdb", *record["arguments"]]))
+        return 0
+    for record in records:
+        if "error" not in record:
+            record["predicted"] = judge.prediction(*recording.plans(record))
+        if options.verbose:
+            print(judge.describe(record))
+        if options.verbose > 1 and "error" not in record:
+            print("       " + record["predicted"]["assessment"])
+    return 0 if judge.summarize(records) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
