@@ -18,7 +18,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from fdb import judge, recording, scenario, servers, trial
 
-TIMEOUT_SECONDS = 900
+TIMEOUT_SECONDS = 1800
 
 
 def check_machine():

@@ -85,7 +85,7 @@ class Database:
             self._stored_most[server] = max(size, self._stored_most.get(server, 0))
         # Progress is a size that a server has not had before, so a shard that moves back and forth is none.
         layout = {(server, size // 100_000) for server, size in status.stored_bytes().items()}
-        if not layout <= self._layouts:
+        if not layout <= self._layouts or time.monotonic() < self._reacted_at:
             self._layouts |= layout
             self._progress_at = self.clock.now
         self._note_status()
@@ -123,7 +123,7 @@ class Database:
             self._check_client()
             # A request for the status can hang during a recovery, so time alone is no evidence.
             polls = [*(at for at in polls if at >= self._progress_at), self.clock.now]
-            if len(polls) >= 5 and self.clock.now > max(self._progress_at, self._reacted_at) + PATIENCE_SECONDS:
+            if len(polls) >= 5 and self.clock.now > self._progress_at + PATIENCE_SECONDS:
                 return False
             time.sleep(POLL_SECONDS)
         return True
@@ -156,7 +156,7 @@ class Database:
 
     def expect_reaction(self):
         """Notes that the data distributor's timer for a failed server may have started."""
-        self._reacted_at = self.clock.now + scale.REACTION_SECONDS + 4
+        self._reacted_at = time.monotonic() + scale.REACTION_SECONDS + 4
 
     def stop(self, pods):
         self.note("stop " + " ".join(pod.name for pod in pods))
@@ -174,7 +174,8 @@ class Database:
         self.require("the pods to report", lambda status: all(map(status.reports, pods)))
 
     def expire_maintenance(self):
-        if zone := self.poll().cluster.get("maintenance_zone"):
+        self._check_client()
+        if zone := self.snapshot().cluster.get("maintenance_zone"):
             self.command(f"maintenance on {zone} 1")
             self.require("the end of the maintenance", lambda status: status.available and "maintenance_zone" not in status.cluster)
             self.expect_reaction()
@@ -199,6 +200,6 @@ class Database:
             may_wiggle = status.configuration.get("perpetual_storage_wiggle") and not status.is_migrated()
             is_quiet = status.available and (is_off or status.moving_bytes() == 0) and not may_heal and not may_wiggle
             quiet_polls = quiet_polls + 1 if is_quiet else 0
-            return quiet_polls >= 3 and self.clock.now > self._reacted_at
+            return quiet_polls >= 3 and time.monotonic() > self._reacted_at
 
         self.note("settled" if self.wait(is_settled) else "no more progress")

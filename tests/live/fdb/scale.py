@@ -4,6 +4,7 @@
 VALUE_BYTES = 32_000  # FoundationDB samples every value of this size, so the stored bytes in the status are exact.
 VALUES = 500
 DATA_BYTES = VALUES * VALUE_BYTES
+WAL_BYTES = 512 * 1024  # About what a write-ahead log reaches while shards move.
 LARGE_DISK_KIB = 256 * 1024
 
 REACTION_SECONDS = 12  # The data distributor gives up on a storage server after this time, instead of 60 s.
@@ -21,7 +22,7 @@ KNOBS = {
     "fetch_block_bytes": 100_000,
     "storage_fetch_bytes": 100_000,
     "storage_commit_bytes": 200_000,
-    "spring_cleaning_vacuum_interval": 0.2,
+    "spring_cleaning_vacuum_interval": 0.5,
     "spring_cleaning_min_vacuum_pages": 50,
     "spring_cleaning_max_vacuum_pages": 50,
     "disk_queue_file_extension_bytes": 65_536,
@@ -45,8 +46,8 @@ KNOBS = {
     # Each move of a shard lasts until the fetched version is durable.
     "max_read_transaction_life_versions": 2_000_000,
     "max_commit_batch_interval": 0.5,
-    "relocation_parallelism_per_source_server": 4,
-    "wiggling_relocation_parallelism_per_source_server": 4,
+    # A server fetches about one shard per second. Otherwise most of the data would be in flight, and so stored twice.
+    "storage_fetch_keys_delay": 0.4,
     # The status follows the faster movement.
     "storage_logging_delay": 2.5,
     "dd_queue_logging_interval": 2,

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Brings a database into the state from which a scenario is planned, and chooses the details of the change."""
 import fcntl
+import os
 import shutil
 import time
 from dataclasses import replace
@@ -66,6 +67,9 @@ def load(database, pods, spec):
     database.command("include all")
     database.settle()
     database.stop(pods)
+    # SQLite's write-ahead log also keeps its largest size. An idle server uses only the first few pages.
+    for path in (path for pod in pods for path in pod.disk.glob("*/storage-*.sqlite-wal")):
+        os.truncate(path, min(path.stat().st_size, scale.WAL_BYTES))
 
 
 def shrink_disks(scenario, servers, spec):
