@@ -24,13 +24,13 @@ import threading
 from fdb_rollouts.installation import Installation, Missing
 from fdb_rollouts.kubelet import Kubelet
 from fdb_rollouts.manifests import EDITS
-from fdb_rollouts.trial import Trial
 from operator_test import abort, control_plane
 from rollouts import sandbox
 from server import Server
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
+from fdb_rollouts.trial import Trial
 
 
 def run_edits(options, installation, directory):

@@ -5,7 +5,7 @@ import itertools
 import random
 import time
 
-from .binding import Transaction
+from fdb_binding import Transaction
 
 BATCHES, KEYS_PER_BATCH, VALUE_BYTES = 40, 25, 4000
 INTERVAL_SECONDS = 0.2

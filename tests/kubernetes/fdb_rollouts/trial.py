@@ -5,8 +5,9 @@ import time
 
 from server import documents, wait_for
 
+from fdb_binding import Database
+
 from . import compare, manifests, observe
-from .binding import Database
 from .client import Client
 from .kubelet import in_background
 

@@ -5,8 +5,9 @@ import itertools
 import random
 import time
 
+from fdb_binding import FdbError, Transaction
+
 from . import scale
-from .binding import DatabaseError
 
 # Small keys between the large values. Even the smallest shard has one.
 PROBES = [b"%05d/probe" % index for index in range(0, scale.VALUES, 4)]
@@ -64,14 +65,13 @@ class Client:
         while True:
             try:
                 self.operation = "commit"
-                with self._connection.transaction() as transaction:
-                    transaction.commit(writes)
+                self._connection.transact(Transaction.write, writes, seconds=5)
                 self._expected.update(writes)
                 self.operation = "read"
-                with self._connection.transaction() as transaction:
-                    self.lost.update(key for key, value in zip(keys, transaction.read(keys), strict=True) if value != self._expected[key])
+                values = self._connection.transact(Transaction.get, keys, seconds=5)
+                self.lost.update(key for key, value in zip(keys, values, strict=True) if value != self._expected[key])
                 break
-            except DatabaseError:
+            except FdbError:
                 time.sleep(0.3)
         self.longest_pause = max(self.longest_pause, self.pause())
         self._waiting_since = None

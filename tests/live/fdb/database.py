@@ -4,8 +4,10 @@ import json
 import threading
 import time
 
+import fdb_binding
+from fdb_binding import FdbError, Transaction
+
 from . import scale
-from .binding import Connection, DatabaseError
 from .client import Client
 from .clock import Clock
 from .judge import PATIENCE_SECONDS, STALL_SECONDS
@@ -28,7 +30,7 @@ class Database:
         self.servers = servers
         self.clock = Clock()
         self.status = Status({})
-        self._connection = Connection(find_library(), servers.cluster_file)
+        self._connection = fdb_binding.Database(find_library(), servers.cluster_file)
         self.client = Client(self._connection, self.clock)
         self._timeline = timeline
         self._started = time.monotonic()
@@ -74,9 +76,9 @@ class Database:
 
     def poll(self, seconds=12):
         try:
-            with self._connection.transaction(seconds) as transaction:
-                status = Status(json.loads(self.servers.scrub(transaction.read([b"\xff\xff/status/json"])[0].decode())))
-        except DatabaseError:
+            (text,) = self._connection.transact(Transaction.get, [b"\xff\xff/status/json"], seconds=seconds)
+            status = Status(json.loads(self.servers.scrub(text.decode())))
+        except FdbError:
             status = Status({})
         self.status, self._polled = status, time.monotonic()
         self._generations.add(status.cluster.get("generation"))
@@ -183,9 +185,9 @@ class Database:
     def holds_storage(self, pods):
         """Reads the server list, because the status omits a dead server that still owns data."""
         try:
-            with self._connection.transaction() as transaction:
-                return any(pod.dns.encode() in server for server in transaction.read_prefix(b"\xff/serverList/") for pod in pods)
-        except DatabaseError:
+            listed = self._connection.transact(Transaction.read, b"\xff/serverList/", seconds=5)
+            return any(pod.dns.encode() in server for server in listed.values() for pod in pods)
+        except FdbError:
             return True
 
     def settle(self):

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The few calls of FoundationDB's C API that the client needs."""
+"""The few calls of FoundationDB's C API that the tests need."""
 import contextlib
 import ctypes
 import itertools
+import struct
 import threading
 
 API_VERSION = 710
 READ_SYSTEM_KEYS = 302
+TIMEOUT = 500
 WANT_ALL = -2
 
 
@@ -34,14 +36,33 @@ class Transaction:
         check(api.fdb_database_create_transaction(database, ctypes.byref(self.handle)))
 
     @contextlib.contextmanager
-    def result_of(self, function, *arguments):
+    def future_of(self, function, *arguments):
         function.restype = Pointer
         future = function(self.handle, *arguments)
         try:
-            check(self.api.fdb_future_block_until_ready(future) or self.api.fdb_future_get_error(future))
             yield future
         finally:
             self.api.fdb_future_destroy(future)
+
+    def wait(self, future):
+        check(self.api.fdb_future_block_until_ready(future) or self.api.fdb_future_get_error(future))
+
+    @contextlib.contextmanager
+    def result_of(self, function, *arguments):
+        with self.future_of(function, *arguments) as future:
+            self.wait(future)
+            yield future
+
+    def get(self, keys):
+        """Reads the keys concurrently. Returns their values, with None for a missing key."""
+        values = []
+        with contextlib.ExitStack() as stack:
+            for future in [stack.enter_context(self.future_of(self.api.fdb_transaction_get, key, len(key), False)) for key in keys]:
+                is_present, value, length = ctypes.c_int(), Pointer(), ctypes.c_int()
+                self.wait(future)
+                check(self.api.fdb_future_get_value(future, *map(ctypes.byref, (is_present, value, length))))
+                values.append(ctypes.string_at(value, length.value) if is_present else None)
+        return values
 
     def write(self, items):
         for key, value in items.items():
@@ -49,7 +70,8 @@ class Transaction:
 
     def read(self, prefix):
         """Returns all keys that start with the prefix, with their values."""
-        items, end = {}, prefix + b"\xff"
+        stem = prefix.rstrip(b"\xff")
+        items, end = {}, stem[:-1] + bytes([stem[-1] + 1])
         for iteration in itertools.count(1):
             begin = max(items) + b"\0" if items else prefix
             selectors = (begin, len(begin), False, 1, end, len(end), False, 1)
@@ -69,10 +91,11 @@ class Database:
         threading.Thread(target=self.api.fdb_run_network, daemon=True).start()
         check(self.api.fdb_create_database(bytes(cluster_file), ctypes.byref(self.handle)))
 
-    def transact(self, function, *arguments):
-        """Calls function(transaction, *arguments) and commits, with FoundationDB's standard retries and no timeout."""
+    def transact(self, function, *arguments, seconds=0):
+        """Calls function(transaction, *arguments) and commits, with FoundationDB's standard retries. Raises FdbError after `seconds`, unless 0."""
         transaction = Transaction(self.api, self.handle)
         try:
+            check(self.api.fdb_transaction_set_option(transaction.handle, TIMEOUT, struct.pack("<q", seconds * 1000), 8))
             while True:
                 try:
                     check(self.api.fdb_transaction_set_option(transaction.handle, READ_SYSTEM_KEYS, None, 0))
