@@ -131,18 +131,27 @@ def fail_pod(name, database, pod, spec, rng):
         database.command(f"maintenance on {pod.node} 3600")
     elif name == "distribution-off":
         database.command("datadistribution off")
+    share = sum(database.status.stored_bytes(pod).values())
+
+    def is_healing(status):
+        # Rebalancing copies the data of a dead server too, and would finish this small job before the status says "healing".
+        stored = sum(size for other in database.servers.running() for size in status.stored_bytes(other).values())
+        return status.moving_bytes() and (not status.state.get("healthy") or stored > spec.replicas * scale.DATA_BYTES - 0.75 * share)
+
     database.stop([pod])
     time.sleep(rng.uniform(2, 5))
     database.probe()
     if name in ("storage-unnoticed", "storage-healing"):
         if name == "storage-healing":
-            database.wait(lambda status: status.moving_bytes() and not status.state.get("healthy"))
+            database.wait(is_healing)
         # The operator's condition gets the age that it would have with the default timers.
         pod.down_since = time.time() - scale.SPEEDUP * min(time.time() - pod.down_since, 4 * scale.REACTION_SECONDS)
         return
     # The other states last, so they can have any age below the operator's two hours of failure detection.
     pod.down_since -= rng.uniform(120, 3000)
     replace_coordinator(database, pod, spec)
+    # At that age, a recovery that the failure has caused is over.
+    database.wait(lambda status: status.recovered and (name == "distribution-off" or status.moving_bytes() is not None))
     if name == "maintenance-expired":
         database.expire_maintenance()
     elif name in ("storage-healed", "log-dead"):
