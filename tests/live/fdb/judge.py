@@ -16,9 +16,19 @@ ALARMS = ("unsafe", "blocked")
 SAFE = ("safe", "unchanged", "no-danger")
 
 
+def names_pause(plan):
+    weakest = plan.get("weakest") or []
+    return (any(warning["code"] == "recovery" for warning in plan.get("warnings", []))
+            or any(margin["what"] == "availability" for margin in ([weakest] if isinstance(weakest, dict) else weakest)))
+
+
+def has_unnamed_pause(record):
+    return record["observed"]["outcome"] == "harmless" and record["observed"]["recoveries"] > 0 and not record["predicted"]["names_pause"]
+
+
 def prediction(plan, performed):
     return {"verdict": plan["verdict"], "assessment": plan.get("assessment", ""), "peak_percent": performed["totals"].get("fullest_disk_percent"),
-            "open_checks": [check["code"] for check in plan.get("checks", []) if check["result"] == "not_checked"]}
+            "open_checks": [check["code"] for check in plan.get("checks", []) if check["result"] == "not_checked"], "names_pause": names_pause(performed)}
 
 
 def is_alarm(record):
@@ -46,6 +56,8 @@ def describe(record):
         parts.append("open: " + ", ".join(predicted["open_checks"]))
     if observed["data_moved"]:
         parts.append(f"peak {observed['peak_percent']:.0f}, predicted {predicted['peak_percent']}" + ("" if peak_is_close(record) else " (OFF)"))
+    if has_unnamed_pause(record):
+        parts.append("unnamed recovery")
     if observed["outcome"] == "harmless" and is_alarm(record):
         parts.append("FALSE ALARM")
     elif observed["outcome"] != "harmless" and not is_alarm(record):
@@ -62,6 +74,7 @@ def summarize(records):
         verdicts = collections.Counter(record["predicted"]["verdict"] for record in group)
         print(f"{len(group)} {name}" + "".join(f"; {count} {verdict}" for verdict, count in verdicts.most_common()))
     print(f"{sum(map(is_safe, harmless))} harmless scenarios are called safe; {sum(not is_alarm(one) for one in harmful)} harmful ones got no alarm")
+    print(f"{sum(map(has_unnamed_pause, harmless))} harmless scenarios had a recovery although the plan names no pause")
 
     def target(text, count, group, least=None, most=None):
         is_met = count >= least if most is None else count <= most
