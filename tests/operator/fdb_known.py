@@ -140,13 +140,6 @@ def without_file_timing(_scenario, _plan, theirs, ours):
 
 DIFFERENCES = [
     Difference(
-        "too few zones for the copies",
-        "the operator excludes whatever the wished count asks for, and the database then has nowhere to put its copies; a plan stops before, "
-        "and goes on with --allow-unsafe",
-        stops_at("zone-shortage"),
-        until_the_exclusion,
-    ),
-    Difference(
         "an address that no server has",
         "the operator excludes the IP of a pod whose servers still go by that of its service, and deletes them with their data; a plan stops before",
         stops_at("wrong-address"),
