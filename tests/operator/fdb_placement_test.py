@@ -26,6 +26,16 @@ def database(mode, storage, logs=5, configuration=None, spec=None, **fields):
     return Layout(pods, {"redundancy_mode": mode, "storage_engine": "ssd-2"} | (configuration or {}), spec or {})
 
 
+def two_regions():
+    regions = [{"datacenters": [{"id": "east", "priority": 1}]}, {"datacenters": [{"id": "west", "priority": 0}]}]
+    layout = database("double", 4, logs=9, used=75, configuration={"usable_regions": 2, "regions": regions}, spec={"dataCenter": "east"})
+    east = [dataclasses.replace(pod, center="east", is_coordinator=pod.kind == "log" and pod.number <= 5) for pod in layout.pods]
+    west = [dataclasses.replace(pod, center="west", is_own=False, node="w" + pod.node, zone="w" + pod.zone, disk=500,
+                                is_coordinator=pod.kind == "log" and pod.number <= 4)
+            for pod in layout.pods]
+    return dataclasses.replace(layout, pods=east + west)
+
+
 def changed(layout, names, **fields):
     return dataclasses.replace(layout, pods=[dataclasses.replace(pod, **fields) if pod.name in names else pod for pod in layout.pods])
 
@@ -66,12 +76,7 @@ class Space(Case):
         self.assert_passes(self.plan(layout, "processCounts.storage=5"))
 
     def test_each_region_holds_all_replicas(self):
-        regions = [{"datacenters": [{"id": "east", "priority": 1}]}, {"datacenters": [{"id": "west", "priority": 0}]}]
-        layout = database("double", 4, logs=9, used=75, configuration={"usable_regions": 2, "regions": regions}, spec={"dataCenter": "east"})
-        east = [dataclasses.replace(pod, center="east", is_coordinator=pod.kind == "log" and pod.number <= 5) for pod in layout.pods]
-        west = [dataclasses.replace(pod, center="west", is_own=False, zone="w" + pod.zone, disk=500, is_coordinator=pod.kind == "log" and pod.number <= 4)
-                for pod in layout.pods]
-        plan = self.plan(dataclasses.replace(layout, pods=east + west), "processCounts.storage=3")
+        plan = self.plan(two_regions(), "processCounts.storage=3")
         self.assertIn("100 % of the storage disks in east", self.finding(plan, "no-space"))
 
     def test_the_disks_of_other_objects_count(self):
@@ -171,6 +176,19 @@ class TemporaryDrain(Case):
         self.finding(self.drain(lagging, "s1"), "outage-lag", "danger")
         self.assert_passes(self.drain(lagging, "t1"))
         self.finding(self.drain(changed(layout, {"log-1"}, used=94), "s1"), "tight-space", "danger")
+
+    def test_the_other_region_must_be_able_to_take_over(self):
+        def drain_east(layout):
+            west = {f"other-log-{i}" for i in range(1, 8)}
+            layout = changed(layout, west, is_coordinator=True)
+            layout.configuration["regions"][0] = {"satellite_redundancy_mode": "one_satellite_single",
+                                                  "datacenters": [{"id": "east", "priority": 1}, {"id": "west", "satellite": 1}]}
+            return layout.run(self.program, "drain", "--temporary", "--zone=east")
+
+        self.assertEqual(drain_east(two_regions())["result"], "changes")
+        self.finding(drain_east(dataclasses.replace(two_regions(), status={"datacenter_lag": {"seconds": 7200}})), "outage-lag", "danger")
+        unnoticed = dataclasses.replace(changed(two_regions(), {f"other-storage-{i}" for i in range(1, 5)}, is_down=True), replicas_left=2)
+        self.finding(drain_east(unnoticed), "outage")
 
     def test_a_failed_coordinator_is_replaced_first(self):
         layout = changed(database("three_data_hall", 9, logs=9), {"log-1"}, is_down=True)

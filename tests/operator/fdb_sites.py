@@ -157,6 +157,9 @@ def database_files(program, specs, is_degraded=False):
     status = sites[0].status
     client, cluster = status["client"], status["cluster"]
     stored = sum(role.get("stored_bytes", 0) for site in sites for process in site.processes.values() for role in process["roles"])
+    # Each region holds all replicas, and the first site is the primary one.
+    primary = sites[:1] if cluster["configuration"].get("regions") else sites
+    in_region = sum(role.get("stored_bytes", 0) for site in primary for process in site.processes.values() for role in process["roles"])
     if is_degraded:
         site, key = next((site, key) for site in sites for key in site.groups if key.endswith("storage-3"))
         site.stop(key)
@@ -174,7 +177,7 @@ def database_files(program, specs, is_degraded=False):
     state = {"healthy": not is_degraded, "name": "healing" if is_degraded else "healthy", "min_replicas_remaining": left}
     cluster["recovery_state"]["seconds_since_last_recovered"] = 3600
     cluster |= {"full_replication": not is_degraded, "logs": [{"log_replication_factor": replicas, "log_fault_tolerance": replicas - 1}],
-                "data": {"total_kv_size_bytes": stored // replicas // cluster["configuration"]["usable_regions"], "total_disk_used_bytes": stored,
+                "data": {"total_kv_size_bytes": in_region // replicas, "total_disk_used_bytes": stored,
                          "state": state, "team_trackers": [{"primary": True, "state": state}]},
                 "fault_tolerance": {f"max_zone_failures_without_losing_{what}": left - 1 for what in ("data", "availability")},
                 "clients": client_section([("web", 3, ["7.1.67", "7.3.63", "7.4.5"])])}

@@ -55,7 +55,7 @@ class Space(unittest.TestCase):
         report = run(files, "analyze")
         self.assertIn("perpetual_storage_wiggle to 0", texts(report, "error")["replicas-do-not-fit"])
         self.assertEqual(report["summary"]["unconverted_servers"], 3)
-        self.assertEqual([run(files, "plan")["verdict"], drain(files, 5)["verdict"]], ["unsafe", "unsafe"])
+        self.assertEqual([run(files, "plan", "--quiet-if-nothing")["verdict"], drain(files, 5)["verdict"]], ["unsafe", "unsafe"])
 
     def test_the_wiggle_copies_all_data(self):
         files = state("wiggle-fills-the-disks/control")
@@ -69,6 +69,15 @@ class Space(unittest.TestCase):
         self.assertIn("replicas-do-not-fit", texts(run(files, "analyze"), "error"))
         self.assertEqual(texts(run(files, "plan", "--set=processCounts.storage=4"), "danger"), {})
         self.assertEqual(run(state("running-exclusion-skips-space/control"), "plan")["verdict"], "safe")
+
+    def test_a_full_log_disk_stops_commits_once_it_has_a_log(self):
+        for node, commits in (("node-5", True), ("node-7", False)):
+            files = state("wiggle-fills-the-disks/control")
+            for process in files["status"]["cluster"]["processes"].values():
+                if process["machine_id"] == node:
+                    process["disk"]["free_bytes"] = 1000
+            self.assertEqual(run(files, "analyze")["summary"]["commits"], commits)
+            self.assertEqual(drain(files, 6)["verdict"], "unsafe")
 
     def test_data_moves_to_log_pods(self):
         files = state("data-moves-to-log-pods/input")
@@ -106,6 +115,12 @@ class Failures(unittest.TestCase):
         files["status"]["cluster"]["recovery_state"]["seconds_since_last_recovered"] = 3600
         self.assertEqual(run(files, "plan", restart)["result"], "blocked")
 
+    def test_the_version_jump_of_a_recovery_is_no_lag(self):
+        for age, lag, result in ((14, 102, "changes"), (14, 300, "blocked"), (3600, 102, "blocked")):
+            files = state("passing-recovery-blocks/control", qos={"worst_durability_lag_storage_server": {"seconds": lag}})
+            files["status"]["cluster"]["recovery_state"]["seconds_since_last_recovered"] = age
+            self.assertEqual(run(files, "plan", "--set=databaseConfiguration.resolvers=1")["result"], result)
+
     def test_a_distributor_that_is_starting_leaves_the_replication_open(self):
         files = state("passing-recovery-blocks/input", data={"team_trackers": []})
         self.assertEqual(run(files, "plan", "--set=processGroupsToRemove=[log-1]")["verdict"], "unchecked")
@@ -124,6 +139,9 @@ class Failures(unittest.TestCase):
         for probe, verdict in (("commit", "unsafe"), ("read", "unsafe"), ("batch_priority_transaction_start", "safe")):
             self.assertEqual(drain(state("stalled-database-is-safe/control", messages=[{"name": f"{probe}_probe_timeout"}]), 5)["verdict"], verdict)
 
+    def test_a_locked_database_is_an_existing_problem(self):
+        self.assertEqual(drain(state("stalled-database-is-safe/control", database_lock_state={"locked": True}), 5)["verdict"], "existing-problem")
+
     def test_young_pods_do_not_hide_an_outage(self):
         self.assertEqual(run(state("young-pods-hide-an-outage/input"), "plan")["verdict"], "blocked")
 
@@ -139,6 +157,11 @@ class Drains(unittest.TestCase):
         self.assertNotIn("availability", [one["what"] for one in drain(files, 1)["weakest"]])
         next(one for one in files["status"]["cluster"]["processes"].values() if one["machine_id"] == "node-1")["roles"].append({"role": "resolver"})
         self.assertIn("availability", [one["what"] for one in drain(files, 1)["weakest"]])
+
+    def test_the_pending_work_of_the_operator_counts(self):
+        files = state("wiggle-fills-the-disks/input")
+        files["current"]["spec"]["databaseConfiguration"]["perpetual_storage_wiggle"] = 1
+        self.assertIn("replicas-do-not-fit", texts(drain(files, 5), "danger"))
 
     def test_no_maintenance_while_failures_are_ignored(self):
         files = state("wiggle-fills-the-disks/control", data_distribution_disabled_for_ss_failures=True)

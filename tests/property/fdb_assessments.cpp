@@ -92,7 +92,8 @@ std::string problem_in(const World& state, const Loaded& again, const World& end
   const plan::Plan plan = make_plan(again.snapshot, again.desired, {}, 1).plan;
   const auto reports = [&](std::string_view code) {
     return std::ranges::any_of(report::checks_of(plan), [&](const report::Check& check) {
-      return check.code == code && check.is_danger;
+      return check.code == code && check.is_danger &&
+             (!check.is_preexisting || !planned.is_readable);
     });
   };
   // The new plan starts a reconcile at once. If that adds pods, the present state is behind it.

@@ -216,7 +216,7 @@ bool exclude_all(const Case& it, Broken& broken) {
     for (const std::string& id : broken.steps[i].targets) add_target(broken.steps[*exclude], id);
   }
   for (const ProcessGroup& group : it.snapshot.groups) {
-    if (group.process_class == ProcessClass::Storage) add_target(broken.steps[*exclude], group.id);
+    if (is_stateful(group.process_class)) add_target(broken.steps[*exclude], group.id);
   }
   return true;
 }

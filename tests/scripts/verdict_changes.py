@@ -118,7 +118,7 @@ class FoundationDB(Case):
 
         def join_zones(database):
             for process in database["processes"].values():
-                if process["class_type"] == "storage":
+                if process["class_type"] in ("storage", "log"):
                     process["locality"]["zoneid"] = "node-1"
 
         obstacles = {"full disks": fill, "one zone": join_zones, "no distribution": lambda database: database.update(data_distribution_disabled=True),
@@ -128,6 +128,7 @@ class FoundationDB(Case):
                 self.status = json.loads(healing)
                 obstacle(self.status["cluster"])
                 self.assertEqual(self.plan(NO_REPLACEMENT, "databaseConfiguration.logs=2")[0], "blocked")
+                self.assertNotIn("healing", [step["reason"]["code"] for step in self.document["steps"]])
 
     def test_wasted_work_and_downtime_are_no_dangers(self):
         verdict, _, statuses = self.plan("processCounts.storage=5", "processCounts.log=6")

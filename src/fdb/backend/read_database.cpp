@@ -283,6 +283,17 @@ void read_qos(const MapReader& qos, Database& db) {
   db.limited_by = qos.child("performance_limited_by").string("name");
 }
 
+/// A recovery advances the version by 100 s (MAX_VERSIONS_IN_FLIGHT). The status measures time in
+/// versions, so the jump briefly looks like lag, and can add to the age of the recovery.
+void discount_version_jump(Database& db, Time now) {
+  constexpr Time kJump = 100;
+  constexpr Time kCatchUp = 30;
+  if (!db.recovered_at || now - *db.recovered_at > kJump + kCatchUp) return;
+  for (auto* lag : {&db.data_lag_seconds, &db.durability_lag_seconds}) {
+    if (*lag && **lag >= kJump && **lag <= kJump + kCatchUp) **lag -= kJump;
+  }
+}
+
 void read_live_configuration(const MapReader& configuration, Cluster& cluster) {
   if (!or_null(configuration.node()).is_map()) return;
   Database& db = cluster.database;
@@ -343,6 +354,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
     if (node.flag("degraded") || !node.children("messages").empty()) ++db.degraded_processes;
   }
   read_qos(section.child("qos"), db);
+  discount_version_jump(db, now);
   read_data(section.child("data"), db);
   read_logs(section, db);
   read_clients(section.child("clients"), db);

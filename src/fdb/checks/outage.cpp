@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
@@ -129,9 +130,14 @@ class OutagePlanner {
       margin = margin_of(down);
     }
     if (margin < 0 && !options_.allow_unsafe) {
-      return block("outage", "the database would not be available: " + down.loss(),
-                   "take fewer nodes down at a time, wait until no replica is missing, or omit "
-                   "--temporary to move the processes away first");
+      return block(
+          "outage", "the database would not be available: " + down.loss(),
+          world_.db.maintenance_zone.empty()
+              ? "take fewer nodes down at a time, wait until no replica is missing, or omit "
+                "--temporary to move the processes away first"
+              : fmt::format("zone {} is under maintenance, and counts as down. When its processes "
+                            "are back, run maintenance off in fdbcli",
+                            world_.db.maintenance_zone));
     }
     cordon();
     if (moves) change_coordinators(*moved);
@@ -269,7 +275,6 @@ class OutagePlanner {
   /// writes.
   void warn_of_strain(const Availability& down, int margin) {
     constexpr double kMostLag = 60;
-    if (std::ranges::none_of(stopped_, &Worker::holds_data)) return;
     const auto add = [&](const char* code, bool is_danger, std::string text) {
       plan_.warnings.push_back({code,
                                 is_danger ? plan::Severity::Danger : plan::Severity::Warning,
@@ -277,6 +282,15 @@ class OutagePlanner {
                                 {plan_.steps.back().n},
                                 {}});
     };
+    if (const double lag = world_.db.datacenter_lag_seconds;
+        lag > kMostLag && margin >= 0 &&
+        down.recovered().primary_region() != down.primary_region()) {
+      add("outage-lag", true,
+          fmt::format(
+              "The other region must take over, but lags by {:.0f} s. Wait until it has caught up.",
+              lag));
+    }
+    if (std::ranges::none_of(stopped_, &Worker::holds_data)) return;
     if (const double lag = world_.db.data_lag_seconds.value_or(0); lag > kMostLag) {
       add("outage-lag", margin <= 0,
           fmt::format("A storage server lags by {:.0f} s, so it cannot serve reads for the stopped "
@@ -399,8 +413,16 @@ class OutagePlanner {
     const auto stops_processes = [&](const TraceStep& step) {
       return step.action == Action::KillProcesses || step.action == Action::DeletePod;
     };
-    const auto pending = simulate(snapshot_, snapshot_.spec, options_).steps;
-    if (std::ranges::any_of(pending, stops_processes)) {
+    const Simulation pending = simulate(snapshot_, snapshot_.spec, options_);
+    const auto peak = peak_fill_percent(pending);
+    if (peak > plan_.totals.fullest_disk_percent && peak > std::lround(100 * kDangerousShare)) {
+      warn("replicas-do-not-fit",
+           fmt::format(
+               "The operator has work left that fills a disk to {} %. Run hfdb plan to see it.",
+               *peak));
+      plan_.warnings.back().severity = plan::Severity::Danger;
+    }
+    if (std::ranges::any_of(pending.steps, stops_processes)) {
       warn("outage-overlap",
            "The operator has yet to restart processes or recreate pods, which would add to the "
            "outage. Run hfdb plan to see its steps, and wait until it has finished.");

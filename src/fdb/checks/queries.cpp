@@ -152,12 +152,16 @@ void add_assessment(WarningList& list, Analysis& result) {
   const Assessment& now = *list.simulation.world.states.front().assessment;
   result.commits = now.commits;
   result.is_readable = now.is_readable;
-  result.zone_failures = now.outage.empty() ? std::max(0, now.zone_failures) : 0;
+  result.zone_failures = now.is_readable ? std::max(0, now.zone_failures) : 0;
   result.replication = now.missing;
   if (now.missing.empty() && list.snapshot.database.replicas_remaining == std::vector<int>())
     result.replication = "not known, because the data distributor is starting";
   if (now.fullest)
     result.fullest_disk_percent = std::llround(100 * std::clamp(*now.fullest, 0.0, 1.0));
+  if (now.fullest > kDangerousShare + 1e-6 &&
+      !contains(result.problems, "low-space", &Remark::code))
+    result.problems.push_back(
+        {"low-space", "the fullest disk has too little space to take over from a failed one"});
   result.peak_disk_percent = peak_fill_percent(list.simulation);
   if (result.is_known && result.is_available && !(now.commits && now.is_readable)) {
     result.dangers.push_back({"unavailable", now.outage.empty()

@@ -9,6 +9,8 @@
 #include <cassert>
 #include <cmath>
 
+#include "ballast/core/strings.hpp"
+
 namespace ballast::fdb {
 namespace {
 
@@ -16,14 +18,14 @@ struct MovementRow {
   Movement movement;
   std::string_view when;
   std::string_view stop;  ///< what ends the moves, if more storage is not the only way
-  bool is_change;         ///< the plan answers for it, even if the snapshot already shows it
+  bool is_change;         ///< the plan answers for any tight fit, even one that the snapshot has
 };
 
 constexpr auto kMovements = std::to_array<MovementRow>({
     {Movement::None, "Afterwards", "", false},
     {Movement::Rebalancing, "After the rebalancing", "", false},
     {Movement::Healing, "When the database has restored the missing replicas",
-     "bring back any storage pod that is down, or revert a raised redundancy_mode", false},
+     "bring back the storage pods that are down or, if none is, lower the redundancy_mode", false},
     {Movement::Replication, "With the new redundancy", "", false},
     {Movement::Conversion, "During the conversion of the storage servers",
      "revert the storage_engine", true},
@@ -83,8 +85,7 @@ void warn_of_peak(WarningList& list, const std::vector<PlanState>& states) {
   const Forecast& forecast = onset->assessment->forecast;
   const bool is_danger = peak > kDangerousShare;
   // Without steps, tight-space would count as a problem that the plan merely inherits.
-  const bool is_tight = onset->step == 0 ? !movement_row(forecast).is_change && peak < kFullShare
-                                         : !is_danger || forecast.movement == Movement::Exclusion;
+  const bool is_tight = onset->step > 0 && (!is_danger || forecast.movement == Movement::Exclusion);
   // A new storage_memory shows in the forecast before any step has applied it.
   const bool has_begun = onset->step == 0 && (forecast.movement != Movement::Conversion ||
                                               list.desired == list.snapshot.spec);
@@ -176,6 +177,8 @@ void warn_of_health(WarningList& list) {
     list.add("unavailable", plan::Severity::Danger,
              fmt::format("Before the plan starts, {}. Repair that first.", start.outage));
   }
+  if (db.is_locked && !list.simulation.steps.empty())
+    list.warn("locked", "The database is locked, so only lock-aware clients can use it.");
   if (!db.is_available || start.lack.empty() ||
       (list.simulation.steps.empty() && start.is_readable))
     return;
@@ -200,6 +203,15 @@ void warn_of_data_movement(WarningList& list) {
   const std::vector<PlanState> states = states_of(list.simulation);
   if (states.empty()) return;
   warn_of_peak(list, states);
+  const PlanState* full =
+      find_where(states, [](const PlanState& one) { return !one.assessment->full_logs.empty(); });
+  if (full != nullptr && full->step > 0 && !full->assessment->forecast.uses_log_pods()) {
+    list.add(
+        "tight-space", plan::Severity::Danger,
+        fmt::format("A recovery can put a log on {}, whose disk is full. That would stop writes.",
+                    listed(full->assessment->full_logs, 3)),
+        steps_from(*full));
+  }
   const Forecast& start = states.front().assessment->forecast;
   // Without any status, the assumption database-assumed already leaves an exclusion unchecked.
   const auto is_unchecked = [&](const Forecast& one) {
@@ -216,8 +228,8 @@ void warn_of_data_movement(WarningList& list) {
     // The few log pods of one data hall would have to hold and serve a whole replica.
     const bool by_hall = list.desired.redundancy().is_three_data_hall;
     list.add("storage-on-logs", by_hall ? plan::Severity::Danger : plan::Severity::Warning,
-             fmt::format("Too few {} have storage pods, so FoundationDB moves replicas to {}. They "
-                         "share the disks with the logs, which slows commits.",
+             fmt::format("Too few {} have storage pods, so FoundationDB moves replicas to {}. That "
+                         "slows commits, and one full log disk stops them. Add storage pods.",
                          by_hall ? "data halls" : "zones", state->assessment->forecast.log_pods),
              steps_from(*state));
   }

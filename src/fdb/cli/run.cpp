@@ -219,7 +219,7 @@ Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std:
   if (trace != nullptr) own.brief = [trace] { return to_brief(*trace); };
   own.tells_dangers = true;
   own.needs_attention = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
-    return contains(kInputWarnings, warning.code);
+    return warning.severity == plan::Severity::Danger || contains(kInputWarnings, warning.code);
   });
   return operators::present(kProgram, settings, plan, own, streams);
 }

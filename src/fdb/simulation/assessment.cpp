@@ -52,20 +52,47 @@ std::string missing_replicas(const World& world, const Workers& workers) {
   if (!stranded.empty())
     return fmt::format("the replicas on {} are down, and have not been restored elsewhere",
                        listed(stranded, 3));
-  if (world.lacks_foreign_replica) return "the running servers store less than all replicas need";
+  if (world.lacks_foreign_replica)
+    return "the stored bytes show that a storage server of another cluster object is down";
   if (db.messages.contains("possibly_losing_data")) return "the logs report possibly_losing_data";
   return "";
 }
 
-std::optional<double> fullest_store(const World& world, const Workers& workers) {
+/// The cluster controller also moves roles off storage processes when a better class gets a new
+/// pod.
+std::ptrdiff_t displaced_roles(const Workers& workers) {
+  const bool has_better = std::ranges::any_of(workers, [](const Worker& one) {
+    return one.member != nullptr && one.member->pod_created &&
+           is_transaction_system(one.process_class);
+  });
+  return std::ranges::count_if(workers, [&](const Worker& one) {
+    return one.has_transaction_role && (!one.is_up || one.process->is_excluded ||
+                                        (has_better && one.process_class == ProcessClass::Storage));
+  });
+}
+
+/// The ratekeeper stops writes if any log is out of space. Of the storage servers, it ignores those
+/// of one zone (MAX_MACHINES_FALLING_BEHIND).
+void add_present_fill(const World& world, const Workers& workers, int promised, Assessment& state) {
   const auto reports = [](const Worker& one) { return one.process != nullptr && one.holds_data; };
-  std::optional<double> fullest;
+  std::set<std::string_view> full_zones;
   for (const Store& store :
        stores_of(world, workers, Locality::Center, world.replica.is_in_memory, reports)) {
-    if (store.total > 0)
-      fullest = std::max(fullest.value_or(0), (store.data + store.other) / store.total);
+    if (store.total <= 0) continue;
+    const double fill = (store.data + store.other) / store.total;
+    state.fullest = std::max(state.fullest.value_or(0), fill);
+    if (fill > kFullShare) full_zones.insert(store.workers.front().zone);
   }
-  return fullest;
+  for (const Worker& worker : workers) {
+    const bool may_log = worker.holds_log || (state.displaced > 0 && !worker.is_excluded);
+    if (worker.is_up && may_log && is_log_class(worker.process_class) &&
+        free_share(*worker.process).value_or(1) < 1 - kFullShare)
+      append_once(state.full_logs, std::string(worker.id));
+  }
+  if (state.full_logs.empty() && std::ssize(full_zones) <= std::min(1, promised)) return;
+  state.commits = false;
+  state.outage = fmt::format("{} disks are over {:.0f} % full, which stops writes",
+                             state.full_logs.empty() ? "storage" : "log", 100 * kFullShare);
 }
 
 /// A checksum of all that a simulation changes and assess() reads. Most steps change none of it,
@@ -88,7 +115,8 @@ std::uint64_t checksum_of(const World& world) {
         std::ranges::all_of(group.processes, is_idle))
       continue;
     add(group.number, group.pod_deleted, group.resources_deleted, group.exclude_running,
-        group.is_excluded(), group.has_stranded_data, !group.pod || group.pod_created);
+        group.is_excluded(), group.has_stranded_data, !group.pod || group.pod_created,
+        group.pod_created && is_transaction_system(group.process_class));
     for (const Process& process : group.processes) add_process(process);
   }
   const Database& db = world.db;
@@ -119,9 +147,7 @@ Assessment assess(const World& world, const Workers& workers) {
     if (state.down.empty() || state.down.back() != worker.id) state.down.emplace_back(worker.id);
     zones.insert(worker.zone);
   }
-  state.displaced = std::ranges::count_if(workers, [](const Worker& one) {
-    return one.has_transaction_role && (!one.is_up || one.process->is_excluded);
-  });
+  state.displaced = displaced_roles(workers);
   state.down_zones = static_cast<int>(zones.size());
   state.commits = availability.commit_loss().empty();
   // A client needs a read version from the transaction system before it can read.
@@ -134,11 +160,11 @@ Assessment assess(const World& world, const Workers& workers) {
     state.zone_failures = availability.tolerated(
         FailureUnit::Zone, std::max(0, std::min(most, world.db.zone_failures.value_or(most))));
   }
+  add_present_fill(world, workers, promised, state);
   add_reported_outage(world.db, state);
   state.lack = state.missing = missing_replicas(world, workers);
   if (state.lack.empty() && world.db.zone_failures)
     state.lack = low_zone_tolerance(*world.snapshot);
-  state.fullest = fullest_store(world, workers);
   state.forecast = forecast_of(world, workers);
   assert(state.zone_failures <= promised && (state.zone_failures >= 0 || !state.is_readable));
   return state;

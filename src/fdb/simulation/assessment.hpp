@@ -12,18 +12,19 @@ namespace ballast::fdb {
 
 /// It depends only on the state, and not on the step that led there.
 struct Assessment {
-  std::string outage;   ///< the failure that the status itself reports; empty if there is none
+  std::string outage;   ///< a reported failure, or full disks; empty if there is none
   std::string missing;  ///< which replicas, logs or coordinators are missing; empty if none are
   std::string lack;  ///< the same, or another reason for which the status reports a low tolerance
   bool commits = true;  ///< apart from the pause of a recovery
   bool is_readable = true;
-  /// The processes of the transaction system that stop or are excluded, which causes a recovery.
+  /// The processes of the transaction system that lose their roles, which causes a recovery.
   std::ptrdiff_t displaced = 0;
   /// How many more zones may fail, whichever they are. Negative if too many are down already.
   int zone_failures = 0;
   std::vector<std::string> down;  ///< the groups that are down with data or a log
   int down_zones = 0;
-  std::optional<double> fullest;  ///< the share in use of the fullest store with replicas
+  std::optional<double> fullest;       ///< the share in use of the fullest store with replicas
+  std::vector<std::string> full_logs;  ///< the groups that have or may get a log, and no space
   Forecast forecast;
 };
 

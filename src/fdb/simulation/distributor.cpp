@@ -8,6 +8,7 @@
 #include <cassert>
 #include <cmath>
 #include <map>
+#include <utility>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
@@ -52,7 +53,10 @@ Destination destination_of(const World& world, const ReplicaPool& pool, const Wo
   to.uses_log_pods = !has_team();
   if (!has_team()) return {};
   to.stores = stores_of(world, workers, pool.policy.level, to.in_memory, is_chosen);
-  if (to.replica && !contains(to.stores, 0.0, &Store::total))
+  // The servers of one pod share its disk, even if they report different places.
+  if (std::cmp_less(std::ranges::max(to.stores, {}, &Store::place).place + 1, pool.policy.places))
+    return {};
+  if (to.replica && std::ranges::min(to.stores, {}, &Store::total).total > 0)
     to.fit = fit_in(pool, to.stores, *to.replica, to.in_memory);
   return to;
 }
@@ -300,11 +304,13 @@ namespace {
 /// distributor reacts to a failure, which takes a minute and may never happen.
 enum class ByteCount : std::uint8_t { Short, Inconclusive, Complete };
 
-ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers& workers) {
+/// `missing` is the number of servers whose loss the count must be able to show.
+ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers& workers,
+                      int missing) {
   // The total is an estimate within a few percent, which hides the loss of one among many servers.
   constexpr double kShort = 0.95;
   constexpr double kComplete = 0.99;
-  constexpr int kFewServers = 6;
+  constexpr int kFewServers = 8;
   const auto needed =
       static_cast<double>(world.db.total_kv_bytes.value_or(0)) * pool.policy.replicas();
   if (needed <= 0 || world.has_estimated_sizes) return ByteCount::Inconclusive;
@@ -318,8 +324,8 @@ ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers
   if (stored < kShort * needed) return ByteCount::Short;
   // A shard that is moving counts on its old servers and on its new ones.
   stored -= static_cast<double>(world.db.moving_bytes) * pool.policy.replicas();
-  return servers <= kFewServers && stored >= kComplete * needed ? ByteCount::Complete
-                                                                : ByteCount::Inconclusive;
+  return servers <= kFewServers * missing && stored >= kComplete * needed ? ByteCount::Complete
+                                                                          : ByteCount::Inconclusive;
 }
 
 /// Whether a status that calls the data healthy must already reflect the group's failure.
@@ -337,9 +343,17 @@ bool is_noticed(const World& world, const Member& group) {
 void find_stranded_data(World& world) {
   const Database& db = world.db;
   const Workers workers = workers_of(world);
+  const auto missing_of = [](const Member& group) {
+    return (group.pod ? group.pod->servers : 1) - static_cast<int>(group.processes.size());
+  };
+  const auto missing = filtered(
+      world.groups,
+      [&](const Member& one) { return is_stateful(one.process_class) && missing_of(one) > 0; },
+      missing_of);
   ByteCount bytes = ByteCount::Complete;
   for (const ReplicaPool& pool : storage_pools(world))
-    bytes = std::min(bytes, count_bytes(world, pool, workers));
+    bytes = std::min(
+        bytes, count_bytes(world, pool, workers, missing.empty() ? 1 : std::ranges::min(missing)));
   const bool logs_hold_data = std::ranges::any_of(workers, [](const Worker& worker) {
     return worker.holds_data && is_log_class(worker.process_class);
   });
@@ -351,10 +365,9 @@ void find_stranded_data(World& world) {
     // The operator records a group's zone when one of its processes first reports.
     const bool has_run =
         !group.addresses.empty() && !(group.pod_created && group.fault_domain.empty());
-    const bool is_down = std::ssize(group.processes) < (group.pod ? group.pod->servers : 1);
     const bool is_emptied = group.excluded && !group.exclusion_skipped;
     group.has_stranded_data =
-        may_hold && has_run && is_down && !is_emptied &&
+        may_hold && has_run && missing_of(group) > 0 && !is_emptied &&
         !(looks_healthy && (bytes == ByteCount::Complete || is_noticed(world, group)));
   }
   // The status omits a server that is down, so only the bytes show one of another cluster object.

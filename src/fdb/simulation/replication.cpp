@@ -399,7 +399,6 @@ Availability::Availability(const World& world, Workers workers)
     const bool is_listed = servers[i].process != nullptr && holder != nullptr;
     ++(is_listed ? holder->coordinators : unlisted_coordinators_);
   }
-  if (!world.ignores_health()) count_hidden_losses(world);
   // The storage servers of a zone under maintenance may stop at any moment.
   for (Worker& worker : workers_) {
     if (worker.holds_data && worker.zone == world.db.maintenance_zone) worker.is_up = false;
@@ -410,6 +409,7 @@ Availability::Availability(const World& world, Workers workers)
                pool.fallback.places;
   };
   is_complete_ = knows_all_processes(world) && std::ranges::all_of(pools_, has_workers);
+  if (!world.ignores_health()) count_hidden_losses(world);
 }
 
 void Availability::count_hidden_losses(const World& world) {
@@ -424,15 +424,20 @@ void Availability::count_hidden_losses(const World& world) {
         pool.hidden_losses = std::max(pool.hidden_losses, set.factor - 1 - set.tolerance);
       continue;
     }
-    if (left.empty()) continue;
     const int replicas = pool.policy.replicas();
+    // The status omits the servers of other objects that are down.
+    if (is_complete_ || pool.region != pools_.front().region)
+      pool.hidden_losses =
+          replicas - filled_places(pool, pool.policy, workers_, &Worker::holds_data);
+    if (left.empty()) continue;
     const int reported = std::max(0, is_by_region ? left[region++] : std::ranges::min(left));
     int known = 0;
     for (const ReplicaPool& other : pools_) {
       if (other.kind == Replicas::Storage && (!is_by_region || &other == &pool))
         known = std::max(known, filled_places(other, other.policy, workers_, is_silent));
     }
-    pool.hidden_losses = std::max(replicas - reported - known, world.lacks_foreign_replica ? 1 : 0);
+    pool.hidden_losses = std::max(
+        {pool.hidden_losses, replicas - reported - known, world.lacks_foreign_replica ? 1 : 0});
   }
 }
 
@@ -472,11 +477,6 @@ int Availability::lost_places(const ReplicaPool& pool, const ReplicationPolicy& 
 }
 
 bool Availability::is_lost(const ReplicaPool& pool) const {
-  // The status omits the processes of a data center that is down.
-  const auto runs = [&](const Worker& worker) { return worker.is_up && pool.admits(worker); };
-  if (pool.kind == Replicas::Storage && (is_complete_ || pool.region != pools_.front().region) &&
-      std::ranges::none_of(workers_, runs))
-    return true;
   // A write may be on one satellite only, if it did not wait for both or only one has logs.
   const bool is_whole =
       pool.kind != Replicas::SatelliteLogs ||

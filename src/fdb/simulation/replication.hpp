@@ -160,6 +160,7 @@ class Availability {
   [[nodiscard]] int tolerated(FailureUnit unit, int most) const;
 
   [[nodiscard]] const Workers& workers() const { return workers_; }
+  [[nodiscard]] const std::string& primary_region() const { return pools_.front().region; }
   [[nodiscard]] int reachable_coordinators() const;
   /// The zones with storage servers whose replicas are missing.
   [[nodiscard]] std::vector<std::string> degraded_zones() const;

@@ -91,17 +91,19 @@ bool vanish(World& world, Member& group) {
   return happened;
 }
 
+bool changes_replicas(const World& world) {
+  const Cluster& old = *world.snapshot;
+  return world.replication_pending &&
+         total_replicas(live_configuration(world.db, world.spec)) !=
+             total_replicas(live_configuration(old.database, old.spec));
+}
+
 /// Copies that a new configuration asks for are made.
 void replicate(World& world) {
   if (world.replication_pending && world.db.replicas_remaining) {
     for (int& left : *world.db.replicas_remaining) left = world.spec.redundancy().minimum_domains;
   }
-  const Cluster& old = *world.snapshot;
-  if (world.replication_pending && total_replicas(live_configuration(world.db, world.spec)) !=
-                                       total_replicas(live_configuration(old.database, old.spec))) {
-    world.db.zone_failures.reset();
-    spread_data(world);
-  }
+  if (changes_replicas(world)) world.db.zone_failures.reset();
   world.replication_pending = false;
 }
 
@@ -270,7 +272,8 @@ bool settle(World& world) {
   NewZones zones(world);
   for (const std::size_t i : world.pass.is_quiet ? world.departing() : world.awake())
     settle_group(world, zones, world.groups[i], may_drain, events);
-  if (may_drain && (events.drained || events.refilled)) spread_data(world);
+  if (may_drain && (events.drained || events.refilled || changes_replicas(world)))
+    spread_data(world);
   if (recovers && !world.pass.is_quiet) recruit_roles(world);
   if (events.killed) finish_upgrade(world);
   if (world.coordinators_moved || events.killed) follow_coordinators(world);
