@@ -157,6 +157,7 @@ class Drains(unittest.TestCase):
         self.assertNotIn("availability", [one["what"] for one in drain(files, 1)["weakest"]])
         next(one for one in files["status"]["cluster"]["processes"].values() if one["machine_id"] == "node-1")["roles"].append({"role": "resolver"})
         self.assertIn("availability", [one["what"] for one in drain(files, 1)["weakest"]])
+        self.assertIn("fdbcli --exec 'datadistribution disable rebalance'", drain(files, 1)["start_commands"])
 
     def test_the_pending_work_of_the_operator_counts(self):
         files = state("wiggle-fills-the-disks/input")

@@ -29,9 +29,10 @@ std::optional<std::int64_t> whole(const MapReader& reader, std::string_view key)
 }
 
 void read_roles(const MapReader& node, Process& process) {
-  constexpr auto kTransactionRoles =
-      std::to_array<std::string_view>({"cluster_controller", "master", "proxy", "commit_proxy",
-                                       "grv_proxy", "resolver", "log", "router"});
+  // The loss of the data distributor causes no pause, but restarts it as a recovery does.
+  constexpr auto kTransactionRoles = std::to_array<std::string_view>(
+      {"cluster_controller", "master", "proxy", "commit_proxy", "grv_proxy", "resolver", "log",
+       "router", "data_distributor"});
   for (const MapReader& role : node.children("roles")) {
     const std::string kind = role.string("role");
     if (kind == "coordinator") {

@@ -141,7 +141,7 @@ class OutagePlanner {
     }
     cordon();
     if (moves) change_coordinators(*moved);
-    const bool keeps_data = prepare_storage(down);
+    const bool keeps_data = prepare_storage(down) && prepare_distributor(down, moves);
     stop_pods();
     assess_outage(moves ? *moved : world_, keeps_data);
     warn_of_strain(down, margin);
@@ -178,10 +178,13 @@ class OutagePlanner {
     step.reason.code = "NODE_DRAINED";
     step.reason.text = std::move(reason);
     // The commands of a step would be shown as those that the operator runs.
-    if (command.empty()) return step;
+    if (!command.empty()) add_start_command(command);
+    return step;
+  }
+
+  void add_start_command(const std::string& command) {
     plan_.start_commands.push_back(command);
     note("drain-start", std::string(report::kStartNote) + command);
-    return step;
   }
 
   void cordon() {
@@ -237,6 +240,22 @@ class OutagePlanner {
     return !automation.use_maintenance_checker && !automation.reset_maintenance;
   }
 
+  /// A data distributor that starts during the outage has no metrics of the stopped servers. It
+  /// counts their teams twice (TCTeamInfo::getLoadAverage), and empties them despite maintenance
+  /// mode. Returns false if it may also find an older failure, which ends that mode.
+  bool prepare_distributor(const Availability& down, bool moves_coordinators) {
+    const bool restarts =
+        moves_coordinators || std::ranges::any_of(stopped_, &Worker::has_transaction_role);
+    if (!restarts || std::ranges::none_of(stopped_, &Worker::holds_data)) return true;
+    add_start_command("fdbcli --exec 'datadistribution disable rebalance'");
+    afterwards_.emplace_back("fdbcli --exec 'datadistribution enable rebalance'");
+    return !reacts_to_failures(world_.db) ||
+           std::ranges::none_of(down.workers(), [&](const Worker& one) {
+             return one.process == nullptr && one.process_class == ProcessClass::Storage &&
+                    !one.is_excluded && !stops(one);
+           });
+  }
+
   void assess_outage(const World& world, bool keeps_data) {
     const auto state_if = [&](bool is_back_in_time) {
       Workers workers = workers_of(world);
@@ -254,8 +273,8 @@ class OutagePlanner {
       const Forecast late = state_if(false).forecast;
       if (late.fullest() <= kDangerousShare) return;
       return warn("maintenance-expiry",
-                  "Renew the maintenance before it expires, if the pods are not back by then. "
-                  "Otherwise the database copies their data, and " +
+                  "If the maintenance expires before the pods are back, or a recovery happens "
+                  "while rebalancing is on, the database copies their data, and " +
                       late.peak->text() + ".");
     }
     // Without a complete team, the data distributor has nowhere to copy to.

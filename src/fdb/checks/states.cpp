@@ -60,6 +60,18 @@ const PlanState* onset_of(const std::vector<PlanState>& states, Predicate holds)
   return nullptr;
 }
 
+/// Sentences on the moves and the space that they need. For moves that have begun, they also say
+/// how to stop them. The forecast must have a peak.
+std::string forecast_text(const Forecast& forecast, bool has_begun) {
+  const MovementRow& row = movement_row(forecast);
+  std::string text = fmt::format("{}, {}.", row.when, forecast.peak.value().text());
+  if (forecast.fullest() <= kDangerousShare) return text;
+  text += fmt::format(" Writes stop when disks are {:.0f} % full, so add storage pods {}.",
+                      100 * kFullShare, has_begun ? "now" : "first");
+  if (has_begun && !row.stop.empty()) text += fmt::format(" To stop the copying, {}.", row.stop);
+  return text;
+}
+
 void warn_of_peak(WarningList& list, const std::vector<PlanState>& states) {
   constexpr double kRounding = 5e-3;
   const Assessment& start = *states.front().assessment;
@@ -149,16 +161,6 @@ std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation) {
   }
   if (!peak) return std::nullopt;
   return std::llround(100 * std::clamp(*peak, 0.0, 1.0));
-}
-
-std::string forecast_text(const Forecast& forecast, bool has_begun) {
-  const MovementRow& row = movement_row(forecast);
-  std::string text = fmt::format("{}, {}.", row.when, forecast.peak.value().text());
-  if (forecast.fullest() <= kDangerousShare) return text;
-  text += fmt::format(" Writes stop when disks are {:.0f} % full, so add storage pods {}.",
-                      100 * kFullShare, has_begun ? "now" : "first");
-  if (has_begun && !row.stop.empty()) text += fmt::format(" To stop the copying, {}.", row.stop);
-  return text;
 }
 
 void warn_of_health(WarningList& list) {

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "ballast/fdb/checks/margins.hpp"
@@ -27,10 +26,6 @@ std::vector<WeakMoment> degraded_moments(const Simulation& simulation);
 
 /// The highest fill of any store with replicas, if the sizes are known.
 std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation);
-
-/// Sentences on the moves and the space that they need. For moves that have begun, they also say
-/// how to stop them. The forecast must have a peak.
-std::string forecast_text(const Forecast& forecast, bool has_begun);
 
 /// An outage or a lack of fault tolerance in the snapshot, and the restarts that add to it.
 void warn_of_health(WarningList& list);

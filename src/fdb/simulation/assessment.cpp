@@ -136,14 +136,13 @@ std::uint64_t checksum_of(const World& world) {
 Assessment assess(const World& world, const Workers& workers) {
   Assessment state;
   // A database that does not exist yet has nothing to lose.
-  if (!world.status.is_configured) return state;
+  if (!world.status.is_configured && !world.replica.on_disk) return state;
   const int promised =
       redundancy_of(live_configuration(world.db, world.spec).redundancy_mode).fault_tolerance;
   const Availability availability(world, workers);
   std::set<std::string_view> zones;
   for (const Worker& worker : availability.workers()) {
-    if (worker.is_up) continue;
-    if (!worker.holds_data && !worker.holds_log) continue;
+    if (worker.is_up || (!worker.holds_data && !worker.holds_log)) continue;
     if (state.down.empty() || state.down.back() != worker.id) state.down.emplace_back(worker.id);
     zones.insert(worker.zone);
   }

@@ -8,6 +8,7 @@
 #include <cassert>
 #include <cmath>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
@@ -134,6 +135,20 @@ std::optional<StorageFit> fit_without_a_server(const ReplicaPool& pool, const De
   return tightest;
 }
 
+/// Teams of empty log pods have the lowest load, so they also get shards that the remaining storage
+/// servers hold. Nothing if the log pods cannot form a team.
+std::optional<StorageFit> fit_on_log_pods(const ReplicaPool& pool, const Destination& to) {
+  const Stores logs = filtered(to.stores, [](const Store& store) {
+    return is_log_class(store.workers.front().process_class);
+  });
+  std::set<std::size_t> places;
+  for (const Store& store : logs) places.insert(store.place);
+  if (std::ssize(places) < pool.policy.places) return std::nullopt;
+  StorageFit fit = fit_in(pool, logs, to.replica.value_or(0), to.in_memory);
+  if (!to.in_memory) fit.place = "the log disks";
+  return fit;
+}
+
 bool is_converting(const World& world, const Workers& workers) {
   const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
   const Cluster& old = *world.snapshot;
@@ -210,6 +225,8 @@ Forecast forecast_of(const World& world, const Workers& workers) {
     if (forecast.movement == Movement::None) to.fit->fullest = to.fit->share();
     keep_tighter(forecast.settled, to.fit);
     keep_tighter(forecast.peak, to.fit);
+    if (to.uses_log_pods && forecast.movement >= Movement::Healing)
+      keep_tighter(forecast.peak, fit_on_log_pods(pool, to));
     if (!wiggles && !is_aggressive) continue;
     auto peak = fit_without_a_server(pool, to);
     // Without a spare server, the new store grows beside the old one.

@@ -27,7 +27,7 @@ enum class Movement : std::uint8_t {
 struct Forecast {
   Movement movement = Movement::None;
   std::optional<StorageFit> settled;  ///< once all replicas are in place
-  std::optional<StorageFit> peak;     ///< the same while the wiggle has emptied a server
+  std::optional<StorageFit> peak;     ///< the tightest fit on the way, or during the wiggle
   std::string unknown;                ///< which size or place is not known
   std::string shortage;               ///< why no team can take the data
   std::string log_pods;               ///< "the log pods of az1", if they get replicas
