@@ -13,8 +13,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
 import harness
 from fdb import judge, recording
 
-# The client did not stall, although the fullest disk really reached 88 to 98 %. These are more than the live test accepts.
-FALSE_ALARMS = {142047, 142049, 142057, 142063, 142067, 142071, 142075, 142086, 142099}
+# The client did not stall, although the fullest disk really reached 84 to 100 %. These are more than the live test accepts.
+FALSE_ALARMS = {142047, 142049, 142057, 142063, 142067, 142071, 142075, 142086, 142099,
+                1352943, 1352947, 1352959, 1352963, 1352969, 1352991, 1352995}
+# The recovery could have put both logs on the drained pods, as it did for seed 1352998.
+FALSE_ALARMS |= {142073}
 # The old servers took data before the new one did.
 MISSED_PEAKS = {142056, 142082}
 # The inputs of this harmless scenario contradict each other.
