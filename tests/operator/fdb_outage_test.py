@@ -51,7 +51,7 @@ class Region:
 
 class Model:
     def __init__(self, layout, regions):
-        self.pods, self.mode = layout.pods, layout.mode
+        self.pods, self.mode, self.regions = layout.pods, layout.mode, regions
         self.data = [teams(STORAGE[self.mode], [pod for pod in self.pods if pod.center == region.main and pod.kind == "storage"]) for region in regions]
         self.logs = self.log_teams(regions[0], [pod for pod in self.pods if pod.has_log])
         self.primaries = [(region, self.recruits(region)) for region in regions if region.priority >= 0]
@@ -80,6 +80,15 @@ class Model:
     def recovered(self, down):
         after = copy.copy(self)
         after.logs = self.log_teams(self.next_primary(down), [pod for pod in self.pods if pod.kind != "stateless" and pod not in down])
+        return after
+
+    def with_new_logs(self, down):
+        """A change of the coordinators causes a recovery, which uses storage pods only if the log pods do not suffice."""
+        after = copy.copy(self)
+        pods = {pod for pod in self.pods if pod.kind == "log"}
+        if not all(any(team <= pods for team in sets) for region in self.regions for sets in self.recruits(region)):
+            pods |= {pod for pod in self.pods if pod.kind == "storage"}
+        after.logs = self.log_teams(self.regions[0], pods - down)
         return after
 
     def is_available(self, down, coordinators):
@@ -155,7 +164,8 @@ def check_outage(program, layout, model, locality, values):
     units = {"nodes": ("node", most), "zones": ("zone", most)}
     units |= {key: (field, 1) for key, field in (("data_halls", "hall"), ("data_centers", "center")) if getattr(layout.pods[0], field)}
     found = dict(plan["before"]["tolerance"], available=plan["result"] != "blocked")
-    expected = {key: model.tolerated(*units[key], before, old) for key in units} | {"available": model.is_available(down, coordinators)}
+    expected = {key: model.tolerated(*units[key], before, old) for key in units}
+    expected["available"] = (model if coordinators == old else model.with_new_logs(before)).is_available(down, coordinators)
     if found["available"] and expected["available"] and down != before:
         found["after"], recovered = plan["after"]["tolerance"], model.recovered(down)
         expected["after"] = {key: recovered.tolerated(*units[key], down, coordinators) for key in units}

@@ -112,6 +112,8 @@ class OutagePlanner {
       World moved = world_;
       set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
                        "too many of the current ones would be down");
+      // The change causes a recovery, after which other pods may have the logs.
+      recruit_roles(moved);
       return moved;
     }
     return std::nullopt;
@@ -144,7 +146,6 @@ class OutagePlanner {
     const bool keeps_data = prepare_storage(down) && prepare_distributor(down, moves);
     stop_pods();
     assess_outage(moves ? *moved : world_, keeps_data);
-    if (moves && margin >= 0) warn_of_new_logs(*moved);
     warn_of_strain(down, margin);
     warn_of_taints();
     const int step = plan_.steps.back().n;
@@ -289,15 +290,6 @@ class OutagePlanner {
          fmt::format("Storage servers of {} would be down ({}), but maintenance mode covers only "
                      "one. After a minute, the database copies their data to the other servers.",
                      counted(zones.size(), "zone"), listed(zones, 3)));
-  }
-
-  /// The change of the coordinators causes a recovery, after which other pods may have the logs.
-  void warn_of_new_logs(World world) {
-    recruit_roles(world);
-    if (during(world).loss().empty()) return;
-    warn("outage",
-         "The change of the coordinators can move all replicas of a log to the pods that stop. "
-         "Change the coordinators first and plan again, or take fewer nodes down at a time.");
   }
 
   /// While storage servers are down, the others must serve their reads, and the logs keep their

@@ -226,14 +226,17 @@ Workers snapshot_workers(const Cluster& snapshot) {
 
 void recruit_roles(World& world) {
   const Recruitment recruitment(world, workers_of(world));
+  const auto recruit = [&](Process& process, ProcessClass process_class) {
+    if (process.is_excluded) return;
+    process.has_log_role = recruitment.may_log(process_class);
+    process.has_transaction_role = recruitment.may_transact(process_class);
+    process.has_role = process.has_role || process.has_transaction_role;
+  };
   for (Member& group : world.groups) {
-    for (Process& process : group.processes) {
-      if (process.is_excluded) continue;
-      process.has_log_role = recruitment.may_log(group.process_class);
-      process.has_transaction_role = recruitment.may_transact(group.process_class);
-      process.has_role = process.has_role || process.has_transaction_role;
-    }
+    for (Process& process : group.processes) recruit(process, group.process_class);
   }
+  for (ForeignProcess& other : world.db.foreign)
+    recruit(other.process, other.process.process_class);
 }
 
 Workers with_exclusions(Workers workers, const std::vector<const Member*>& leaving) {
