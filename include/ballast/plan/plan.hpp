@@ -178,6 +178,7 @@ struct Warning {
   std::string text;
   std::vector<int> steps;
   Subject subject;
+  std::string rule{};  ///< the name of the rule that found it; empty if a simulation did
   friend bool operator==(const Warning&, const Warning&) = default;
 };
 

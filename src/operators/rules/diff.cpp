@@ -190,6 +190,7 @@ constexpr auto kSettingRules = std::to_array<SettingRule>({
     {Coverage::Tuning},
     {Coverage::Reported, "W-SETTING-UNUSUAL"},
     {Coverage::Reported, "W-SETTING-IGNORED"},
+    {Coverage::Reported, "U-SETTING-MISREAD"},
     {Coverage::Reported, "U-SETTING-REJECTED"},
     {Coverage::Unchecked},
     {Coverage::Unchecked},

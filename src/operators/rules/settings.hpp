@@ -21,13 +21,17 @@ struct Configuration {
   /// reaches the server in quotes, so the server ignores it. For fdbserver, a flat map from the
   /// name in customParameters to its text. Null means no settings.
   doc::Tree settings;
+  /// The limits of the server's container. Without a limit, the server sees the whole node.
+  std::optional<std::int64_t> cpu_milli{};
+  std::optional<std::int64_t> memory_bytes{};
 };
 
 enum class Judgement {
   Default,    ///< The edit has no effect, for example because it writes out the default.
   Tuning,     ///< The value is valid, and only tunes.
   Unusual,    ///< The value is valid tuning, but it is zero or far from the default.
-  Ignored,    ///< The server ignores or misreads it; the text has the likely correction.
+  Ignored,    ///< The server ignores it; the text has the likely correction.
+  Misread,    ///< The server reads a value that differs by orders of magnitude.
   Rejected,   ///< The server exits at start.
   Sensitive,  ///< The value is valid, but changes what the text names, such as storage or ports.
   Unknown     ///< The tables lack the release, or the value depends on a variable.

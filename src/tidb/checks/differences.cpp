@@ -404,8 +404,13 @@ std::optional<operators::Configuration> server_settings(const SetSpec& spec) {
                                                    {Component::Tikv, Server::Tikv},
                                                    {Component::Tidb, Server::Tidb}});
   const auto* row = find_by(kServers, spec.component, &std::pair<Component, Server>::first);
-  if (row != nullptr)
-    return operators::Configuration{row->second, version_in(spec), config_of(spec)};
+  if (row != nullptr) {
+    operators::Configuration own{row->second, version_in(spec), config_of(spec)};
+    if (const auto cpu = resource_amount(spec, "limits", "cpu")) own.cpu_milli = cpu->milli;
+    if (const auto memory = resource_amount(spec, "limits", "memory"))
+      own.memory_bytes = memory->value();
+    return own;
+  }
   if (!row_of(spec.component).is_microservice()) return std::nullopt;
   // A microservice is a mode of pd-server, and has the same settings for its log.
   const doc::Tree config = config_of(spec);
