@@ -75,4 +75,10 @@ std::string_view coverage_word(Coverage coverage) {
       .at(static_cast<std::size_t>(coverage));
 }
 
+std::string_view change_kind_word(ChangeKind kind) {
+  return std::to_array<std::string_view>({"field", "status", "image", "argument", "file",
+                                          "file-argument", "configuration", "line", "volume-size"})
+      .at(static_cast<std::size_t>(kind));
+}
+
 }  // namespace ballast::plan

@@ -4,10 +4,13 @@
 // empty and then left out there.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "ballast/core/value.hpp"
@@ -99,13 +102,43 @@ struct Unprotected {
   friend bool operator==(const Unprotected&, const Unprotected&) = default;
 };
 
+/// What a change is made to. Only for Field is the path that of a field in the user's document.
+enum class ChangeKind {
+  Field,
+  Status,         ///< the field `key` of the status that the operator keeps
+  Image,          ///< the image that the operator derives for the container `owner`
+  Argument,       ///< the option `key`, without dashes, of the running servers of the class `owner`
+  File,           ///< the whole generated file `owner`
+  FileArgument,   ///< the server option `key`, without dashes, in the generated file `owner`
+  Configuration,  ///< the setting `key` of the configuration that the database itself stores
+  Line,           ///< one line of the text in the field `owner`
+  VolumeSize,     ///< the size of one PVC
+};
+
 /// A field that a step writes: of a specification, a template, an image, a knob or a volume.
 struct Change {
   std::string path;  ///< as the system's own documents name it: "spec.version", "main.image"
   Value from;        ///< null: not set
   Value to;          ///< null: taken away
+  ChangeKind kind = ChangeKind::Field;
+  std::string owner{};
+  std::string key{};  ///< empty if the change concerns all of `owner`
   friend bool operator==(const Change&, const Change&) = default;
 };
+
+/// Released programs unpack a change as `auto [path, from, to]`.
+template <std::size_t I, class T>
+requires std::is_same_v<std::remove_cvref_t<T>, Change>
+auto&& get(T&& change) {
+  static_assert(I < 3);
+  if constexpr (I == 0) {
+    return std::forward<T>(change).path;
+  } else if constexpr (I == 1) {
+    return std::forward<T>(change).from;
+  } else {
+    return std::forward<T>(change).to;
+  }
+}
 
 /// Which rule of the planner accounts for a difference.
 enum class Coverage {
@@ -298,5 +331,12 @@ std::string_view to_string(Outcome outcome);
 std::string_view to_string(Severity severity);
 std::string_view to_string(CommandUse use);
 std::string_view coverage_word(Coverage coverage);
+std::string_view change_kind_word(ChangeKind kind);
 
 }  // namespace ballast::plan
+
+template <>
+struct std::tuple_size<ballast::plan::Change> : std::integral_constant<std::size_t, 3> {};
+template <std::size_t I>
+struct std::tuple_element<I, ballast::plan::Change>
+    : std::conditional<I == 0, std::string, ballast::Value> {};

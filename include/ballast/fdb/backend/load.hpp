@@ -48,6 +48,8 @@ struct Loaded {
   doc::Tree status_document;       ///< null where none was given
   std::int64_t desired_generation = 0;
   bool has_wish = false;  ///< --desired or --set was given
+  /// When the inputs were collected. None if no input has a clock or a heartbeat.
+  std::optional<Time> collected{};
 };
 
 /// All errors where there are any: nothing half understood is returned.

@@ -174,6 +174,8 @@ struct TraceStep {
   std::map<std::string, std::string> pod_zones{};
   /// The value by which the operator groups these pods, if it is not the zone of all of them.
   std::optional<std::string> deletion_group{};
+  std::vector<std::string> coordinator_hosts{};  ///< that the step chooses, of all objects
+  std::vector<std::string> included{};           ///< the addresses and localities that it includes
 };
 
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.

@@ -38,6 +38,8 @@ struct LoadRequest {
   std::string operator_version{};  ///< empty: as the pods show it
   bool is_one_capture = false;     ///< the kubectl plugin read all inputs in one run
   bool is_accepted = false;        ///< the plugin has checked the desired manifests with the CRD
+  std::optional<Time> now{};       ///< --now; inputs from long before it are outdated
+  std::optional<Time> saved_at{};  ///< when the kubectl plugin read the inputs
 };
 
 /// The options of `request` that select the cluster.
@@ -54,6 +56,8 @@ struct Loaded {
   std::int64_t max_replicas = 3;
   std::array<std::vector<std::string>, kComponentCount> order;
   std::vector<ballast::Remark> assumptions = {};  ///< about invalid values in stored files
+  /// When the inputs were collected. None if no input has a clock or a heartbeat.
+  std::optional<Time> collected{};
 };
 
 /// Reads, merges and validates both sides. The error is everything that is wrong, sorted.
