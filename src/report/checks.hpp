@@ -40,6 +40,7 @@ struct Review {
   std::vector<std::string> side_effects;
   std::set<std::string_view> reported;  ///< the codes of assumptions that a check stands for
   std::set<std::string_view> premised;  ///< the codes that the plan's premise stands for
+  std::vector<Judged> by_cause;         ///< `checks` before equal results are merged
 };
 
 Review review_of(const plan::Plan& plan);

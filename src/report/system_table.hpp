@@ -109,6 +109,8 @@ struct Judged : Check {
   std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
   bool is_denied = false;    ///< not made, because the kubectl plugin could not read its evidence
   bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
+  std::string_view cause{};  ///< the code behind it, in the plan; empty if the steps show it
+  std::string_view rule{};   ///< the rule that emitted this code, if any
 
   /// Empty if the result is not a finding: the check was not made, or there never was a problem.
   [[nodiscard]] std::optional<Origin> origin() const {

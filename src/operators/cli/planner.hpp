@@ -2,6 +2,8 @@
 // The output, the metrics and the exit status of `hfdb analyze` and `htidb show`.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "ballast/operators/cli/planner.hpp"
@@ -9,6 +11,16 @@
 #include "report/verdict.hpp"
 
 namespace ballast::operators {
+
+// Without --now, these two compare the time at which the inputs were collected with the clock.
+
+/// The assumption with which a plan states the time of old inputs.
+std::optional<Remark> old_input_assumption(const CommonSettings& settings,
+                                           std::optional<std::int64_t> collected);
+/// The warning with which an unattended health report says that its inputs are no longer collected.
+/// If they show no time, that of their files counts.
+std::optional<Remark> old_input_warning(const CommonSettings& settings,
+                                        std::optional<std::int64_t> collected);
 
 struct HealthReport {
   std::string name_space;

@@ -50,20 +50,29 @@ class InputEvidence {
   void mentions(std::int64_t time, const Place& place);
   /// The input was taken at `time`, or at most `slack_s` later.
   void taken_at(std::int64_t time, const Place& place, std::int64_t slack_s);
+  /// The kubectl plugin read the inputs at `time`, by the clock of the user's machine.
+  void saved_at(std::optional<std::int64_t> time) { saved_ = time; }
   /// Records a doubt about each input that was taken long before a time that another contains. Call
   /// it after all times are known. Returns the newest time if there is such an input.
   std::optional<std::int64_t> find_outdated();
+  /// Records a doubt if the inputs were collected long before the time of --now. Returns when they
+  /// were collected, if any of them shows that.
+  std::optional<std::int64_t> check_age(std::optional<std::int64_t> now);
 
   /// Whether to use `second`: the newer statement if that is certain, else the worse one, else the
   /// first. A disagreement is recorded with both places.
   bool prefers_second(std::string_view subject, const Statement& first, const Statement& second);
   /// Records a disagreement that leaves no choice.
   void contradict(std::string text);
+  /// Records that an input covers only a part of its subject.
+  void lacks(Remark assumption) { gaps_.push_back(std::move(assumption)); }
+  /// Records that a part of an input matches nothing in the others.
+  void ignores(Remark warning) { ignored_.push_back(std::move(warning)); }
 
   [[nodiscard]] bool are_simultaneous() const { return are_simultaneous_; }
-  /// Warnings. With any of them, no check that needs evidence is made.
+  /// Warnings. If inputs are outdated or disagree, no check that needs evidence is made.
   [[nodiscard]] std::vector<Remark> doubts() const;
-  /// The points on which the operator's status is merely behind a newer input.
+  /// What the inputs lack, and where the operator's status is merely behind a newer input.
   [[nodiscard]] std::vector<Remark> assumptions() const;
 
  private:
@@ -84,6 +93,8 @@ class InputEvidence {
   std::optional<Moment> newest_;
   std::vector<Moment> taken_;
   std::vector<std::string> outdated_, conflicts_, lags_;
+  std::vector<Remark> gaps_, ignored_;
+  std::optional<std::int64_t> saved_;
 };
 
 // The identities and times that Kubernetes objects state, for any operator.

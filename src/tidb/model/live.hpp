@@ -55,6 +55,8 @@ struct PdScheduling {
   /// The hosts of the members that were added but never started. They count toward the quorum.
   std::vector<std::string> unstarted_members;
   std::map<std::string, std::int64_t> leader_priorities;  ///< by PD's name of the member
+  bool are_settings_known = false;  ///< the section `schedule` of the configuration was given
+  bool has_rule_list = false;       ///< false if only single rules or bundles were given
 };
 
 /// The replicas on such a store do not vote.
