@@ -145,6 +145,9 @@ def random_database(rng):
     down = rng.sample(may_fail, 1) if may_fail and rng.random() < 0.25 else []
     pods = [dataclasses.replace(pod, is_coordinator=pod in coordinators, is_down=pod in down,
                                 has_log=pod not in down and rng.random() < {"log": 0.9, "storage": 0.2, "stateless": 0}[pod.kind]) for pod in pods]
+    # Each region stores the same data. Fewer bytes would show that a server is down.
+    servers = collections.Counter(pod.center for pod in pods if pod.kind == "storage")
+    pods = [dataclasses.replace(pod, used=40 / servers[pod.center]) if pod.kind == "storage" else pod for pod in pods]
     layout = Layout(pods, configuration, spec)
     model = Model(layout, regions)
     is_running = all(model.data) and all(model.logs) and model.is_available({pod for pod in pods if pod.is_down}, {pod for pod in pods if pod.is_coordinator})
@@ -173,13 +176,21 @@ def check_outage(program, layout, model, locality, values):
     return outcome, [] if found == expected else [f"{locality} {values}: hfdb {found}, model {expected}"]
 
 
+def check_spare_log_of_peer(program):
+    """The outage needs new coordinators, and their recovery can put both logs on the two pods that stop."""
+    pods = [Pod("log", i, f"n{i}", f"z{i}", is_own=i != 2, is_coordinator=i <= 3, has_log=i in (1, 3)) for i in range(1, 6)]
+    pods += [Pod("storage", i, f"n{i}", f"z{i}") for i in range(6, 9)]
+    layout = Layout(pods, {"redundancy_mode": "double", "storage_engine": "ssd-2"})
+    return check_outage(program, layout, Model(layout, [Region("", [], "", 0)]), "zone", ["z1", "z2"])[1]
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--seeds", type=int, default=14)
     options = parser.parse_args()
-    outcomes, differences = collections.Counter(), []
+    outcomes, differences = collections.Counter(), check_spare_log_of_peer(options.bin.resolve() / "hfdb")
     for seed in range(options.seed, options.seed + options.seeds):
         rng = random.Random(seed)
         layout, model = next(filter(None, (random_database(rng) for _ in itertools.count())))
