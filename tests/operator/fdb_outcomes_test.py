@@ -15,11 +15,17 @@ from fdb import judge, recording
 
 # The client did not stall, although the fullest disk really reached 84 to 100 %. These are more than the live test accepts.
 FALSE_ALARMS = {142047, 142049, 142057, 142063, 142067, 142071, 142075, 142086, 142099,
-                1352943, 1352947, 1352959, 1352963, 1352969, 1352991, 1352995}
+                1352943, 1352947, 1352959, 1352963, 1352969, 1352991, 1352995,
+                3014525, 3014535, 3014543, 3014563, 3014565, 3014569}
 # The recovery could have put both logs on the drained pods, as it did for seed 1352998.
 FALSE_ALARMS |= {142073}
 # The old servers took data before the new one did.
 MISSED_PEAKS = {142056, 142082}
+# A new pod briefly got more than its share.
+MISSED_PEAKS |= {3014542}
+# A lag blocked the plan and then cleared, so the plan has no forecast.
+FALSE_ALARMS |= {3014529}
+MISSED_PEAKS |= {3014529}
 # The inputs of this harmless scenario contradict each other.
 OPEN_CHECKS = {142072}
 

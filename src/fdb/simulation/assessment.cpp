@@ -13,6 +13,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
+#include "ballast/fdb/simulation/exclude.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -116,7 +117,8 @@ std::uint64_t checksum_of(const World& world) {
       continue;
     add(group.number, group.pod_deleted, group.resources_deleted, group.exclude_running,
         group.is_excluded(), group.has_stranded_data, !group.pod || group.pod_created,
-        group.pod_created && is_transaction_system(group.process_class));
+        group.pod_created && is_transaction_system(group.process_class),
+        group.has_stranded_data && group.is_marked() && has_exclusion(world.db, group));
     for (const Process& process : group.processes) add_process(process);
   }
   const Database& db = world.db;
