@@ -32,3 +32,9 @@ ballast_script_test(operator/fdb-outage operator operator/fdb_outage_test.py --b
 ballast_script_test(operator/fdb-outcomes operator operator/fdb_outcomes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-placement operator operator/fdb_placement_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/evidence operator operator/evidence_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+
+add_executable(list_rules operator/list_rules.cpp)
+target_link_libraries(list_rules PRIVATE ballast_fdb ballast_tidb ballast_options)
+ballast_cold(list_rules)
+add_custom_target(rules DEPENDS list_rules hfdb htidb)
+ballast_script_test(operator/rules operator operator/rules_test.py --bin "${CMAKE_BINARY_DIR}/bin")

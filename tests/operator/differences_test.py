@@ -272,6 +272,52 @@ class Settings(Case):
         self.assert_results(self.plan(FDB, engine))
 
 
+class Pods(Case):
+    """rules_test.py runs the examples of each rule. These tests cover how the planners build the pods for them."""
+
+    def test_every_object_that_gets_a_covered_field_is_examined(self):
+        labels = {"team": "Data Platform"}
+        for before, path, value in [
+                (FDB, "processes.stateless.podTemplate.metadata.labels", labels), (FDB, "processes.log.volumeClaimTemplate.metadata.labels", labels),
+                (FDB, "configMap.metadata.labels", labels), (FDB, "labels.resourceLabels", labels),
+                (FDB, "processes.general.volumeClaimTemplate.spec.storageClassName", "Fast_SSD"),
+                (TIDB, "labels", labels), (TIDB, "discovery.labels", labels), (TIDB, "tidb.service.labels", labels),
+                (TIDB, "tidb.slowLogTailer.requests", {"mem": "1Gi"}),
+                (GROUP, "template.metadata.labels", labels)]:
+            with self.subTest(path):
+                self.warning(self.plan(before, {path: value}), "W-INVALID-TEMPLATE")
+
+    def test_an_invalid_template_counts_until_it_is_repaired(self):
+        for base, labels, count in [(FDB, "processes.general.podTemplate.metadata.labels", "processCounts.storage"), (TIDB, "tikv.labels", "tikv.replicas")]:
+            invalid = edited(base, **{labels: {"team": "a b"}})
+            self.warning(self.plan(invalid, {count: 7}), "W-INVALID-TEMPLATE")
+            self.assert_results(self.plan(invalid, {labels: {"team": "a"}}))
+
+    def test_the_write_ahead_log_must_stay_on_its_volume(self):
+        def volumes(path):
+            return {"tikv.storageVolumes": [{"name": "wal", "storageSize": "9Gi", "mountPath": path}]}
+
+        unused = edited(TIDB, **volumes("/wal"))
+        self.assertFalse(self.plan(unused, volumes("/log"))["fails"])
+        self.warning(self.plan(edited(unused, **{"tikv.config": "[rocksdb]\nwal-dir = '/wal/kv'\n"}), volumes("/log")), "U-DATA-LOSS")
+
+    def test_an_overlay_sets_the_limits_of_the_server(self):
+        def limits(**amounts):
+            return {"template.spec.overlay.pod.spec.containers": [{"name": "tikv", "resources": {"limits": amounts}}]}
+
+        before = edited(GROUP, **{"template.spec.config": "[storage]\nscheduler-worker-pool-size = 8\n"}, **limits(cpu="8"))
+        self.assert_results(self.plan(before, limits(cpu="16", memory="9Gi")))
+        self.warning(self.plan(before, limits(cpu="4")), "U-SETTING-REJECTED")
+
+    def test_a_new_storage_class_is_not_safe_without_the_classes(self):
+        self.assert_results(self.plan(GROUP, {"template.spec.volumes.0.storageClassName": "made-up"}), ("settings", "not_checked"))
+
+    def test_resuming_a_suspended_cluster_starts_its_pods(self):
+        suspended = edited(TIDB, suspendAction={"suspendStatefulSet": True})
+        self.assertTrue(self.plan(suspended, {"suspendAction": None})["steps"])
+        self.assertEqual(self.plan(suspended, {})["steps"], [])
+
+
 class Upgrades(Case):
     def test_a_documented_path_passes(self):
         self.assert_results(self.plan(edited(TIDB, version="v7.5.1"), {"version": "v8.5.1"}))

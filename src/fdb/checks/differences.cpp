@@ -23,11 +23,13 @@
 namespace ballast::fdb {
 namespace {
 
+using operators::Consequence;
 using operators::Differences;
 using operators::overlaps;
+using operators::RuleFindings;
 using plan::Coverage;
 
-struct FieldRule {
+struct FieldEffect {
   std::string_view paths;  ///< below `spec`, separated by spaces
   Coverage coverage;
   /// With Coverage::Reported, the simulation lacks the effect that this sentence describes.
@@ -38,7 +40,7 @@ constexpr std::string_view kOperatorOnly = "it changes how the operator works";
 
 // The first row that matches counts. tests/operator/fdb_fields.json records what the operator does
 // with every field of the CRD. A field that has an effect there is simulated, or Reported here.
-constexpr auto kFieldRules = std::to_array<FieldRule>({
+constexpr auto kFieldEffects = std::to_array<FieldEffect>({
     {"buggify.emptyMonitorConf", Coverage::Reported,
      "The operator rewrites the monitor configuration, which stops or starts every fdbserver "
      "process."},
@@ -68,7 +70,7 @@ constexpr auto kFieldRules = std::to_array<FieldRule>({
      "lockOptions maxZonesWithUnavailablePods minimumUptimeSecondsForBounce "
      "replaceInstancesWhenResourcesChange skip",
      Coverage::Planned, kOperatorOnly},
-    {"configMap.metadata.annotations configMap.metadata.labels coordinatorSelection "
+    {"coordinatorSelection "
      "databaseConfiguration faultDomain.distribution logGroup logServersPerPod processCounts "
      "processGroupIDPrefix processGroupsToRemove processGroupsToRemoveWithoutExclusion "
      "routing.defineDNSLocalityFields routing.headlessService "
@@ -83,18 +85,6 @@ std::string image_pattern(std::string image, const ClusterSpec& spec) {
   if (const std::size_t at = image.rfind(version); at != std::string::npos)
     image.replace(at, version.size(), ":VERSION");
   return image;
-}
-
-bool has_official_images(const ClusterSpec& spec) {
-  constexpr auto kImages = std::to_array<std::string_view>(
-      {"foundationdb/foundationdb:VERSION", "foundationdb/foundationdb-kubernetes:VERSION",
-       "foundationdb/fdb-kubernetes-monitor:VERSION",
-       "foundationdb/foundationdb-kubernetes-sidecar:VERSION-1"});
-  const auto is_official = [&](const std::string& image) {
-    return contains(
-        kImages, image_pattern(image.starts_with("docker.io/") ? image.substr(10) : image, spec));
-  };
-  return is_official(spec.main_image) && is_official(spec.sidecar_image);
 }
 
 Value text_unless_empty(const std::string& text) { return text.empty() ? Value() : Value(text); }
@@ -197,6 +187,156 @@ bool keeps_localities(const Cluster& snapshot, const ClusterSpec& desired) {
   });
 }
 
+/// A field of a template starts at the template, and any other one below `spec`.
+struct SpecEdit : operators::FieldEdit {
+  const Cluster& snapshot;
+  const ClusterSpec& desired;
+  const plan::Plan& plan;
+  std::optional<bool>& keeps_localities;  ///< a cache that all fields share
+};
+
+void untried_image(const SpecEdit& edit, RuleFindings& found) {
+  const bool has_account = std::ranges::any_of(edit.desired.processes, [](const auto& settings) {
+    return settings.pod.fields.contains("serviceAccountName");
+  });
+  if (!has_official_images(edit.desired)) {
+    found.add("the image is not an official release");
+  } else if (edit.change.to == Value("unified") && !has_account) {
+    found.add("the pods need the right to update themselves");
+  }
+}
+
+/// The operator keeps track of its resources if they already have the labels that it selects by.
+void lost_resources(const SpecEdit& edit, RuleFindings& found) {
+  found.add_if(!std::ranges::all_of(edit.snapshot.groups, [&](const ProcessGroup& group) {
+    const ResourceLabels selecting = selecting_labels(edit.desired, group);
+    return std::ranges::includes(all_resource_labels(edit.snapshot.spec, group), selecting) &&
+           std::ranges::includes(all_resource_labels(edit.desired, group), selecting);
+  }));
+}
+
+void removed_ca(const SpecEdit& edit, RuleFindings& found) {
+  const ClusterSpec& old = edit.snapshot.spec;
+  found.reason = "every CA that was trusted stays";
+  found.add_if(old.trusted_cas.empty() || !std::ranges::includes(trusted_certificates(edit.desired),
+                                                                 trusted_certificates(old)));
+}
+
+void new_localities(const SpecEdit& edit, RuleFindings& found) {
+  // The block already says that no process gets any.
+  if (contains(edit.plan.blocked, "variable-missing", &plan::Blocked::code)) {
+    found.coverage = Coverage::Reported;
+    return;
+  }
+  if (!edit.keeps_localities) edit.keeps_localities = keeps_localities(edit.snapshot, edit.desired);
+  found.reason = "the processes keep their localities";
+  if (!*edit.keeps_localities)
+    found.add("the database must move replicas to suit the new localities");
+}
+
+void node_watch(const SpecEdit& edit, RuleFindings& found) {
+  found.add_if(!edit.change.to.is_null() && edit.change.to != Value("false"));
+  if (found.list.empty()) new_localities(edit, found);
+}
+
+/// A new user cannot read the old files, but fsGroup lets it write to an empty volume.
+void new_owner(const SpecEdit& edit, RuleFindings& found) {
+  const auto has_fs_group = [&](const ProcessGroup& group) {
+    return !is_stateful(group.process_class) ||
+           edit.desired.of(group.process_class).pod.fields.contains("securityContext.fsGroup");
+  };
+  found.reason = "the new pods get new volumes";
+  found.add_if(edit.desired.enable_tls ||
+               !std::ranges::all_of(edit.snapshot.groups, has_fs_group) ||
+               !contains(edit.plan.steps, "security-context",
+                         [](const plan::Step& step) { return step.reason.code; }));
+}
+
+void new_seed(const SpecEdit& edit, RuleFindings& found) {
+  found.reason = "the status has the connection string";
+  found.add_if(!edit.change.to.is_null());
+}
+
+void shutdown_delay(const SpecEdit& edit, RuleFindings& found) {
+  const auto* text = edit.change.to.get<std::string>();
+  found.reason = "the pods take longer to terminate";
+  found.add_if(text != nullptr && !text->ends_with('s') /*DURATION*/);
+}
+
+constexpr auto kFieldRules = std::to_array<operators::Rule<const SpecEdit>>({
+    {{.name = "unofficial-image",
+      .summary =
+          "an image is not an official release, or the unified image lacks a service account",
+      .consequence = Consequence::Unknown,
+      .fields = "imageType *Container.imageConfigs",
+      .before = "imageType: split",
+      .failing = "mainContainer: {imageConfigs: [{baseImage: mirror/fdb}]}\n"
+                 "imageType: unified",
+      .passing = "imageType: unified, processes: {general: {podTemplate: {spec: "
+                 "{serviceAccountName: fdb}}}}"},
+     untried_image},
+    {{.name = "lost-resources",
+      .summary = "the pods and PVCs lack a label by which the operator will select them",
+      .consequence = Consequence::Unknown,
+      .fields = "labels",
+      .failing = "labels: {matchLabels: {team: data}}",
+      .passing = "labels: {resourceLabels: {team: data}}"},
+     lost_resources},
+    {{.name = "removed-ca",
+      .summary = "the remaining CAs must have signed every certificate in use",
+      .consequence = Consequence::Unknown,
+      .fields = "trustedCAs",
+      .before = "trustedCAs: [a, b]",
+      .failing = "trustedCAs: [b]",
+      .passing = "trustedCAs: [a, b, c]"},
+     removed_ca},
+    {{.name = "new-localities",
+      .summary = "the processes get other localities, so the database must move replicas",
+      .consequence = Consequence::Unknown,
+      .fields = "faultDomain.key faultDomain.value* sidecarVariables",
+      .before = "imageType: split",
+      .failing = "faultDomain: {key: foundationdb.org/none}\n"
+                 "faultDomain: {valueFrom: $RACK}, sidecarVariables: [RACK]",
+      .passing = "faultDomain: {key: rack}"},
+     new_localities},
+    {{.name = "node-watch",
+      .summary = "the pods need the right to watch their nodes",
+      .consequence = Consequence::Unknown,
+      .fields = "ENABLE_NODE_WATCH",
+      .failing = "processes: {general: {podTemplate: {spec: {containers: [{name: foundationdb, "
+                 "env: [{name: ENABLE_NODE_WATCH, value: 'true'}]}]}}}}",
+      .passing = "processes: {general: {podTemplate: {spec: {containers: [{name: foundationdb, "
+                 "env: [{name: ENABLE_NODE_WATCH, value: 'false'}]}]}}}}"},
+     node_watch},
+    {{.name = "new-owner",
+      .summary = "the processes may lose access to their files",
+      .consequence = Consequence::Unknown,
+      .fields = "securityContext.fsGroup securityContext.runAsGroup securityContext.runAsUser",
+      .options = "--operator-flag=replace-on-security-context-change=true",
+      .before = "processes: {general: {podTemplate: {spec: {securityContext: {fsGroup: 7}}}}}",
+      .failing = "processes: {general: {podTemplate: {spec: {securityContext: {runAsUser: 7, "
+                 "runAsGroup: 7, fsGroup: null}}}}}",
+      .passing = "processes: {general: {podTemplate: {spec: {securityContext: {runAsUser: 7}}}}}"},
+     new_owner},
+    {{.name = "new-seed",
+      .summary = "the operator may connect to another database",
+      .consequence = Consequence::Unknown,
+      .fields = "seedConnectionString",
+      .before = "seedConnectionString: 'a:a@10.0.0.1:4501'",
+      .failing = "seedConnectionString: 'b:b@10.0.0.2:4501', processCounts: {storage: 5}",
+      .passing = "seedConnectionString: null"},
+     new_seed},
+    {{.name = "shutdown-delay",
+      .summary = "the delay is not a duration such as 90s",
+      .consequence = Consequence::Unknown,
+      .fields = "metadata.annotations.foundationdb.org/delay-shutdown",
+      .failing = "processes: {general: {podTemplate: {metadata: {annotations: "
+                 "{foundationdb.org/delay-shutdown: '90'}}}}}",
+      .passing = "processes: {general: {podTemplate: {metadata: {annotations: "
+                 "{foundationdb.org/delay-shutdown: 90s}}}}}"},
+     shutdown_delay},
+});
+
 class DifferenceReview {
  public:
   DifferenceReview(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan)
@@ -217,7 +357,7 @@ class DifferenceReview {
     }
     const bool does_nothing = plan_.result == plan::Outcome::NoChange;
     for (plan::Difference& one : found_) {
-      apply_rules(one);
+      claim_field(one);
       // The simulation follows the operator for every field that is not Reported.
       if (does_nothing)
         operators::claim(one, Coverage::NoEffect, "the operator has nothing to update");
@@ -229,6 +369,7 @@ class DifferenceReview {
     });
     plan_.differences = std::move(found_);
     flag_fields_outside_crd();
+    operators::file_findings(plan_);
   }
 
  private:
@@ -451,96 +592,33 @@ class DifferenceReview {
     }
   }
 
-  void claim_image(plan::Difference& one) const {
-    const bool has_account = std::ranges::any_of(desired_.processes, [](const auto& settings) {
-      return settings.pod.fields.contains("serviceAccountName");
-    });
-    const bool becomes_unified = one.change.to == Value("unified");
-    if (!has_official_images(desired_)) {
-      operators::claim(one, Coverage::Unchecked, "the image is not an official release");
-    } else if (becomes_unified && !has_account) {
-      operators::claim(one, Coverage::Unchecked, "the pods need the right to update themselves");
-    } else {
-      operators::claim(one, Coverage::Planned);
-    }
-  }
-
-  /// The operator keeps track of its resources if they already have the labels that it selects by.
-  [[nodiscard]] bool keeps_resources_selected() const {
-    return std::ranges::all_of(snapshot_.groups, [&](const ProcessGroup& group) {
-      const ResourceLabels selecting = selecting_labels(desired_, group);
-      return std::ranges::includes(all_resource_labels(old_, group), selecting) &&
-             std::ranges::includes(all_resource_labels(desired_, group), selecting);
-    });
-  }
-
-  /// Claims a field that decides how the processes start. Returns false for any other field.
-  bool claim_start(plan::Difference& one) {
+  void claim_field(plan::Difference& one) {
     const std::string& path = one.change.path;
-    const bool is_watch = path.find("[foundationdb].env[ENABLE_NODE_WATCH]") != std::string::npos;
-    if (is_watch && !one.change.to.is_null() && one.change.to != Value("false")) {
-      operators::claim(one, Coverage::Unchecked, "the pods need the right to watch their nodes");
-    } else if (path == "spec.trustedCAs") {
-      const bool only_adds =
-          !old_.trusted_cas.empty() &&
-          std::ranges::includes(trusted_certificates(desired_), trusted_certificates(old_));
-      only_adds ? operators::claim(one, Coverage::Planned, "every CA that was trusted stays")
-                : operators::claim(one, Coverage::Unchecked,
-                                   "the remaining CAs must have signed every certificate in use");
-    } else if (is_watch || is_within(path, "spec.sidecarVariables") ||
-               path == "spec.faultDomain.key" || path.starts_with("spec.faultDomain.value")) {
-      if (contains(plan_.blocked, "variable-missing", &plan::Blocked::code)) {
-        operators::claim(one, Coverage::Reported);
-        return true;
-      }
-      if (!keeps_localities_) keeps_localities_ = keeps_localities(snapshot_, desired_);
-      *keeps_localities_
-          ? operators::claim(one, Coverage::Planned, "the processes keep their localities")
-          : operators::claim(one, Coverage::Unchecked,
-                             "the database must move replicas to suit the new localities");
-    } else {
-      return false;
+    if (one.coverage != Coverage::Unchecked || one.change.kind == plan::ChangeKind::Image) return;
+    const std::string part = part_of_class(path);
+    const bool is_template = part.ends_with("Template");
+    // This variable is the only list item that has a rule of its own.
+    const std::string inner =
+        path.find("[foundationdb].env[ENABLE_NODE_WATCH]") != std::string::npos
+            ? "ENABLE_NODE_WATCH"
+            : operators::without_items(
+                  is_template ? path.substr(std::min(path.size(), part.size() + 1)) : path);
+    const SpecEdit edit{{one.change, operators::below_keys("spec", inner)},
+                        snapshot_,
+                        desired_,
+                        plan_,
+                        keeps_localities_};
+    const bool has_rule = run_field_rules(kFieldRules, edit, plan::System::Fdb, one);
+    if (one.coverage != Coverage::Unchecked) return;
+    if (part.ends_with("ClaimTemplate") && is_within(inner, "spec")) {
+      // The simulation replaces the groups, binds their new PVCs and fills them.
+      if (operators::is_field_of("resources.requests.storage storageClassName", edit.field))
+        operators::claim(one, Coverage::Planned);
+    } else if (!has_rule && (is_template || is_within(edit.field, "configMap.metadata"))) {
+      operators::claim_pod_field(one, operators::below_keys("configMap", edit.field),
+                                 plan::System::Fdb);
     }
-    return true;
-  }
-
-  /// A new user cannot read the old files, but fsGroup lets it write to an empty volume.
-  [[nodiscard]] bool replaces_for_new_owner(const std::string& path) const {
-    const auto has_fs_group = [&](const ProcessGroup& group) {
-      return !is_stateful(group.process_class) ||
-             desired_.of(group.process_class).pod.fields.contains("securityContext.fsGroup");
-    };
-    return (path.ends_with(".runAsUser") || path.ends_with(".runAsGroup") ||
-            path.ends_with(".fsGroup")) &&
-           !desired_.enable_tls && std::ranges::all_of(snapshot_.groups, has_fs_group) &&
-           contains(plan_.steps, "security-context",
-                    [](const plan::Step& step) { return step.reason.code; });
-  }
-
-  /// Why the field is harmless in this plan, although it is not in every plan; null if it is not.
-  [[nodiscard]] const char* harmless_here(const plan::Change& change) const {
-    const std::string& path = change.path;
-    if (path == "spec.seedConnectionString" && change.to.is_null() && exists())
-      return "the status has the connection string";
-    if (path.ends_with(".annotations.foundationdb.org/delay-shutdown"))
-      return "the pods take longer to terminate";
-    if (path.find(".spec.securityContext.") != std::string::npos && replaces_for_new_owner(path))
-      return "the new pods get new volumes";
-    return is_within(path, "spec.labels") && keeps_resources_selected() ? "" : nullptr;
-  }
-
-  void apply_rules(plan::Difference& one) {
-    const std::string& path = one.change.path;
-    if (one.coverage != Coverage::Unchecked || claim_start(one)) return;
-    if (const char* reason = harmless_here(one.change))
-      return operators::claim(one, Coverage::Planned, reason);
-    if (path == "spec.imageType" || path.ends_with(".imageConfigs")) return claim_image(one);
-    if (const std::string part = part_of_class(path); !part.empty()) {
-      if (part.ends_with("Template"))
-        operators::claim_pod_field(one, std::string_view(path).substr(part.size()));
-      return;
-    }
-    for (const FieldRule& rule : kFieldRules) {
+    for (const FieldEffect& rule : kFieldEffects) {
       for (const std::string_view field : split(rule.paths, ' ')) {
         // The keys of the monitor configuration continue with the process class.
         const bool is_match = field.ends_with("-conf")
@@ -584,6 +662,18 @@ class DifferenceReview {
 
 }  // namespace
 
+bool has_official_images(const ClusterSpec& spec) {
+  constexpr auto kImages = std::to_array<std::string_view>(
+      {"foundationdb/foundationdb:VERSION", "foundationdb/foundationdb-kubernetes:VERSION",
+       "foundationdb/fdb-kubernetes-monitor:VERSION",
+       "foundationdb/foundationdb-kubernetes-sidecar:VERSION-1"});
+  const auto is_official = [&](const std::string& image) {
+    return contains(
+        kImages, image_pattern(image.starts_with("docker.io/") ? image.substr(10) : image, spec));
+  };
+  return is_official(spec.main_image) && is_official(spec.sidecar_image);
+}
+
 operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c) {
   doc::Tree settings = doc::Tree::map();
   for (const std::string& parameter : spec.of(c).custom_parameters) {
@@ -607,6 +697,10 @@ std::set<std::string> trusted_certificates(const ClusterSpec& spec) {
     }
   }
   return certificates;
+}
+
+void enlist_field_rules(operators::Registry& registry) {
+  enlist(kFieldRules, operators::Sample::FoundationDbCluster, registry);
 }
 
 void review_differences(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan) {

@@ -18,6 +18,10 @@
 namespace ballast::fdb {
 namespace {
 
+using operators::Consequence;
+using operators::Needs;
+using operators::RuleFindings;
+
 /// Whether the class's template defines the variable for the container, or may do so in `envFrom`.
 bool may_define(const ClusterSpec& spec, ProcessClass c, std::string_view container,
                 std::string_view variable) {
@@ -42,22 +46,6 @@ std::string missing_certificate(const ClusterSpec& spec, ProcessClass c) {
         "The container {} uses TLS, but the pod template does not set its "
         "FDB_TLS_CERTIFICATE_FILE. Unless the image provides a certificate, roll one out first.",
         container);
-  }
-  return "";
-}
-
-/// The operator fills in the images of its own containers only.
-std::string missing_image(const ClusterSpec& spec, ProcessClass c) {
-  constexpr auto kOwn = std::to_array<std::string_view>(
-      {"foundationdb", "foundationdb-kubernetes-sidecar", "foundationdb-kubernetes-init"});
-  for (const auto* containers : {&spec.of(c).pod.containers, &spec.of(c).pod.init_containers}) {
-    for (const Container& container : *containers) {
-      if (!container.image.empty() || contains(kOwn, container.name)) continue;
-      return fmt::format(
-          "The container {} has no image, so Kubernetes rejects every new pod. The operator's own "
-          "are {}.",
-          quoted(container.name), joined(kOwn, ", "));
-    }
   }
   return "";
 }
@@ -113,34 +101,18 @@ std::string missing_prefix(const ClusterSpec& spec, ProcessClass /*c*/) {
   return "Set a different processGroupIDPrefix in each Kubernetes cluster, or the IDs may collide.";
 }
 
-struct ManualRule {
-  const char* code;
-  std::string (*violation)(const ClusterSpec&, ProcessClass);  ///< empty if there is none
-};
-
-constexpr auto kManualRules = std::to_array<ManualRule>({
-    {"tls-certificate", missing_certificate},
-    {"container-image", missing_image},
-    {"zone-source", invalid_zone_source},
-    {"custom-identity", own_identity},
-    {"zone-shortage", one_zone},
-    {"custom-address", own_port},
-    {"fake-zones", fake_zones},
-    {"prefix-missing", missing_prefix},
-});
-
-/// A running cluster shows that it survives the violations that it already has.
-void warn_of_rule(WarningList& list, const ManualRule& rule) {
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    if (list.simulation.world.wanted[i] <= 0) continue;
-    const std::string text = rule.violation(list.desired, class_at(i));
-    const bool is_new =
-        list.snapshot.groups.empty() || text != rule.violation(list.snapshot.spec, class_at(i));
-    if (!text.empty() && is_new) return list.warn(rule.code, text);
+/// Makes a rule of a function that returns an empty text if there is no violation. A running
+/// cluster shows that it survives the violations that it already has.
+template <std::string (*Violation)(const ClusterSpec&, ProcessClass)>
+void new_violation(WarningList& list, RuleFindings& found) {
+  for (const ProcessClass c : desired_classes(list)) {
+    const std::string text = Violation(list.desired, c);
+    const bool is_new = list.snapshot.groups.empty() || text != Violation(list.snapshot.spec, c);
+    if (!text.empty() && is_new) return found.add(text);
   }
 }
 
-void warn_of_mixed_upgrade(WarningList& list) {
+void warn_of_mixed_upgrade(WarningList& list, RuleFindings& found) {
   const ClusterSpec& old = list.snapshot.spec;
   if (list.snapshot.groups.empty() || is_protocol_compatible(old.version, list.desired.version))
     return;
@@ -150,11 +122,12 @@ void warn_of_mixed_upgrade(WarningList& list) {
       }))
     return;
   const bool is_early = predates(list.desired, since::kUpgradeAlone);
-  list.add("upgrade-not-alone", is_early ? plan::Severity::Danger : plan::Severity::Warning,
-           fmt::format("Pods change or are being replaced during the upgrade, which {}. Finish one "
-                       "change before you start the other.",
-                       is_early ? "can leave an operator before 2.9 stuck with mixed versions"
-                                : "the operator's manual advises against"));
+  found.add_possible(
+      is_early,
+      fmt::format("Pods change or are being replaced during the upgrade, which {}. Finish one "
+                  "change before you start the other.",
+                  is_early ? "can leave an operator before 2.9 stuck with mixed versions"
+                           : "the operator's manual advises against"));
 }
 
 bool recreates_pods(const TraceStep& step) {
@@ -189,7 +162,7 @@ std::set<std::string> zones_without_report(WarningList& list) {
   return zones;
 }
 
-void warn_of_deletion_groups(WarningList& list) {
+void warn_of_deletion_groups(WarningList& list, RuleFindings& found) {
   const ClusterSpec& spec = list.desired;
   if (spec.automation.deletion_mode != Mode::Zone) return;
   std::size_t most = 0;
@@ -212,24 +185,26 @@ void warn_of_deletion_groups(WarningList& list) {
   }
   if (most < 2) return;
   const bool is_outage = std::cmp_greater(most, spec.redundancy().fault_tolerance);
-  list.add("operator-ignores-zones", is_outage ? plan::Severity::Danger : plan::Severity::Warning,
-           fmt::format("{} operator groups pods by {}, {}. It can delete the pods of {} zones at "
-                       "once. Set automationOptions.deletionMode to ProcessGroup for this edit.",
-                       variable == zone_variable(spec) ? "The" : "Before 2.27, the", variable,
-                       cause, most),
-           steps);
+  found.add_possible(
+      is_outage,
+      fmt::format("{} operator groups pods by {}, {}. It can delete the pods of {} zones at "
+                  "once. Set automationOptions.deletionMode to ProcessGroup for this edit.",
+                  variable == zone_variable(spec) ? "The" : "Before 2.27, the", variable, cause,
+                  most),
+      steps);
 }
 
-void warn_of_operator_process(WarningList& list) {
-  const auto& process = list.snapshot.operator_process;
-  if (!process) return;
+void warn_of_binaries(WarningList& list, RuleFindings& found) {
   if (const std::string version = missing_binaries(list.snapshot, list.desired); !version.empty()) {
-    list.warn("operator-binaries",
-              fmt::format("No init container of the operator provides fdbcli and the client "
-                          "library of FoundationDB {}. Without them, the operator cannot manage "
-                          "that version.",
-                          version));
+    found.add(
+        fmt::format("No init container of the operator provides fdbcli and the client "
+                    "library of FoundationDB {}. Without them, the operator cannot manage "
+                    "that version.",
+                    version));
   }
+}
+
+void warn_of_unread_flags(WarningList& list) {
   std::vector<std::string> unread;
   effective_flags(list.snapshot, list.options.flags, &unread);
   if (!unread.empty()) {
@@ -238,20 +213,23 @@ void warn_of_operator_process(WarningList& list) {
                           "--operator-flag.",
                           joined(unread, ", ")));
   }
+}
+
+void warn_of_operator_certificate(WarningList& list, RuleFindings& found) {
   const auto uses_tls = [](const ClusterSpec& spec) {
     return spec.enable_tls || has_sidecar_tls(spec);
   };
-  if (process->lacks_certificate && uses_tls(list.desired) &&
+  if (list.snapshot.operator_process.value().lacks_certificate && uses_tls(list.desired) &&
       (list.snapshot.groups.empty() || !uses_tls(list.snapshot.spec))) {
-    list.warn("operator-certificate",
-              "The operator's container does not set FDB_TLS_CERTIFICATE_FILE, so the operator "
-              "loses access to the cluster once TLS is on. Give it a certificate, a key and the CA "
-              "first.");
+    found.add(
+        "The operator's container does not set FDB_TLS_CERTIFICATE_FILE, so the operator "
+        "loses access to the cluster once TLS is on. Give it a certificate, a key and the CA "
+        "first.");
   }
 }
 
 /// The processes read the CA file again while they run, so no restart limits the damage.
-void warn_of_trusted_cas(WarningList& list) {
+void warn_of_trusted_cas(WarningList& list, RuleFindings& found) {
   const ClusterSpec& old = list.snapshot.spec;
   const ClusterSpec& spec = list.desired;
   if (list.snapshot.groups.empty() || old.trusted_cas.empty() || !old.enable_tls ||
@@ -261,15 +239,15 @@ void warn_of_trusted_cas(WarningList& list) {
   const std::set<std::string> trusted = trusted_certificates(spec);
   const auto stays = [&](const std::string& certificate) { return trusted.contains(certificate); };
   if (std::ranges::any_of(trusted_certificates(old), stays)) return;
-  list.warn("ca-replaced",
-            "No CA of trustedCAs stays. The running processes reload the file, and then reject "
-            "every certificate that the new CAs have not signed. Add the new CA, reissue all "
-            "certificates, and remove the old CA in a later edit.");
+  found.add(
+      "No CA of trustedCAs stays. The running processes reload the file, and then reject "
+      "every certificate that the new CAs have not signed. Add the new CA, reissue all "
+      "certificates, and remove the old CA in a later edit.");
 }
 
 /// The operator's check of the fault tolerance does not prevent this, because the database counts
 /// a storage server as failed only after 60 s.
-void warn_of_zone_overlap(WarningList& list) {
+void warn_of_zone_overlap(WarningList& list, RuleFindings& found) {
   if (!predates(list.desired, since::kPodStartWait)) return;
   constexpr ClassSet kStateful = class_bit(ProcessClass::Storage) | class_bit(ProcessClass::Log) |
                                  class_bit(ProcessClass::Transaction);
@@ -281,11 +259,13 @@ void warn_of_zone_overlap(WarningList& list) {
     if (step.pass == recreated_in) early.push_back(list.number_of(step));
     recreated_in = step.pass + 1;
   }
-  list.warn_for(early, "operator-overlaps-zones",
-                "Before 2.2, the operator deletes the next pods without waiting for the recreated "
-                "ones to start, so several zones can be down at once. To avoid this, set "
-                "automationOptions.maintenanceModeOptions.UseMaintenanceModeChecker, and keep the "
-                "default deletionMode and podUpdateStrategy.");
+  if (early.empty()) return;
+  found.add(
+      "Before 2.2, the operator deletes the next pods without waiting for the recreated "
+      "ones to start, so several zones can be down at once. To avoid this, set "
+      "automationOptions.maintenanceModeOptions.UseMaintenanceModeChecker, and keep the "
+      "default deletionMode and podUpdateStrategy.",
+      early);
 }
 
 bool is_custom_name(const std::string& path) {
@@ -293,33 +273,165 @@ bool is_custom_name(const std::string& path) {
          path == "spec.configMap.metadata.name";
 }
 
-/// Fields whose meaning in an older release, or across an upgrade of the operator, is not
-/// simulated.
-void warn_of_release_fields(WarningList& list) {
-  const ClusterSpec& old = list.snapshot.spec;
+void warn_of_dropped_names(WarningList& list, RuleFindings& found) {
   const ClusterSpec& spec = list.desired;
-  if (!spec.fields.by_path) return;
-  const std::vector<FieldChange> edits = changed_fields(old, spec);
+  if (!spec.fields.by_path || !predates(list.snapshot.spec, since::kFixedNames) ||
+      predates(spec, since::kFixedNames))
+    return;
   for (const auto& [path, field] : *spec.fields.by_path) {
+    if (!is_custom_name(path) || field.json == R"("data")" || field.json == R"("config")") continue;
+    found.add(
+        fmt::format("Operator 2.x ignores {}. Remove it and let 1.x finish first. Otherwise "
+                    "pods are recreated, and with another PVC name they start empty.",
+                    path));
+  }
+}
+
+/// Fields whose meaning in an older release is not simulated.
+void warn_of_release_fields(WarningList& list, RuleFindings& found) {
+  const ClusterSpec& spec = list.desired;
+  for (const auto& [path, before, after] : changed_fields(list.snapshot.spec, spec)) {
     const bool is_migration = path.find("Configuration.perpetual_") != std::string::npos ||
                               path.ends_with("Configuration.storage_migration_type");
-    if (is_custom_name(path) && predates(old, since::kFixedNames) &&
-        !predates(spec, since::kFixedNames) && field.json != R"("data")" &&
-        field.json != R"("config")") {
-      list.warn(
-          "operator-drops-names",
-          fmt::format("Operator 2.x ignores {}. Remove it and let 1.x finish first. Otherwise "
-                      "pods are recreated, and with another PVC name they start empty.",
-                      path));
-    } else if (contains(edits, path, &FieldChange::path) &&
-               ((is_custom_name(path) && predates(spec, since::kFixedNames)) ||
-                (is_migration && predates(spec, since::kMigrationFields)) ||
-                (path == "spec.imageType" && predates(spec, since::kImageType)))) {
-      list.warn("operator-version", fmt::format("The effect of {} in operator {} is not modelled.",
-                                                path, to_string(spec.operator_version)));
+    if (after != nullptr && ((is_custom_name(path) && predates(spec, since::kFixedNames)) ||
+                             (is_migration && predates(spec, since::kMigrationFields)) ||
+                             (path == "spec.imageType" && predates(spec, since::kImageType)))) {
+      found.add(fmt::format("The effect of {} in operator {} is not modelled.", path,
+                            to_string(spec.operator_version)));
     }
   }
 }
+
+constexpr auto kOperatorRules = std::to_array<ClusterRule>({
+    {{.name = "missing-certificate",
+      .summary = "a container uses TLS without a certificate",
+      .consequence = Consequence::DoesNotStart,
+      .code = "tls-certificate",
+      .failing = "mainContainer: {enableTls: true}",
+      .passing = "mainContainer: {enableTls: true}, processes: {general: {podTemplate: {spec: "
+                 "{containers: [{name: foundationdb, env: [{name: FDB_TLS_CERTIFICATE_FILE, value: "
+                 "/tls/crt}]}]}}}}"},
+     new_violation<missing_certificate>},
+    {{.name = "invalid-zone-source",
+      .summary = "faultDomain.valueFrom is neither a field of a pod nor a variable",
+      .consequence = Consequence::Rejected,
+      .code = "zone-source",
+      .failing = "faultDomain: {valueFrom: RACK}",
+      .passing = "faultDomain: {valueFrom: spec.nodeName}"},
+     new_violation<invalid_zone_source>},
+    {{.name = "custom-identity",
+      .summary = "a parameter overrides the class, zone or ID of all processes",
+      .consequence = Consequence::Outage,
+      .code = "custom-identity",
+      .failing = "processes: {general: {customParameters: [locality_zoneid=a]}}",
+      .passing = "processes: {general: {customParameters: [locality_rack=a]}}"},
+     new_violation<own_identity>},
+    {{.name = "one-zone",
+      .summary = "faultDomain.valueFrom puts all pods in one zone",
+      .consequence = Consequence::Outage,
+      .code = "zone-shortage",
+      .failing = "faultDomain: {valueFrom: metadata.namespace}",
+      .passing = "faultDomain: {valueFrom: spec.nodeName}"},
+     new_violation<one_zone>},
+    {{.name = "custom-address",
+      .summary = "a parameter sets an address, but the operator supports only its own ports",
+      .consequence = Consequence::Degrades,
+      .code = "custom-address",
+      .failing = "processes: {general: {customParameters: ['listen_address=0.0.0.0:4600']}}",
+      .passing = "processes: {general: {customParameters: [locality_rack=a]}}"},
+     new_violation<own_port>},
+    {{.name = "fake-zones",
+      .summary = "every pod is a zone, so one node may hold all replicas",
+      .consequence = Consequence::Degrades,
+      .code = "fake-zones",
+      .failing = "faultDomain: {key: foundationdb.org/none}",
+      .passing = "faultDomain: {key: kubernetes.io/hostname}"},
+     new_violation<fake_zones>},
+    {{.name = "missing-prefix",
+      .summary = "process group IDs may collide across Kubernetes clusters",
+      .consequence = Consequence::Degrades,
+      .code = "prefix-missing",
+      .failing = "faultDomain: {key: foundationdb.org/kubernetes-cluster, value: a}",
+      .passing = "processGroupIDPrefix: east, faultDomain: {key: foundationdb.org/kubernetes-cluster, "
+                 "value: a}"},
+     new_violation<missing_prefix>},
+    {{.name = "mixed-upgrade",
+      .summary = "pods change during an upgrade. It is a warning if the operator waits with them",
+      .consequence = Consequence::Outage,
+      .code = "upgrade-not-alone",
+      .options = "--operator-version=2.8",
+      .failing = "version: 7.4.5, processes: {general: {podTemplate: {spec: {containers: [{name: "
+                 "foundationdb, env: [{name: LEVEL, value: high}]}]}}}}",
+      .passing = "version: 7.4.5"},
+     warn_of_mixed_upgrade},
+    {{.name = "ignored-zones",
+      .summary = "the operator deletes pods of several zones at once. It is a warning within the "
+                 "fault tolerance",
+      .consequence = Consequence::Outage,
+      .code = "operator-ignores-zones",
+      .options = "--operator-version=2.26",
+      .before = "faultDomain: {valueFrom: $RACK}, processes: {general: {podTemplate: {spec: "
+                "{containers: [{name: foundationdb, env: [{name: RACK, valueFrom: {fieldRef: "
+                "{fieldPath: spec.nodeName}}}]}]}}}}",
+      .failing = "processes: {general: {podTemplate: {spec: {terminationGracePeriodSeconds: 60}}}}",
+      .passing = "automationOptions: {deletionMode: ProcessGroup}, processes: {general: "
+                 "{podTemplate: {spec: {terminationGracePeriodSeconds: 60}}}}"},
+     warn_of_deletion_groups},
+    {{.name = "operator-binaries",
+      .summary = "the operator lacks the binaries of the new version",
+      .consequence = Consequence::Degrades,
+      .code = "operator-binaries",
+      .needs = Needs::Operator,
+      .evidence = "initContainers: [{name: a, image: 'foundationdb/fdb-kubernetes-monitor:7.3.63', "
+                  "args: [--copy-library, '7.3']}]",
+      .failing = "version: 7.4.5",
+      .passing = "version: 7.3.69"},
+     warn_of_binaries},
+    {{.name = "operator-certificate",
+      .summary = "the cluster gets TLS, but the operator has no certificate",
+      .consequence = Consequence::Outage,
+      .code = "operator-certificate",
+      .needs = Needs::Operator,
+      .failing = "mainContainer: {enableTls: true}",
+      .passing = "processes: {general: {podTemplate: {spec: {containers: [{name: foundationdb, "
+                 "env: [{name: FDB_TLS_CERTIFICATE_FILE, value: /tls/crt}]}]}}}}"},
+     warn_of_operator_certificate},
+    {{.name = "replaced-ca",
+      .summary = "no trusted CA stays, so the processes reject their certificates",
+      .consequence = Consequence::Outage,
+      .code = "ca-replaced",
+      .before = "trustedCAs: [old], mainContainer: {enableTls: true}",
+      .failing = "trustedCAs: [new]",
+      .passing = "trustedCAs: [old, new]"},
+     warn_of_trusted_cas},
+    {{.name = "overlapping-zones",
+      .summary = "an old operator recreates the next zone before the last one runs",
+      .consequence = Consequence::Degrades,
+      .code = "operator-overlaps-zones",
+      .options = "--operator-version=2.1",
+      .failing = "processes: {general: {podTemplate: {spec: {containers: [{name: foundationdb, "
+                 "env: [{name: LEVEL, value: high}]}]}}}}",
+      .passing = "automationOptions: {maintenanceModeOptions: {UseMaintenanceModeChecker: true}}, "
+                 "processes: {general: {podTemplate: {spec: {containers: [{name: foundationdb, "
+                 "env: [{name: LEVEL, value: high}]}]}}}}"},
+     warn_of_zone_overlap},
+    {{.name = "dropped-names",
+      .summary = "operator 2.x ignores the custom names of PVCs and the ConfigMap",
+      .consequence = Consequence::DataLoss,
+      .code = "operator-drops-names",
+      .options = "--operator-version=1.55:2.3",
+      .failing = "processes: {general: {volumeClaimTemplate: {metadata: {name: disk}}}}",
+      .passing = "processes: {general: {volumeClaimTemplate: {metadata: {name: data}}}}"},
+     warn_of_dropped_names},
+    {{.name = "old-operator-field",
+      .summary = "the effect of a field in an old operator is not modelled",
+      .consequence = Consequence::Unknown,
+      .code = "operator-version",
+      .options = "--operator-version=1.48",
+      .failing = "databaseConfiguration: {storage_migration_type: gradual}",
+      .passing = "databaseConfiguration: {logs: 4}"},
+     warn_of_release_fields},
+});
 
 }  // namespace
 
@@ -333,15 +445,14 @@ void warn_of_zone_order(WarningList& list) {
         "at random.");
 }
 
+void enlist_operator_rules(operators::Registry& registry) {
+  enlist(kOperatorRules, operators::Sample::FoundationDbCluster, registry);
+}
+
 void warn_of_operator_rules(WarningList& list) {
   if (list.simulation.ending == Ending::Skipped) return;
-  for (const ManualRule& rule : kManualRules) warn_of_rule(list, rule);
-  warn_of_mixed_upgrade(list);
-  warn_of_deletion_groups(list);
-  warn_of_operator_process(list);
-  warn_of_trusted_cas(list);
-  warn_of_zone_overlap(list);
-  warn_of_release_fields(list);
+  apply_rules(kOperatorRules, list);
+  if (list.snapshot.operator_process) warn_of_unread_flags(list);
   const auto is_unsettled = [](const ProcessGroup& group) {
     return group.is_marked() || group.carried.any() || group.processes.empty();
   };

@@ -28,6 +28,10 @@ namespace ballast::fdb {
 
 namespace {
 
+using operators::Consequence;
+using operators::Needs;
+using operators::RuleFindings;
+
 /// The locality that the spec's replication policy needs and that the class lacks, or empty.
 std::string missing_locality(const ClusterSpec& spec, ProcessClass c) {
   if (spec.redundancy().is_three_data_hall &&
@@ -40,17 +44,38 @@ std::string missing_locality(const ClusterSpec& spec, ProcessClass c) {
                      joined(ids, ", "));
 }
 
-void warn_of_locality(WarningList& list, ProcessClass c) {
+void warn_of_locality(WarningList& list, ProcessClass c, RuleFindings& found) {
+  if (c != ProcessClass::Storage && c != ProcessClass::Log) return;
   const std::string missing = missing_locality(list.desired, c);
   const bool is_new = list.snapshot.groups.empty();
   if (missing.empty() || (!is_new && missing == missing_locality(list.snapshot.spec, c))) return;
-  list.warn("locality-missing",
-            fmt::format("The {} processes have {}. FoundationDB cannot place replicas on them.",
+  found.add(fmt::format("The {} processes have {}. FoundationDB cannot place replicas on them.",
                         name(c), missing));
 }
 
-/// Returns whether it warned.
-bool warn_of_rejections(WarningList& list) {
+/// The real scheduler may choose other nodes than the model did.
+void warn_of_node_labels(WarningList& list, RuleFindings& found) {
+  const World& world = list.simulation.world;
+  PerClass<bool> is_seen{};
+  for (const Member& group : world.groups) {
+    const ProcessClass c = group.process_class;
+    if (!group.pod || !group.was_touched || std::exchange(is_seen[index(c)], true)) continue;
+    const PodEnvironment environment(list.snapshot, list.desired, group);
+    for (const std::string& variable : configured_variables(list.desired, c)) {
+      const StartValue value = environment.substitute(variable);
+      if (!value.is_known() || !value.is_node_label()) continue;
+      if (const std::string node = node_without(world, group, variable); !node.empty()) {
+        return found.add_possible(
+            false, fmt::format("A new {} pod may be scheduled on {}, which lacks the label "
+                               "behind {}. It would start no process. Label the node, or keep "
+                               "the pods off it.",
+                               name(c), node, variable));
+      }
+    }
+  }
+}
+
+void warn_of_rejections(WarningList& list, RuleFindings& found) {
   std::map<std::string, std::vector<std::string>> by_reason;
   const World& world = list.simulation.world;
   for (const Member& group : world.groups) {
@@ -68,38 +93,14 @@ bool warn_of_rejections(WarningList& list) {
     if (!reason.empty()) by_reason[reason].push_back(group.id);
   }
   for (const auto& [reason, ids] : by_reason) {
-    list.warn(
-        "variable-missing",
+    found.add(
         fmt::format("No process starts in a new or restarted pod of {}: {}.", listed(ids), reason));
   }
-  return !by_reason.empty();
+  if (by_reason.empty()) warn_of_node_labels(list, found);
 }
 
-/// The real scheduler may choose other nodes than the model did.
-void warn_of_node_labels(WarningList& list) {
-  const World& world = list.simulation.world;
-  PerClass<bool> is_seen{};
-  for (const Member& group : world.groups) {
-    const ProcessClass c = group.process_class;
-    if (!group.pod || !group.was_touched || std::exchange(is_seen[index(c)], true)) continue;
-    const PodEnvironment environment(list.snapshot, list.desired, group);
-    for (const std::string& variable : configured_variables(list.desired, c)) {
-      const StartValue value = environment.substitute(variable);
-      if (!value.is_known() || !value.is_node_label()) continue;
-      if (const std::string node = node_without(world, group, variable); !node.empty()) {
-        return list.add("variable-missing", plan::Severity::Warning,
-                        fmt::format("A new {} pod may be scheduled on {}, which lacks the label "
-                                    "behind {}. It would start no process. Label the node, or keep "
-                                    "the pods off it.",
-                                    name(c), node, variable));
-      }
-    }
-  }
-}
-
-/// The sidecar leaves a variable that it was not told of in the command line. Returns whether it
-/// warned.
-bool warn_of_substitution(WarningList& list, ProcessClass c) {
+/// The sidecar leaves a variable that it was not told of in the command line.
+void warn_of_substitution(WarningList& list, ProcessClass c, RuleFindings& found) {
   const auto unlisted = [c](const ClusterSpec& spec) {
     return filtered(configured_variables(spec, c), [&](const std::string& variable) {
       return spec.image_type == ImageType::Split && !is_sidecar_default(variable) &&
@@ -108,20 +109,18 @@ bool warn_of_substitution(WarningList& list, ProcessClass c) {
   };
   for (const std::string& variable : unlisted(list.desired)) {
     if (!list.snapshot.groups.empty() && contains(unlisted(list.snapshot.spec), variable)) continue;
-    list.warn("variable-unlisted",
-              fmt::format("sidecarVariables does not list {0}, so every process gets the text "
-                          "\"${0}\" as its value. {1}",
-                          variable,
-                          variable.starts_with("NODE_LABEL_")
-                              ? "Only the unified image reads the labels of its node."
-                              : "List it, and set it for the init container and the sidecar."));
-    return true;
+    found.add(
+        fmt::format("sidecarVariables does not list {0}, so every process gets the text "
+                    "\"${0}\" as its value. {1}",
+                    variable,
+                    variable.starts_with("NODE_LABEL_")
+                        ? "Only the unified image reads the labels of its node."
+                        : "List it, and set it for the init container and the sidecar."));
   }
-  return false;
 }
 
 /// The operator drops processes with another dcid from the status before it compares command lines.
-void warn_of_data_center(WarningList& list) {
+void warn_of_data_center(WarningList& list, RuleFindings& found) {
   const std::string& wanted = list.desired.data_center;
   if (wanted.empty() || wanted == list.snapshot.spec.data_center) return;
   const auto is_elsewhere = [&](const Process& process) { return process.data_center != wanted; };
@@ -129,40 +128,12 @@ void warn_of_data_center(WarningList& list) {
     return std::ranges::any_of(group.processes, is_elsewhere);
   });
   if (lost == 0) return;
-  list.warn(
-      "data-center-change",
+  found.add(
       fmt::format("The operator ignores processes whose dcid is not {0}, so it does not "
                   "restart the {1} running process groups as the steps show. Once one of them "
                   "restarts, the others count as missing. First add locality_dcid={0} to "
                   "customParameters with dataCenter unset, then set dataCenter.",
                   wanted, lost));
-}
-
-void warn_of_limits(WarningList& list, ProcessClass c) {
-  const auto& fields = list.desired.of(c).pod.fields;
-  if (fields == list.snapshot.spec.of(c).pod.fields && !list.snapshot.groups.empty()) return;
-  constexpr std::string_view kLimits = ".resources.limits.";
-  for (const auto& [path, value] : fields) {
-    const std::size_t at = path.find(kLimits);
-    if (at == std::string::npos) continue;
-    const std::string asked =
-        lookup(fields, std::string(path).replace(at, kLimits.size(), ".resources.requests."));
-    const auto limit = kube::parse_quantity(value);
-    const auto request = kube::parse_quantity(asked);
-    const bool is_memory = path.ends_with(".memory");
-    const bool is_tiny =
-        limit && limit->milli > 0 &&
-        (is_memory ? limit->value() < (16 << 20) : path.ends_with(".cpu") && limit->milli < 20);
-    if (is_tiny && (list.snapshot.groups.empty() ||
-                    value != lookup(list.snapshot.spec.of(c).pod.fields, path))) {
-      list.add("tiny-limit", is_memory ? plan::Severity::Danger : plan::Severity::Warning,
-               fmt::format("{} of the {} pods is only {}. Check its unit.", path, name(c), value));
-    }
-    if (!limit || !request || *limit >= *request) continue;
-    list.warn("limit-below-request",
-              fmt::format("Kubernetes rejects the {} pods, because {} is {} and the request is {}.",
-                          name(c), path, value, asked));
-  }
 }
 
 /// The sizes of one pod of a class, in bytes.
@@ -174,15 +145,10 @@ struct Memory {
 
   Memory(const ClusterSpec& spec, ProcessClass c) : servers(spec.density(c)) {
     const operators::Configuration settings = server_settings(spec, c);
-    const auto of_all = [&](std::string_view name) {
-      // Larger values would overflow, and no container has that much memory.
-      constexpr std::int64_t kLargest = std::int64_t{1} << 56;
-      return servers * std::clamp(operators::size_of(settings, name).value_or(0), {}, kLargest);
-    };
     const auto quantity = kube::parse_quantity(
         lookup(spec.of(c).pod.fields, "containers[foundationdb].resources.limits.memory"));
     limit = quantity ? quantity->value() : 0;
-    if (settings.settings.find("memory") != nullptr) allowed = of_all("memory");
+    if (settings.settings.find("memory") != nullptr) allowed = size_in_pod(spec, c, "memory");
     const std::string engine = c == ProcessClass::Storage ? spec.database.storage_engine : "";
     const std::string_view cache = engine.find("rocksdb") != std::string::npos
                                        ? "knob_rocksdb_block_cache_size"
@@ -195,7 +161,7 @@ struct Memory {
       return key == cache;
     };
     if (is_stateful(c) && std::ranges::any_of(settings.settings.entries(), is_cache))
-      caches = of_all(cache);
+      caches = size_in_pod(spec, c, cache);
   }
 
   [[nodiscard]] std::int64_t per_server() const {
@@ -206,55 +172,108 @@ struct Memory {
   }
 };
 
-void warn_of_memory(WarningList& list, ProcessClass c) {
-  const Memory before(list.snapshot.spec, c);
+/// Whether these bytes take more of the container's limit than before.
+bool has_grown(const WarningList& list, ProcessClass c, std::int64_t Memory::*bytes) {
+  return list.snapshot.groups.empty() ||
+         Memory(list.desired, c).share(bytes) > Memory(list.snapshot.spec, c).share(bytes);
+}
+
+std::string excess_text(const Memory& memory, std::int64_t bytes) {
+  return fmt::format("{} for {}, but the container's limit is {}", size_text(bytes),
+                     counted(std::int64_t{memory.servers}, "server"), size_text(memory.limit));
+}
+
+void warn_of_caches(WarningList& list, ProcessClass c, RuleFindings& found) {
   const Memory after(list.desired, c);
-  const bool is_new = list.snapshot.groups.empty();
-  const auto grows = [&](std::int64_t Memory::*bytes) {
-    return is_new || after.share(bytes) > before.share(bytes);
-  };
-  const auto sizes = [&](std::int64_t bytes) {
-    return fmt::format("{} for {}, but the container's limit is {}", size_text(bytes),
-                       counted(std::int64_t{after.servers}, "server"), size_text(after.limit));
-  };
-  if (after.share(&Memory::caches) >= 1 && grows(&Memory::caches)) {
-    list.add("low-memory", plan::Severity::Danger,
-             fmt::format("The caches of each {} pod hold {}. The kernel kills the container when "
-                         "they fill.",
-                         name(c), sizes(after.caches)));
-  } else if (after.share(&Memory::allowed) > 1 && grows(&Memory::allowed)) {
-    list.add("low-memory", plan::Severity::Warning,
-             fmt::format("The parameter memory allows each {} pod {}. The kernel kills the "
-                         "container before fdbserver reaches its own limit.",
-                         name(c), sizes(after.allowed)));
+  if (after.share(&Memory::caches) >= 1 && has_grown(list, c, &Memory::caches)) {
+    found.add(fmt::format(
+        "The caches of each {} pod hold {}. The kernel kills the container when they fill.",
+        name(c), excess_text(after, after.caches)));
+  } else if (after.share(&Memory::allowed) > 1 && has_grown(list, c, &Memory::allowed)) {
+    found.add_possible(false,
+                       fmt::format("The parameter memory allows each {} pod {}. The kernel kills "
+                                   "the container before fdbserver reaches its own limit.",
+                                   name(c), excess_text(after, after.allowed)));
   }
-  const std::int64_t bytes = after.per_server();
-  if ((c != ProcessClass::Storage && c != ProcessClass::Log) || bytes == 0 ||
-      bytes >= 4'000'000'000 || (!is_new && bytes == before.per_server()))
-    return;
-  list.add(
-      "low-memory", plan::Severity::Warning,
+}
+
+void warn_of_memory(WarningList& list, ProcessClass c, RuleFindings& found) {
+  if (c != ProcessClass::Storage && c != ProcessClass::Log) return;
+  const std::int64_t bytes = Memory(list.desired, c).per_server();
+  const std::int64_t before =
+      list.snapshot.groups.empty() ? 0 : Memory(list.snapshot.spec, c).per_server();
+  if (bytes == 0 || bytes >= 4'000'000'000 || (before > 0 && bytes >= before)) return;
+  found.add(
       fmt::format("Each {} process is limited to {} MiB of memory, but FoundationDB needs 4 GB.",
                   name(c), bytes >> 20));
 }
 
+constexpr auto kServerRules = std::to_array<ClusterRule>({
+    {{.name = "missing-locality",
+      .summary = "processes lack the data hall or data center that replication needs",
+      .consequence = Consequence::Outage,
+      .code = "locality-missing",
+      .failing = "databaseConfiguration: {redundancy_mode: three_data_hall}",
+      .passing = "dataHall: a, databaseConfiguration: {redundancy_mode: three_data_hall}"},
+     each_class<warn_of_locality>},
+    {{.name = "missing-variable",
+      .summary = "a parameter needs a variable that a new pod lacks",
+      .consequence = Consequence::DoesNotStart,
+      .code = "variable-missing",
+      .failing = "processes: {general: {customParameters: [locality_rack=$RACK]}}",
+      .passing = "processes: {general: {customParameters: [locality_rack=$FDB_MACHINE_ID]}}"},
+     warn_of_rejections},
+    {{.name = "unlisted-variable",
+      .summary = "sidecarVariables lacks a variable, so its name becomes the value",
+      .consequence = Consequence::Misread,
+      .code = "variable-unlisted",
+      .before = "imageType: split",
+      .failing = "processes: {general: {customParameters: [locality_rack=$RACK]}}",
+      .passing = "sidecarVariables: [RACK], processes: {general: {customParameters: "
+                 "[locality_rack=$RACK]}}"},
+     each_class<warn_of_substitution>},
+    {{.name = "oversized-caches",
+      .summary = "the caches of a pod reach its memory limit. It is a warning if only the "
+                 "parameter memory exceeds it",
+      .consequence = Consequence::Outage,
+      .code = "low-memory",
+      .before = "processes: {general: {customParameters: [cache_memory=6GiB]}}",
+      .failing = "storageServersPerPod: 3",
+      .passing = "storageServersPerPod: 2"},
+     each_class<warn_of_caches>},
+    {{.name = "small-server",
+      .summary = "a storage or log process is left with less than 4 GB of memory",
+      .consequence = Consequence::Degrades,
+      .code = "low-memory",
+      .before = "storageServersPerPod: 7",
+      .failing = "storageServersPerPod: 8",
+      .passing = "storageServersPerPod: 6"},
+     each_class<warn_of_memory>},
+    {{.name = "new-data-center",
+      .summary = "the operator ignores the running processes, which have another dcid",
+      .consequence = Consequence::Outage,
+      .code = "data-center-change",
+      .failing = "dataCenter: east",
+      .passing = "processes: {general: {customParameters: [locality_dcid=east]}}"},
+     warn_of_data_center},
+});
+
 }  // namespace
+
+std::int64_t size_in_pod(const ClusterSpec& spec, ProcessClass c, std::string_view parameter) {
+  // Larger values would overflow, and no container has that much memory.
+  constexpr std::int64_t kLargest = std::int64_t{1} << 56;
+  const int servers = std::max(1, spec.density(c));
+  return servers * std::clamp(operators::size_of(server_settings(spec, c), parameter).value_or(0),
+                              {}, kLargest / servers);
+}
 
 void warn_of_servers(WarningList& list) {
   if (list.simulation.ending == Ending::Skipped) return;
-  for (const ProcessClass c : {ProcessClass::Storage, ProcessClass::Log}) {
-    if (list.simulation.world.wanted[index(c)] <= 0) continue;
-    warn_of_locality(list, c);
-    warn_of_limits(list, c);
-  }
-  if (!warn_of_rejections(list)) warn_of_node_labels(list);
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    if (list.simulation.world.wanted[i] > 0 && warn_of_substitution(list, class_at(i))) break;
-  }
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    if (list.simulation.world.wanted[i] > 0) warn_of_memory(list, class_at(i));
-  }
-  warn_of_data_center(list);
+  std::vector<plan::Warning> of_pods;
+  operators::check_pods(pod_edits(list), plan::System::Fdb, of_pods);
+  list.add_all(of_pods);
+  apply_rules(kServerRules, list);
 }
 
 namespace {
@@ -315,20 +334,23 @@ class ClientCensus {
   std::int64_t at_most_ = 0;
 };
 
-void warn_of_client_libraries(WarningList& list, const std::vector<int>& restarts) {
+void warn_of_client_sample(WarningList& list, RuleFindings& found) {
+  const Version& target = list.desired.version;
+  const ClientCensus census(list.start(), target);
+  if (census.at_most() == 0 || census.at_least() != 0) return;
+  found.add(
+      fmt::format("Up to {} may have no library for {}.{}: the clients use several patch releases "
+                  "of it, and the status lists only a sample of each.",
+                  counted(census.at_most(), "connected client"), target.major, target.minor),
+      list.steps_of(Action::KillProcesses));
+}
+
+void warn_of_client_libraries(WarningList& list, RuleFindings& found) {
   const World& start = list.start();
   const Version& target = list.desired.version;
   const std::string protocol = fmt::format("{}.{}", target.major, target.minor);
   const ClientCensus census(start, target);
-  if (census.at_most() == 0) return;
-  if (census.at_least() == 0) {
-    return list.warn(
-        "clients-sampled",
-        fmt::format("Up to {} may have no library for {}: the clients use several patch releases "
-                    "of it, and the status lists only a sample of each.",
-                    counted(census.at_most(), "connected client"), protocol),
-        restarts);
-  }
+  if (census.at_least() == 0) return;
   const bool is_check_skipped =
       list.desired.ignore_upgradability ||
       std::ranges::any_of(census.named(), [&](const Client& one) {
@@ -336,8 +358,7 @@ void warn_of_client_libraries(WarningList& list, const std::vector<int>& restart
       });
   const auto names =
       mapped(census.named(), [&](const Client& one) { return client_text(start, one); });
-  list.warn(
-      "clients-cut-off",
+  found.add(
       fmt::format(
           "{}{} {} no library for {} and will lose access{}{}. {} Add the library to them first.",
           census.at_least() < census.at_most() ? "At least " : "",
@@ -349,38 +370,81 @@ void warn_of_client_libraries(WarningList& list, const std::vector<int>& restart
           listed(names),
           is_check_skipped ? "The spec tells the operator not to wait for them."
                            : "The operator's own check misses them."),
-      restarts);
+      list.steps_of(Action::KillProcesses));
 }
 
 /// An agent is linked with one version, and the operator does not wait for it: it connects as an
 /// internal client, which the status omits from its list of clients.
-void warn_of_backup_agents(WarningList& list, const std::vector<int>& restarts) {
+void warn_of_backup_agents(WarningList& list, RuleFindings& found) {
   const auto agents = filtered(list.snapshot.database.backups.agents, [&](const BackupAgent& one) {
     return !is_protocol_compatible(one.version, list.desired.version);
   });
   if (agents.empty()) return;
-  list.warn("backup-agents",
-            fmt::format("{} cannot connect after the restart, so backups stop. Right after it, set "
+  found.add(fmt::format("{} cannot connect after the restart, so backups stop. Right after it, set "
                         "spec.version of the FoundationDBBackup to {}.",
                         counted(agents.size(), "backup agent"), to_string(list.desired.version)),
-            restarts);
+            list.steps_of(Action::KillProcesses));
 }
 
 /// Before 7.3, a storage server keeps each tenant on disk under its name. From 7.3 on, it reads
 /// that key as an ID of 8 bytes when it starts, and asserts the length.
-void warn_of_tenants(WarningList& list, const std::vector<int>& restarts) {
+void warn_of_tenants(WarningList& list, RuleFindings& found) {
   constexpr Version kTenantsById{7, 3, 0};
   const std::string& mode = list.snapshot.database.tenant_mode;
   if (mode.empty() || mode == "disabled" || list.snapshot.status.running_version >= kTenantsById ||
       list.desired.version < kTenantsById)
     return;
-  list.warn("tenants-unreadable",
-            fmt::format("tenant_mode is {}. If any tenant exists, the storage servers of {} crash "
+  found.add(fmt::format("tenant_mode is {}. If any tenant exists, the storage servers of {} crash "
                         "when they start. Copy the data out of the tenants, delete them, and run "
                         "configure tenant_mode=disabled before the upgrade.",
                         mode, to_string(list.desired.version)),
-            restarts);
+            list.steps_of(Action::KillProcesses));
 }
+
+/// These run if the processes restart with another protocol version.
+constexpr auto kProtocolRules = std::to_array<ClusterRule>({
+    {{.name = "sampled-clients",
+      .summary = "the status lists too few clients to show that all have the new library",
+      .consequence = Consequence::Unknown,
+      .code = "clients-sampled",
+      .needs = Needs::DatabaseStatus,
+      .evidence = "clients: {count: 9, supported_versions: [{client_version: 7.3.1, count: 5}, "
+                  "{client_version: 7.3.2, count: 5}]}",
+      .before = "version: 7.1.57",
+      .failing = "version: 7.3.63",
+      .passing = "version: 7.1.61"},
+     warn_of_client_sample},
+    {{.name = "old-clients",
+      .summary = "connected clients have no library for the new version",
+      .consequence = Consequence::Outage,
+      .code = "clients-cut-off",
+      .needs = Needs::DatabaseStatus,
+      .evidence = "clients: {count: 9, supported_versions: [{client_version: 7.1.57, count: 9}]}",
+      .before = "version: 7.1.57",
+      .failing = "version: 7.3.63",
+      .passing = "version: 7.1.61"},
+     warn_of_client_libraries},
+    {{.name = "old-backup-agents",
+      .summary = "backup agents cannot connect to the new version",
+      .consequence = Consequence::Degrades,
+      .code = "backup-agents",
+      .needs = Needs::DatabaseStatus,
+      .evidence = "layers: {backup: {instances: {a: {version: 7.1.57}}}}",
+      .before = "version: 7.1.57",
+      .failing = "version: 7.3.63",
+      .passing = "version: 7.1.61"},
+     warn_of_backup_agents},
+    {{.name = "old-tenants",
+      .summary = "storage servers of 7.3 cannot read the tenants of an earlier version",
+      .consequence = Consequence::DoesNotStart,
+      .code = "tenants-unreadable",
+      .needs = Needs::DatabaseStatus,
+      .evidence = "configuration: {tenant_mode: optional_experimental}",
+      .before = "version: 7.1.57",
+      .failing = "version: 7.3.63",
+      .passing = "version: 7.1.61"},
+     warn_of_tenants},
+});
 
 }  // namespace
 
@@ -397,9 +461,7 @@ void warn_of_upgrade(WarningList& list) {
                                  to_string(list.desired.version)),
                      restarts);
   }
-  warn_of_client_libraries(list, restarts);
-  warn_of_backup_agents(list, restarts);
-  warn_of_tenants(list, restarts);
+  apply_rules(kProtocolRules, list);
 }
 
 // Settings that cost much, or that keep the operator from finishing.
@@ -424,64 +486,161 @@ void tell_buggified(WarningList& list) {
   tell(list.desired.buggify.crash_loop, "crashLoop", "the pods crash repeatedly");
 }
 
-void warn_of_engine_change(WarningList& list, const DatabaseConfiguration& live,
-                           DatabaseConfiguration wanted) {
+struct EngineEdit {
+  WarningList& list;
+  const DatabaseConfiguration& live;
+  const DatabaseConfiguration& wanted;
+  std::string type = migration_type(live, wanted);
+  bool changes = !is_same_engine(live.storage_engine, wanted.storage_engine);
+  bool converts = !is_same_engine(final_engine(live), final_engine(wanted));
+};
+
+/// Makes a rule for a database that exists.
+template <void (*Check)(const EngineEdit&, RuleFindings&)>
+void of_engine(WarningList& list, RuleFindings& found) {
+  const auto& live = list.snapshot.database.configuration;
+  if (!live) return;
+  DatabaseConfiguration wanted = normalised_configuration(list.desired);
   // The settings that the spec leaves out stay as they are.
-  wanted.knobs.insert(live.knobs.begin(), live.knobs.end());
-  const std::string type = migration_type(live, wanted);
-  const bool changes = !is_same_engine(live.storage_engine, wanted.storage_engine);
-  if (changes) {
-    list.warn("engine-change",
-              type == "gradual"
-                  ? "The storage engine changes. The perpetual storage wiggle converts the servers "
-                    "one at a time, long after the plan has ended."
-                  : "The storage engine changes, so all data is rewritten.");
-  }
-  if (changes && type == "gradual" && !has_wiggle(wanted)) {
-    list.warn("engine-stays",
-              "No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
-  }
-  if (changes && type == "aggressive") {
-    list.warn_for(list.steps_of(Action::ConfigureDatabase), "engine-aggressive",
-                  "With storage_migration_type aggressive, each storage process runs an old and a "
-                  "new store at the same time, and can run out of memory. Prefer gradual, with "
-                  "perpetual_storage_wiggle=1.");
-  }
-  const std::string engine = final_engine(wanted);
-  const bool converts = !is_same_engine(final_engine(live), engine);
-  if (converts && (!changes || engine != wanted.storage_engine)) {
-    list.warn(
-        "wiggle-engine",
-        fmt::format("The perpetual storage wiggle rewrites the data with the engine {}, one "
-                    "server at a time, long after the plan has ended.{}",
-                    engine, engine.starts_with("memory") ? " It must then fit in memory." : ""));
-  }
-  const World& end = list.simulation.world;
-  if (list.simulation.steps.empty() || list.simulation.ending == Ending::Blocked ||
-      type == "aggressive")
-    return;
-  const bool is_needed =
-      converts || !has_wiggle(live) || unconverted_servers(wanted, workers_of(end)) > 0;
-  const std::string obstacle = is_needed ? wiggle_obstacle(end) : "";
-  if (!obstacle.empty() && (converts || wiggle_obstacle(list.start()).empty()))
-    list.warn("wiggle-paused", "The storage wiggle converts no server: " + obstacle + ".");
+  wanted.knobs.insert(live->knobs.begin(), live->knobs.end());
+  Check({list, *live, wanted}, found);
 }
+
+void warn_of_engine_change(const EngineEdit& edit, RuleFindings& found) {
+  if (!edit.changes) return;
+  found.add(edit.type == "gradual"
+                ? "The storage engine changes. The perpetual storage wiggle converts the servers "
+                  "one at a time, long after the plan has ended."
+                : "The storage engine changes, so all data is rewritten.");
+}
+
+void warn_of_missing_wiggle(const EngineEdit& edit, RuleFindings& found) {
+  if (edit.changes && edit.type == "gradual" && !has_wiggle(edit.wanted))
+    found.add("No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
+}
+
+void warn_of_aggressive_migration(const EngineEdit& edit, RuleFindings& found) {
+  const auto steps = edit.list.steps_of(Action::ConfigureDatabase);
+  if (!edit.changes || edit.type != "aggressive" || steps.empty()) return;
+  found.add(
+      "With storage_migration_type aggressive, each storage process runs an old and a "
+      "new store at the same time, and can run out of memory. Prefer gradual, with "
+      "perpetual_storage_wiggle=1.",
+      steps);
+}
+
+void warn_of_wiggle_engine(const EngineEdit& edit, RuleFindings& found) {
+  const std::string engine = final_engine(edit.wanted);
+  if (!edit.converts || (edit.changes && engine == edit.wanted.storage_engine)) return;
+  found.add(
+      fmt::format("The perpetual storage wiggle rewrites the data with the engine {}, one "
+                  "server at a time, long after the plan has ended.{}",
+                  engine, engine.starts_with("memory") ? " It must then fit in memory." : ""));
+}
+
+void warn_of_paused_wiggle(const EngineEdit& edit, RuleFindings& found) {
+  const Simulation& simulation = edit.list.simulation;
+  if (simulation.steps.empty() || simulation.ending == Ending::Blocked || edit.type == "aggressive")
+    return;
+  const bool is_needed = edit.converts || !has_wiggle(edit.live) ||
+                         unconverted_servers(edit.wanted, workers_of(simulation.world)) > 0;
+  const std::string obstacle = is_needed ? wiggle_obstacle(simulation.world) : "";
+  if (!obstacle.empty() && (edit.converts || wiggle_obstacle(edit.list.start()).empty()))
+    found.add("The storage wiggle converts no server: " + obstacle + ".");
+}
+
+void warn_of_engine_name(WarningList& list, RuleFindings& found) {
+  const std::string engine = normalised_configuration(list.desired).storage_engine;
+  const std::string reported = reported_engine(engine, list.desired.version);
+  if (!engine.starts_with("memory") || reported == engine) return;
+  found.add(fmt::format(
+      "FoundationDB {} reports the storage engine as {}, but the operator expects {}. "
+      "The database works, but the operator may never report the cluster as reconciled.",
+      to_string(list.desired.version), reported, engine));
+}
+
+void warn_of_forced_downgrade(WarningList& list, RuleFindings& found) {
+  const Version& running = list.snapshot.status.running_version;
+  if (list.desired.ignore_upgradability && list.desired.version < running && running.is_known() &&
+      !is_protocol_compatible(list.desired.version, running)) {
+    found.add(
+        fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
+                    "version may be unable to read the files of the newer one.",
+                    to_string(running), to_string(list.desired.version)));
+  }
+}
+
+constexpr auto kConfigurationRules = std::to_array<ClusterRule>({
+    {{.name = "renamed-engine",
+      .summary = "the database reports its engine by another name than the operator expects",
+      .consequence = Consequence::Degrades,
+      .code = "engine-name",
+      .failing = "databaseConfiguration: {storage_engine: memory}",
+      .passing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1}"},
+     warn_of_engine_name},
+    {{.name = "new-engine",
+      .summary = "the storage engine changes, so all data is rewritten",
+      .consequence = Consequence::Degrades,
+      .code = "engine-change",
+      .failing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1}",
+      .passing = "databaseConfiguration: {storage_engine: ssd}"},
+     of_engine<warn_of_engine_change>},
+    {{.name = "missing-wiggle",
+      .summary = "a gradual migration moves no data without the wiggle",
+      .consequence = Consequence::Degrades,
+      .code = "engine-stays",
+      .before = "databaseConfiguration: {storage_migration_type: gradual}",
+      .failing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1}",
+      .passing =
+          "databaseConfiguration: {storage_engine: ssd-rocksdb-v1, perpetual_storage_wiggle: 1}"},
+     of_engine<warn_of_missing_wiggle>},
+    {{.name = "aggressive-migration",
+      .summary = "each storage process runs two stores during the migration",
+      .consequence = Consequence::Degrades,
+      .code = "engine-aggressive",
+      .failing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1, storage_migration_type: "
+                 "aggressive}",
+      .passing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1, storage_migration_type: "
+                 "gradual}"},
+     of_engine<warn_of_aggressive_migration>},
+    {{.name = "wiggle-engine",
+      .summary = "the wiggle rewrites the data with another engine",
+      .consequence = Consequence::Degrades,
+      .code = "wiggle-engine",
+      .before =
+          "databaseConfiguration: {storage_migration_type: gradual, perpetual_storage_wiggle: 1}",
+      .failing = "databaseConfiguration: {perpetual_storage_wiggle_engine: ssd-rocksdb-v1}",
+      .passing = "databaseConfiguration: {perpetual_storage_wiggle_engine: ssd-2}"},
+     of_engine<warn_of_wiggle_engine>},
+    {{.name = "paused-wiggle",
+      .summary = "the wiggle lacks the servers or the space to run",
+      .consequence = Consequence::Degrades,
+      .code = "wiggle-paused",
+      .before = "processCounts: {storage: 2}",
+      .failing = "databaseConfiguration: {perpetual_storage_wiggle: 1}",
+      .passing =
+          "processCounts: {storage: 3}, databaseConfiguration: {perpetual_storage_wiggle: 1}"},
+     of_engine<warn_of_paused_wiggle>},
+    {{.name = "forced-downgrade",
+      .summary = "an older version may be unable to read the data",
+      .consequence = Consequence::DataLoss,
+      .code = "downgrade",
+      .before = "ignoreUpgradabilityChecks: true",
+      .failing = "version: 7.1.57",
+      .passing = "version: 7.3.57"},
+     warn_of_forced_downgrade},
+});
 
 }  // namespace
 
+void enlist_process_rules(operators::Registry& registry) {
+  enlist(kServerRules, operators::Sample::FoundationDbCluster, registry);
+  enlist(kProtocolRules, operators::Sample::FoundationDbCluster, registry);
+  enlist(kConfigurationRules, operators::Sample::FoundationDbCluster, registry);
+}
+
 void warn_of_configuration(WarningList& list) {
-  const auto& live = list.snapshot.database.configuration;
-  const DatabaseConfiguration wanted = normalised_configuration(list.desired);
-  if (const std::string reported = reported_engine(wanted.storage_engine, list.desired.version);
-      wanted.storage_engine.starts_with("memory") && reported != wanted.storage_engine) {
-    list.warn(
-        "engine-name",
-        fmt::format(
-            "FoundationDB {} reports the storage engine as {}, but the operator expects {}. "
-            "The database works, but the operator may never report the cluster as reconciled.",
-            to_string(list.desired.version), reported, wanted.storage_engine));
-  }
-  if (live) warn_of_engine_change(list, *live, wanted);
+  apply_rules(kConfigurationRules, list);
   for (const TraceStep& step : list.simulation.steps) {
     if (step.unserved.empty() || step.action != Action::ConfigureDatabase) continue;
     list.warn(
@@ -509,14 +668,6 @@ void warn_of_configuration(WarningList& list) {
         list.steps_of(Action::KillProcesses), "buggify", plan::Severity::Warning,
         fmt::format("buggify.ignoreDuringRestart skips {}, so the old command line stays in use",
                     fmt::join(ignored, ", ")));
-  }
-  const Version& running = list.snapshot.status.running_version;
-  if (list.desired.ignore_upgradability && list.desired.version < running && running.is_known() &&
-      !is_protocol_compatible(list.desired.version, running)) {
-    list.warn("downgrade",
-              fmt::format("ignoreUpgradabilityChecks allows the downgrade from {} to {}. The older "
-                          "version may be unable to read the files of the newer one.",
-                          to_string(running), to_string(list.desired.version)));
   }
   tell_buggified(list);
   for (const TraceStep& step : list.simulation.steps) {

@@ -29,6 +29,31 @@ void WarningList::warn_for(std::vector<int> steps, const std::string& code, std:
   add_for(std::move(steps), code, report::severity_in_table(code), std::move(text));
 }
 
+void apply_rules(std::span<const ClusterRule> rules, WarningList& list) {
+  operators::RuleContext context{plan::System::Fdb};
+  if (list.snapshot.database.is_given) context.given.insert(operators::Needs::DatabaseStatus);
+  if (list.snapshot.operator_process) context.given.insert(operators::Needs::Operator);
+  std::vector<plan::Warning> warnings;
+  run_rules(rules, list, context, warnings);
+  list.add_all(warnings);
+}
+
+std::vector<ProcessClass> desired_classes(const WarningList& list) {
+  std::vector<ProcessClass> classes;
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (list.simulation.world.wanted[i] > 0) classes.push_back(class_at(i));
+  }
+  return classes;
+}
+
+operators::Registry own_rules() {
+  operators::Registry rules;
+  enlist_process_rules(rules);
+  enlist_operator_rules(rules);
+  enlist_field_rules(rules);
+  return rules;
+}
+
 std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
                                          const PlanOptions& options, const Simulation& simulation) {
   WarningList list(snapshot, desired, options, simulation);

@@ -121,6 +121,22 @@ bool overlaps(std::string_view a, std::string_view b) {
   return a.starts_with(b) && (a.size() == b.size() || a[b.size()] == '.' || a[b.size()] == '[');
 }
 
+std::string without_items(std::string_view path) {
+  std::string keys;
+  for (std::size_t open = 0; (open = path.find('[')) != std::string_view::npos;) {
+    keys += path.substr(0, open);
+    path.remove_prefix(std::min(path.find(']', open), path.size() - 1) + 1);
+  }
+  return keys.append(path);
+}
+
+std::string_view below_keys(std::string_view keys, std::string_view field) {
+  const auto outer = split(keys, ' ');
+  while (contains(field, '.') && contains(outer, field.substr(0, field.find('.'))))
+    field.remove_prefix(field.find('.') + 1);
+  return field;
+}
+
 std::string_view image_repository(std::string_view image) {
   image = image.substr(0, image.find('@'));
   const std::size_t colon = image.rfind(':');
@@ -135,66 +151,85 @@ using plan::Coverage;
 
 constexpr std::string_view kRejectedKind = "rejected_field";
 
-bool always(const plan::Change& /*change*/, std::string_view /*rest*/) { return true; }
-
-/// By Kubernetes' convention, a key with a prefix is read by a controller, such as a service mesh
-/// or that of a cloud's load balancers. The controllers of these prefixes leave the pod alone.
-bool is_plain_metadata(const plan::Change& /*change*/, std::string_view key) {
-  constexpr auto kPassive = std::to_array<std::string_view>(
-      {"ad.datadoghq.com", "app.kubernetes.io", "argocd.argoproj.io", "checksum",
-       "cluster-autoscaler.kubernetes.io", "helm.sh", "karpenter.sh", "prometheus.io",
-       "tags.datadoghq.com"});
-  const std::size_t slash = key.find('/');
-  return slash == std::string_view::npos || key.ends_with("/restartedAt") ||
-         contains(kPassive, key.substr(0, slash));
+template <Judgement Kind>
+void judged_as(const SettingFinding& setting, RuleFindings& found) {
+  if (setting.judgement == Kind) found.add(fmt::format("{}: {}", setting.name, setting.text));
 }
 
-/// A readiness probe never stops a container, so its timing cannot either.
-bool is_timing(const plan::Change& /*change*/, std::string_view key) {
-  return key.ends_with("Seconds") || key.ends_with("Threshold");
-}
-
-bool can_pull(const plan::Change& change, std::string_view /*rest*/) {
-  return change.to.is_null() || change.to == Value("Always") || change.to == Value("IfNotPresent");
-}
-
-struct PodRule {
-  std::string_view keys;
-  /// `rest` is the part of the path below the key. Null: the change is never covered.
-  bool (*is_covered)(const plan::Change& change, std::string_view rest);
-  std::string_view doubt{};
-};
-
-/// The first key of a path that has a row decides.
-constexpr auto kPodRules = std::to_array<PodRule>({
-    // The scheduling check and the rules for resources cover these.
-    {"affinity limits nodeSelector priorityClassName requests resources storageClassName "
-     "terminationGracePeriodSeconds tolerations topologySpreadConstraints",
-     always},
-    {"annotations labels", is_plain_metadata, "another controller may act on it"},
-    {"readinessProbe", is_timing},
-    {"imagePullPolicy", can_pull, "a node may be unable to get the image"},
-    {"podSecurityContext securityContext", nullptr, "the processes may lose access to their files"},
-    {"env envFrom", nullptr, "the processes may read it"},
-    {"additionalVolumes volumes", nullptr},
+constexpr auto kSettingRules = std::to_array<Rule<const SettingFinding>>({
+    {{.name = "setting-rejected",
+      .summary =
+          "a server rejects a setting, alone or with its other settings, its CPUs or its memory",
+      .consequence = Consequence::DoesNotStart,
+      .code = "U-SETTING-REJECTED",
+      .failing = "processes: {general: {customParameters: [cache_memory=2.5GiB]}}",
+      .passing = "processes: {general: {customParameters: [cache_memory=2560MiB]}}"},
+     judged_as<Judgement::Rejected>},
+    {{.name = "setting-misread",
+      .summary = "a server misreads a value by orders of magnitude",
+      .consequence = Consequence::Misread,
+      .before = "version: 7.1.33",
+      .failing = "processes: {general: {customParameters: [knob_storage_hard_limit_bytes=3GiB]}}",
+      .passing =
+          "processes: {general: {customParameters: [knob_storage_hard_limit_bytes=3000000000]}}"},
+     judged_as<Judgement::Misread>},
+    {{.name = "setting-ignored",
+      .summary = "a server ignores a setting",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTING-IGNORED",
+      .failing = "processes: {general: {customParameters: [knob_max_outstandng=128]}}",
+      .passing = "processes: {general: {customParameters: [knob_max_outstanding=128]}}"},
+     judged_as<Judgement::Ignored>},
+    {{.name = "setting-unusual",
+      .summary = "a tuning value is zero, or far from its default",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTING-UNUSUAL",
+      .failing = "processes: {general: {customParameters: [knob_max_outstanding=0]}}",
+      .passing = "processes: {general: {customParameters: [knob_max_outstanding=128]}}"},
+     judged_as<Judgement::Unusual>},
 });
 
-struct SettingRule {
-  Coverage coverage;
-  std::string_view code{};  ///< of the warning, if there is one
+struct ServerUpgrade {
+  const std::string& from;
+  const std::string& to;
+  UpgradeAdvice advice;
 };
 
-/// In the order of Judgement.
-constexpr auto kSettingRules = std::to_array<SettingRule>({
-    {Coverage::Planned},
-    {Coverage::Tuning},
-    {Coverage::Reported, "W-SETTING-UNUSUAL"},
-    {Coverage::Reported, "W-SETTING-IGNORED"},
-    {Coverage::Reported, "U-SETTING-MISREAD"},
-    {Coverage::Reported, "U-SETTING-REJECTED"},
-    {Coverage::Unchecked},
-    {Coverage::Unchecked},
+void skipped_release(const ServerUpgrade& upgrade, RuleFindings& found) {
+  // FoundationDB tests the other paths too, but only in simulation.
+  if (upgrade.advice.path == UpgradePath::NeedsIntermediate)
+    found.add_possible(found.system != plan::System::Fdb, upgrade.advice.text);
+}
+
+void unknown_release(const ServerUpgrade& upgrade, RuleFindings& found) {
+  if (upgrade.advice.path != UpgradePath::Unknown) return;
+  found.add(fmt::format("{} can be upgraded to {} with its settings ({})", upgrade.from, upgrade.to,
+                        upgrade.advice.text));
+}
+
+constexpr auto kUpgradeRules = std::to_array<Rule<const ServerUpgrade>>({
+    {{.name = "skipped-release",
+      .summary =
+          "an upgrade skips a release of the documented path. It is a warning for FoundationDB",
+      .consequence = Consequence::Outage,
+      .code = "W-UPGRADE-PATH",
+      .before = "version: v5.4.3",
+      .failing = "version: v8.5.1",
+      .passing = "version: v7.5.1"},
+     skipped_release},
+    {{.name = "unknown-release",
+      .summary = "the tables of settings lack the new release",
+      .consequence = Consequence::Unknown,
+      .code = "A-RELEASE-NOTES",
+      .failing = "version: v99.1.0",
+      .passing = "version: v8.5.3"},
+     unknown_release},
 });
+
+Coverage coverage_without_finding(Judgement judgement) {
+  if (judgement == Judgement::Default) return Coverage::Planned;
+  return judgement == Judgement::Tuning ? Coverage::Tuning : Coverage::Unchecked;
+}
 
 }  // namespace
 
@@ -205,30 +240,14 @@ void claim(plan::Difference& difference, Coverage coverage, std::string_view rea
   difference.reason = reason;
 }
 
-void claim_pod_field(plan::Difference& difference, std::string_view field) {
-  while (!field.empty()) {
-    const std::string_view key = field.substr(0, field.find_first_of(".["));
-    // The name of a list item may contain dots.
-    const bool has_item = field.substr(key.size()).starts_with('[');
-    const std::size_t dot = field.find('.', has_item ? field.find(']') : key.size());
-    field = dot == std::string_view::npos ? "" : field.substr(dot + 1);
-    const PodRule* rule = find_where(
-        kPodRules, [&](const PodRule& row) { return contains(split(row.keys, ' '), key); });
-    if (rule == nullptr) continue;
-    const bool is_covered =
-        rule->is_covered != nullptr && rule->is_covered(difference.change, field);
-    return is_covered ? claim(difference, Coverage::Planned)
-                      : claim(difference, Coverage::Unchecked, rule->doubt);
-  }
-}
-
 void claim_settings(const Configuration& before, const Configuration& after,
                     const std::string& path, std::span<plan::Difference> differences,
                     plan::Plan& plan) {
   std::vector<SettingFinding> findings = compare_settings(before, after);
   // A setting can have several findings, and the worst one must claim it.
   std::ranges::stable_sort(findings, std::greater(), [](const SettingFinding& one) {
-    return std::pair(one.judgement == Judgement::Rejected, one.judgement);
+    return std::pair(one.judgement == Judgement::Rejected || one.judgement == Judgement::Misread,
+                     one.judgement);
   });
   const auto as_read = [&](std::string name) {
     if (after.server == Server::Fdbserver) std::ranges::replace(name, '-', '_');
@@ -237,8 +256,12 @@ void claim_settings(const Configuration& before, const Configuration& after,
   const Differences earlier(differences.begin(), differences.end());
   std::vector<bool> is_judged(differences.size());
   for (const SettingFinding& finding : findings) {
-    const SettingRule& rule = kSettingRules.at(static_cast<std::size_t>(finding.judgement));
     const std::string where = fmt::format("{}.{}", path, finding.name);
+    const SettingFinding setting{finding.judgement, where, finding.text};
+    std::vector<plan::Warning> warnings;
+    run_rules(kSettingRules, setting, {plan.system}, warnings);
+    const Coverage coverage =
+        warnings.empty() ? coverage_without_finding(finding.judgement) : Coverage::Reported;
     bool is_said = false;
     bool is_listed = false;
     for (std::size_t i = 0; i < differences.size(); ++i) {
@@ -247,8 +270,7 @@ void claim_settings(const Configuration& before, const Configuration& after,
       const std::string& own = differences[i].change.path;
       if (own == path || !overlaps(as_read(own), as_read(where))) continue;
       is_said = is_said || earlier[i].coverage != Coverage::Unchecked;
-      if (!is_judged[i])
-        claim(differences[i], rule.coverage, rule.code.empty() ? finding.text : "");
+      if (!is_judged[i]) claim(differences[i], coverage, warnings.empty() ? finding.text : "");
       is_judged[i] = is_listed = true;
     }
     if (!is_listed && finding.judgement == Judgement::Default && before.version != after.version)
@@ -256,28 +278,28 @@ void claim_settings(const Configuration& before, const Configuration& after,
     // A new server may have any valid setting, because nothing depends on an earlier value.
     const bool is_new_server =
         before.settings.is_null() && finding.judgement == Judgement::Sensitive;
-    if (!is_listed && rule.coverage == Coverage::Unchecked && !is_new_server)
+    if (!is_listed && coverage == Coverage::Unchecked && !is_new_server)
       append_once(plan.assumptions,
                   {"A-SETTING-UNKNOWN", fmt::format("{} works ({})", where, finding.text)});
-    if (!rule.code.empty() && (!is_said || finding.judgement == Judgement::Rejected))
-      warn_once(plan, std::string(rule.code), fmt::format("{}: {}", where, finding.text));
+    for (plan::Warning& one : warnings) {
+      if (!is_said || one.severity == plan::Severity::Danger)
+        append_once(plan.warnings, std::move(one));
+    }
   }
 }
 
 void check_upgrade(Server server, const std::string& from, const std::string& to,
                    plan::Plan& plan) {
   if (from == to) return;
-  const UpgradeAdvice advice = upgrade_path(server, from, to);
-  if (advice.path == UpgradePath::NeedsIntermediate) {
-    // FoundationDB tests the other paths too, but only in simulation.
-    const auto severity =
-        server == Server::Fdbserver ? plan::Severity::Warning : plan::Severity::Danger;
-    append_once(plan.warnings, {"W-UPGRADE-PATH", severity, advice.text, {}, {}});
-  } else if (advice.path == UpgradePath::Unknown) {
-    append_once(plan.assumptions,
-                {"A-RELEASE-NOTES", fmt::format("{} can be upgraded to {} with its settings ({})",
-                                                from, to, advice.text)});
-  }
+  const ServerUpgrade upgrade{from, to, upgrade_path(server, from, to)};
+  std::vector<plan::Warning> warnings;
+  run_rules(kUpgradeRules, upgrade, {plan.system}, warnings);
+  for (plan::Warning& one : warnings) append_once(plan.warnings, std::move(one));
+}
+
+void enlist_server_rules(Registry& registry) {
+  enlist(kSettingRules, Sample::FoundationDbCluster, registry);
+  enlist(kUpgradeRules, Sample::TidbCluster, registry);
 }
 
 void warn_once(plan::Plan& plan, const std::string& code, std::string text) {

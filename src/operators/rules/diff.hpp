@@ -11,6 +11,7 @@
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/plan/plan.hpp"
+#include "operators/rules/rule.hpp"
 #include "operators/rules/settings.hpp"
 
 namespace ballast::operators {
@@ -27,9 +28,11 @@ bool overlaps(std::string_view a, std::string_view b);
 /// Claims the difference, unless an earlier rule has.
 void claim(plan::Difference& difference, plan::Coverage coverage, std::string_view reason = {});
 
-/// The rules for the fields of Kubernetes' pods, PVCs and their metadata. `field` is the end of the
-/// difference's path, from within the template.
-void claim_pod_field(plan::Difference& difference, std::string_view field);
+/// "volumes.storage" for "volumes[data].storage".
+std::string without_items(std::string_view path);
+
+/// `field` without its first keys, as long as they are among `keys`, which spaces separate.
+std::string_view below_keys(std::string_view keys, std::string_view field);
 
 /// Judges a server's settings, which are written at `path`, claims the differences below it, and
 /// adds the warnings to the plan. A difference that is already claimed only gets a danger.
@@ -40,6 +43,9 @@ void claim_settings(const Configuration& before, const Configuration& after,
 /// Warns if the documented path does not allow the upgrade, and doubts versions that the tables
 /// lack. A downgrade is left to the operator's own rules.
 void check_upgrade(Server server, const std::string& from, const std::string& to, plan::Plan& plan);
+
+/// Adds the rules that the two functions above run.
+void enlist_server_rules(Registry& registry);
 
 /// "registry:5000/db" for "registry:5000/db:1.2@sha256:...".
 std::string_view image_repository(std::string_view image);

@@ -17,6 +17,7 @@
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/fields.hpp"
 #include "tidb/backend/fields.hpp"
+#include "tidb/backend/pod_template.hpp"
 #include "tidb/backend/readers.hpp"
 
 namespace ballast::tidb {
@@ -210,6 +211,7 @@ class SetReader {
     if (set_.component == Component::Tidb && root_.child("binlog").child("pump").flag("create"))
       put("binlog", "on");
     set_.placement = component_placement(pod, cluster_, raw_);
+    set_.merged_block = std::make_shared<const Tree>(std::move(pod));
   }
 
   void storage() {
@@ -343,83 +345,6 @@ Placement placement_from(kube::PodRules pod) {
   return placement;
 }
 
-/// `holder` has `requests` and `limits`, either directly or below `resources`, and may be null.
-Tree container_with(std::string_view name, const Tree* holder) {
-  Tree container = Tree::map({{"name", kube::text(name)}});
-  if (holder != nullptr && holder->find("resources") != nullptr) holder = holder->find("resources");
-  for (const char* key : {"requests", "limits"}) {
-    const Tree* amounts = holder == nullptr ? nullptr : holder->find(key);
-    if (amounts == nullptr || !amounts->is_map()) continue;
-    Tree kept = *amounts;
-    kept.erase("storage");  // This is the size of the data volume.
-    doc::map_at(container, "resources").set(key, std::move(kept));
-  }
-  return container;
-}
-
-/// A patch changes the container of the same name, or adds a container.
-Tree patched_containers(std::vector<Tree> containers, const Tree* patches) {
-  for (const Tree& patch : items_of(patches)) {
-    const auto same = std::ranges::find_if(containers, [&](const Tree& container) {
-      return text_at(container, {"name"}) == text_at(patch, {"name"});
-    });
-    if (same == containers.end()) {
-      containers.push_back(patch);
-      continue;
-    }
-    std::vector<Tree> ports = items_of(same->find("ports"));
-    append_all(ports, items_of(patch.find("ports")));
-    *same = doc::merged(*same, patch);
-    if (same->is_map()) same->set("ports", Tree::list(std::move(ports)));
-  }
-  return Tree::list(std::move(containers));
-}
-
-/// The ports become host ports if the pod uses the host network.
-Tree main_container(Component component, const Tree& resources, bool has_status_port) {
-  const ComponentRow& row = row_of(component);
-  Tree container = container_with(row.name, &resources);
-  Tree ports = Tree::list();
-  for (const std::int64_t port :
-       {row.ports[0], row.ports[1], has_status_port ? row.status_port : 0}) {
-    if (port != 0) ports.items().push_back(Tree::map({{"containerPort", Tree::integer(port)}}));
-  }
-  container.set("ports", std::move(ports));
-  return container;
-}
-
-std::vector<Tree> v1_containers(const Tree& spec, Component component) {
-  std::vector<Tree> containers{
-      main_container(component, spec, doc::is_true(spec.find("enableNamedStatusPort")))};
-  for (const Sidecar& sidecar : kSidecars) {
-    if (sidecar.component == component && is_enabled(sidecar, spec))
-      containers.push_back(container_with(sidecar.name, spec.find(sidecar.resources_key)));
-  }
-  return containers;
-}
-
-/// The operator makes each constraint a hard one and writes the selector itself. Of matchLabels,
-/// it reads only the component and the instance.
-Tree v1_spread(const Tree* constraints, Component component, const std::string& cluster) {
-  Tree list = Tree::list();
-  for (const Tree& given : items_of(constraints)) {
-    kube::Labels labels{{"app.kubernetes.io/component", std::string(name_of(component))},
-                        {"app.kubernetes.io/instance", cluster}};
-    for (auto& [key, value] : labels) {
-      if (const Tree* other = given.at({"matchLabels", key})) value = other->text();
-    }
-    labels["app.kubernetes.io/name"] = "tidb-cluster";
-    labels["app.kubernetes.io/managed-by"] = "tidb-operator";
-    Tree rule = Tree::map({{"labelSelector", Tree::map({{"matchLabels", kube::texts(labels)}})}});
-    for (const char* key : {"topologyKey", "maxSkew", "minDomains", "nodeAffinityPolicy"}) {
-      const Tree* value = given.find(key);
-      if (value != nullptr && value->as_int() != 0) rule.set(key, *value);
-    }
-    list.items().push_back(std::move(rule));
-  }
-  return list;
-}
-
 kube::PodRules read_component_pod(const Tree& pod_spec, Component component) {
   kube::PodRules pod = kube::read_pod_rules(pod_spec);
   if (doc::is_true(pod_spec.find("hostNetwork")) && !contains(kComponents, component))
@@ -457,24 +382,8 @@ void set_main_requests(Placement& placement, std::int64_t cpu_milli, std::int64_
 
 Placement component_placement(const Tree& component, const RawCluster& cluster, const RawSet& set) {
   const bool is_chart = cluster.form == Form::Values;
-  // An empty list in a component does not override the list of the cluster.
-  const auto inherited_list = [&](std::string_view key) {
-    const Tree* own = component.find(key);
-    return items_of(own).empty() && !is_chart ? root_of(cluster, set).find(key) : own;
-  };
-  Tree spec = Tree::map();
-  for (const char* key : {"nodeSelector", "affinity", "schedulerName", "priorityClassName",
-                          "hostNetwork", "initContainers"}) {
-    if (const Tree* value = component.find(key)) spec.set(key, *value);
-  }
-  if (const Tree* tolerations = inherited_list("tolerations"))
-    spec.set("tolerations", *tolerations);
-  if (const Tree* volumes = component.find("additionalVolumes")) spec.set("volumes", *volumes);
-  spec.set("topologySpreadConstraints",
-           v1_spread(inherited_list("topologySpreadConstraints"), set.component, cluster.name));
-  spec.set("containers", patched_containers(v1_containers(component, set.component),
-                                            component.find("additionalContainers")));
-  kube::PodRules pod = read_component_pod(spec, set.component);
+  const Tree manifest = component_pod(name_of(set.component), component, cluster.name);
+  kube::PodRules pod = read_component_pod(value_at(manifest, {"spec"}), set.component);
   pod.labels = kube::read_texts(component.find("labels"));
   Placement placement = placement_from(std::move(pod));
 
@@ -500,24 +409,8 @@ Placement component_placement(const Tree& component, const RawCluster& cluster, 
 }
 
 Placement group_placement(const Tree& spec, const SetSpec& set) {
-  const auto requests_at = [](const Tree* amounts) {
-    return Tree::map({{"requests", amounts == nullptr ? Tree::map() : *amounts}});
-  };
-  const Tree* overlay = spec.at({"overlay", "pod", "spec"});
-  Tree pod_spec = overlay != nullptr && overlay->is_map() ? *overlay : Tree::map();
-  pod_spec.set(
-      "containers",
-      patched_containers({main_container(set.component, requests_at(spec.find("resources")), true)},
-                         pod_spec.find("containers")));
-  std::vector<Tree> sidecars;
-  for (const Sidecar& sidecar : kSidecars) {
-    if (sidecar.component != set.component || sidecar.group_resources_key.empty()) continue;
-    const Tree resources = requests_at(spec.at({sidecar.group_resources_key, "resources"}));
-    sidecars.push_back(container_with(sidecar.name, &resources));
-    sidecars.back().set("restartPolicy", kube::text("Always"));
-  }
-  pod_spec.set("initContainers", patched_containers(sidecars, pod_spec.find("initContainers")));
-  kube::PodRules pod = read_component_pod(pod_spec, set.component);
+  const Tree manifest = group_pod(set.component, spec);
+  kube::PodRules pod = read_component_pod(value_at(manifest, {"spec"}), set.component);
   pod.labels = kube::read_texts(spec.at({"overlay", "pod", "metadata", "labels"}));
   if (spec.at({"overlay", "volumeClaims"}) != nullptr)
     pod.unchecked.emplace_back("overlay.volumeClaims");

@@ -25,83 +25,87 @@ std::string_view text_in(const Value& value) {
   return value.is_string() ? *value.get<std::string>() : std::string_view();
 }
 
-bool is_any(const plan::Change& /*change*/) { return true; }
+using operators::Consequence;
+using operators::FieldEdit;
+using operators::RuleFindings;
 
 /// The helper needs only a shell. The operator's manual and examples use these two images.
-bool is_known_helper(const plan::Change& change) {
-  const std::string_view repository = operators::image_repository(text_in(change.to));
-  return repository == operators::image_repository(text_in(change.from)) ||
-         is_listed(" alpine busybox", repository);
+void unknown_helper(const FieldEdit& edit, RuleFindings& found) {
+  const std::string_view repository = operators::image_repository(text_in(edit.change.to));
+  found.add_if(repository != operators::image_repository(text_in(edit.change.from)) &&
+               !is_listed(" alpine busybox", repository));
 }
 
-bool is_for_prometheus(const plan::Change& change) {
-  return change.path.find(".prometheus.io/") != std::string::npos;
+void balancer_annotation(const FieldEdit& edit, RuleFindings& found) {
+  found.add_if(edit.field.find(".prometheus.io/") == std::string::npos);
 }
 
 /// Each type of Service also has the addresses of the types before it.
-bool keeps_addresses(const plan::Change& change) {
+void lost_address(const FieldEdit& edit, RuleFindings& found) {
   const auto rank = [](const Value& type) {
     return type == Value("LoadBalancer") ? 2 : type == Value("NodePort") ? 1 : 0;
   };
-  return rank(change.to) >= rank(change.from) &&
-         is_listed(" ClusterIP LoadBalancer NodePort", text_in(change.to));
+  found.add_if(rank(edit.change.to) < rank(edit.change.from) ||
+               !is_listed(" ClusterIP LoadBalancer NodePort", text_in(edit.change.to)));
 }
 
-struct FieldRule {
-  /// The starts of paths below a spec, a component or a group's template, without list items.
-  std::string_view fields;
-  bool (*is_covered)(const plan::Change&);  ///< null: never
-  std::string_view doubt{};
-};
-
-/// The first row that matches counts. The fields of pods and PVCs have shared rules.
-constexpr auto kFieldRules = std::to_array<FieldRule>({
-    {"configUpdateStrategy dataSubDir enableConfigMapRollout enableDynamicConfiguration "
-     "extraLabels "
-     "failover haTopologyKey name paused recoverFailover replicas schedulePolicies separateRaftLog "
-     "separateRocksDBLog separateSlowLog statefulSetUpdateStrategy storageVolumes.storageSize "
-     "suspendAction timezone updateStrategy upgradePolicy version volumes.storage "
-     "volumes.storageClassName",
-     is_any},
-    // A-REFERENCE names the object that must exist.
-    {"schedulerName serviceAccount", is_any},
-    {"helper.image logTailer.image slowLog.image slowLogTailer.image", is_known_helper},
-    {"service.type services.type", keeps_addresses, "clients lose an address"},
-    {"service.exposeStatus service.portName services.name", is_any},
-    {"service.annotations", is_for_prometheus, "a controller may replace the load balancer"},
-    {"service.labels", nullptr},
-    {"additionalContainers.resources.limits initContainers.resources.limits initializer.limits "
-     "logTailer.limits logTailer.resources overlay.pod.spec.containers.resources.limits "
-     "overlay.pod.spec.initContainers.resources.limits slowLog.resources slowLogTailer.limits",
-     nullptr, "the container may not fit in its limit"},
-    {"service", nullptr, "clients may no longer reach the Service"},
-    {"enablePVCReplace enablePVReclaim pvReclaimPolicy", nullptr,
-     "it decides when volumes are deleted"},
+constexpr auto kFieldRules = std::to_array<operators::Rule<const FieldEdit>>({
+    {{.name = "unknown-helper",
+      .summary = "the image of a helper container may lack a shell",
+      .consequence = Consequence::Unknown,
+      .fields = "helper.image",
+      .failing = "helper: {image: mirror/tools}\n"
+                 "tidb: {slowLogTailer: {image: mirror/tools}}",
+      .passing = "helper: {image: alpine}"},
+     unknown_helper},
+    {{.name = "lost-address",
+      .summary = "clients lose an address",
+      .consequence = Consequence::Unknown,
+      .fields = "service.type services.type",
+      .before = "tidb: {service: {type: NodePort}}, services: [{name: pd, type: NodePort}]",
+      .failing = "tidb: {service: {type: ClusterIP}}\n"
+                 "services: [{name: pd, type: ClusterIP}]",
+      .passing = "tidb: {service: {type: LoadBalancer}}"},
+     lost_address},
+    {{.name = "balancer-annotation",
+      .summary = "a controller may replace the load balancer",
+      .consequence = Consequence::Unknown,
+      .fields = "service.annotations",
+      .before = "tidb: {service: {type: LoadBalancer}}",
+      .failing = "tidb: {service: {annotations: {example.com/scheme: internal}}}",
+      .passing = "tidb: {service: {annotations: {prometheus.io/scrape: 'true'}}}"},
+     balancer_annotation},
 });
 
-/// "volumes.storage" for "volumes[data].storage".
-std::string without_items(std::string_view path) {
-  std::string keys;
-  for (std::size_t open = 0; (open = path.find('[')) != std::string_view::npos;) {
-    keys += path.substr(0, open);
-    path.remove_prefix(std::min(path.find(']', open), path.size() - 1) + 1);
-  }
-  return keys.append(path);
-}
+/// The fields whose whole effect is in the steps. tests/operator/tidb compares those with the
+/// operator.
+constexpr std::string_view kSimulatedFields =
+    "configUpdateStrategy dataSubDir enableConfigMapRollout enableDynamicConfiguration failover "
+    "haTopologyKey name paused recoverFailover replicas requests.storage "
+    "resources.requests.storage schedulePolicies separateRaftLog separateRocksDBLog "
+    "separateSlowLog service.exposeStatus services.name statefulSetUpdateStrategy "
+    "storageClaims.resources.requests.storage storageVolumes.storageSize suspendAction "
+    "updateStrategy upgradePolicy version volumes.storage";
 
-void apply_field_rules(plan::Difference& one, std::string_view field) {
-  const std::string keys = without_items(field);
-  for (const FieldRule& rule : kFieldRules) {
-    const auto matches = [&](std::string_view start) {
-      return start.size() <= keys.size() && operators::overlaps(start, keys);
-    };
-    if (std::ranges::none_of(split(rule.fields, ' '), matches)) continue;
-    if (rule.is_covered != nullptr && rule.is_covered(one.change))
-      return operators::claim(one, Coverage::Planned);
-    if (!rule.doubt.empty()) return operators::claim(one, Coverage::Unchecked, rule.doubt);
-    break;
+/// Why the fields need a review for which no rule vouches.
+constexpr auto kFieldDoubts = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"service", "clients may no longer reach the Service"},
+    {"enablePVCReplace enablePVReclaim pvReclaimPolicy", "it decides when volumes are deleted"},
+});
+
+/// `path` starts below a spec, a component or a group's template.
+void apply_field_rules(const Input& input, plan::Difference& one, std::string_view path) {
+  const std::string field = operators::without_items(path);
+  if (operators::is_field_of(kSimulatedFields, field))
+    return operators::claim(one, Coverage::Planned);
+  // A log tailer can have its own helper image.
+  const bool is_helper = is_listed("logTailer.image slowLog.image slowLogTailer.image", field);
+  const FieldEdit edit{one.change, is_helper ? std::string_view("helper.image") : field};
+  if (run_field_rules(kFieldRules, edit, plan::System::Tidb, one)) return;
+  for (const auto& [fields, doubt] : kFieldDoubts) {
+    if (operators::is_field_of(fields, field)) operators::claim(one, Coverage::Unchecked, doubt);
   }
-  operators::claim_pod_field(one, field);
+  claim_checked_field(input, field, one);
 }
 
 /// The set's own mapping with its `config` parsed.
@@ -126,6 +130,14 @@ void set_running_value(doc::Tree& config, std::string_view path, const Value& ru
   const std::string text(text_in(running));
   const auto typed = doc::parse_toml("value = " + text);
   config.set(key, typed ? value_at(*typed, {"value"}) : doc::Tree::string(text));
+}
+
+/// An overlay or an additional container can change the limits of the main container.
+void set_limits(const ClusterSpec& cluster, const SetSpec& spec,
+                operators::Configuration& settings) {
+  const operators::DatabasePod pod = database_pod(cluster, spec);
+  settings.cpu_milli = pod.amount(pod.main, "limits", "cpu");
+  settings.memory_bytes = pod.amount(pod.main, "limits", "memory");
 }
 
 /// The keys of SetSpec::pod_template and SetSpec::config that differ.
@@ -238,7 +250,7 @@ class DifferenceReview {
           continue;
         if (key == "version" && !changed_inputs_.contains("image"))
           operators::claim(one, Coverage::NoEffect, "every component has its own version");
-        apply_field_rules(one, field);
+        apply_field_rules(input_, one, field);
         found_.push_back(std::move(one));
       }
     }
@@ -279,7 +291,7 @@ class DifferenceReview {
     if (!claim_by_effect(one, find_field(scope, key, name_of(after.component)),
                          changed_inputs(before, after)))
       return false;
-    apply_field_rules(one, field);
+    apply_field_rules(input_, one, field);
     return true;
   }
 
@@ -335,8 +347,10 @@ class DifferenceReview {
     }
     if (old_settings) {
       old_settings->version = version_in(running);
-      operators::claim_settings(*old_settings, server_settings(spec).value(), config_path, own,
-                                plan_);
+      set_limits(input_.current ? *input_.current : input_.desired, running, *old_settings);
+      operators::Configuration settings = server_settings(spec).value();
+      set_limits(input_.desired, spec, settings);
+      operators::claim_settings(*old_settings, settings, config_path, own, plan_);
     }
     append_all(found_, own);
   }
@@ -355,7 +369,8 @@ class DifferenceReview {
       found_.push_back({{path + ".replicas", {}, spec.replicas}, Coverage::Planned});
       own = operators::diff(known, config, config_path);
     }
-    if (const auto after = server_settings(spec)) {
+    if (auto after = server_settings(spec)) {
+      set_limits(input_.desired, spec, *after);
       const std::string version =
           siblings.empty() ? after->version : version_in(siblings.front().spec);
       operators::claim_settings({after->server, version, known}, *after, config_path, own, plan_);
@@ -404,19 +419,18 @@ std::optional<operators::Configuration> server_settings(const SetSpec& spec) {
                                                    {Component::Tikv, Server::Tikv},
                                                    {Component::Tidb, Server::Tidb}});
   const auto* row = find_by(kServers, spec.component, &std::pair<Component, Server>::first);
-  if (row != nullptr) {
-    operators::Configuration own{row->second, version_in(spec), config_of(spec)};
-    if (const auto cpu = resource_amount(spec, "limits", "cpu")) own.cpu_milli = cpu->milli;
-    if (const auto memory = resource_amount(spec, "limits", "memory"))
-      own.memory_bytes = memory->value();
-    return own;
-  }
+  if (row != nullptr)
+    return operators::Configuration{row->second, version_in(spec), config_of(spec)};
   if (!row_of(spec.component).is_microservice()) return std::nullopt;
   // A microservice is a mode of pd-server, and has the same settings for its log.
   const doc::Tree config = config_of(spec);
   doc::Tree log = doc::Tree::map();
   if (const doc::Tree* own = config.find("log")) log.set("log", *own);
   return operators::Configuration{Server::Pd, version_in(spec), std::move(log)};
+}
+
+void enlist_field_rules(operators::Registry& registry) {
+  enlist(kFieldRules, operators::Sample::TidbCluster, registry);
 }
 
 void review_differences(const Input& input, plan::Plan& plan) {

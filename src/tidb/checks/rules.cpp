@@ -6,6 +6,10 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <range/v3/view/filter.hpp>
+#include <set>
+#include <span>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
@@ -19,9 +23,40 @@
 
 namespace ballast::tidb {
 
-// Combinations of settings that the CRD and the operator accept, but that do not work.
-
 namespace {
+
+using operators::Consequence;
+using operators::Needs;
+using operators::RuleFindings;
+
+/// The subject of the rules: one set of the desired state.
+struct SetEdit {
+  const Input& input;
+  const Outcome& outcome;
+  const ClusterSpec& cluster;  ///< the one that has `spec`
+  const SetSpec& spec;
+  const LiveSet* live;  ///< null for a new set
+  std::vector<const Line*> steps{};
+  std::optional<Capacity>* at_start = nullptr;  ///< a cache that all sets share
+
+  [[nodiscard]] bool has_step(Action action) const {
+    return contains(steps, action, &Line::action);
+  }
+
+  /// The values that the steps give to the fields whose paths match the pattern.
+  [[nodiscard]] std::vector<Value> written(std::string_view patterns) const {
+    std::vector<Value> values;
+    for (const Line* step : steps) {
+      for (const plan::Change& change : step->changes) {
+        if (operators::is_field_of(patterns, operators::without_items(change.path)))
+          values.push_back(change.to);
+      }
+    }
+    return values;
+  }
+};
+
+// Combinations of settings that the CRD and the operator accept, but that do not work.
 
 /// The settings of one set, by the paths of a TidbCluster.
 struct SetSettings {
@@ -30,14 +65,9 @@ struct SetSettings {
 
   std::string operator[](const std::string& path) const { return lookup(set.shown, path); }
 
-  /// The value of `key` in each element of a list.
-  [[nodiscard]] std::vector<std::string> each(const std::string& list, std::string_view key) const {
-    std::vector<std::string> values;
-    for (const auto& [path, value] : set.shown) {
-      if (path.starts_with(list + "[") && path.substr(path.find(']')) == fmt::format("].{}", key))
-        values.push_back(value);
-    }
-    return values;
+  /// 0 if the container has none.
+  [[nodiscard]] std::int64_t memory_limit() const {
+    return database_pod(cluster, set).amount(name_of(set.component), "limits", "memory");
   }
 };
 
@@ -53,8 +83,9 @@ constexpr auto kCaches = std::to_array<const char*>({"storage.block-cache.capaci
                                                      "rocksdb.writecf.block-cache-size"});
 
 bool reaches_memory_limit(const SetSettings& settings, std::string_view name) {
-  const auto limit = resource_amount(settings.set, "limits", "memory");
-  return limit && limit->milli > 0 && size_setting(settings, name) >= limit->value();
+  const std::int64_t size = size_setting(settings, name).value_or(0);
+  const std::int64_t limit = size > 0 ? settings.memory_limit() : 0;
+  return limit > 0 && size >= limit;
 }
 
 bool cache_exceeds_memory(const SetSettings& settings) {
@@ -68,11 +99,6 @@ bool has_tiny_size(const SetSettings& settings) {
     return bytes > 0 && bytes < least;
   };
   return is_below(kCaches.front(), 1 << 20) || is_below("memory-usage-limit", 128 << 20);
-}
-
-bool has_tiny_cpu_limit(const SetSettings& settings) {
-  const auto limit = resource_amount(settings.set, "limits", "cpu");
-  return limit && limit->milli > 0 && limit->milli < 50;
 }
 
 bool own_limit_exceeds_memory(const SetSettings& settings) {
@@ -91,42 +117,11 @@ bool capacity_exceeds_volume(const SetSettings& settings) {
   return volume && size_setting(settings, "raftstore.capacity") > *volume && settings.set.group;
 }
 
-bool has_tiny_memory_limit(const SetSettings& settings) {
-  const auto limit = resource_amount(settings.set, "limits", "memory");
-  return limit && limit->milli > 0 && limit->value() < (16 << 20);
-}
-
-bool has_unsafe_sysctl(const SetSettings& settings) {
-  return settings["annotations.tidb.pingcap.com/sysctl-init"] != "true" &&
-         std::ranges::any_of(settings.each("podSecurityContext.sysctls", "name"),
-                             [](const std::string& name) { return name.starts_with("net.core."); });
-}
-
-bool forbids_root_without_user(const SetSettings& settings) {
-  return settings["podSecurityContext.runAsNonRoot"] == "true" &&
-         settings["podSecurityContext.runAsUser"].empty() &&
-         settings["securityContext.runAsUser"].empty();
-}
-
-bool changes_user_without_group(const SetSettings& settings) {
-  return parse_number<std::int64_t>(settings["podSecurityContext.runAsUser"]) > 0 &&
-         settings["podSecurityContext.fsGroup"].empty();
-}
-
-bool mounts_unknown_volume(const SetSettings& settings) {
-  const std::vector<std::string> volumes = settings.each("additionalVolumes", "name");
-  return std::ranges::any_of(
-      settings.each("additionalVolumeMounts", "name"), [&](const auto& name) {
-        return !contains(volumes, name) && !contains(settings.set.claim_templates, name) &&
-               !name.ends_with("-tls") &&
-               !is_listed("annotations config slowlog startup-script", name);
-      });
-}
-
 bool writes_binlog_without_pump(const SetSettings& settings) {
   return (settings["binlogEnabled"] == "true" || settings["config.binlog.enable"] == "true") &&
          settings.cluster.form == Form::Single && settings.cluster.joins.empty() &&
-         total_replicas(settings.cluster.of(Component::Pump)) == 0;
+         total_replicas(settings.cluster.of(Component::Pump)) == 0 &&
+         parse_version(version_in(settings.set)) < parse_version("v8.4.0");
 }
 
 bool waits_beyond_grace_period(const SetSettings& settings) {
@@ -149,278 +144,532 @@ bool has_scalar_common_name(const SetSettings& settings) {
   });
 }
 
-bool uses_dns_of_node(const SetSettings& settings) {
-  return settings["hostNetwork"] == "true" && settings["dnsPolicy"] == "ClusterFirst";
-}
-
 bool has_debug_mode(const SetSettings& settings) {
   return !settings.set.group && settings["annotations.runmode"] == "debug";
 }
 
-struct SettingRule {
-  std::string_view components;  ///< Empty: all.
-  bool (*is_broken)(const SetSettings&);
-  std::string_view text;
-  bool stops_pods = true;
-  bool is_danger = false;
-};
-
-constexpr auto kSettingRules = std::to_array<SettingRule>({
-    {"tikv", cache_exceeds_memory,
-     "the block cache is not below the memory limit, so TiKV runs out of memory", true, true},
-    {"tidb tikv", own_limit_exceeds_memory,
-     "the server's own memory limit is not below that of its container, so the kernel kills it "
-     "first"},
-    {"tikv", reserve_fills_volume,
-     "storage.reserve-space is not below the size of the volume, so TiKV may not start. Set it to "
-     "\"0MB\" for a small test cluster"},
-    {"tikv", capacity_exceeds_volume,
-     "raftstore.capacity exceeds the size of the volume, so PD overestimates the store", false},
-    {"", has_tiny_memory_limit,
-     "the memory limit is below 16 MiB, so the pods cannot start. Check its unit", true, true},
-    {"", has_tiny_cpu_limit, "the CPU limit is below 50m, so the pods hardly run. Check its unit",
-     false},
-    {"tikv", has_tiny_size, "the block cache or memory-usage-limit is tiny. Check its unit", false},
-    {"", has_unsafe_sysctl,
-     "the kubelet rejects net.core sysctls unless it has --allowed-unsafe-sysctls. The annotation "
-     "tidb.pingcap.com/sysctl-init sets them in an init container instead"},
-    {"", forbids_root_without_user,
-     "runAsNonRoot is set without runAsUser, so an image that runs as root does not start"},
-    {"pd pump tiflash tikv", changes_user_without_group,
-     "runAsUser is set without fsGroup, so the pods cannot write to volumes that belong to root"},
-    {"", mounts_unknown_volume,
-     "additionalVolumeMounts names a volume that additionalVolumes lacks, so Kubernetes rejects "
-     "the "
-     "pods"},
-    {"", has_scalar_common_name,
-     "cert-allowed-cn and cluster-verify-cn must be lists; otherwise the process does not start"},
-    {"", uses_dns_of_node,
-     "with hostNetwork, dnsPolicy ClusterFirst cannot resolve the other pods. Use "
-     "ClusterFirstWithHostNet"},
-    {"pd tidb tikv", has_debug_mode,
-     "with the annotation runmode: debug, a pod runs without its database process"},
-    {"tidb", writes_binlog_without_pump,
-     "the binlog is enabled, but the spec has no Pump. Before v8.4, TiDB does not start without "
-     "one"},
-    {"tidb", waits_beyond_grace_period,
-     "graceful-wait-before-shutdown exceeds terminationGracePeriodSeconds, so TiDB is killed "
-     "before "
-     "it closes its connections",
-     false},
-    {"tidb", exposes_internal_service,
-     "a ClusterIP Service cannot have node ports or externalTrafficPolicy. If Kubernetes rejects "
-     "it, the operator stops updating TiDB",
-     false},
-});
-
-bool breaks_setting_rule(const SettingRule& rule, const ClusterSpec& cluster, const SetSpec& set) {
-  return (rule.components.empty() || is_listed(rule.components, name_of(set.component))) &&
-         set.replicas > 0 && rule.is_broken({cluster, set});
-}
-
-/// Whether a cache grows or the memory shrinks.
-bool has_less_headroom(const SetSettings& before, const SetSettings& after) {
-  return resource_amount(after.set, "limits", "memory") <
-             resource_amount(before.set, "limits", "memory") ||
-         std::ranges::any_of(kCaches, [&](const char* name) {
-           return size_setting(after, name) > size_setting(before, name);
-         });
-}
-
-}  // namespace
-
-std::string failing_setting(const Input& input, const SetSpec& running) {
-  for (const SettingRule& rule : kSettingRules) {
-    if (rule.stops_pods && input.current && breaks_setting_rule(rule, *input.current, running))
-      return std::string(rule.text);
-  }
-  return "";
-}
-
-void check_setting_rules(const Input& input, plan::Plan& plan) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    for (const SettingRule& rule : kSettingRules) {
-      if (!breaks_setting_rule(rule, input.desired, spec)) continue;
-      const bool is_inherited =
-          live != nullptr && input.current && breaks_setting_rule(rule, *input.current, live->spec);
-      if (is_inherited && !(rule.is_danger &&
-                            has_less_headroom({*input.current, live->spec}, {input.desired, spec})))
-        continue;
-      plan.warnings.push_back({"W-SETTINGS-CONFLICT",
-                               rule.is_danger ? Severity::Danger : Severity::Warning,
-                               std::string(rule.text),
-                               {},
-                               {"", spec.statefulset, ""}});
-    }
-  }
-}
-
-// Edits of a pod template that the operator rolls out, but after which a pod may not come back.
-
-namespace {
-
-bool changes_placement(const plan::Change& change) {
-  return std::ranges::any_of(
-      std::array{".nodeSelector", ".affinity", ".tolerations", ".topology"},
-      [&](const char* key) { return change.path.find(key) != std::string::npos; });
-}
-
-void check_limits(const SetSpec& spec, const LiveSet* live, plan::Plan& plan) {
-  for (const std::string_view resource : {"cpu", "memory"}) {
-    const auto limit = resource_amount(spec, "limits", resource);
-    if (!limit) continue;
-    const auto request = resource_amount(spec, "requests", resource);
-    // Without a limit, a pod could count only on its request.
-    auto before = live == nullptr ? limit : resource_amount(live->spec, "limits", resource);
-    if (!before) before = resource_amount(live->spec, "requests", resource);
-    if (request && *limit < *request) {
-      add_plan_warning(
-          plan,
-          {"W-LIMIT-BELOW-REQUEST", "",
-           fmt::format("the {} limit of {} is below its request, so Kubernetes rejects the pods",
-                       resource, spec.statefulset)});
-    } else if (resource == "memory" && (!before || *limit < *before)) {
-      append_once(plan.assumptions,
-                  {"A-LESS-MEMORY", fmt::format("the processes of {} fit in the new memory limit",
-                                                spec.statefulset)});
-    }
-  }
-}
-
-bool is_valid_label_value(std::string_view text) {
-  constexpr std::size_t kLongest = 63;
-  const auto is_alphanumeric = [](unsigned char c) { return std::isalnum(c) != 0; };
-  const auto is_allowed = [&](char c) {
-    return is_alphanumeric(static_cast<unsigned char>(c)) || c == '-' || c == '.' || c == '_';
+/// Makes a rule for the listed components, or for all. A running set shows that it survives the
+/// conflicts that it already has.
+template <bool (*IsBroken)(const SetSettings&), Component... Components>
+void new_conflict(const SetEdit& edit, RuleFindings& found) {
+  if (sizeof...(Components) > 0 && ((edit.spec.component != Components) && ...)) return;
+  const auto breaks = [](const ClusterSpec& cluster, const SetSpec& set) {
+    return set.replicas > 0 && IsBroken({cluster, set});
   };
-  return text.empty() ||
-         (text.size() <= kLongest && std::ranges::all_of(text, is_allowed) &&
-          std::ranges::all_of(std::array{text.front(), text.back()}, is_alphanumeric));
+  found.add_if(breaks(edit.cluster, edit.spec) && (edit.live == nullptr || !edit.input.current ||
+                                                   !breaks(*edit.input.current, edit.live->spec)));
 }
 
-/// Covers the fields that the rules for pods claim.
-bool is_valid_in_pod(const plan::Change& change) {
-  const auto* text = change.to.get<std::string>();
-  const auto keys = split(change.path, '.');
-  if (change.to.is_null() || keys.size() < 2 || contains(keys, "config")) return true;
-  if (is_listed("limits requests", keys[keys.size() - 2]))
-    return is_listed("cpu ephemeral-storage memory storage", keys.back()) ||
-           keys.back().starts_with("hugepages-") || keys.back().find('/') != std::string_view::npos;
-  if (text == nullptr || text->empty()) return true;
-  if (keys.back() == "imagePullPolicy") return is_listed("Always IfNotPresent Never", *text);
-  if (contains(keys, "labels") || contains(keys, "nodeSelector"))
-    return is_valid_label_value(*text);
-  if (!changes_placement(change) || contains(keys, "matchLabels")) return true;
-  if (keys.back() == "effect") return is_listed("NoExecute NoSchedule PreferNoSchedule", *text);
-  return keys.back() != "operator" ||
-         is_listed(
-             contains(keys, "affinity") ? "DoesNotExist Exists Gt In Lt NotIn" : "Equal Exists",
-             *text);
+/// A cache that does not fit may neither grow nor get less memory.
+void oversized_cache(const SetEdit& edit, RuleFindings& found) {
+  const SetSettings after{edit.cluster, edit.spec};
+  if (edit.spec.component != Component::Tikv || edit.spec.replicas == 0 ||
+      !cache_exceeds_memory(after))
+    return;
+  if (edit.live == nullptr || !edit.input.current) return found.add_if(true);
+  const SetSettings before{*edit.input.current, edit.live->spec};
+  const auto grows = [&](const char* name) {
+    return size_setting(after, name) > size_setting(before, name);
+  };
+  found.add_if(before.set.replicas == 0 || !cache_exceeds_memory(before) ||
+               after.memory_limit() < before.memory_limit() || std::ranges::any_of(kCaches, grows));
 }
 
-/// The ends of the paths that name an object without which a pod does not start.
-constexpr auto kReferences = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {".priorityClassName", "PriorityClass"},
-    {".serviceAccount", "ServiceAccount"},
-    {".schedulerName", "scheduler"},
-    {".claimName", "PVC"},
-    {"ecretName", "Secret"},
-    {".secretKeyRef.name", "Secret"},
-    {".secretRef.name", "Secret"},
-    {"ConfigMapName", "ConfigMap"},
-    {".configMap.name", "ConfigMap"},
-    {".configMapKeyRef.name", "ConfigMap"},
-    {".configMapRef.name", "ConfigMap"},
-});
+bool has_invalid_port_name(const SetSettings& settings) {
+  const std::string name = text_at(doc::or_null(settings.set.block.get()), {"service", "portName"});
+  return !name.empty() && !is_dns_label(name);
+}
 
-void check_references(const plan::Change& change, plan::Plan& plan) {
-  const auto* name = change.to.get<std::string>();
-  for (const auto& [end, kind] : kReferences) {
-    if (name == nullptr || *name == "default-scheduler" || !change.path.ends_with(end)) continue;
-    append_once(plan.assumptions,
-                {"A-REFERENCE",
-                 fmt::format("the {} {} exists; otherwise the first restarted pod does not start",
-                             kind, *name)});
+// Edits that the operator rolls out, but after which a pod may not come back.
+
+void new_secrets(const SetEdit& edit, RuleFindings& found) {
+  if (edit.has_step(Action::CreateStatefulSet) && edit.cluster.tls &&
+      !edit.input.live.suspended_of(edit.spec.component))
+    found.add(
+        "you have created the cluster Secret of each new component; otherwise its pods do not "
+        "start");
+  if (!std::ranges::all_of(edit.written("*tidb.tlsClient.enabled"), &Value::is_null))
+    found.add(
+        "you have created the server and client Secrets of TiDB; otherwise the first restarted pod "
+        "does not start");
+}
+
+void new_mounted_object(const SetEdit& edit, RuleFindings& found) {
+  for (const auto& [patterns, kind] :
+       {std::pair("*SecretName", "Secret"), {"*ConfigMapName", "ConfigMap"}}) {
+    for (const Value& name : edit.written(patterns)) {
+      if (!name.is_string()) continue;
+      found.add(fmt::format("the {} {} exists; otherwise the first restarted pod does not start",
+                            kind, *name.get<std::string>()));
+    }
   }
 }
 
-void check_new_set(const Input& input, const SetSpec& spec, plan::Plan& plan) {
-  check_limits(spec, nullptr, plan);
-  if (input.desired.tls && !input.live.suspended_of(spec.component))
-    append_once(plan.assumptions, {"A-TLS-SECRETS",
-                                   "you have created the cluster Secret of each new component; "
-                                   "otherwise its pods do not start"});
-  const auto runs_with = [&](const LiveSet& live) { return live.spec.image == spec.image; };
+void untried_image(const SetEdit& edit, RuleFindings& found) {
+  const SetSpec& spec = edit.spec;
+  const Live& live = edit.input.live;
+  if (!edit.has_step(Action::CreateStatefulSet) || !live.exists ||
+      live.suspended_of(spec.component))
+    return;
+  const auto runs_with = [&](const LiveSet& set) { return set.spec.image == spec.image; };
   const std::string version = version_in(spec);
   // TiProxy has its own version numbers, which the table of release series lacks.
   const bool is_release = spec.component == Component::Tiproxy
                               ? parse_version(version).has_value()
                               : upgrade_path(operators::Server::Tidb, version, version).path ==
                                     operators::UpgradePath::Documented;
-  if (input.live.exists && !input.live.suspended_of(spec.component) &&
-      !(is_release && has_official_image(spec)) &&
-      std::ranges::none_of(input.live.of(spec.component), runs_with)) {
-    append_once(plan.assumptions,
-                {"A-NEW-SETTINGS", fmt::format("the pods of {} start with the image {}",
-                                               spec.statefulset, spec.image)});
+  if (!(is_release && has_official_image(spec)) &&
+      std::ranges::none_of(live.of(spec.component), runs_with))
+    found.add(fmt::format("the pods of {} start with the image {}", spec.statefulset, spec.image));
+}
+
+void less_capacity(const SetEdit& edit, RuleFindings& found) {
+  const auto capacity = [](const SetSpec& set) {
+    return parse_number<std::int64_t>(lookup(set.pod_template, "limits.storage"));
+  };
+  if (edit.live == nullptr || !capacity(edit.spec)) return;
+  const SetSpec& old = edit.live->spec;
+  // Without the limit, a store uses its whole disk, and a local disk can exceed the request.
+  if (!capacity(old) || capacity(edit.spec) < capacity(old))
+    found.add("the data of each store fits in limits.storage, which becomes its capacity");
+}
+
+void new_time_zone(const SetEdit& edit, RuleFindings& found) {
+  found.add_if(edit.spec.component == Component::Tidb && !edit.written("*.timezone").empty());
+}
+
+/// A local or zonal volume cannot follow its pod to the nodes that new rules select.
+void moved_volumes(const SetEdit& edit, RuleFindings& found) {
+  if (edit.input.live.volumes_known || row_of(edit.spec.component).data_volume.empty() ||
+      edit.written("*.nodeSelector *.affinity *.tolerations *.topology*").empty())
+    return;
+  found.add(
+      "the nodes that the new placement rules select can mount the existing volumes; otherwise a "
+      "restarted pod stays Pending");
+}
+
+std::set<std::string> storage_classes_of(const SetSpec& spec) {
+  std::set<std::string> names{spec.storage_class};
+  for (const kube::ClaimRequest& claim : spec.placement.claims)
+    names.insert(claim.storage_class.value_or(""));
+  names.erase("");
+  return names;
+}
+
+/// The scheduler's model covers the PVCs that the plan itself creates.
+void unknown_storage_class(const SetEdit& edit, RuleFindings& found) {
+  if (edit.live == nullptr) return;
+  const Live& live = edit.input.live;
+  const std::set<std::string> in_use = storage_classes_of(edit.live->spec);
+  for (const std::string& name : storage_classes_of(edit.spec)) {
+    if (in_use.contains(name) ||
+        contains(live.scheduling->classes, name, &kube::StorageClass::name) ||
+        contains(live.volumes, name, &Volume::storage_class))
+      continue;
+    found.add(fmt::format(
+        "the StorageClass {} does not exist, so a later scale-out or failover gets no volume",
+        name));
   }
 }
 
-void check_values(const Line& step, plan::Plan& plan) {
-  for (const plan::Change& change : step.changes) {
-    check_references(change, plan);
-    const bool is_capacity = change.path.ends_with(".limits.storage") && !change.to.is_null();
-    if (is_capacity && row_of(*step.component).is_store())
-      append_once(plan.assumptions,
-                  {"A-STORE-CAPACITY",
-                   "the data of each store fits in limits.storage, which becomes its capacity"});
-    if (change.path.ends_with("tidb.tlsClient.enabled") && !change.to.is_null())
-      append_once(plan.assumptions, {"A-TLS-SECRETS",
-                                     "you have created the server and client Secrets of TiDB; "
-                                     "otherwise the first restarted pod does not start"});
-    if (step.component == Component::Tidb && change.path.ends_with(".timezone"))
-      append_once(plan.notes, {"N-TIME-ZONE",
-                               "TiDB keeps the system time zone of its first start. To change the "
-                               "time zone of SQL, also run SET GLOBAL time_zone"});
-    if (is_valid_in_pod(change)) continue;
-    add_plan_warning(
-        plan, {"W-INVALID-TEMPLATE", "",
-               fmt::format("{} is not valid in a pod, so Kubernetes rejects the new template",
-                           change.path)});
-  }
+void short_eviction(const SetEdit& edit, RuleFindings& found) {
+  // Operator v1.0 had the lowest default.
+  constexpr std::int64_t kShortestDefault = 180;
+  found.add_if(edit.spec.component == Component::Tikv &&
+               edit.spec.evict_leader_s < kShortestDefault && edit.has_step(Action::RestartPod));
+}
+
+void leftover_force(const SetEdit& edit, RuleFindings& found) {
+  found.add_if(edit.spec.component == Component::Pd && edit.cluster.force_upgrade &&
+               edit.has_step(Action::RestartPod) &&
+               !contains(edit.outcome.warnings, "W-FORCE-UPGRADE", &plan::Warning::code));
 }
 
 /// The simulation skips the pods whose node is not known. Yet they cannot fit if the set is too
 /// large for the nodes.
-void check_unplaced_set(const Input& input, const Outcome& outcome, const LiveSet& live,
-                        std::optional<Capacity>& at_start, plan::Plan& plan) {
-  const auto has_step = [&](Action action) {
-    return std::ranges::any_of(outcome.steps, [&](const Line& step) {
-      return step.action == action && step.component == live.component && step.set == live.name;
-    });
-  };
-  const SetSpec* desired = input.desired.find(live.component, live.name);
-  if (desired == nullptr || !std::ranges::all_of(live.pods, &std::string::empty, &LivePod::node))
+void too_few_nodes(const SetEdit& edit, RuleFindings& found) {
+  const Input& input = edit.input;
+  if (edit.live == nullptr || contains(edit.outcome.warnings, "U-CAPACITY", &plan::Warning::code) ||
+      !std::ranges::all_of(edit.live->pods, &std::string::empty, &LivePod::node))
     return;
   // A pod that does not restart can stay on a cordoned node.
-  if (!has_step(Action::RestartPod) &&
-      (!has_step(Action::ScaleOut) || contains(input.live.nodes, true, &Machine::unschedulable)))
+  if (!edit.has_step(Action::RestartPod) &&
+      (!edit.has_step(Action::ScaleOut) ||
+       contains(input.live.nodes, true, &Machine::unschedulable)))
     return;
-  SetSpec spec = *desired;
+  SetSpec spec = edit.spec;
   spec.claim_templates.clear();
-  Capacity capacity = at_start ? *at_start : at_start.emplace(input);
-  for (const LivePod& pod : live.pods) capacity.remove(pod.name);
+  Capacity capacity = *edit.at_start ? **edit.at_start : edit.at_start->emplace(input);
+  for (const LivePod& pod : edit.live->pods) capacity.remove(pod.name);
   const auto pods = mapped(ordinals(spec.replicas, spec.slots), [&](std::int64_t ordinal) {
     return pod_name(spec.statefulset, ordinal);
   });
   std::vector<Capacity::Placed> placed;
   if (const auto refusal =
           capacity.add(spec, pods, total_replicas(input.desired.of(spec.component)), placed)) {
-    add_plan_warning(plan, {"W-TOO-FEW-NODES", "",
-                            fmt::format("the {} pods of {} do not all fit on the given nodes: {}",
-                                        spec.replicas, spec.statefulset, refusal->text)});
+    found.add(fmt::format("the {} pods of {} do not all fit on the given nodes: {}", spec.replicas,
+                          spec.statefulset, refusal->text));
   }
+}
+
+// The rules for new versions and images.
+
+/// Makes a rule for running sets that stops at its first finding, because most sets share a
+/// version.
+template <void (*Check)(const SetEdit&, const SetSpec& running, RuleFindings&)>
+void first_set(const SetEdit& edit, RuleFindings& found) {
+  if (edit.live != nullptr && found.list.empty()) Check(edit, edit.live->spec, found);
+}
+
+/// PingCAP's image tags start with "v", and the operator uses the version as the tag.
+void version_prefix(const SetEdit& edit, const SetSpec& running, RuleFindings& found) {
+  const std::string& version = edit.spec.version;
+  if (!running.version.starts_with('v') || version.starts_with('v') || !parse_version(version))
+    return;
+  found.add_possible(
+      has_official_image(edit.spec),
+      fmt::format("version {0} has no leading v, unlike {1}. If no image has this tag, the first "
+                  "restarted pod does not start again. Did you mean v{0}?",
+                  version, running.version));
+}
+
+/// The tag of an image without one is "latest".
+std::string tag_of(const SetSpec& spec) {
+  const std::string tag = version_in(spec);
+  return tag.empty() && !spec.image.empty() ? "latest" : tag;
+}
+
+void version_tag(const SetEdit& edit, const SetSpec& running, RuleFindings& found) {
+  std::string tag = tag_of(edit.spec);
+  std::string other = tag_of(running);
+  // A suffix marks a prerelease or a custom build, which may be older than the running one.
+  if (tag != other && parse_version(tag) && tag.find_first_of("-+") != std::string::npos)
+    return found.add(fmt::format(
+        "the tag {} is not that of a release, so it cannot be compared with {}", tag, other));
+  if (parse_version(tag)) std::swap(tag, other);
+  if (tag == other || tag.empty() || other.empty() || parse_version(tag)) return;
+  found.add(
+      fmt::format("the tag {} is not a version, so it cannot be compared with {}", tag, other));
+}
+
+/// The versions from `first` up to, but not including, `end` have no working image.
+struct MissingVersions {
+  Component component;
+  std::string_view first;
+  std::string_view end;
+  std::string_view reason;
+};
+
+constexpr auto kMissingVersions = std::to_array<MissingVersions>({
+    {Component::Pump, "v8.4.0", "v99.0.0", "TiDB Binlog was removed in v8.4.0"},
+    {Component::Tiproxy, "v4.0.0", "v99.0.0", "TiProxy has its own version numbers"},
+    {Component::Tso, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
+    {Component::Scheduling, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
+});
+
+void missing_version(const SetEdit& edit, RuleFindings& found) {
+  const SetSpec& spec = edit.spec;
+  const auto version = parse_version(spec.version);
+  const auto running = edit.live == nullptr ? std::nullopt : parse_version(edit.live->spec.version);
+  if (!version || version == running || spec.replicas == 0) return;
+  const auto* row = find_by(kMissingVersions, spec.component, &MissingVersions::component);
+  if (row != nullptr && parse_version(row->first) <= version && version < parse_version(row->end))
+    found.add(fmt::format("its pods cannot start with {}: {}", spec.version, row->reason));
+}
+
+/// The major and minor numbers; none if the text is not a version.
+auto series_in(const std::string& text) {
+  const auto version = parse_version(text);
+  return version ? std::optional(std::pair((*version)[0], (*version)[1])) : std::nullopt;
+}
+
+/// Whether both texts are versions, and the first is the older one.
+bool is_older_version(const std::string& a, const std::string& b) {
+  return parse_version(a) && parse_version(a) < parse_version(b);
+}
+
+/// The simulation reports a lower `version`, but an image can have a tag of its own.
+void image_downgrade(const SetEdit& edit, const SetSpec& running, RuleFindings& found) {
+  const std::string from = version_in(running);
+  const std::string to = version_in(edit.spec);
+  if (is_older_version(to, from) && edit.spec.replicas > 0 && !edit.live->pods.empty() &&
+      !contains(edit.outcome.warnings, "W-DOWNGRADE", &plan::Warning::code))
+    found.add(fmt::format("the image goes from {} to {}, but TiDB does not support downgrades",
+                          from, to));
+}
+
+bool is_upgraded_set(const SetEdit& edit) {
+  return edit.live != nullptr && edit.spec.replicas > 0 &&
+         is_older_version(version_in(edit.live->spec), version_in(edit.spec));
+}
+
+bool enters_series(const SetEdit& edit) {
+  return is_upgraded_set(edit) &&
+         series_in(version_in(edit.live->spec)) != series_in(version_in(edit.spec));
+}
+
+void unjudged_settings(const SetEdit& edit, RuleFindings& found) {
+  if (!enters_series(edit)) return;
+  const auto judged = server_settings(edit.spec);
+  if (operators::diff(judged ? judged->settings : doc::Tree(), config_of(edit.spec), "config")
+          .empty())
+    return;
+  found.add(fmt::format("{} {} accepts the settings that {} runs with",
+                        row_of(edit.spec.component).title, version_in(edit.spec),
+                        version_in(edit.live->spec)));
+}
+
+void new_series(const SetEdit& edit, RuleFindings& found) { found.add_if(enters_series(edit)); }
+
+/// A component may need features of the new version of those that are upgraded before it.
+void version_skew(const SetEdit& edit, const SetSpec& running, RuleFindings& found) {
+  constexpr std::array kOrder{Component::Pd, Component::Tikv, Component::Tidb};
+  const SetSpec& set = edit.spec;
+  if (!contains(kOrder, set.component) || running.version == set.version) return;
+  for (const Component earlier :
+       std::span(kOrder.begin(), std::ranges::find(kOrder, set.component))) {
+    for (const SetSpec& base : edit.cluster.of(earlier)) {
+      if (!series_in(base.version) || series_in(base.version) >= series_in(set.version)) continue;
+      return found.add(fmt::format("{} is newer than the {} of {}. Upgrade {} first", set.version,
+                                   base.version, base.statefulset, base.statefulset));
+    }
+  }
+}
+
+constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
+    {{.name = "version-prefix",
+      .summary = "the version lacks its leading v. It is a warning for a custom image",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-VERSION-PREFIX",
+      .failing = "version: 8.5.3",
+      .passing = "version: v8.5.3"},
+     first_set<version_prefix>},
+    {{.name = "version-tag",
+      .summary = "a tag is not a release, so the change may be a downgrade",
+      .consequence = Consequence::Unknown,
+      .code = "W-VERSION-UNKNOWN",
+      .failing = "version: latest",
+      .passing = "version: v8.5.3"},
+     first_set<version_tag>},
+    {{.name = "version-skew",
+      .summary = "an upgrade does not follow the order PD, TiKV, TiDB",
+      .consequence = Consequence::Degrades,
+      .code = "W-VERSION-SKEW",
+      .before = "version: v8.1.0",
+      .failing = "tidb: {version: v8.5.3}",
+      .passing = "pd: {version: v8.5.3}"},
+     first_set<version_skew>},
+    {{.name = "missing-version",
+      .summary = "a component does not exist in the new version",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-VERSION-MISSING",
+      .before = "version: v7.5.1, pump: {replicas: 1, requests: {storage: 9Gi}}",
+      .failing = "version: v8.5.3",
+      .passing = "version: v8.1.0"},
+     missing_version},
+    {{.name = "image-downgrade",
+      .summary = "the tag of an image is older than the running version",
+      .consequence = Consequence::Outage,
+      .code = "W-DOWNGRADE",
+      .before = "kind: TiKVGroup",
+      .failing = "template: {spec: {image: 'pingcap/tikv:v8.1.0'}}",
+      .passing = "template: {spec: {image: 'pingcap/tikv:v8.5.3'}}"},
+     first_set<image_downgrade>},
+    {{.name = "unjudged-settings",
+      .summary = "a new release series gets settings for which there is no table",
+      .consequence = Consequence::Unknown,
+      .code = "A-RELEASE-NOTES",
+      .before = "version: v8.1.0, ticdc: {replicas: 1, config: gc-ttl = 60}",
+      .failing = "version: v8.5.3",
+      .passing = "version: v8.1.2"},
+     unjudged_settings},
+    {{.name = "new-series",
+      .summary = "the checks of a new release series do not cover SQL behavior and system "
+                 "variables. Read the compatibility changes in its release notes",
+      .consequence = Consequence::Advice,
+      .code = "N-RELEASE-NOTES",
+      .before = "version: v8.1.0",
+      .failing = "version: v8.5.3",
+      .passing = "version: v8.1.2"},
+     new_series},
+    {{.name = "too-few-nodes",
+      .summary = "the pods of a set do not all fit on the nodes",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-TOO-FEW-NODES",
+      .needs = Needs::Nodes,
+      .evidence = "status: {allocatable: {cpu: 10}}",
+      .failing = "tikv: {requests: {cpu: 4}}",
+      .passing = "tikv: {requests: {cpu: 3}}"},
+     too_few_nodes},
+    {{.name = "new-secrets",
+      .summary = "new pods need TLS Secrets, which may not exist",
+      .consequence = Consequence::Unknown,
+      .code = "A-TLS-SECRETS",
+      .before = "tlsCluster: {enabled: true}",
+      .failing = "tidb: {tlsClient: {enabled: true}}\n"
+                 "ticdc: {replicas: 1}",
+      .passing = "tidb: {replicas: 3}"},
+     new_secrets},
+    {{.name = "new-mounted-object",
+      .summary = "the operator mounts another Secret or ConfigMap, which may not exist",
+      .consequence = Consequence::Unknown,
+      .code = "A-REFERENCE",
+      .before = "tidb: {bootstrapSQLConfigMapName: sql}",
+      .failing = "tidb: {bootstrapSQLConfigMapName: other}",
+      .passing = "tidb: {bootstrapSQLConfigMapName: null}"},
+     new_mounted_object},
+    {{.name = "untried-image",
+      .summary = "a new set has an image that is neither a known release nor in use",
+      .consequence = Consequence::Unknown,
+      .code = "A-NEW-SETTINGS",
+      .failing = "ticdc: {replicas: 1, baseImage: mirror/cdc}",
+      .passing = "ticdc: {replicas: 1}"},
+     untried_image},
+    {{.name = "less-capacity",
+      .summary = "limits.storage lowers the capacity of the stores",
+      .consequence = Consequence::Unknown,
+      .code = "A-STORE-CAPACITY",
+      .fields = "limits.storage",
+      .before = "tikv: {limits: {storage: 80Gi}}",
+      .failing = "tikv: {limits: {storage: 60Gi}}",
+      .passing = "tikv: {limits: {storage: 90Gi}}"},
+     less_capacity},
+    {{.name = "new-time-zone",
+      .summary = "TiDB keeps the system time zone of its first start. To change the time zone of "
+                 "SQL, also run SET GLOBAL time_zone",
+      .consequence = Consequence::Advice,
+      .code = "N-TIME-ZONE",
+      .fields = "timezone",
+      .failing = "timezone: Asia/Tokyo",
+      .passing = "tidb: {replicas: 3}"},
+     new_time_zone},
+    {{.name = "moved-volumes",
+      .summary = "pods get new placement rules, and the inputs lack their volumes",
+      .consequence = Consequence::Unknown,
+      .code = "A-REPINNED",
+      .failing = "tikv: {nodeSelector: {pool: new}}",
+      .passing = "tidb: {nodeSelector: {pool: new}}"},
+     moved_volumes},
+    {{.name = "unknown-storage-class",
+      .summary = "a new StorageClass does not exist",
+      .consequence = Consequence::Degrades,
+      .fields = "storageClassName",
+      .needs = Needs::StorageClasses,
+      .evidence = "metadata: {name: fast}",
+      .failing = "tikv: {storageClassName: fsat}",
+      .passing = "tikv: {storageClassName: fast}"},
+     unknown_storage_class},
+    {{.name = "short-eviction",
+      .summary =
+          "evictLeaderTimeout is below 3 min, so a store can stop while it still leads Regions",
+      .consequence = Consequence::Degrades,
+      .failing = "version: v8.5.3, tikv: {evictLeaderTimeout: 10s}",
+      .passing = "version: v8.5.3, tikv: {evictLeaderTimeout: 30m}"},
+     short_eviction},
+    {{.name = "leftover-force",
+      .summary = "if PD does not respond during the rollout, all its pods restart without checks. "
+                 "Remove the annotation tidb.pingcap.com/force-upgrade first",
+      .consequence = Consequence::Degrades,
+      .before = "metadata: {annotations: {tidb.pingcap.com/force-upgrade: 'true'}}",
+      .failing = "version: v8.5.3",
+      .passing = "version: v8.5.3, metadata: {annotations: null}"},
+     leftover_force},
+    {{.name = "oversized-block-cache",
+      .summary = "the block cache is not below the memory limit, so TiKV runs out of memory",
+      .consequence = Consequence::Outage,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '16GB'\"}",
+      .passing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '8GB'\"}"},
+     oversized_cache},
+    {{.name = "own-memory-limit",
+      .summary = "the server's own memory limit is not below that of its container, so the kernel "
+                 "kills it first",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "tikv: {config: \"memory-usage-limit = '16GB'\"}",
+      .passing = "tikv: {config: \"memory-usage-limit = '12GB'\"}"},
+     new_conflict<own_limit_exceeds_memory, Component::Tidb, Component::Tikv>},
+    {{.name = "oversized-reserve",
+      .summary = "storage.reserve-space is not below the size of the volume, so TiKV may not "
+                 "start. Set it to \"0MB\" for a small test cluster",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "tikv: {config: \"[storage]\\nreserve-space = '100GB'\"}",
+      .passing = "tikv: {config: \"[storage]\\nreserve-space = '10GB'\"}"},
+     new_conflict<reserve_fills_volume, Component::Tikv>},
+    {{.name = "oversized-capacity",
+      .summary = "raftstore.capacity exceeds the size of the volume, so PD overestimates the store",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTINGS-CONFLICT",
+      .before = "kind: TiKVGroup",
+      .failing = "template: {spec: {config: raftstore.capacity = '1TB'}}",
+      .passing = "template: {spec: {config: raftstore.capacity = '90GB'}}"},
+     new_conflict<capacity_exceeds_volume, Component::Tikv>},
+    {{.name = "tiny-block-cache",
+      .summary = "the block cache or memory-usage-limit is tiny. Check its unit",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '8KB'\"}",
+      .passing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '8GB'\"}"},
+     new_conflict<has_tiny_size, Component::Tikv>},
+    {{.name = "scalar-common-name",
+      .summary = "cert-allowed-cn and cluster-verify-cn must be lists; otherwise the process does "
+                 "not start",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "pd: {config: \"[security]\\ncert-allowed-cn = 'db'\"}",
+      .passing = "pd: {config: \"[security]\\ncert-allowed-cn = ['db']\"}"},
+     new_conflict<has_scalar_common_name>},
+    {{.name = "debug-mode",
+      .summary = "with the annotation runmode: debug, a pod runs without its database process",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "annotations: {runmode: debug}",
+      .passing = "annotations: {runmode: normal}"},
+     new_conflict<has_debug_mode, Component::Pd, Component::Tidb, Component::Tikv>},
+    {{.name = "binlog-without-pump",
+      .summary = "the binlog is enabled, but the spec has no Pump. Before v8.4, TiDB does not "
+                 "start without one",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-SETTINGS-CONFLICT",
+      .before = "version: v7.5.1, tidb: {binlogEnabled: true}, pump: {replicas: 1, requests: "
+                "{storage: 9Gi}}",
+      .failing = "pump: null\n"
+                 "pump: {replicas: 0}",
+      .passing = "tidb: {binlogEnabled: false}"},
+     new_conflict<writes_binlog_without_pump, Component::Tidb>},
+    {{.name = "wait-beyond-grace",
+      .summary = "graceful-wait-before-shutdown exceeds terminationGracePeriodSeconds, so TiDB is "
+                 "killed before it closes its connections",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "tidb: {config: graceful-wait-before-shutdown = 60}",
+      .passing = "tidb: {config: graceful-wait-before-shutdown = 20}"},
+     new_conflict<waits_beyond_grace_period, Component::Tidb>},
+    {{.name = "internal-node-port",
+      .summary = "a ClusterIP Service cannot have node ports or externalTrafficPolicy. If "
+                 "Kubernetes rejects it, the operator stops updating TiDB",
+      .consequence = Consequence::Degrades,
+      .code = "W-SETTINGS-CONFLICT",
+      .failing = "tidb: {service: {type: ClusterIP, mysqlNodePort: 30400}}",
+      .passing = "tidb: {service: {type: NodePort, mysqlNodePort: 30400}}"},
+     new_conflict<exposes_internal_service, Component::Tidb>},
+    {{.name = "invalid-service-port",
+      .summary = "service.portName is not a DNS label, so Kubernetes rejects the Service",
+      .consequence = Consequence::Rejected,
+      .fields = "service.portName",
+      .before = "tidb: {service: {type: ClusterIP}}",
+      .failing = "tidb: {service: {portName: MySQL}}",
+      .passing = "tidb: {service: {portName: mysql}}"},
+     new_conflict<has_invalid_port_name>},
+});
+
+operators::RuleContext rule_context(const Live& live) {
+  operators::RuleContext context{plan::System::Tidb};
+  if (live.nodes_known) context.given.insert(Needs::Nodes);
+  if (live.scheduling && !live.scheduling->classes.empty())
+    context.given.insert(Needs::StorageClasses);
+  return context;
 }
 
 }  // namespace
@@ -443,169 +692,6 @@ void add_plan_warning(plan::Plan& plan, const Remark& warning) {
       {warning.code, severity_of(warning.code), warning.text, {}, {"", warning.subject, ""}});
 }
 
-void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
-  if (input.live.nodes_known && !contains(outcome.warnings, "U-CAPACITY", &plan::Warning::code)) {
-    std::optional<Capacity> at_start;
-    for (const LiveSet& live : all_sets(input.live))
-      check_unplaced_set(input, outcome, live, at_start, plan);
-  }
-  for (const Line& step : outcome.steps) {
-    if (!step.component) continue;
-    const SetSpec* spec = input.desired.find(*step.component, step.set);
-    if (spec != nullptr && step.action == Action::CreateStatefulSet)
-      check_new_set(input, *spec, plan);
-    if (step.changes.empty()) continue;
-    check_values(step, plan);
-    if (spec != nullptr) check_limits(*spec, input.live.find(*step.component, step.set), plan);
-    // A local or zonal volume cannot follow its pod to the nodes that new rules select.
-    if (!input.live.volumes_known && !row_of(*step.component).data_volume.empty() &&
-        std::ranges::any_of(step.changes, changes_placement)) {
-      append_once(plan.assumptions,
-                  {"A-REPINNED",
-                   "the nodes that the new placement rules select can mount the existing volumes; "
-                   "otherwise a restarted pod stays Pending"});
-    }
-  }
-}
-
-// The rules for new versions and images.
-
-namespace {
-
-/// PingCAP's image tags start with "v", and the operator uses the version as the tag.
-void check_version_prefix(const Input& input, plan::Plan& plan) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    if (live == nullptr || !live->spec.version.starts_with('v')) continue;
-    if (spec.version.starts_with('v') || !parse_version(spec.version)) continue;
-    return add_plan_warning(
-        plan, {"W-VERSION-PREFIX", live->statefulset,
-               fmt::format(
-                   "version {0} has no leading v, unlike {1}. If no image has this tag, the first "
-                   "restarted pod does not start again. Did you mean v{0}?",
-                   spec.version, live->spec.version)});
-  }
-}
-
-/// The tag of an image without one is "latest".
-std::string tag_of(const SetSpec& spec) {
-  const std::string tag = version_in(spec);
-  return tag.empty() && !spec.image.empty() ? "latest" : tag;
-}
-
-void check_version_tags(const Input& input, plan::Plan& plan) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    if (live == nullptr) continue;
-    std::string tag = tag_of(spec);
-    std::string other = tag_of(live->spec);
-    // A suffix marks a prerelease or a custom build, which may be older than the running one.
-    if (tag != other && parse_version(tag) && tag.find_first_of("-+") != std::string::npos) {
-      return add_plan_warning(
-          plan,
-          {"W-VERSION-UNKNOWN", live->statefulset,
-           fmt::format("the tag {} is not that of a release, so it cannot be compared with {}", tag,
-                       other)});
-    }
-    if (parse_version(tag)) std::swap(tag, other);
-    if (tag == other || tag.empty() || other.empty() || parse_version(tag)) continue;
-    return add_plan_warning(
-        plan,
-        {"W-VERSION-UNKNOWN", live->statefulset,
-         fmt::format("the tag {} is not a version, so it cannot be compared with {}", tag, other)});
-  }
-}
-
-/// The versions from `first` up to, but not including, `end` have no working image.
-struct MissingVersions {
-  Component component;
-  std::string_view first;
-  std::string_view end;
-  std::string_view reason;
-};
-
-constexpr auto kMissingVersions = std::to_array<MissingVersions>({
-    {Component::Pump, "v8.4.0", "v99.0.0", "TiDB Binlog was removed in v8.4.0"},
-    {Component::Tiproxy, "v4.0.0", "v99.0.0", "TiProxy has its own version numbers"},
-    {Component::Tso, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
-    {Component::Scheduling, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
-});
-
-void check_new_versions(const Input& input, plan::Plan& plan) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    const auto version = parse_version(spec.version);
-    const auto running = live == nullptr ? std::nullopt : parse_version(live->spec.version);
-    if (!version || version == running || spec.replicas == 0) continue;
-    const auto* row = find_by(kMissingVersions, spec.component, &MissingVersions::component);
-    if (row != nullptr && parse_version(row->first) <= version && version < parse_version(row->end))
-      add_plan_warning(
-          plan, {"W-VERSION-MISSING", spec.statefulset,
-                 fmt::format("its pods cannot start with {}: {}", spec.version, row->reason)});
-  }
-}
-
-void check_upgrade_paths(const Input& input, plan::Plan& plan) {
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    const LiveSet* live = input.live.find(spec.component, spec.name);
-    if (live == nullptr || spec.replicas == 0) continue;
-    const std::string from = version_in(live->spec);
-    const std::string to = version_in(spec);
-    const auto running = parse_version(from);
-    const auto version = parse_version(to);
-    if (!running || !version) continue;
-    if (*version < *running) {
-      // The simulation reports a lower `version`, but an image can have a tag of its own.
-      if (!live->pods.empty() && !contains(plan.warnings, "W-DOWNGRADE", &plan::Warning::code))
-        add_plan_warning(
-            plan, {"W-DOWNGRADE", live->statefulset,
-                   fmt::format("the image goes from {} to {}, but TiDB does not support downgrades",
-                               from, to)});
-      continue;
-    }
-    // TiProxy has its own version numbers.
-    if (spec.component != Component::Tiproxy)
-      operators::check_upgrade(operators::Server::Tidb, from, to, plan);
-    if ((*running)[0] == (*version)[0] && (*running)[1] == (*version)[1]) continue;
-    const auto judged = server_settings(spec);
-    if (!operators::diff(judged ? judged->settings : doc::Tree(), config_of(spec), "config")
-             .empty()) {
-      append_once(plan.assumptions,
-                  {"A-RELEASE-NOTES", fmt::format("{} {} accepts the settings that {} runs with",
-                                                  row_of(spec.component).title, to, from)});
-    }
-    append_once(plan.notes,
-                {"N-RELEASE-NOTES",
-                 "the checks of a new release series do not cover SQL behavior and system "
-                 "variables. Read the compatibility changes in its release notes"});
-  }
-}
-
-/// A component may need features of the new version of those that are upgraded before it.
-void check_version_skew(const Input& input, plan::Plan& plan) {
-  constexpr std::array kOrder{Component::Pd, Component::Tikv, Component::Tidb};
-  const auto minor_of = [](const auto& version) { return std::pair(version[0], version[1]); };
-  std::vector<const SetSpec*> earlier;
-  for (const Component component : kOrder) {
-    for (const SetSpec& set : input.desired.of(component)) {
-      const LiveSet* live = input.live.find(component, set.name);
-      const auto version = parse_version(set.version);
-      if (live == nullptr || !version || live->spec.version == set.version) continue;
-      for (const SetSpec* base : earlier) {
-        const auto other = parse_version(base->version);
-        if (!other || minor_of(*other) >= minor_of(*version)) continue;
-        return add_plan_warning(
-            plan, {"W-VERSION-SKEW", live->statefulset,
-                   fmt::format("{} is newer than the {} of {}. Upgrade {} first", set.version,
-                               base->version, base->statefulset, base->statefulset)});
-      }
-    }
-    for (const SetSpec& set : input.desired.of(component)) earlier.push_back(&set);
-  }
-}
-
-}  // namespace
-
 std::string version_in(const SetSpec& spec) {
   const std::string tag = image_tag(spec.image.substr(0, spec.image.find('@'))).value_or("");
   return tag.empty() ? spec.version : tag;
@@ -617,12 +703,68 @@ bool has_official_image(const SetSpec& spec) {
   return repository == official || repository == "docker.io/" + official;
 }
 
-void check_versions(const Input& input, plan::Plan& plan) {
-  check_version_prefix(input, plan);
-  check_version_tags(input, plan);
-  check_version_skew(input, plan);
-  check_new_versions(input, plan);
-  check_upgrade_paths(input, plan);
+std::string failing_setting(const Input& input, const SetSpec& running) {
+  if (!input.current) return "";
+  std::vector<plan::Warning> warnings;
+  const Outcome no_steps;
+  const SetEdit edit{input, no_steps, *input.current, running, nullptr};
+  run_rules(kSetRules, edit, {plan::System::Tidb}, warnings);
+  const operators::PodEdit pod{running.statefulset, {}, database_pod(*input.current, running)};
+  operators::check_pods({&pod, 1}, plan::System::Tidb, warnings);
+  // The pod already fails, so a rule that only suspects a failure is a likely cause too.
+  const auto explains = [](const plan::Warning& one) {
+    return one.severity == Severity::Danger ||
+           is_listed(
+               "oversized-reserve own-memory-limit root-forbidden unsafe-sysctl user-without-group",
+               one.rule);
+  };
+  const plan::Warning* cause = find_where(warnings, explains);
+  return cause == nullptr ? "" : cause->text;
+}
+
+void check_rules(const Input& input, const Outcome& outcome, plan::Plan& plan) {
+  std::map<std::pair<std::optional<Component>, std::string_view>, std::vector<const Line*>> steps;
+  for (const Line& step : outcome.steps) steps[{step.component, step.set}].push_back(&step);
+  std::optional<Capacity> at_start;
+  std::vector<SetEdit> edits;
+  for (const SetSpec& spec : all_sets(input.desired)) {
+    edits.push_back({input, outcome, input.desired, spec,
+                     input.live.find(spec.component, spec.name),
+                     std::move(steps[{spec.component, spec.name}]), &at_start});
+  }
+  for (const SetEdit& edit : edits | ranges::views::filter(is_upgraded_set)) {
+    // TiProxy has its own version numbers.
+    if (edit.spec.component != Component::Tiproxy)
+      operators::check_upgrade(operators::Server::Tidb, version_in(edit.live->spec),
+                               version_in(edit.spec), plan);
+  }
+  operators::check_pods(pod_edits(input, outcome), plan.system, plan.warnings);
+  const operators::RuleContext context = rule_context(input.live);
+  for (const auto& rule : kSetRules) {
+    if (!context.allows(rule.about)) continue;
+    RuleFindings found{rule.about, plan.system};
+    for (const SetEdit& edit : edits) {
+      found.subject = edit.spec.statefulset;
+      rule.check(edit, found);
+    }
+    found.move_to(plan.warnings);
+  }
+  operators::file_findings(plan);
+}
+
+void claim_checked_field(const Input& input, std::string_view field, plan::Difference& difference) {
+  operators::Registry rules;
+  enlist(kSetRules, operators::Sample::TidbCluster, rules);
+  claim_by_rules(rules, rule_context(input.live),
+                 operators::below_keys("storageClaims storageVolumes volumes", field), difference);
+  operators::claim_pod_field(difference, field_in_pod(field), plan::System::Tidb);
+}
+
+operators::Registry own_rules() {
+  operators::Registry rules;
+  enlist(kSetRules, operators::Sample::TidbCluster, rules);
+  enlist_field_rules(rules);
+  return rules;
 }
 
 }  // namespace ballast::tidb

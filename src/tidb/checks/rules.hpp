@@ -10,17 +10,25 @@
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "operators/rules/diff.hpp"
+#include "operators/rules/pods.hpp"
 
 namespace ballast::tidb {
 
 /// Sets Plan::differences, and judges the settings of PD, TiKV and TiDB.
 void review_differences(const Input& input, plan::Plan& plan);
-/// Checks the new versions: their tags, their order and the upgrade path.
-void check_versions(const Input& input, plan::Plan& plan);
-/// Adds the warnings and assumptions about new placement rules and resource limits.
-void check_template_edits(const Input& input, const Outcome& outcome, plan::Plan& plan);
-/// Warns about the settings that conflict after the edit, but not before it.
-void check_setting_rules(const Input& input, plan::Plan& plan);
+/// Runs the rules for versions, pods and settings. Call it after review_differences().
+void check_rules(const Input& input, const Outcome& outcome, plan::Plan& plan);
+/// Claims a difference if one of those rules covers its field, which has no list items.
+void claim_checked_field(const Input& input, std::string_view field, plan::Difference& difference);
+/// The rules that only TiDB has.
+operators::Registry own_rules();
+void enlist_field_rules(operators::Registry& registry);
+
+/// `spec` is a set of `cluster`, or the set that runs for one.
+operators::DatabasePod database_pod(const ClusterSpec& cluster, const SetSpec& spec);
+std::vector<operators::PodEdit> pod_edits(const Input& input, const Outcome& outcome);
+/// What a field of a component or a group is called in the pods of pod_edits().
+std::string field_in_pod(std::string_view field);
 
 /// A setting of a running set that can keep its pods from starting; empty if none is known.
 std::string failing_setting(const Input& input, const SetSpec& running);

@@ -62,6 +62,7 @@ class WarningList {
   [[nodiscard]] std::vector<int> steps_of(Action action) const {
     return steps_with([action](const TraceStep& step) { return step.action == action; });
   }
+  void add_all(const std::vector<plan::Warning>& warnings) { append_all(found_, warnings); }
   std::vector<plan::Warning> take() { return std::move(found_); }
 
  private:

@@ -129,6 +129,8 @@ struct SetSpec {
   bool has_config_digest = false;  // v1: the name of the mounted ConfigMap ends in a digest
   /// The normalized mapping of the component, or the spec of the group. Null if there is none.
   std::shared_ptr<const doc::Tree> block{};
+  /// v1: `block` with the fields that it inherits from the cluster.
+  std::shared_ptr<const doc::Tree> merged_block{};
 };
 
 /// A warning, note or assumption that the reading of the files gave rise to.
