@@ -76,7 +76,7 @@ foreach(asset report.css report.js)  # each becomes a string literal that report
   file(READ "report/${asset}" content)
   file(CONFIGURE OUTPUT "embedded/${asset}.inc" CONTENT "R\"asset(\n@content@)asset\"\n" @ONLY)
 endforeach()
-foreach(table fdbserver pd tikv tidb relations series)  # Each becomes a string literal in operators/rules/catalogue.cpp.
+foreach(table fdbserver pd tikv tidb relations defaults series)  # Each becomes a string literal in operators/rules/catalogue.cpp.
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv")
   file(READ "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv" content)
   file(CONFIGURE OUTPUT "embedded/${table}_table.inc" CONTENT "R\"table(@content@)table\"\n" @ONLY)

@@ -31,7 +31,7 @@ bool is_spelling_of(std::string_view name, std::string_view known) {
 }  // namespace
 
 Catalogue::Catalogue(Server server, std::string_view tag)
-    : server_(server), release_(series_rows(server).back().newest) {
+    : server_(server), tag_(tag), release_(series_rows(server).back().newest) {
   const auto release = release_of(tag);
   if (!release) {
     doubt_ = fmt::format("the tag \"{}\" is not a version, so the settings of {} are unknown", tag,
@@ -42,6 +42,12 @@ Catalogue::Catalogue(Server server, std::string_view tag)
   } else {
     doubt_ = fmt::format("the settings of {} {} are unknown", name(), series_text(*release));
   }
+}
+
+bool Catalogue::is_series_of(const Catalogue& other) const {
+  const auto own = release_of(tag_);
+  const auto others = release_of(other.tag_);
+  return own && others ? is_same_series(*own, *others) : tag_ == other.tag_;
 }
 
 std::string Catalogue::title() const {
@@ -64,8 +70,8 @@ bool Catalogue::has_table(std::string_view path) const {
   return false;
 }
 
-std::string Catalogue::correction(std::string_view name) const {
-  if (name.size() > kLongestName) return "";
+std::optional<Catalogue::Correction> Catalogue::correction(std::string_view name) const {
+  if (name.size() > kLongestName) return std::nullopt;
   // The cheap tests come first, because a configuration can have many unknown names.
   const auto names_where = [&](const auto& is_similar) {
     return filtered(
@@ -80,7 +86,7 @@ std::string Catalogue::correction(std::string_view name) const {
   const auto same = names_where([&](std::string_view known) {
     return is_spelling_of(name, known) || is_spelling_of(knob, known);
   });
-  if (!same.empty()) return fmt::format("; write {}", same.front());
+  if (!same.empty()) return Correction{same.front(), true};
   const std::size_t changes = name.size() < 12 ? 2 : 3;
   auto near = nearest(name, names_where([&](std::string_view known) {
                         return known.size() <= name.size() + changes &&
@@ -92,7 +98,7 @@ std::string Catalogue::correction(std::string_view name) const {
     return last_key(known) == last_key(name);
   };
   if (!near) near = nearest(name, names_where(has_same_key), kLongestName);
-  return near ? fmt::format("; the closest name is {}", *near) : "";
+  return near ? std::optional(Correction{*near, false}) : std::nullopt;
 }
 
 Fault Catalogue::unknown_name(std::string_view name, Judgement judgement) const {
@@ -110,9 +116,12 @@ Fault Catalogue::unknown_name(std::string_view name, Judgement judgement) const 
     return {judgement, fmt::format("{} no longer has this setting, and {}{}", title(), reaction,
                                    successor_advice(rows.back()))};
   }
-  const std::string advice =
-      next.empty() ? correction(name) : fmt::format("; release {} adds it", next);
-  if (is_later_patch_ && !advice.starts_with("; write")) {
+  const auto likely = next.empty() ? correction(name) : std::nullopt;
+  const bool is_misspelled = likely && likely->is_spelling;
+  std::string advice = next.empty() ? "" : fmt::format("; release {} adds it", next);
+  if (likely)
+    advice = fmt::format("; {} {}", is_misspelled ? "write" : "the closest name is", likely->name);
+  if (is_later_patch_ && !is_misspelled) {
     return {Judgement::Unknown,
             fmt::format("earlier patch releases have no such setting, but {} may have added it{}",
                         title(), advice)};
@@ -147,6 +156,10 @@ constexpr std::string_view kRelationTable =
 #include "relations_table.inc"
     ;
 
+constexpr std::string_view kDefaultTable =
+#include "defaults_table.inc"
+    ;
+
 constexpr std::string_view kSeriesTable =
 #include "series_table.inc"
     ;
@@ -169,6 +182,13 @@ std::vector<SettingRow> read_setting_rows(Server server) {
       });
   assert(std::ranges::is_sorted(rows, {}, &SettingRow::name));
   return rows;
+}
+
+std::vector<RelationRow> read_relation_rows(std::string_view table) {
+  return mapped(cells_of(table), [](const Cells& c) {
+    assert(c.size() == 4 || c.size() == 5);
+    return RelationRow{c[0], c[1], c[2], c[3], c.size() == 5 ? c[4] : ""};
+  });
 }
 
 template <Server kServer>
@@ -203,10 +223,12 @@ std::span<const SettingRow> rows_named(Server server, std::string_view name) {
 }
 
 std::span<const RelationRow> relation_rows() {
-  static const std::vector rows = mapped(cells_of(kRelationTable), [](const Cells& c) {
-    assert(c.size() == 4);
-    return RelationRow{c[0], c[1], c[2], c[3]};
-  });
+  static const std::vector rows = read_relation_rows(kRelationTable);
+  return rows;
+}
+
+std::span<const RelationRow> default_rows() {
+  static const std::vector rows = read_relation_rows(kDefaultTable);
   return rows;
 }
 

@@ -48,7 +48,8 @@ struct RelationRow {
   std::string_view server;
   std::string_view releases;
   std::string_view conditions;
-  std::string_view requirement;
+  std::string_view requirement;  ///< In defaults.tsv, the assignment.
+  std::string_view advice;
 };
 
 struct SeriesRow {
@@ -67,6 +68,8 @@ std::string_view product_name(Server server);
 std::span<const SettingRow> setting_rows(Server server);
 std::span<const SettingRow> rows_named(Server server, std::string_view name);
 std::span<const RelationRow> relation_rows();
+/// The defaults that a server computes, in the order in which it does.
+std::span<const RelationRow> default_rows();
 /// The series of the server's product, oldest first.
 std::span<const SeriesRow> series_rows(Server server);
 /// Null if the tables lack the series of this release.
@@ -92,6 +95,8 @@ class Catalogue {
   [[nodiscard]] std::string title() const;
   /// Why the tables cannot judge this release; empty if they can.
   [[nodiscard]] const std::string& doubt() const { return doubt_; }
+  /// Whether both tags name one release series, or are the same tag.
+  [[nodiscard]] bool is_series_of(const Catalogue& other) const;
 
   /// Null if this release has no such setting.
   [[nodiscard]] const SettingRow* find(std::string_view name) const;
@@ -103,9 +108,15 @@ class Catalogue {
   [[nodiscard]] Fault unknown_name(std::string_view name, Judgement judgement) const;
 
  private:
-  [[nodiscard]] std::string correction(std::string_view name) const;
+  struct Correction {
+    std::string_view name;
+    bool is_spelling;  ///< Only letter case, hyphens or the prefix of a knob differ.
+  };
+
+  [[nodiscard]] std::optional<Correction> correction(std::string_view name) const;
 
   Server server_;
+  std::string tag_;
   Release release_;
   bool is_later_patch_ = false;  ///< A patch release after the tables may have more names.
   std::string doubt_;

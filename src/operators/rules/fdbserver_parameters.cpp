@@ -60,6 +60,22 @@ void read_size_option(Setting& setting, std::string_view text) {
                        (advice.empty() ? ", such as MiB or GB" : advice)};
 }
 
+/// Whether the text after a knob's number would have changed it by a factor of 10 or more.
+bool drops_magnitude(const SettingRow& row, const LeadingNumber& number,
+                     std::optional<double> intended) {
+  const std::string rest = lower_case(trimmed(number.rest));
+  // The name of a knob ends with its unit, unless that is bytes or seconds.
+  if (row.type == "bool" || row.name.ends_with("_" + rest)) return false;
+  if (intended) {
+    const double read = std::abs(number.value);
+    return std::abs(*intended) >= read * 10 || std::abs(*intended) * 10 <= read;
+  }
+  if (rest == "s") return row.name.ends_with("_ms");
+  if (rest == "%") return row.name.find("percent") == std::string_view::npos;
+  return rest.find_first_of("0123456789") != std::string::npos ||
+         contains(std::array{"ns", "us", "ms", "min", "h", "d"}, rest);
+}
+
 void read_number(const Catalogue& catalogue, Setting& setting, std::string_view text) {
   const std::string_view type = setting.row->type;
   const bool is_knob = setting.row->name.starts_with("knob_");
@@ -87,14 +103,26 @@ void read_number(const Catalogue& catalogue, Setting& setting, std::string_view 
     advice = fmt::format(is_float ? fmt::runtime("{}") : fmt::runtime("{:.0f}"), *intended);
   }
   if (number && truncates) {
-    setting.fault = {Judgement::Ignored, fmt::format("fdbserver 7.1 reads {} as {}; write {}", text,
-                                                     number->value, advice)};
+    setting.fault = {
+        drops_magnitude(*setting.row, *number, intended) ? Judgement::Misread : Judgement::Ignored,
+        fmt::format("fdbserver 7.1 reads {} as {}; write {}", text, number->value, advice)};
   } else {
     setting.fault = {is_knob ? Judgement::Ignored : Judgement::Rejected,
                      fmt::format("fdbserver {} the value {}; write {}",
                                  is_knob ? "ignores" : "rejects", text, advice)};
   }
 }
+
+/// The row of an option such as locality_disk, whose name ends with a key of the user's choice.
+const SettingRow* prefix_row(const Catalogue& catalogue, std::string_view name) {
+  for (std::size_t end = name.find('_'); end < name.size() - 1; end = name.find('_', end + 1)) {
+    if (const SettingRow* row = catalogue.find(fmt::format("{}_*", name.substr(0, end))))
+      return row;
+  }
+  return nullptr;
+}
+
+}  // namespace
 
 void read_parameter_value(const Catalogue& catalogue, Setting& setting) {
   const SettingRow& row = *setting.row;
@@ -115,17 +143,6 @@ void read_parameter_value(const Catalogue& catalogue, Setting& setting) {
   }
   if (!setting.fault) apply_row(catalogue, setting);
 }
-
-/// The row of an option such as locality_disk, whose name ends with a key of the user's choice.
-const SettingRow* prefix_row(const Catalogue& catalogue, std::string_view name) {
-  for (std::size_t end = name.find('_'); end < name.size() - 1; end = name.find('_', end + 1)) {
-    if (const SettingRow* row = catalogue.find(fmt::format("{}_*", name.substr(0, end))))
-      return row;
-  }
-  return nullptr;
-}
-
-}  // namespace
 
 void read_parameters(const doc::Tree& parameters, Reading& reading) {
   const Catalogue& catalogue = reading.catalogue;

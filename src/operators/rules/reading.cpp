@@ -63,6 +63,41 @@ std::string unmet_bound(Server server, const SettingRow& row, double value) {
   return "";
 }
 
+/// Whether a size or duration without a unit is so far from the usual ones that its author must
+/// have had another unit in mind.
+bool suggests_other_unit(Server server, const SettingRow& row, double value) {
+  if (value <= 0 || value == advised_value(server, row)) return false;
+  const auto fallback = meaning_of(server, row.type, trimmed(row.fallback, "~"));
+  const double* number = fallback ? std::get_if<double>(&*fallback) : nullptr;
+  const double usual = number == nullptr ? 0 : *number;
+  const bool is_tiny = value * 100 <= usual;
+  if (row.type == "duration") return is_tiny || value < 1e-6;
+  // A million megabytes were meant as bytes, but a million bytes were not meant as megabytes.
+  if (row.has("bare-mib") || row.has("bare-mb")) return is_tiny || value >= 0x1p40;
+  return usual > 0 ? is_tiny && value < 0x1p20 : value <= 0x1p16;
+}
+
+/// How the server reads a valid value that cannot be what its author meant; otherwise empty.
+std::string misreading(Server server, const Setting& setting, double value) {
+  constexpr auto kBareUnits =
+      std::to_array<std::pair<std::string_view, std::string_view>>({{"bare-mib", "MiB"},
+                                                                    {"bare-mb", "MB"},
+                                                                    {"bare-ns", "nanoseconds"},
+                                                                    {"bare-ms", "milliseconds"},
+                                                                    {"bare-s", "seconds"},
+                                                                    {"bare-h", "hours"}});
+  const SettingRow& row = *setting.row;
+  const auto written = leading_decimal(trimmed(setting.written.text()));
+  if (!written) return "";
+  if (written->value < 0 && value >= 0 && !row.has("zero-is-usual"))
+    return fmt::format("{:.3g}; write a value that is not negative", value);
+  const bool lacks_unit = written->rest.empty() && (row.type == "size" || row.type == "duration");
+  if (!lacks_unit || !suggests_other_unit(server, row, value)) return "";
+  const auto* unit = find_where(kBareUnits, [&](const auto& one) { return row.has(one.first); });
+  return fmt::format("{} {}; write the unit", written->value,
+                     unit == nullptr ? "bytes" : unit->second);
+}
+
 }  // namespace
 
 const Setting* Reading::find(std::string_view name) const {
@@ -91,6 +126,8 @@ std::optional<Meaning> Reading::effective(std::string_view name) const {
 
 Reading read_configuration(const Configuration& configuration) {
   Reading reading{Catalogue(configuration.server, configuration.version)};
+  reading.cpu_limit = as_double(configuration.cpu_milli.value_or(0)) / 1000;
+  reading.memory_limit_bytes = as_double(configuration.memory_bytes.value_or(0));
   (configuration.server == Server::Fdbserver ? read_parameters : read_tables)(
       configuration.settings, reading);
   return reading;
@@ -107,6 +144,15 @@ std::optional<Meaning> meaning_of(Server server, std::string_view type, std::str
     number = parse_number<double>(cell);
   }
   return number ? Meaning(*number) : std::string(cell == "\"\"" ? "" : cell);
+}
+
+std::optional<double> advised_value(Server server, const SettingRow& row) {
+  constexpr std::string_view kPrefix = "advised=";
+  for (const std::string_view trait : split(row.traits, ' ')) {
+    if (trait.starts_with(kPrefix))
+      return std::get<double>(meaning_of(server, row.type, trait.substr(kPrefix.size())).value());
+  }
+  return std::nullopt;
 }
 
 bool holds(const Meaning& left, std::string_view comparison, const Meaning& right) {
@@ -163,6 +209,10 @@ void apply_row(const Catalogue& catalogue, Setting& setting) {
   std::string wanted;
   if (const double* number = std::get_if<double>(&*setting.meaning)) {
     wanted = unmet_bound(catalogue.server(), row, *number);
+    if (const std::string how = misreading(catalogue.server(), setting, *number); !how.empty()) {
+      setting.fault = {Judgement::Misread, fmt::format("{} reads {} as {}", catalogue.name(),
+                                                       setting.written.text(), how)};
+    }
   } else if (const auto words = allowed_words(row); row.type == "string" && !words.empty()) {
     setting.meaning = allowed_word(row, std::get<std::string>(*setting.meaning));
     if (!setting.meaning) wanted = "one of " + join(words, ", ");

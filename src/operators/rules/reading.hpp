@@ -29,6 +29,8 @@ struct Reading {
   Catalogue catalogue;
   /// By the name that the tables use, with the real keys in place of `*`.
   std::map<std::string, Setting, std::less<>> settings = {};
+  double cpu_limit = 0;  ///< In cores. Like the next, it is 0 if the container has no limit.
+  double memory_limit_bytes = 0;
 
   [[nodiscard]] const Setting* find(std::string_view name) const;
   /// The setting that supplies the value of `name`: itself, or an older name that still works.
@@ -42,9 +44,15 @@ Reading read_configuration(const Configuration& configuration);
 /// The two readers behind read_configuration.
 void read_parameters(const doc::Tree& parameters, Reading& reading);
 void read_tables(const doc::Tree& tables, Reading& reading);
+/// Their parts that set the meaning or the fault of one setting, which must have a row.
+void read_parameter_value(const Catalogue& catalogue, Setting& setting);
+void read_toml_value(const Catalogue& catalogue, Setting& setting);
 
 /// The meaning of a default or a bound in the tables. None if the default is not fixed.
 std::optional<Meaning> meaning_of(Server server, std::string_view type, std::string_view cell);
+
+/// The value of the trait `advised`, if the row has it.
+std::optional<double> advised_value(Server server, const SettingRow& row);
 
 /// Whether `left OPERATOR right` holds, for one of = != < <= > >=.
 bool holds(const Meaning& left, std::string_view comparison, const Meaning& right);
@@ -58,7 +66,8 @@ std::optional<std::string> allowed_word(const SettingRow& row, std::string_view 
 /// Whether an integer type of the tables can hold the number.
 bool fits_type(std::string_view type, double number);
 
-/// Applies the row's bounds, words, traits and role to a setting whose syntax is valid.
+/// Applies the row's bounds, words, traits and role to a setting whose syntax is valid. A misread
+/// value keeps the meaning that the server gives it.
 void apply_row(const Catalogue& catalogue, Setting& setting);
 
 // Sizes, durations and numbers, in the syntax of each server. None means that it rejects the text.

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cassert>
-#include <cmath>
 #include <optional>
 
 #include "ballast/core/collect.hpp"
@@ -13,16 +13,7 @@
 #include "core/strings.hpp"
 #include "operators/rules/catalogue.hpp"
 #include "operators/rules/reading.hpp"
-
-namespace ballast::operators::server_settings {
-
-// The combinations of settings that a server rejects.
-
-/// None if the row is for another server or release, if it is met, or if a value is not known. The
-/// finding names the first setting of the row that the configuration has.
-std::optional<SettingFinding> broken_relation(const RelationRow& row, const Reading& reading);
-
-}  // namespace ballast::operators::server_settings
+#include "operators/rules/relations.hpp"
 
 namespace ballast::operators {
 
@@ -33,6 +24,8 @@ namespace {
 
 /// A digit too many or too few changes a value by this factor, and a wrong unit by more.
 constexpr int kFarFactor = 10;
+/// More capacity is unusual only if it looks like a wrong unit.
+constexpr int kUnitFactor = 1000;
 
 std::string sensitive_text(const SettingRow& row) {
   static const std::map<std::string_view, std::string_view> kEffects = {
@@ -65,9 +58,11 @@ std::string oddity(Server server, const SettingRow& row, const Meaning& meaning)
                        default_text(row));
   }
   if (usual == nullptr) return "";
-  if (*value >= *usual * kFarFactor)
-    return fmt::format("the value is at least {} times {}", kFarFactor, default_text(row));
-  if (*value * kFarFactor <= *usual)
+  const double advised = advised_value(server, row).value_or(*usual);
+  const int factor = row.has("capacity") ? kUnitFactor : kFarFactor;
+  if (*value >= std::max(*usual, advised) * factor)
+    return fmt::format("the value is at least {} times {}", factor, default_text(row));
+  if (*value * kFarFactor <= std::min(*usual, advised))
     return fmt::format("the value is at most 1/{} of {}", kFarFactor, default_text(row));
   return "";
 }
@@ -111,6 +106,21 @@ Fault judge_value(const std::string& name, const Setting& setting, const Reading
           fmt::format("the value is valid, and only tunes {}", after.catalogue.name())};
 }
 
+/// Whether each release that has the setting rejects the value, or each one misreads it.
+bool fails_in_every_release(const Catalogue& catalogue, const Setting& setting) {
+  if (setting.row == nullptr || !setting.fault) return false;
+  const Judgement judgement = setting.fault->judgement;
+  if (judgement != Judgement::Rejected && judgement != Judgement::Misread) return false;
+  const Server server = catalogue.server();
+  return std::ranges::all_of(rows_named(server, setting.row->name), [&](const SettingRow& row) {
+    if (&row == setting.row) return true;
+    if (row.type == "[]table") return false;
+    Setting other{setting.name, setting.written, &row};
+    (server == Server::Fdbserver ? read_parameter_value : read_toml_value)(catalogue, other);
+    return other.fault && other.fault->judgement == judgement;
+  });
+}
+
 /// None if the setting is unchanged, and the new release treats it like the old one.
 std::optional<Fault> judge_setting(const std::string& name, const Reading& before,
                                    const Reading& after) {
@@ -121,8 +131,12 @@ std::optional<Fault> judge_setting(const std::string& name, const Reading& befor
   const bool is_unchanged = old != nullptr && setting != nullptr && old->name == setting->name &&
                             old->written == setting->written;
   if (!doubt.empty()) {
-    if (is_unchanged && doubt == before.catalogue.doubt()) return std::nullopt;
+    if (is_unchanged && after.catalogue.is_series_of(before.catalogue)) return std::nullopt;
     if (setting == nullptr || !setting->fault) return Fault{Judgement::Unknown, doubt};
+    // An unchanged value starts to matter if the old release did not know its name.
+    const bool is_inherited = is_unchanged && old->row != nullptr;
+    if (!is_inherited && fails_in_every_release(after.catalogue, *setting))
+      return Fault{setting->fault->judgement, "in every known release, " + setting->fault->text};
     return Fault{Judgement::Unknown, fmt::format("{}, but {}", doubt, setting->fault->text)};
   }
   // How a release outside the tables treated the old value is not known.
@@ -163,10 +177,12 @@ std::vector<SettingFinding> compare_settings(const Configuration& before,
     if (auto verdict = server_settings::judge_setting(name, old, desired))
       findings.push_back({verdict->judgement, written, std::move(verdict->text)});
   }
-  if (!desired.catalogue.doubt().empty()) return findings;
-  for (const auto& row : server_settings::relation_rows()) {
-    const auto broken = server_settings::broken_relation(row, desired);
-    if (broken && !server_settings::broken_relation(row, old)) findings.push_back(*broken);
+  const bool keeps_data = !before.is_sibling && !before.settings.is_null();
+  const std::string& doubt = desired.catalogue.doubt();
+  for (SettingFinding& broken : server_settings::broken_relations(old, desired, keeps_data)) {
+    if (!doubt.empty())
+      broken = {Judgement::Unknown, broken.name, fmt::format("{}, but {}", doubt, broken.text)};
+    findings.push_back(std::move(broken));
   }
   return findings;
 }
@@ -180,101 +196,6 @@ std::optional<std::int64_t> size_of(const Configuration& configuration, std::str
   if (bytes == nullptr || *bytes < 0 || *bytes >= 0x1p63) return std::nullopt;
   return static_cast<std::int64_t>(*bytes);
 }
-
-}  // namespace ballast::operators
-
-namespace ballast::operators::server_settings {
-namespace {
-
-/// `set NAME`, or `NAME COMPARISON OPERAND`, followed by any number of `* OPERAND`.
-using Clause = std::vector<std::string_view>;
-
-bool is_setting_name(const Reading& reading, std::string_view word) {
-  return !rows_named(reading.catalogue.server(), word).empty();
-}
-
-/// A literal has the type of the setting on the left, unless it is a factor.
-std::optional<Meaning> right_side(const Clause& clause, const Reading& reading) {
-  const auto operand = [&](std::string_view word, std::string_view type) {
-    return is_setting_name(reading, word) ? reading.effective(word)
-                                          : meaning_of(reading.catalogue.server(), type, word);
-  };
-  if (clause.size() == 3) return operand(clause[2], reading.catalogue.find(clause[0])->type);
-  double product = 1;
-  for (std::size_t i = 2; i < clause.size(); i += 2) {
-    assert(i == 2 || clause[i - 1] == "*");
-    const auto factor = operand(clause[i], "float");
-    if (!factor) return std::nullopt;
-    product *= std::get<double>(*factor);
-  }
-  // Durations are whole nanoseconds, so that 5 times 0.1 s is exactly 0.5 s.
-  return std::round(product * 1e9) / 1e9;
-}
-
-/// None if a value is not known.
-std::optional<bool> is_met(const Clause& clause, const Reading& reading) {
-  if (clause.at(0) == "set") return reading.find(clause.at(1)) != nullptr;
-  const auto left = reading.effective(clause[0]);
-  const auto right = left ? right_side(clause, reading) : std::nullopt;
-  if (!left || !right) return std::nullopt;
-  if (clause[1] != "in") return holds(*left, clause[1], *right);
-  const std::string item = doc::emit_json(doc::Tree::string(std::get<std::string>(*left)));
-  return std::get<std::string>(*right).find(item) != std::string::npos;
-}
-
-/// A setting is followed by its value, so that the reader sees a default that takes part.
-std::string operand_text(std::string_view word, const Reading& reading) {
-  const SettingRow* row = reading.catalogue.find(word);
-  if (row == nullptr) return std::string(word == "*" ? "times" : word);
-  const Setting* setting = reading.source_of(word);
-  if (setting == nullptr || !setting->meaning)
-    return fmt::format("{} ({} by default)", word, row->fallback);
-  const doc::Tree& value = setting->written;
-  return fmt::format("{} ({})", setting->name,
-                     value.is_scalar() ? value.text() : doc::emit_json(value));
-}
-
-std::string condition_text(const Clause& clause) {
-  if (clause[0] == "set" || (clause[1] == "!=" && clause[2] == "\"\""))
-    return fmt::format("{} is set", clause[clause[0] == "set" ? 1 : 0]);
-  return fmt::format("{} is {} {}", clause[0], comparison_words(clause[1]), clause[2]);
-}
-
-}  // namespace
-
-std::optional<SettingFinding> broken_relation(const RelationRow& row, const Reading& reading) {
-  const Catalogue& catalogue = reading.catalogue;
-  if (row.server != lower_case(catalogue.name()) || !is_within(catalogue.release(), row.releases))
-    return std::nullopt;
-  const auto clause_of = [](std::string_view text) { return split(trimmed(text), ' '); };
-  const auto conditions = mapped(split(row.conditions, ','), clause_of);
-  const Clause requirement = clause_of(row.requirement);
-  if (is_met(requirement, reading) != false) return std::nullopt;
-  Clause words = requirement;
-  for (const Clause& condition : conditions) {
-    if (is_met(condition, reading) != true) return std::nullopt;
-    append_all(words, condition);
-  }
-  std::string text = fmt::format(
-      "{} needs {} to be {} {}", catalogue.name(), operand_text(requirement[0], reading),
-      requirement[1] == "in" ? "one of" : comparison_words(requirement[1]),
-      joined(std::span(requirement).subspan(2), " ",
-             [&](std::string_view word) { return operand_text(word, reading); }));
-  // A condition on a setting of the requirement would only repeat it.
-  const auto others = filtered(conditions, [&](const Clause& condition) {
-    return !contains(requirement, condition[condition[0] == "set" ? 1 : 0]);
-  });
-  if (!others.empty()) text += " if " + joined(others, " and ", condition_text);
-  for (const std::string_view word : words) {
-    if (const Setting* setting = reading.source_of(word))
-      return SettingFinding{Judgement::Rejected, setting->name, std::move(text)};
-  }
-  return std::nullopt;
-}
-
-}  // namespace ballast::operators::server_settings
-
-namespace ballast::operators {
 
 UpgradeAdvice upgrade_path(Server server, std::string_view from, std::string_view to) {
   using server_settings::series_text;

@@ -24,6 +24,9 @@ struct Configuration {
   /// The limits of the server's container. Without a limit, the server sees the whole node.
   std::optional<std::int64_t> cpu_milli{};
   std::optional<std::int64_t> memory_bytes{};
+  /// For the earlier side of a comparison: it belongs to another server, so the later one starts
+  /// without data.
+  bool is_sibling = false;
 };
 
 enum class Judgement {
@@ -45,8 +48,9 @@ struct SettingFinding {
 
 /// One finding for each setting that is added, removed or changed (also in type), and for each
 /// unchanged one that the new version removes, renames, rejects or starts to read. They are sorted
-/// by name, and followed by the combinations that the server rejects. A fault that `before` already
-/// has is not reported again. For a new cluster, `before` has no settings.
+/// by name, and followed by the relations that the settings break, among themselves, with the
+/// limits or with `before`. A fault of `before` that gets no worse is not reported again. For a new
+/// cluster, `before` has no settings.
 std::vector<SettingFinding> compare_settings(const Configuration& before,
                                              const Configuration& after);
 

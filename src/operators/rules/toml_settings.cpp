@@ -14,11 +14,6 @@
 
 namespace ballast::operators::server_settings {
 
-// The scalars and lists of scalars that PD, TiKV and TiDB accept for each type.
-
-/// Sets the meaning or the fault of a setting that has a row.
-void read_toml_value(const Catalogue& catalogue, Setting& setting);
-
 // Matches the nested tables of a PD, TiKV or TiDB configuration with the rows of its server.
 
 namespace {
@@ -211,8 +206,8 @@ std::string type_words(const SettingRow& row, std::string_view type) {
       {"duration", "a duration such as \"1h30m\""},
       {"i64", "a whole number"},
       {"u64", "a whole number that is not negative"}};
-  std::string words(lookup(kWords, type, "?"));
-  if (words == "?") {
+  std::string words(lookup(kWords, type, ""));
+  if (!kWords.contains(type)) {
     words = fmt::format("a whole number that fits in {} bits{}", type.substr(1),
                         type.starts_with('u') ? " and is not negative" : "");
   }

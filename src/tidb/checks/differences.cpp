@@ -373,7 +373,9 @@ class DifferenceReview {
       set_limits(input_.desired, spec, *after);
       const std::string version =
           siblings.empty() ? after->version : version_in(siblings.front().spec);
-      operators::claim_settings({after->server, version, known}, *after, config_path, own, plan_);
+      operators::Configuration sibling{after->server, version, known};
+      sibling.is_sibling = true;
+      operators::claim_settings(sibling, *after, config_path, own, plan_);
     }
     append_all(found_, own);
   }

@@ -34,9 +34,13 @@ void check_vocabulary(Server server, const SettingRow& row) {
   CHECK(is_one_of(
       row.role, "tuning storage durability identity ports security behaviour testing none fatal"));
   for (const std::string_view trait : split(row.traits, ' ')) {
+    if (trait.starts_with("advised=")) {
+      CHECK(advised_value(server, row) > 0);
+      continue;
+    }
     CHECK(is_one_of(trait,
                     "alias any-case any-number bare-h bare-mb bare-mib bare-ms bare-ns bare-s "
-                    "deprecated lenient "
+                    "capacity deprecated lenient "
                     "needs-point percent quoted seven-items zero-is-default zero-is-usual"));
   }
   if (row.has("alias")) CHECK(!rows_named(server, row.successor).empty());
@@ -54,14 +58,26 @@ void check_values(Server server, const SettingRow& row) {
   if (row.type == "string") CHECK(row.allowed.empty());
 }
 
+/// Empty for a literal.
+std::string_view operand_type(Server server, std::string_view word) {
+  if (is_one_of(word, "$cpu $cores $memory")) return "float";
+  const auto rows = rows_named(server, word.substr(word.starts_with("old:") ? 4 : 0));
+  return rows.empty() ? "" : rows.front().type;
+}
+
 void check_clause(Server server, std::string_view text) {
-  const auto words = split(trimmed(text), ' ');
-  const auto rows = rows_named(server, words.at(words.at(0) == "set" ? 1 : 0));
-  REQUIRE(!rows.empty());
-  const std::string_view type = words.size() > 3 ? "float" : rows.front().type;
-  for (std::size_t i = 2; i < words.size(); i += 2) {
-    if (rows_named(server, words[i]).empty() && is_one_of(type, kNumberTypes))
-      CHECK(is_number(server, type, words[i]));
+  auto words = split(trimmed(text), ' ');
+  if (words.at(0) == "not") words.erase(words.begin());
+  const std::string_view type = operand_type(server, words.at(words.at(0) == "set" ? 1 : 0));
+  REQUIRE(!type.empty());
+  for (std::size_t i = 1; words[0] != "set" && i < words.size(); i += 2) {
+    CHECK(is_one_of(words[i], i == 1 ? "= != < <= > >= in" : "* / + - min max"));
+    const std::string_view word = words.at(i + 1);
+    if (!is_one_of(type, kNumberTypes)) {
+      CHECK(words.size() == 3);
+    } else if (!is_one_of(operand_type(server, word), kNumberTypes)) {
+      CHECK((is_number(server, type, word) || is_number(server, "float", word)));
+    }
   }
 }
 
@@ -93,7 +109,9 @@ TEST_CASE("a release has at most one row for a name") {
 }
 
 TEST_CASE("each relation compares settings of its server with values of their type") {
-  for (const RelationRow& row : relation_rows()) {
+  std::vector rows(relation_rows().begin(), relation_rows().end());
+  rows.insert(rows.end(), default_rows().begin(), default_rows().end());
+  for (const RelationRow& row : rows) {
     INFO(std::string(row.requirement));
     const auto* server = std::ranges::find(kServers, row.server,
                                            [](Server one) { return lower_case(server_name(one)); });
@@ -101,6 +119,20 @@ TEST_CASE("each relation compares settings of its server with values of their ty
     check_clause(*server, row.requirement);
     for (const std::string_view condition : split(row.conditions, ','))
       check_clause(*server, condition);
+  }
+}
+
+TEST_CASE("the defaults of each series meet all relations") {
+  for (const Server server : kServers) {
+    for (const SeriesRow& series : series_rows(server)) {
+      const std::string version = release_text(series.newest);
+      INFO(version);
+      // An unknown release has no defaults, so no fault is inherited from it.
+      for (const std::int64_t cores : {1, 6, 64})
+        CHECK(compare_settings({server, "latest", {}},
+                               {server, version, {}, cores * 1000, cores << 32})
+                  .empty());
+    }
   }
 }
 

@@ -20,8 +20,8 @@ Configuration configured(Server server, const char* version, std::string_view to
 /// One line for each finding.
 std::string findings(const Configuration& before, const Configuration& after) {
   return joined(compare_settings(before, after), "\n", [](const SettingFinding& finding) {
-    constexpr std::array kWords{"default",  "tuning",    "unusual", "ignored",
-                                "rejected", "sensitive", "unknown"};
+    constexpr std::array kWords{"default", "tuning",   "unusual",   "ignored",
+                                "misread", "rejected", "sensitive", "unknown"};
     return fmt::format("{} {}: {}", kWords.at(static_cast<std::size_t>(finding.judgement)),
                        finding.name, finding.text);
   });
@@ -46,6 +46,11 @@ std::string tidb(const char* toml) { return edit(Server::Tidb, "v8.5.1", "", tom
 std::string last_word(const std::string& lines) {
   const std::string line = lines.substr(lines.rfind('\n') + 1);
   return line.substr(0, line.find(' '));
+}
+
+Configuration store(const char* toml, std::int64_t cpu_milli, std::int64_t memory_gib = 0,
+                    const char* version = "v8.5.5") {
+  return {Server::Tikv, version, doc::parse_toml(toml).value(), cpu_milli, memory_gib << 30};
 }
 
 }  // namespace
@@ -178,6 +183,127 @@ TEST_CASE("a release outside the tables is unknown") {
   CHECK(upgrade(Server::Pd, "nightly", "nightly", "lease = 9").empty());
   CHECK(last_word(edit(Server::Pd, "v8.5.99", "", "lease = 9")) == "tuning");
   CHECK(last_word(edit(Server::Pd, "v8.5.99", "", "brand-new = 9")) == "unknown");
+}
+
+TEST_CASE("a value that every known release rejects is rejected in an unknown one") {
+  const char* lots = "storage.block-cache.capacity = 'lots'";
+  CHECK(last_word(edit(Server::Tikv, "v9.0.0", "", lots)) == "rejected");
+  CHECK(last_word(fdb("memory = '8Gi'", "8.0.0")) == "rejected");
+  CHECK(upgrade(Server::Tikv, "v9.0.0", "v9.0.1", lots).empty());
+  CHECK(last_word(fdb("brand_new = '1'", "8.0.0")) == "unknown");
+  CHECK(last_word(edit(Server::Tikv, "v9.0.0", "", "raftstore.raft-entry-max-size = '4GB'")) ==
+        "unknown");
+}
+
+TEST_CASE("a misspelling stays a fault in a later patch release") {
+  CHECK(last_word(edit(Server::Tikv, "v8.5.99", "", "storage.reserve_space = '1GB'")) == "ignored");
+}
+
+TEST_CASE("fdbserver 7.1 misreads a knob if it drops the magnitude") {
+  for (const char* knob :
+       {"knob_storage_hard_limit_bytes = '3GiB'", "knob_storage_hard_limit_bytes = '3e9'",
+        "knob_storage_hard_limit_bytes = '3,000,000'", "knob_tlog_timeout = '500ms'"}) {
+    INFO(std::string(knob));
+    CHECK(last_word(fdb(knob, "7.1.57")) == "misread");
+    CHECK(last_word(fdb(knob)) == "ignored");
+    CHECK(upgrade(Server::Fdbserver, "7.1.57", "7.1.67", knob).empty());
+    CHECK(last_word(upgrade(Server::Fdbserver, "6.3.25", "7.1.67", knob)) == "misread");
+  }
+  CHECK(last_word(fdb("knob_max_outstanding = '64.5'", "7.1.57")) == "ignored");
+  CHECK(last_word(fdb("knob_tlog_timeout = '2s'", "7.1.57")) == "ignored");
+}
+
+TEST_CASE("a server misreads a number that lacks its unit, or that cannot be negative") {
+  CHECK(tikv("storage.block-cache.capacity = 16") ==
+        "misread storage.block-cache.capacity: TiKV reads 16 as 16 bytes; write the unit");
+  for (const std::string& found :
+       {fdb("cache_memory = '4'"), fdb("memory = '17179869184'"), pd("quota-backend-bytes = 8"),
+        pd("schedule.leader-schedule-limit = -1"), tidb("tikv-client.copr-req-timeout = 120"),
+        tikv("rocksdb.defaultcf.write-buffer-size = '256'"),
+        tikv("pessimistic-txn.wait-for-lock-timeout = 3")})
+    CHECK_MESSAGE(last_word(found) == "misread", found);
+  for (const std::string& found :
+       {fdb("cache_memory = '4096'"), tidb("lease = '90'"),
+        tikv("storage.block-cache.capacity = 1073741824"),
+        tikv("rocksdb.defaultcf.block-size = 4096"), tikv("storage.reserve-space = 0"),
+        tikv("rocksdb.max-open-files = -1")})
+    CHECK_MESSAGE(last_word(found) == "tuning", found);
+}
+
+TEST_CASE("advised values and more capacity are not unusual") {
+  for (const std::string& found :
+       {tikv("raftdb.max-open-files = 256"), tikv("rocksdb.rate-bytes-per-sec = '200M'"),
+        tikv("rocksdb.defaultcf.titan.min-blob-size = '1KB'"),
+        tikv("pessimistic-txn.in-memory-peer-size-limit = '32MiB'"),
+        tidb("tikv-client.copr-cache.admission-min-process-ms = 0"), tidb("token-limit = 20000"),
+        fdb("memory = '96GiB'")})
+    CHECK_MESSAGE(last_word(found) == "tuning", found);
+  CHECK(last_word(tikv("raftdb.max-open-files = 16")) == "unusual");
+  CHECK(last_word(fdb("memory = '16TiB'")) == "unusual");
+}
+
+TEST_CASE("the CPU limit bounds the thread pools of TiKV") {
+  const char* pool = "storage.scheduler-worker-pool-size = 8";
+  CHECK(findings(store(pool, 8000), store(pool, 7500))
+            .ends_with("(8) to be at most the larger of 4 and the CPU limit (7.5)"));
+  CHECK(last_word(findings(store("", 4000), store(pool, 4000))) == "rejected");
+  CHECK(findings(store(pool, 16000), store(pool, 8000)).empty());
+  CHECK(findings(store(pool, 8000), store(pool, 0)).empty());
+  SUBCASE("a fault is inherited unless it grows") {
+    CHECK(findings(store(pool, 5000), store(pool, 6000)).empty());
+    CHECK(last_word(findings(store(pool, 6000), store(pool, 5000))) == "rejected");
+  }
+  SUBCASE("the bound depends on the release") {
+    CHECK(last_word(findings(store(pool, 4000, 0, "v5.4.3"), store(pool, 4000))) == "rejected");
+    CHECK(last_word(findings(store("", 0, 0, "v6.5.0"), store("", 500, 0, "v6.5.0"))) ==
+          "rejected");
+    CHECK(findings(store("", 0), store("", 200)).empty());
+    CHECK(last_word(findings(store("", 0), store("", 100))) == "rejected");
+    CHECK(last_word(findings(store(pool, 8000, 0, "v9.0.0"), store(pool, 4000, 0, "v9.0.0"))) ==
+          "unknown");
+  }
+}
+
+TEST_CASE("the limits decide the defaults that TiKV computes") {
+  const char* own = "memory-usage-limit = '24GB'";
+  CHECK(findings(store(own, 0, 32), store(own, 0, 64)).find("0.45 times") != std::string::npos);
+  CHECK(findings(store(own, 0, 32), store(own, 0, 53)).empty());
+  CHECK(findings(store(own, 0, 32), store(own, 0, 24)).empty());
+  CHECK(last_word(findings(store(own, 0, 32), store(own, 0, 16))) == "rejected");
+  const char* both = "memory-usage-limit = '24GB'\nstorage.block-cache.capacity = '12GB'";
+  CHECK(findings(store(both, 0, 32), store(both, 0, 64)).empty());
+  const char* threads = "readpool.unified.min-thread-count = 8";
+  CHECK(findings(store(threads, 16000), store(threads, 10000)).empty());
+  CHECK(last_word(findings(store(threads, 16000), store(threads, 8000))) == "rejected");
+}
+
+TEST_CASE("TiKV rejects combinations in which a default takes part") {
+  for (const char* toml :
+       {"raftstore.raft-store-max-leader-lease = '9500ms'",
+        "raftstore.raft-min-election-timeout-ticks = 20", "coprocessor.region-max-keys = 1440000",
+        "rocksdb.writecf.ribbon-filter-above-level = 1", "readpool.storage.high-concurrency = 0",
+        "resource-metering.precision = '100ms'",
+        "coprocessor = {enable-region-bucket = true, region-bucket-size = '300MB'}"})
+    CHECK_MESSAGE(last_word(tikv(toml)) == "rejected", std::string(toml));
+}
+
+TEST_CASE("only a store with data depends on its previous settings") {
+  const char* off = "rocksdb.titan.enabled = false";
+  for (const auto& [from, to] : {std::pair{"rocksdb.titan.enabled = true", off},
+                                 {"", "raftstore.raftdb-path = '/raft'"},
+                                 {"", "coprocessor.region-split-size = '512MB'"}}) {
+    Configuration before = store(from, 0);
+    CHECK(last_word(findings(before, store(to, 0))) == "rejected");
+    before.is_sibling = true;
+    CHECK(last_word(findings(before, store(to, 0))) != "rejected");
+  }
+  const char* drained =
+      "rocksdb = {titan.enabled = true, defaultcf.titan.blob-run-mode = 'fallback'}";
+  CHECK(last_word(findings(store(drained, 0), store(off, 0))) == "sensitive");
+  CHECK(last_word(tikv("raftstore.raftdb-path = '/var/lib/tikv/raft'")) == "sensitive");
+  const char* small = "coprocessor.region-max-size = '144MB'";
+  CHECK(last_word(upgrade(Server::Tikv, "v8.1.0", "v8.5.2", small)) == "rejected");
+  CHECK(upgrade(Server::Tikv, "v8.1.0", "v8.5.3", small).empty());
 }
 
 TEST_CASE("size_of reads a size as its server does") {
