@@ -14,6 +14,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/notations.hpp"
 
 namespace ballast::plan {
 namespace {
@@ -89,7 +90,7 @@ Coverage coverage_by_path(const Change& change) {
                            [](std::string_view key) { return key.substr(0, key.find('[')); });
   const auto repository = [](const Value& image) {
     const auto* text = image.get<std::string>();
-    return text == nullptr ? "" : text->substr(0, text->find(':', text->rfind('/') + 1));
+    return text == nullptr ? "" : split_image_name(*text).repository;
   };
   // A prefixed label or annotation is read by a controller, such as a service mesh.
   const bool is_opaque = contains(keys, "config") || contains(keys, "customParameters") ||

@@ -20,6 +20,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/report/summary.hpp"
+#include "core/notations.hpp"
 #include "report/checks.hpp"
 #include "report/json_text.hpp"
 #include "report/plan_json.hpp"
@@ -235,11 +236,8 @@ std::optional<FieldError> kind_error(const Value& document) {
   return unlike("version", kPlanVersion);
 }
 
-std::vector<std::int64_t> release_numbers(std::string_view version) {
-  std::vector<std::int64_t> numbers;
-  for (const std::string_view part : split(version, '.'))
-    std::from_chars(part.data(), part.data() + part.size(), numbers.emplace_back());
-  return numbers;
+std::array<int, 3> release_numbers(std::string_view version) {
+  return split_version(version).value_or(VersionParts()).numbers;
 }
 
 /// Only a later release can have added keys. In any other plan an unknown key is a mistake.

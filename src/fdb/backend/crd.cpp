@@ -13,6 +13,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
+#include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
 #include "operators/input/schema.hpp"
 
@@ -319,7 +320,7 @@ void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
         for (const Tree& container : list.items()) {
           const std::string name = text_at(container, {"name"});
           const std::string image = text_at(container, {"image"});
-          const bool has_port = image.find('/', image.find(':')) != std::string::npos;
+          const bool has_port = contains(split_image_name(image).repository, ':');
           if (!has_port || (name != "foundationdb" && name != "foundationdb-kubernetes-sidecar"))
             continue;
           errors.add("F011", path + ".image",

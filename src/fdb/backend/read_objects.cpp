@@ -8,6 +8,7 @@
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/kube/objects.hpp"
+#include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
 
@@ -336,9 +337,7 @@ void read_pod_version(Pod& pod) {
   for (const Container& container : pod.containers) {
     const bool is_main = container.name == "foundationdb";
     if (!is_main && container.name != "foundationdb-kubernetes-sidecar") continue;
-    const auto colon = container.image.rfind(':');
-    if (colon == std::string::npos) continue;
-    const std::string tag = container.image.substr(colon + 1);
+    const std::string_view tag = split_image_name(container.image).tag.value_or("");
     // A suffix like -1 tells builds of one version apart.
     const auto version = parse_version(tag.substr(0, tag.find('-')));
     if (version) (is_main ? pod.version : pod.sidecar_version) = to_string(*version);

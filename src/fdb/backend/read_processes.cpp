@@ -8,6 +8,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
@@ -119,8 +120,7 @@ void check_images(const MapReader& spec) {
     for (const MapReader& container : spec.children(list)) {
       if (!container.string("name").starts_with("foundationdb")) continue;
       const std::string image = container.string("image");
-      const auto slash = image.rfind('/');
-      if (image.find(':', slash == std::string::npos ? 0 : slash) == std::string::npos) continue;
+      if (split_image_name(image).repository == image) continue;
       spec.complain("F011", container.value("image"), list + ".image",
                     quoted(image) + ": expected an image without a tag");
     }

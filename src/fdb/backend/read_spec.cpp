@@ -16,6 +16,7 @@
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/kube/objects.hpp"
+#include "core/notations.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
@@ -321,32 +322,14 @@ namespace {
 
 const std::vector<std::string_view> kModes = {"All", "Zone", "ProcessGroup", "None"};
 
-/// The seconds of a text such as 5m, 1h30m, 90s.
-std::optional<double> parse_duration(std::string_view text) {
-  constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>(
-      {{"ms", 0.001}, {"h", 3600}, {"m", 60}, {"s", 1}});
-  double total = 0;
-  do {
-    double value = 0;
-    const auto read =
-        number_from_chars(text.data(), text.data() + text.size(), value, /*is_fixed=*/true);
-    text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
-    const auto* unit = find_where(kUnits, [&](const auto& u) { return text.starts_with(u.first); });
-    if (read.ec != std::errc() || value < 0 || unit == nullptr) return std::nullopt;
-    total += value * unit->second;
-    text.remove_prefix(unit->first.size());
-  } while (!text.empty());
-  return total;
-}
-
 /// Nanoseconds as a whole number, or a duration as text.
 void read_duration(MapReader& reader, std::string_view key, std::int64_t& seconds) {
   const Tree* node = reader.raw(key);
   if (node == nullptr) return;
   if (const auto nanos = node->as_int()) {
     seconds = *nanos / 1'000'000'000;
-  } else if (const auto total = parse_duration(node->text()); total && *total < 1e12) {
-    seconds = static_cast<std::int64_t>(*total);
+  } else if (const auto total = go_duration_ns(node->text()); total && *total >= 0) {
+    seconds = static_cast<std::int64_t>(*total / 1e9);
   } else {
     reader.reject("F015", key,
                   quoted(node->text()) + ": expected a duration such as 5m, or nanoseconds");

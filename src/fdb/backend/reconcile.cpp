@@ -16,6 +16,7 @@
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/kube/objects.hpp"
+#include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
 
@@ -295,11 +296,9 @@ namespace {
 
 /// The tag of the container's image, without a "v" or a digest. Empty if there is none.
 std::string image_tag(const doc::Tree& container) {
-  std::string image = text_at(container, {"image"});
-  image = image.substr(0, image.find('@'));
-  const auto colon = image.find_last_of(":/");
-  if (colon == std::string::npos || image[colon] == '/') return "";
-  return image.substr(colon + (image[colon + 1] == 'v' ? 2 : 1));
+  const std::string image = text_at(container, {"image"});
+  const std::string_view tag = split_image_name(image).tag.value_or("");
+  return std::string(tag.substr(tag.starts_with('v') ? 1 : 0));
 }
 
 struct OperatorPod {

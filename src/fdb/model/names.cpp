@@ -17,6 +17,7 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/process_class.hpp"
 #include "ballast/fdb/model/version.hpp"
+#include "core/notations.hpp"
 
 namespace ballast::fdb {
 
@@ -225,20 +226,12 @@ std::string to_string(const ConnectionString& connection) {
 }
 
 std::optional<Version> parse_version(std::string_view text) {
-  int candidate = 0;
-  if (const auto suffix = text.find("-rc"); suffix != std::string_view::npos) {
-    candidate = parse_count<int>(text.substr(suffix + 3)).value_or(0);
-    if (candidate == 0) return std::nullopt;
-    text = text.substr(0, suffix);
-  }
-  const auto first = text.find('.');
-  const auto last = text.rfind('.');
-  if (first == last) return std::nullopt;
-  const auto major = parse_count<int>(text.substr(0, first));
-  const auto minor = parse_count<int>(text.substr(first + 1, last - first - 1));
-  const auto patch = parse_count<int>(text.substr(last + 1));
-  if (!major || !minor || !patch) return std::nullopt;
-  return Version{*major, *minor, *patch, candidate};
+  const auto parts = split_version(text);
+  if (!parts || parts->has_v || !parts->has_patch) return std::nullopt;
+  const int candidate =
+      parts->suffix.starts_with("-rc") ? parse_count<int>(parts->suffix.substr(3)).value_or(0) : 0;
+  if (candidate == 0 && !parts->suffix.empty()) return std::nullopt;
+  return Version{parts->numbers[0], parts->numbers[1], parts->numbers[2], candidate};
 }
 
 std::string to_string(const Version& version) {

@@ -12,6 +12,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "core/notations.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -84,22 +85,12 @@ std::string_view flag_value(std::string_view assignment) {
 
 /// A number of seconds, or a duration of Go such as 1m30s. A fraction of a second rounds up.
 std::optional<std::int64_t> flag_seconds(std::string_view text) {
-  constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>(
-      {{"", 1}, {"ms", 0.001}, {"s", 1}, {"m", 60}, {"h", 3600}});
-  constexpr double kLongest = 1'000'000;
-  double seconds = 0;
-  do {
-    const std::size_t unit = std::min(text.size(), text.find_first_not_of("0123456789."));
-    const std::size_t end = std::min(text.size(), text.find_first_of("0123456789.", unit));
-    const auto number = parse_number<double>(text.substr(0, unit));
-    const auto* scale =
-        find_by(kUnits, text.substr(unit, end - unit), &std::pair<std::string_view, double>::first);
-    if (!number || scale == nullptr) return std::nullopt;
-    seconds += *number * scale->second;
-    text.remove_prefix(end);
-  } while (!text.empty());
-  if (seconds > kLongest) return std::nullopt;
-  return static_cast<std::int64_t>(std::ceil(seconds));
+  constexpr double kLongestNs = 1e15;
+  auto ns = go_duration_ns(text);
+  if (!ns && text.find_last_of("0123456789.") + 1 == text.size())
+    ns = go_duration_ns(std::string(text) + "s");
+  if (!ns || *ns < 0 || *ns > kLongestNs) return std::nullopt;
+  return static_cast<std::int64_t>(std::ceil(*ns / 1e9));
 }
 
 /// The spellings are those of Go's strconv.ParseBool.

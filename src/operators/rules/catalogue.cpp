@@ -13,6 +13,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/notations.hpp"
 
 namespace ballast::operators::server_settings {
 namespace {
@@ -249,16 +250,8 @@ const SeriesRow* series_of(Server server, Release release) {
 }
 
 std::optional<Release> release_of(std::string_view tag) {
-  if (tag.starts_with('v')) tag.remove_prefix(1);
-  const auto parts = split(tag.substr(0, tag.find_first_of("-+@_")), '.');
-  Release release{};
-  if (parts.size() != release.size()) return std::nullopt;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    const auto number = parse_count<int>(parts[i]);
-    if (!number) return std::nullopt;
-    release.at(i) = *number;
-  }
-  return release;
+  const auto version = split_version(tag);
+  return version && version->has_patch ? std::optional(version->numbers) : std::nullopt;
 }
 
 bool is_within(Release release, std::string_view spans) {

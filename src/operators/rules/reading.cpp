@@ -18,6 +18,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/notations.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::operators::server_settings {
@@ -284,32 +285,8 @@ struct TimeUnit {
   double nanoseconds;
 };
 
-constexpr auto kTimeUnits = std::to_array<TimeUnit>({{"d", 86400e9},
-                                                     {"h", 3600e9},
-                                                     {"m", 60e9},
-                                                     {"s", 1e9},
-                                                     {"ms", 1e6},
-                                                     {"us", 1e3},
-                                                     {"\u00b5s", 1e3},
-                                                     {"\u03bcs", 1e3},
-                                                     {"ns", 1}});
-
-std::optional<double> go_nanoseconds(std::string_view text) {
-  const double sign = text.starts_with('-') ? -1 : 1;
-  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
-  if (text == "0") return 0;
-  if (text.empty()) return std::nullopt;
-  double sum = 0;
-  while (!text.empty()) {
-    const auto number = whole_decimal(take_leading(text, "0123456789."));
-    const std::string_view name = text.substr(0, text.find_first_of("0123456789."));
-    text.remove_prefix(name.size());
-    const TimeUnit* unit = find_by(kTimeUnits, name, &TimeUnit::name);
-    if (!number || unit == nullptr || name == "d") return std::nullopt;
-    sum += *number * unit->nanoseconds;
-  }
-  return sum < 0x1p63 ? std::optional(sign * sum) : std::nullopt;
-}
+constexpr auto kTimeUnits = std::to_array<TimeUnit>(
+    {{"d", 86400e9}, {"h", 3600e9}, {"m", 60e9}, {"s", 1e9}, {"ms", 1e6}, {"us", 1e3}});
 
 std::optional<double> tikv_nanoseconds(std::string_view text) {
   text = trimmed(text);
@@ -333,7 +310,7 @@ std::optional<double> read_size(Server server, std::string_view text, std::strin
 }
 
 std::optional<double> read_duration(Server server, std::string_view text) {
-  const auto nanoseconds = server == Server::Tikv ? tikv_nanoseconds(text) : go_nanoseconds(text);
+  const auto nanoseconds = server == Server::Tikv ? tikv_nanoseconds(text) : go_duration_ns(text);
   return nanoseconds ? std::optional(std::round(*nanoseconds) / 1e9) : std::nullopt;
 }
 

@@ -17,6 +17,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/model/spec.hpp"
+#include "core/notations.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 
@@ -38,17 +39,6 @@ std::string compact(const Tree& node) {
     inside += fmt::format("{}:{},", quoted(key), compact(value));
   for (const Tree& item : node.items()) inside += compact(item) + ",";
   return node.is_map() ? "{" + inside + "}" : "[" + inside + "]";
-}
-
-/// Seconds of one unit of a Go duration; 0: no such unit.
-double unit_seconds(std::string_view unit) {
-  if (unit == "h") return 3600;
-  if (unit == "m") return 60;
-  if (unit == "s") return 1;
-  if (unit == "ms") return 1e-3;
-  if (unit == "us") return 1e-6;
-  if (unit == "ns") return 1e-9;
-  return 0;
 }
 
 }  // namespace
@@ -104,23 +94,9 @@ std::optional<std::int64_t> quantity_units(const Tree* node, const std::string& 
 }
 
 std::optional<std::int64_t> duration_seconds(std::string_view text) {
-  if (text == "0") return 0;
-  if (text.empty()) return std::nullopt;
-  double total = 0;
-  while (!text.empty()) {
-    const std::size_t digits = std::min(text.find_first_not_of("0123456789."), text.size());
-    double number = 0;
-    const auto [stop, error] = number_from_chars(text.data(), text.data() + digits, number);
-    if (digits == 0 || error != std::errc{} || stop != text.data() + digits) return std::nullopt;
-    text.remove_prefix(digits);
-    const std::size_t letters = std::min(text.find_first_of("0123456789."), text.size());
-    const double unit = unit_seconds(text.substr(0, letters));
-    if (unit == 0) return std::nullopt;
-    text.remove_prefix(letters);
-    total += number * unit;
-  }
-  if (total > 9e15) return std::nullopt;
-  return static_cast<std::int64_t>(total);
+  const auto ns = go_duration_ns(text);
+  if (!ns || *ns < 0) return std::nullopt;
+  return static_cast<std::int64_t>(*ns / 1e9);
 }
 
 std::optional<std::int64_t> time_of(const Tree* node) {

@@ -14,6 +14,7 @@
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -37,9 +38,8 @@ void split_image(Tree& block) {
   const std::string image = text_of(block.find("image"));
   block.erase("image");
   if (image.empty() || !text_of(block.find("baseImage")).empty()) return;
-  const auto tag = image_tag(image);
-  block.set("baseImage", Tree::string(tag ? image.substr(0, image.rfind(':')) : image));
-  block.set("version", Tree::string(tag.value_or("latest")));
+  block.set("baseImage", Tree::string(base_image(image)));
+  block.set("version", Tree::string(image_tag(image).value_or("latest")));
 }
 
 Tree released_block(Tree block, std::string_view component, const std::string& path,
@@ -187,8 +187,8 @@ class GroupWriter {
     std::string version = own_or_inherited("version").text();
     if (repository.empty()) {
       const std::string image = text_of(block_.find("image"));
-      repository = image.substr(0, image.rfind(':'));
-      version = image.substr(std::min(repository.size() + 1, image.size()));
+      repository = base_image(image);
+      version = image_tag(image).value_or("");
     }
     if (std::ranges::count(version, '.') < 2) {
       errors.add(

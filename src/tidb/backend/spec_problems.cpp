@@ -10,6 +10,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
+#include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "operators/input/schema.hpp"
 #include "tidb/backend/edits.hpp"
@@ -295,14 +296,13 @@ std::string running_operator(const KubeData& kube, const Documents& desired, std
   };
   for (const KubePod& pod : kube.pods) {
     for (const Tree& container : items_of(pod.spec.find("containers"))) {
-      std::string image = text_at(container, {"image"});
-      image = image.substr(0, image.find('@'));
+      const std::string image = text_at(container, {"image"});
       // Operator v1 runs the discovery service from its own image. Operator v2 has no such pod.
       const bool is_operator = is_v2 ? image.find("tidb-operator:v2.") != std::string::npos
                                      : text_at(container, {"name"}) == "discovery" &&
                                            pod.component == "discovery" &&
                                            (desired.objects.empty() || is_ours(pod));
-      if (is_operator) return image_tag(image).value_or("");
+      if (is_operator) return std::string(split_image_name(image).tag.value_or(""));
     }
   }
   return "";

@@ -292,8 +292,7 @@ void overlay_container(const Tree& container, SetSpec& spec) {
     spec.image = image;
     spec.pod_template["image"] = image;
     spec.shown["image"] = image;
-    const std::size_t colon = image.rfind(':');
-    if (colon != std::string::npos) spec.version = image.substr(colon + 1);
+    spec.version = image_tag(image).value_or(spec.version);
   }
   const Tree* resources = container.find("resources");
   if (resources == nullptr) return;

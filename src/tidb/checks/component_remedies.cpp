@@ -13,6 +13,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/checks/remedies.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -130,11 +131,11 @@ std::vector<std::string> old_values(const BlockedSet& at, const SetSpec& now, co
   };
   for (const std::string& field : restart_fields(now, spec)) {
     if (field == "image" && spec.has_base_image) {
-      const auto tag = now.image.rfind(':');
-      if (tag == std::string::npos) return {};
-      if (!spec.image.starts_with(now.image.substr(0, tag + 1)))
-        add("baseImage", now.image.substr(0, tag));
-      add("version", now.image.substr(tag + 1));
+      const auto tag = image_tag(now.image);
+      if (!tag) return {};
+      if (!spec.image.starts_with(base_image(now.image) + ":"))
+        add("baseImage", base_image(now.image));
+      add("version", *tag);
     } else if (field == "image" && !grouped) {
       add("image", now.image);
     } else if (field == "version" && grouped) {

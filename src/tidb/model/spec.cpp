@@ -5,12 +5,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/model/spec.hpp"
+#include "core/notations.hpp"
 
 namespace ballast::tidb {
 
@@ -120,9 +120,15 @@ std::string default_image(Component component) {
 }
 
 std::optional<std::string> image_tag(std::string_view image) {
-  const std::size_t last = image.find_last_of(":/");
-  if (last == std::string_view::npos || image[last] == '/') return std::nullopt;
-  return std::string(image.substr(last + 1));
+  const ImageName name = split_image_name(image);
+  // The operator joins baseImage and version with a colon, so a digest's hash acts as the version.
+  if (!name.digest.empty()) return std::string(name.digest.substr(name.digest.find(':') + 1));
+  return std::optional<std::string>(name.tag);
+}
+
+std::string base_image(std::string_view image) {
+  if (const auto tag = image_tag(image)) image.remove_suffix(tag->size() + 1);
+  return std::string(image);
 }
 
 std::string pod_name(std::string_view statefulset, std::int64_t ordinal) {
@@ -153,16 +159,8 @@ bool is_dns_label(std::string_view name) {
 }
 
 std::optional<Release> parse_release(std::string_view text) {
-  if (text.starts_with('v')) text.remove_prefix(1);
-  const auto parts = split(text, '.');
-  Release release{};
-  if (parts.size() < 2 || parts.size() > release.size()) return std::nullopt;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    const char* end = parts[i].data() + parts[i].size();
-    const auto [stop, error] = std::from_chars(parts[i].data(), end, release.at(i));
-    if (error != std::errc{} || stop != end) return std::nullopt;
-  }
-  return release;
+  const auto parts = split_version(text);
+  return parts && parts->suffix.empty() ? std::optional(parts->numbers) : std::nullopt;
 }
 
 bool is_modelled_release(std::string_view version, Profile profile) {

@@ -3,16 +3,19 @@
 #pragma once
 
 #include <array>
-#include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "ballast/tidb/model/live.hpp"
 
 namespace ballast::tidb {
 
+/// The image without its image_tag(), as `baseImage` has it.
+std::string base_image(std::string_view image);
+
 /// Major, minor and patch.
-using Release = std::array<std::int64_t, 3>;
+using Release = std::array<int, 3>;
 
 /// Reads "v1.5.2", and "v1.5" as v1.5.0. Anything else, such as a pre-release, gives nothing.
 std::optional<Release> parse_release(std::string_view text);

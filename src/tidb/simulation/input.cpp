@@ -18,6 +18,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "core/notations.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::tidb {
@@ -348,20 +349,9 @@ std::vector<plan::Change> config_changes(const SetSpec& now, const SetSpec& wish
 }
 
 std::optional<std::array<std::int64_t, 3>> parse_version(std::string_view text) {
-  if (text.starts_with('v')) text.remove_prefix(1);
-  std::array<std::int64_t, 3> parts{};
-  const char* at = text.data();
-  const char* end = text.data() + text.size();
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    const auto [stop, error] = std::from_chars(at, end, parts[i]);
-    if (error != std::errc{}) return std::nullopt;
-    at = stop;
-    if (i + 1 == parts.size()) break;
-    if (at == end || *at != '.') return std::nullopt;
-    ++at;
-  }
-  if (at != end && *at != '-' && *at != '+') return std::nullopt;
-  return parts;
+  const auto parts = split_version(text);
+  if (!parts || !parts->has_patch || parts->suffix.find_first_of("_@") == 0) return std::nullopt;
+  return {{parts->numbers[0], parts->numbers[1], parts->numbers[2]}};
 }
 
 bool smooth_upgrade(std::string_view from, std::string_view to) {
