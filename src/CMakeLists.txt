@@ -23,7 +23,7 @@ ballast_library(ganeti_driver ganeti/driver ballast_ganeti_backend ballast_ganet
 ballast_library(ganeti_cli ganeti/cli ballast_ganeti_driver ballast_ganeti_capacity ballast_ganeti_maintenance)
 
 ballast_library(kube kube ballast_doc)
-ballast_library(operators_input operators/input ballast_kube)
+ballast_library(operators_input operators/input ballast_kube nlohmann_json::nlohmann_json)
 ballast_library(operators_plan operators/plan ballast_plan)
 ballast_library(operators_rules operators/rules ballast_kube ballast_report)
 ballast_library(operators_cli operators/cli ballast_operators_input ballast_operators_plan ballast_cli)
@@ -84,6 +84,9 @@ endforeach()
 foreach(library report operators_rules)
   target_include_directories(${archive_of_ballast_${library}} PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/embedded")
 endforeach()
+include("${PROJECT_SOURCE_DIR}/cmake/operators.cmake")
+ballast_operator_data("${CMAKE_CURRENT_BINARY_DIR}/embedded")
+target_include_directories(${archive_of_ballast_kube} PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_BINARY_DIR}/embedded>")
 
 ballast_ganeti_tools(ballast_ganeti_cli hbal hail hspace hcheck hinfo hroller hsqueeze hscan)
 ballast_ganeti_tools_alone(ballast_ganeti_driver hbal)

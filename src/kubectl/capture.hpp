@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -24,7 +25,8 @@ inline constexpr std::array kCaptureFiles{
     "index.json",     "current.json",       "desired.json",      "kube.json",
     "nodes.json",     "pvs.json",           "status.json",       "pd-store.json",
     "pd-member.json", "pd-health.json",     "pd-config.json",    "pd-rules.json",
-    "pd-limits.json", "pd-schedulers.json", "pd-evictions.json", "pd-rule-groups.json"};
+    "pd-limits.json", "pd-schedulers.json", "pd-evictions.json", "pd-rule-groups.json",
+    "crds.json"};
 
 inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
 
@@ -110,6 +112,7 @@ struct Capture {
   std::set<std::string> nodes;  ///< those that run its pods
   bool has_pod_list = false;    ///< the pods of its namespace could be listed
   std::map<std::size_t, std::string> own_objects;  ///< whole, by their keys in Surroundings
+  std::shared_ptr<UserCrds> crds;                  ///< shared by all captures
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
@@ -47,6 +48,17 @@ Result<Wanted> parse_wanted(const Options& options) {
   if (wanted.kind != nullptr) return wanted;
   return fail(fmt::format("unknown kind {}: expected fdb, tc or cluster; give files with -f",
                           quoted(type)));
+}
+
+/// The RELEASE of --operator-version [RUNNING:]RELEASE, which may also follow "--".
+std::string given_operator_release(const Words& flags) {
+  std::string release;
+  for (std::size_t i = 0; i < flags.size(); ++i) {
+    if (flags[i].starts_with("--operator-version=") ||
+        (i > 0 && flags[i - 1] == "--operator-version"))
+      release = flags[i].substr(flags[i].find_last_of("=:") + 1);
+  }
+  return release;
 }
 
 ClusterId id_of(const Capture& capture) {
@@ -469,8 +481,21 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
   auto wanted = parse_wanted(options);
   if (!wanted) return fail(wanted.error());
   ClusterFinder finder(options, std::move(*wanted), client, streams);
-  if (input.head.manifests.empty() && !options.compares()) return finder.on_server();
-  return finder.in_manifests(std::move(input));
+  const auto crds = std::make_shared<UserCrds>(std::exchange(input.head.crds, {}));
+  const std::string release = given_operator_release(options.planner_flags);
+  crds->schemas.set_release(release);
+  const bool has_manifests = !input.head.manifests.empty() || options.compares();
+  auto captures = has_manifests ? finder.in_manifests(std::move(input)) : finder.on_server();
+  if (!captures) return captures;
+  std::set<const ClusterKind*> kinds;
+  for (Capture& capture : *captures) {
+    capture.crds = crds;
+    if (capture.is_plannable()) kinds.insert(capture.kind);
+  }
+  if (release.empty() || kinds.size() < 2) return captures;
+  return fail(
+      "--operator-version is for one operator, but the clusters have several; name one cluster, or "
+      "give the operator's CRD with -f instead");
 }
 
 }  // namespace ballast::kubectl

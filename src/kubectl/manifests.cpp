@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
+#include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/objects.hpp"
 #include "kubectl/cluster_kinds.hpp"
 #include "kubectl/origins.hpp"
@@ -79,6 +80,8 @@ void add_document(std::string text, DocumentStart start, Rendering& rendering) {
       rendering.manifests.push_back(
           {std::move(object), std::move(written), std::exchange(assumptions, {}), start.source});
     } else if (kind == "Namespace" || kind == "CustomResourceDefinition") {
+      if (const Status read = rendering.crds.add(object); !read)
+        rendering.unreadable.push_back({read.error(), text});
       object.erase("spec");
       rendering.holders.push_back(std::move(object));
     } else if (auto deployer = as_deployer(object)) {
@@ -278,12 +281,15 @@ std::optional<Error> identity_error(const doc::Tree& object) {
       value->place()};
 }
 
-std::vector<operators::Violation> crd_violations(const doc::Tree& object) {
+namespace {
+
+/// All violations except the unknown fields of the spec.
+std::vector<operators::Violation> other_violations(const operators::Crd& crd,
+                                                   const doc::Tree& object) {
   using Kind = operators::Violation::Kind;
-  // hfdb also reads this old version, whose schema is not built in.
-  if (text_at(object, {"apiVersion"}) == "apps.foundationdb.org/v1beta1") return {};
-  auto found =
-      operators::object_violations(object, operators::schema_named(text_at(object, {"kind"})));
+  if (object.is_null()) return {};
+  auto found = operators::object_violations(object, *crd.spec);
+  std::erase_if(found, [](const operators::Violation& one) { return one.kind == Kind::Unknown; });
   const auto check_keys = [&](const doc::Tree& map, const std::string& prefix,
                               std::span<const std::string_view> known) {
     for (const auto& [key, value] : map.entries()) {
@@ -301,6 +307,34 @@ std::vector<operators::Violation> crd_violations(const doc::Tree& object) {
         {Kind::Value, "apiVersion",
          fmt::format("expected {}/{}, found {}", kind.group, kind.version, quoted(version.text())),
          version.place()});
+  }
+  return found;
+}
+
+/// Moves the fields of a FoundationDBCluster of v1beta1 to where hfdb checks them. Returns false
+/// for all other objects.
+bool convert_v1beta1(doc::Tree& object) {
+  if (text_at(object, {"apiVersion"}) != "apps.foundationdb.org/v1beta1") return false;
+  operators::Diagnostics left_to_hfdb;
+  if (doc::value_at(object, {"spec"}).is_map())
+    fdb::resolve_aliases(object, {&left_to_hfdb, nullptr, nullptr, fdb::kReadCodes});
+  return true;
+}
+
+}  // namespace
+
+std::vector<operators::Violation> new_violations(const operators::Crd& crd, doc::Tree known,
+                                                 doc::Tree object) {
+  std::vector<operators::Violation> found;
+  convert_v1beta1(known);
+  if (!convert_v1beta1(object)) found = other_violations(crd, object);
+  std::erase_if(found, [old = other_violations(crd, known)](const operators::Violation& one) {
+    return contains(old, one);
+  });
+  for (const operators::UnknownField& field : crd.rejected_fields(
+           doc::value_at(known, {"spec"}), doc::value_at(object, {"spec"}), "spec")) {
+    found.push_back({operators::Violation::Kind::Unknown, field.path,
+                     "the CRD has no such field" + field.advice, field.value.key_place()});
   }
   return found;
 }

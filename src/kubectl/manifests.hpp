@@ -11,6 +11,7 @@
 #include "kubectl/client.hpp"
 #include "kubectl/deployer.hpp"
 #include "kubectl/options.hpp"
+#include "kubectl/user_crds.hpp"
 
 namespace ballast::kubectl {
 
@@ -42,6 +43,7 @@ struct Rendering {
   Objects holders;  ///< Namespaces and CRDs, without their specs; clusters are deleted with them
   std::vector<Unreadable> unreadable;
   Words skipped;  ///< the subdirectories with manifests that were not read without -R
+  UserCrds crds;
 };
 
 struct Input {
@@ -58,7 +60,9 @@ Result<Input> read_manifests(const Options& options, Client& client);
 /// misspelled or missing, or if it has no name.
 std::optional<Error> identity_error(const doc::Tree& object);
 
-/// What the CRD that is built in rejects in a cluster or a group.
-std::vector<operators::Violation> crd_violations(const doc::Tree& object);
+/// What the CRD rejects in a cluster or a group, but not in its earlier version `known`, which may
+/// be null.
+std::vector<operators::Violation> new_violations(const operators::Crd& crd, doc::Tree known,
+                                                 doc::Tree object);
 
 }  // namespace ballast::kubectl

@@ -97,7 +97,8 @@ class DesiredReader {
     const auto assign = [&](const std::string& assignment) {
       // Only the planner can add a set.
       if (assignment.starts_with('+')) return false;
-      const operators::Schema& schema = operators::schema_named(text_at(edited, {"kind"}));
+      const operators::Schema& schema = capture_.crds->schemas.extended(
+          operators::schema_named(text_at(edited, {"kind"})), edited);
       return doc::set_path_below(edited, {"spec"}, typed_assignment(schema, assignment))
           .has_value();
     };
@@ -199,11 +200,12 @@ class DesiredReader {
   }
 
   /// The API server names a field that it rejects, but not its line.
-  static std::optional<Place> rejected_place(const std::vector<Edit>& edits,
-                                             const std::string& message) {
+  [[nodiscard]] std::optional<Place> rejected_place(const std::vector<Edit>& edits,
+                                                    const std::string& message) const {
     for (const Edit& edit : edits) {
       const Manifest& manifest = *edit.written;
-      for (const operators::Violation& one : crd_violations(manifest.object)) {
+      for (const operators::Violation& one :
+           new_violations(capture_.crds->schemas.of(manifest.object), {}, manifest.object)) {
         if (message.find(one.path) != std::string::npos)
           return source_place(manifest.object, manifest.source, one.place);
       }
@@ -215,12 +217,14 @@ class DesiredReader {
   /// for a newer CRD, and the planners report wrong types themselves.
   Status check_against_crd(const Edit& edit) {
     const Manifest& manifest = *edit.written;
-    auto found = crd_violations(manifest.object);
-    for (const doc::Tree* known : {edit.live, manifest.previous ? &*manifest.previous : nullptr}) {
-      if (known == nullptr) continue;
-      std::erase_if(found, [old = crd_violations(*known)](const operators::Violation& one) {
-        return contains(old, one);
-      });
+    if (!options_.is_offline) {
+      if (Status read = capture_.crds->fetch(manifest.object, client_); !read) return read;
+    }
+    const operators::Crd crd = capture_.crds->schemas.of(manifest.object);
+    auto found = new_violations(crd, doc::or_null(edit.live), manifest.object);
+    if (manifest.previous) {
+      const auto added = new_violations(crd, *manifest.previous, manifest.object);
+      std::erase_if(found, [&](const operators::Violation& one) { return !contains(added, one); });
     }
     const bool is_merged = edit.live != nullptr && !options_.is_offline;
     std::erase_if(found, [&](const operators::Violation& one) {
@@ -386,12 +390,34 @@ void follow_pause(const Options& options, Capture& capture) {
   }
 }
 
+/// CRDs are large, so the planner gets them only if it may meet a field that it does not know.
+Status add_crd_file(const Options& options, Client& client, Capture& capture) {
+  Objects objects = capture.current;
+  for (const Manifest& manifest : capture.manifests) objects.push_back(manifest.object);
+  std::set<std::string> kinds;
+  ListText list;
+  for (doc::Tree& object : objects) {
+    const std::string kind = text_at(object, {"kind"});
+    const bool is_known =
+        options.sets.empty() &&
+        operators::prune(doc::map_at(object, "spec"), operators::schema_named(kind), "").empty();
+    if (is_known || !kinds.insert(kind).second) continue;
+    if (!options.is_offline) {
+      if (Status read = capture.crds->fetch(object, client); !read) return read;
+    }
+    if (const std::string& text = capture.crds->texts[kind]; !text.empty()) list.add_json(text);
+  }
+  if (!list.empty()) capture.add_file(capture.index.kube, "crds.json", list.text());
+  return {};
+}
+
 }  // namespace
 
 Status read_desired(const Options& options, const std::string& scratch_file, Client& client,
                     Capture& capture) {
   const std::vector<Manifest>& manifests = capture.manifests;
   client.set_namespace(capture.index.name_space);
+  if (Status added = add_crd_file(options, client, capture); !added) return added;
   if (manifests.empty() && options.sets.empty()) return {};
   capture.desired = capture.current;
   DesiredReader reader(options, scratch_file, client, capture);

@@ -40,7 +40,7 @@ Unplanned deletion_of(const Options& options, const Capture& capture,
 bool plan_deletions(Capture& capture);
 
 /// Asks the server what it would store for the manifests and for --set, or else checks them against
-/// the CRDs that are built in. `scratch_file` is a private path for the input of kubectl.
+/// the CRDs. `scratch_file` is a private path for the input of kubectl.
 Status read_desired(const Options& options, const std::string& scratch_file, Client& client,
                     Capture& capture);
 

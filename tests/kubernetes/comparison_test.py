@@ -178,6 +178,20 @@ class Comparison(ReadOnlyTest):
         self.assertEqual(self.offline([tidb("shop", tikv="many")], [tidb("shop")]), [0, "tc/shop unchecked"])
         self.assertEqual(self.offline([tidb("shop", tikv="many")], [tidb("shop", tikv="more")]), [1, "tc/shop error"])
 
+    def test_crd_of_the_cluster(self):
+        fields = {key: {"x-kubernetes-preserve-unknown-fields": True} for key in (*tidb("shop")["spec"], "later")}
+        versions = [{"name": "v1alpha1", "schema": {"openAPIV3Schema": {"properties": {"spec": {"type": "object", "properties": fields}}}}}]
+        self.serve(customresourcedefinitions=[{"kind": "CustomResourceDefinition", "metadata": {"name": "tidbclusters.pingcap.com"},
+                                               "spec": {"group": "pingcap.com", "names": {"kind": "TidbCluster"}, "versions": versions}}])
+        newer = [edited(tidb("shop"), "spec.later", 1)]
+        self.assertEqual(self.compare([tidb("shop")], newer), [0, "tc/shop unchecked"])
+        for _ in range(2):
+            self.assertEqual(self.save("-f", self.directory / "head.yaml").returncode, 0)
+        self.assertIn("Incomplete plan", self.run_tool("htidb", "plan", "--current", self.saved, "--desired", self.directory / "head.yaml").stdout)
+        self.respond("customresourcedefinitions", "", "Error from server (Forbidden): customresourcedefinitions is forbidden: cannot get resource", 1)
+        self.assertEqual(self.compare([tidb("shop")], newer), [1, "tc/shop error"])
+        self.assertEqual(self.compare([tidb("shop")], [tidb("shop", tikv=4)])[0], 0)
+
     def test_untouched_clusters_do_not_fail(self):
         self.serve(tidbclusters=[tidb(name, **FLUX) for name in ("cart", "left", "shop", "wiki")],
                    pods=[one for name in ("cart", "left", "shop", "wiki") for one in pods_of(name)])

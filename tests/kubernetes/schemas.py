@@ -1,65 +1,22 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The planners' schemas equal the operators' CRDs, and the API server accepts what htidb writes after a random --set."""
+"""The API server accepts what htidb writes after a random --set."""
 import random
-import re
+import sys
 
 from proposals import SETS, Proposals, objects_in
 from server import ROOT, documents
 
-INT = 2**31
-SCALARS = {"any": "any", "string": "string", "bool": "boolean", "scalar": "scalar", "quantity": "quantity", "long": "long",
-           "int": (-INT, INT - 1), "count": (0, INT - 1), "positive": (1, INT - 1), "port": (1, 65535)}
+sys.path.insert(0, str(ROOT / "tests/support"))
+import schema_files
+
 VALUES = ["1", "0644", "-1", "0.5", "1e3", "yes", "true", "text", "1Gi", "{}", "[]", "[a]", "{a.b/c: 1}", "[{name: a}]", "null"]
 
 
-def our_schemas():
-    """Reads the notation of crd_schemas.hpp. An object is a dict of (type, is required), and a list or a map is [bracket, type]."""
-    text = re.search(r'R"schema\((.*?)\)schema"', (ROOT / "src/operators/input/crd_schemas.hpp").read_text(), re.DOTALL)[1]
-    tokens, named = re.findall(r"[\w|]+|\S", text)[::-1], dict(SCALARS)
-
-    def take(token):
-        return tokens[-1:] == [token] and bool(tokens.pop())
-
-    def read_type():
-        token = tokens.pop()
-        if token in "[{":
-            return [token, read_type()]
-        if token != "(":
-            return set(token.split("|")) if "|" in token else named[token]
-        fields = dict(read_type()) if take("+") else {}
-        while not take(")"):
-            name, is_required = tokens.pop(), take("!")
-            fields[name] = (read_type() if take(":") else "string", is_required)
-        return fields
-
-    while tokens:
-        name = tokens.pop()
-        take(":")
-        named[name] = read_type()
-    return named
-
-
-def their_schema(node, has_limits):
-    if node.get("x-kubernetes-int-or-string"):
-        return "quantity" if "pattern" in node else "scalar"
-    if node.get("x-kubernetes-preserve-unknown-fields"):
-        return "any"
-    if inner := node.get("items") or node.get("additionalProperties"):
-        return ["[" if "items" in node else "{", their_schema(inner, has_limits)]
-    if node["type"] == "object":
-        return {name: (their_schema(field, has_limits), name in node.get("required", []) and "default" not in field)
-                for name, field in node.get("properties", {}).items()}
-    limits = node if has_limits else {}
-    if node["type"] == "integer":
-        return (limits.get("minimum", -INT), limits.get("maximum", INT - 1)) if node.get("format") == "int32" else "long"
-    return set(limits["enum"]) if "enum" in limits else node["type"]
-
-
 def random_path(schema, rng):
-    name, (inner, _) = rng.choice(list(schema.items()))
-    if isinstance(inner, dict) and inner and rng.random() < 0.9:
+    name, inner = rng.choice(list(schema["properties"].items()))
+    if inner.get("properties") and rng.random() < 0.9:
         return f"{name}.{random_path(inner, rng)}"
-    if isinstance(inner, list) and inner[0] == "{":
+    if "additionalProperties" in inner:
         return f"{name}.{rng.choice(['example.com/a.b', 'pingcap.com/a', 'zone'])}"
     return name + ("x" if rng.random() < 0.03 else "")
 
@@ -90,12 +47,6 @@ def check(server, directory, options):
     if not options.public:
         print("  skipped: it needs --long and the operators' CRDs")
         return []
-    ours, problems = our_schemas(), []
-    for crd in server.list("CustomResourceDefinition", version="apiextensions.k8s.io/v1"):
-        kind = crd["spec"]["names"]["kind"]
-        if kind.endswith(("Cluster", "Group")):
-            spec = crd["spec"]["versions"][-1]["schema"]["openAPIV3Schema"]["properties"]["spec"]
-            if ours.get(kind) != their_schema(spec, kind != "FoundationDBCluster"):
-                problems.append(f"the schema of {kind} differs from its CRD")
+    ours = schema_files.specs("tidb1") | schema_files.specs("tidb2")
     print(f"  seed {options.seed}")
-    return [*problems, *random_edits(server, directory, ours, random.Random(options.seed), options.scenarios)]
+    return list(random_edits(server, directory, ours, random.Random(options.seed), options.scenarios))

@@ -15,6 +15,7 @@
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {
 
@@ -61,9 +62,9 @@ void note_alias(const ReadContext& context, std::string_view from, std::string_v
   context.note("alias", text);
   // Logical fault domains get a warning of their own.
   if (to == "spec.faultDomain.distribution") return;
-  context.note("not-in-crd", fmt::format("The CRD of operator 2.33 has no spec.{}, so the API "
+  context.note("not-in-crd", fmt::format("The CRD of operator {} has no spec.{}, so the API "
                                          "server rejects or drops it. In this plan, {}.",
-                                         from, text));
+                                         release_name(since::kNewest), from, text));
 }
 
 void rename(Tree& spec, const Rename& alias, const ReadContext& context) {

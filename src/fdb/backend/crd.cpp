@@ -13,6 +13,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
+#include "ballast/fdb/model/spec.hpp"
 #include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
 #include "operators/input/schema.hpp"
@@ -61,7 +62,12 @@ void strip_defaults(doc::Tree& node, std::string_view parent) {
   for (auto& [key, value] : node.entries()) strip_defaults(value, key);
 }
 
+std::vector<operators::UnknownField> unknown_in(doc::Tree spec) {
+  return operators::prune(spec, operators::schema_named("ProposedFoundationDBCluster"), "spec");
+}
+
 void collect_fields(const doc::Tree& node, const std::string& path, const std::string& jq_path,
+                    const std::vector<operators::UnknownField>& unknown,
                     std::map<std::string, SpecField>& fields) {
   for (const auto& [key, value] : node.entries()) {
     const bool is_plain = !key.empty() && std::ranges::all_of(key, [](char c) {
@@ -69,13 +75,17 @@ void collect_fields(const doc::Tree& node, const std::string& path, const std::s
     });
     const std::string step =
         is_plain ? "." + key : "[" + doc::emit_json(doc::Tree::string(key)) + "]";
-    collect_fields(value, path + "." + key, jq_path + step, fields);
+    collect_fields(value, path + "." + key, jq_path + step, unknown, fields);
   }
   for (std::size_t i = 0; i < node.items().size(); ++i) {
     const std::string step = fmt::format("[{}]", i);
-    collect_fields(node.items()[i], path + step, jq_path + step, fields);
+    collect_fields(node.items()[i], path + step, jq_path + step, unknown, fields);
   }
-  if (!node.text().empty()) fields[path] = {jq_path, doc::emit_json(node)};
+  if (node.is_null() || !node.entries().empty() || !node.items().empty()) return;
+  // In an unknown field, even an empty value may differ from an absent one.
+  const auto covers = [&](const operators::UnknownField& one) { return is_within(path, one.path); };
+  if (!node.text().empty() || std::ranges::any_of(unknown, covers))
+    fields[path] = {jq_path, doc::emit_json(node)};
 }
 
 }  // namespace
@@ -88,7 +98,7 @@ doc::Tree without_crd_defaults(const doc::Tree& node) {
 
 SpecFields spec_fields(const doc::Tree& spec) {
   auto fields = std::make_shared<std::map<std::string, SpecField>>();
-  collect_fields(without_crd_defaults(spec), "spec", ".spec", *fields);
+  collect_fields(without_crd_defaults(spec), "spec", ".spec", unknown_in(spec), *fields);
   return {std::move(fields)};
 }
 
@@ -273,11 +283,12 @@ void check_parameter(const Tree& parameter, const std::string& path,
 
 const operators::Schema& spec_schema() { return operators::schema_named("FoundationDBCluster"); }
 
-void check_types(const Tree& object, const Tree& current, operators::Diagnostics& errors) {
+void check_types(const Tree& object, const Tree& current, const operators::Schema& schema,
+                 operators::Diagnostics& errors) {
   using operators::Violation;
-  const auto stored = current.find("status") != nullptr ? object_violations(current, spec_schema())
+  const auto stored = current.find("status") != nullptr ? object_violations(current, schema)
                                                         : std::vector<Violation>();
-  for (const Violation& one : object_violations(object, spec_schema())) {
+  for (const Violation& one : object_violations(object, schema)) {
     const bool is_stored = one.kind == Violation::Kind::Unquoted && contains(stored, one);
     if (one.is_wrong_type() && !is_stored) errors.add("F004", one.path, one.message, one.place);
   }
@@ -354,23 +365,21 @@ doc::Tree known_part(doc::Tree spec, std::string_view schema, const std::string&
   return spec;
 }
 
-std::vector<operators::UnknownField> unknown_in(doc::Tree spec) {
-  return operators::prune(spec, operators::schema_named("ProposedFoundationDBCluster"), "spec");
-}
-
 /// The keys directly below `spec` that neither the CRD, a design document nor `other` has.
-std::vector<operators::UnknownField> stray_keys(const doc::Tree& spec, const doc::Tree& other) {
+std::vector<operators::UnknownField> stray_keys(const doc::Tree& spec, const doc::Tree& other,
+                                                const operators::Crd& crd) {
   return filtered(unknown_in(spec), [&](const operators::UnknownField& field) {
     const std::string& key = field.keys.front();
-    return field.keys.size() == 1 && other.find(key) == nullptr && !key.ends_with("PerDisk") &&
-           lower_case(key) != "distributionconfig";
+    return field.keys.size() == 1 && other.find(key) == nullptr && !crd.may_have(field) &&
+           !key.ends_with("PerDisk") && lower_case(key) != "distributionconfig";
   });
 }
 
 }  // namespace
 
-void reject_new_keys(const doc::Tree& current, doc::Tree& desired, Cluster& cluster) {
-  for (const operators::UnknownField& field : stray_keys(desired, current)) {
+void reject_new_keys(const doc::Tree& current, doc::Tree& desired, const operators::Crd& crd,
+                     Cluster& cluster) {
+  for (const operators::UnknownField& field : stray_keys(desired, current, crd)) {
     const std::string& key = field.keys.front();
     const std::string today = current_path(key);
     cluster.rejected_fields[field.path] =
@@ -379,35 +388,38 @@ void reject_new_keys(const doc::Tree& current, doc::Tree& desired, Cluster& clus
   }
 }
 
-void drop_removed_keys(doc::Tree& current, const doc::Tree& desired) {
-  for (const operators::UnknownField& field : stray_keys(current, desired))
+void drop_removed_keys(doc::Tree& current, const doc::Tree& desired, const operators::Crd& crd) {
+  for (const operators::UnknownField& field : stray_keys(current, desired, crd))
     current.erase(field.keys.front());
 }
 
-void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired, CrdRelease crd,
-                         Cluster& cluster) {
+void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired,
+                         const operators::Crd& crd, bool is_accepted, Cluster& cluster) {
   const auto before = unknown_in(value_at(current, {"spec"}));
   const auto after = unknown_in(desired);
   std::erase_if(cluster.notes, [](const Remark& note) { return note.code == "unknown-field"; });
+  for (const auto& field : crd.rejected_fields(value_at(current, {"spec"}), desired, "spec")) {
+    // Logical fault domains get a warning of their own.
+    if (!is_accepted && field.path != "spec.faultDomain.distribution")
+      cluster.rejected_fields[field.path] = field.advice;
+  }
   for (const operators::UnknownField& field : after) {
     const operators::UnknownField* old = same_field(before, field);
-    const bool is_in_template = field.path.find("Template.") != std::string::npos;
-    const bool is_rejected = old == nullptr && (crd == CrdRelease::Known ||
-                                                (crd == CrdRelease::Older && is_in_template));
-    const bool may_act = !is_rejected && (old == nullptr || old->value != field.value);
+    const bool is_rejected = cluster.rejected_fields.contains(field.path);
+    const bool may_act =
+        !is_rejected && (crd.may_have(field) || old == nullptr || old->value != field.value);
     (may_act ? cluster.unknown_fields : cluster.dropped_fields).push_back(field.path);
-    if (is_rejected) cluster.rejected_fields[field.path] = field.advice;
     // The commands that print no plan read a single manifest, and show only the notes.
-    if (!is_rejected || current.is_null()) {
+    if (current.is_null() || (!is_rejected && !crd.may_have(field))) {
       cluster.notes.push_back(
           {"unknown-field",
            field.path + " is unknown and has no effect on the plan" + field.advice});
     }
   }
-  // Removing a field changes nothing, unless the API server has stored it, so that its CRD has it.
+  // Removing a field changes nothing, unless the CRD has it. A stored field proves that.
   const bool is_stored = current.at({"metadata", "resourceVersion"}) != nullptr;
   for (const operators::UnknownField& field : before) {
-    const bool may_act = is_stored && same_field(after, field) == nullptr;
+    const bool may_act = crd.may_have(field) || (is_stored && same_field(after, field) == nullptr);
     (may_act ? cluster.unknown_fields : cluster.dropped_fields).push_back(field.path);
   }
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the CRD of operator 2.33 adds to a spec, and what the CRD or the operator rejects.
+// What the CRD adds to a spec, and what the CRD or the operator rejects.
 #pragma once
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/operators/input/schema.hpp"
+#include "operators/input/crds.hpp"
 
 namespace ballast::fdb {
 
@@ -20,7 +21,8 @@ const operators::Schema& spec_schema();
 /// Reports each value of the wrong type in the metadata and the spec. A number or a boolean instead
 /// of a string is accepted if `current` has a status and has it too, because earlier releases wrote
 /// such state directories.
-void check_types(const doc::Tree& object, const doc::Tree& current, operators::Diagnostics& errors);
+void check_types(const doc::Tree& object, const doc::Tree& current, const operators::Schema& schema,
+                 operators::Diagnostics& errors);
 
 /// Reports values that the API server rejects. Like the API server, this accepts an invalid value
 /// that `stored` has already. `stored` is null for a new object.
@@ -30,25 +32,19 @@ void check_crd_limits(const doc::Tree& spec, const doc::Tree* stored, const Read
 /// finishing.
 void check_operator_limits(const doc::Tree& spec, const ReadContext& context);
 
-/// The CRD that the API server has, compared with that of operator 2.33.
-enum class CrdRelease : std::uint8_t {
-  Known,
-  Older,  ///< Only the fields of Kubernetes' own types are known to be the same.
-  Other   ///< It may have any field.
-};
-
 /// Removes the keys of the desired spec that neither the CRD nor the current spec has, and records
 /// them as rejected. Call this before aliases are resolved, because the API server does not
 /// translate the names of older operators. Those of the design documents stay plannable.
-void reject_new_keys(const doc::Tree& current, doc::Tree& desired, Cluster& cluster);
+void reject_new_keys(const doc::Tree& current, doc::Tree& desired, const operators::Crd& crd,
+                     Cluster& cluster);
 
 /// Removes such keys from the current spec if the desired one lacks them, because they never ran.
-void drop_removed_keys(doc::Tree& current, const doc::Tree& desired);
+void drop_removed_keys(doc::Tree& current, const doc::Tree& desired, const operators::Crd& crd);
 
 /// Fills the cluster's lists of fields that the CRD lacks. `current` is the whole object, or null
-/// for a new cluster, and `desired` is a spec.
-void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired, CrdRelease crd,
-                         Cluster& cluster);
+/// for a new cluster, and `desired` is a spec. With `is_accepted`, no field is rejected.
+void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired,
+                         const operators::Crd& crd, bool is_accepted, Cluster& cluster);
 
 /// The name of a custom parameter, without the spaces that the operator trims.
 std::string parameter_name(std::string_view parameter);

@@ -118,6 +118,7 @@ class Loader {
       std::vector<Tree> listed = kube_objects(documents(request_.kube[i]));
       if (i < request_.pod_files.value_or(request_.kube.size()))
         expects_pods = expects_pods || listed.empty();
+      add_crds(listed);
       std::ranges::move(listed, std::back_inserter(objects));
     }
     std::optional<Tree> status;
@@ -143,7 +144,8 @@ class Loader {
     read_desired(*object);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     const bool is_new = is_bare_manifest(*object) && !request_.desired;
-    sort_unknown_fields(is_new ? Tree() : *object, result_.desired_spec, crd_release(), cluster);
+    sort_unknown_fields(is_new ? Tree() : *object, result_.desired_spec, crd(), accepts_any_field(),
+                        cluster);
     if (is_bare_manifest(*object)) settle_bare_manifest();
     settle_missing_pods(expects_pods);
     settle_missing_status(*object);
@@ -198,6 +200,7 @@ class Loader {
     if (!desired_objects_) {
       const std::string& file = request_.desired.value();
       desired_objects_ = kube::flatten_lists(documents_from(read_desired_file(file), file));
+      add_crds(*desired_objects_);
     }
     return *desired_objects_;
   }
@@ -293,7 +296,9 @@ class Loader {
   std::optional<Tree> read_current() {
     auto all = documents(request_.current);
     if (!errors_.empty()) return std::nullopt;
-    return select(kube::flatten_lists(std::move(all)), request_.current);
+    all = kube::flatten_lists(std::move(all));
+    add_crds(all);
+    return select(std::move(all), request_.current);
   }
 
   std::optional<Tree> select(std::vector<Tree> objects, const std::string& file) {
@@ -378,15 +383,19 @@ class Loader {
     own_name_ = cluster.name;
     cluster.uid = text_at(object, {"metadata", "uid"});
     cluster.generation = value_at(object, {"metadata", "generation"}).as_int().value_or(0);
-    // An object with a status was stored, so each of its fields may have taken effect.
     const Tree* manifest = desired_manifest();
+    type_ = Tree::map(
+        {{"apiVersion", value_at(manifest != nullptr ? *manifest : object, {"apiVersion"})},
+         {"kind", value_at(object, {"kind"})}});
+    operators_ = find_operator_versions(request_, object, objects, cluster);
+    if (operators_.planned.is_known()) crds_.set_release(to_string(operators_.planned));
+    // An object with a status was stored, so each of its fields may have taken effect.
     if (manifest != nullptr && !cluster.is_v1beta1 && !request_.is_seed &&
         object.find("status") == nullptr)
-      drop_removed_keys(*object.find("spec"), value_at(*manifest, {"spec"}));
+      drop_removed_keys(*object.find("spec"), value_at(*manifest, {"spec"}), crd());
     resolve_stored_aliases(object);
     ReadContext context = context_;
     context.unknown_keys = &unknown_;
-    operators_ = find_operator_versions(request_, object, objects, cluster);
     if (stores_split_image() && object.find("status") == nullptr)
       store_split_image(*object.find("spec"));
     if (manifest != nullptr) accept_corrections(object, *manifest);
@@ -404,7 +413,7 @@ class Loader {
     Diagnostics found;
     const ReadContext quiet{&found, nullptr, nullptr, kReadCodes};
     read_own_spec(*object.find("spec"), quiet, operators_.running);
-    check_types(object, object, found);
+    check_types(object, object, schema(), found);
     if (found.empty()) return;
     const std::vector<Diagnostic> errors = found.sorted();
     resolve_aliases(manifest, quiet);
@@ -413,14 +422,16 @@ class Loader {
         operators::take_corrections(*object.find("spec"), value_at(manifest, {"spec"}), errors));
   }
 
-  [[nodiscard]] CrdRelease crd_release() const {
-    const Version& release = operators_.planned;
-    if (request_.is_accepted || request_.is_seed || release >= since::kUnknown)
-      return CrdRelease::Other;
-    const bool is_old = is_desired_v1beta1_.value_or(result_.snapshot.is_v1beta1) ||
-                        (release.is_known() && release < since::kNewDefaults);
-    return is_old ? CrdRelease::Older : CrdRelease::Known;
+  void add_crds(const std::vector<Tree>& objects) {
+    for (const Tree& object : objects) {
+      if (const Status read = crds_.add(object); !read)
+        errors_.add("F004", "", read.error().message, read.error().place);
+    }
   }
+
+  [[nodiscard]] operators::Crd crd() const { return crds_.of(type_); }
+  const operators::Schema& schema() { return crds_.extended(spec_schema(), type_); }
+  [[nodiscard]] bool accepts_any_field() const { return request_.is_accepted || request_.is_seed; }
 
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
     const Cluster& cluster = result_.snapshot;
@@ -587,7 +598,7 @@ class Loader {
 
   /// The readers keep the inner parts of the Kubernetes templates without looking at their keys.
   void check_template_paths() {
-    for (const auto& one : violations(result_.desired_spec, spec_schema(), "spec")) {
+    for (const auto& one : violations(result_.desired_spec, schema(), "spec")) {
       const bool is_in_template =
           one.path.find("Template.") != std::string::npos || is_within(one.path, "spec.configMap");
       if (!is_in_template || one.place.line != 0 || one.kind == operators::Violation::Kind::Missing)
@@ -611,7 +622,7 @@ class Loader {
 
   void check_stored_types(const Tree& object, const Tree& current, Diagnostics& errors) {
     Diagnostics found;
-    check_types(object, current, found);
+    check_types(object, current, schema(), found);
     add_unless_stored(found, errors);
   }
 
@@ -646,6 +657,9 @@ class Loader {
     const std::string* assignment = set_behind(key.path);
     // check_template_paths() reports the keys inside Kubernetes' own types.
     if (assignment == nullptr || key.path.find("Template.spec.") != std::string::npos) return;
+    const std::string path = keys_of_path(key.path);
+    const auto keys = split(path, '.');
+    if (has_field(*crd().spec, std::vector<std::string>(keys.begin() + 1, keys.end()))) return;
     errors_.add(
         "F018", "",
         fmt::format("--set {}: the spec has no such field{}", quoted(*assignment),
@@ -660,9 +674,8 @@ class Loader {
       auto object = select(std::move(objects), file);
       if (!object) return std::nullopt;
       has_desired_manifest_ = true;
-      is_desired_v1beta1_ = text_at(*object, {"apiVersion"}).ends_with("v1beta1");
-      if (crd_release() == CrdRelease::Known)
-        reject_new_keys(value_at(live_, {"spec"}), *object->find("spec"), result_.snapshot);
+      if (!accepts_any_field() && !crd().is_older)
+        reject_new_keys(value_at(live_, {"spec"}), *object->find("spec"), crd(), result_.snapshot);
       auto applied = kube::apply_manifest(live_, *object);
       if (!applied) {
         errors_.add("F004", "metadata.annotations", applied.error().message, applied.error().place);
@@ -705,7 +718,7 @@ class Loader {
     assignment = current_path(assignment);
     set_paths_.push_back("spec." + keys_of_path(assignment));
     const Status status =
-        doc::set_path_below(holder, {"spec"}, typed_assignment(spec_schema(), assignment));
+        doc::set_path_below(holder, {"spec"}, typed_assignment(schema(), assignment));
     if (status) return;
     const std::string& message = status.error().message;
     const bool names_it = message.rfind(given + ":", 0) == 0;
@@ -743,7 +756,8 @@ class Loader {
   std::string own_name_space_;  ///< empty if neither the object nor --namespace names one
   Tree live_;                   ///< metadata and spec of --current, before aliases are resolved
   bool has_desired_manifest_ = false;
-  std::optional<bool> is_desired_v1beta1_;  ///< none unless --desired is a manifest
+  operators::Crds crds_;
+  Tree type_;  ///< the apiVersion and kind of the desired object
   std::optional<std::vector<Tree>> desired_objects_;
   OperatorVersions operators_;
   std::vector<UnknownKey> unknown_;     ///< of the snapshot's spec

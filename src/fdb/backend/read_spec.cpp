@@ -180,7 +180,8 @@ void read_version(MapReader& reader, ClusterSpec& spec, bool is_lenient) {
   } else if (!is_lenient) {
     reader.reject("F006", "version",
                   quoted(node->text()) +
-                      ": expected 7.1.0 or newer, or --operator-version with a release before 2.0");
+                      ": expected 7.1.0 or newer, or --operator-version with a release before " +
+                      release_name(since::kNewDefaults));
   } else {
     reader.context().note("old-version", "version " + node->text() + " is older than 7.1.0");
   }

@@ -409,9 +409,10 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
   if (!cluster.is_v1beta1 && is_run_by_operator_1(object) && given.major != 1) {
     doubt_operator(cluster,
                    fmt::format("Only operator 1.x leaves a reconciled cluster in this state. The "
-                               "plan assumes 1.55; give the release as --operator-version {}.",
+                               "plan assumes {}; give the release as --operator-version {}.",
+                               release_name(since::kLastOfFirstMajor),
                                given.is_known() ? "RUNNING:" + to_string(given) : "RELEASE"));
-    return {1, 55, 0};
+    return since::kLastOfFirstMajor;
   }
   if (given.is_known()) {
     cluster.assumptions.push_back(
@@ -419,9 +420,8 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
                                          "upgrade to it, give --operator-version RUNNING:{0}",
                                          to_string(given))});
   } else if (!tags.empty()) {
-    doubt_operator(cluster,
-                   "The operator's image tags do not name one release. The plan assumes 2.33; "
-                   "give --operator-version.");
+    doubt_operator(cluster, "The operator's image tags do not name one release. The plan assumes " +
+                                release_name(since::kNewest) + "; give --operator-version.");
   }
   return given;
 }
@@ -434,9 +434,9 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
   const Version planned = request.operator_version.is_known() ? request.operator_version : running;
   for (const Version& version : std::set{running, planned}) {
     if (!version.is_known() || (version >= since::kModelled && version < since::kUnknown)) continue;
-    doubt_operator(cluster,
-                   fmt::format("Operator {} is not modelled. The plan follows release {}.",
-                               to_string(version), version < since::kModelled ? "1.40" : "2.33"));
+    // A newer operator is no problem of the cluster. warn_of_snapshot qualifies its steps.
+    if (version < since::kModelled || planned != running)
+      doubt_operator(cluster, unmodelled_release(version));
   }
   if (planned < running) doubt_operator(cluster, "A downgrade of the operator is not modelled.");
   return {running, planned};

@@ -15,6 +15,7 @@
 #include "ballast/fdb/model/spec.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/plan/changes.hpp"
+#include "fdb/model/spec.hpp"
 #include "operators/rules/diff.hpp"
 
 namespace ballast::fdb {
@@ -219,7 +220,8 @@ void set_headline(const Cluster& snapshot, const ClusterSpec& desired, const Sim
   plan::flag_unplanned_changes(plan);
   operators::flag_rejected_fields(plan);
   if (desired.uses_distribution())
-    plan.headline.insert(0, "Proposal (operator 2.33 has no faultDomain.distribution): ");
+    plan.headline.insert(0, "Proposal (operator " + release_name(since::kNewest) +
+                                " has no faultDomain.distribution): ");
 }
 
 }  // namespace ballast::fdb

@@ -8,6 +8,7 @@
 #include "ballast/fdb/checks/warnings.hpp"
 #include "ballast/kube/object.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -107,6 +108,10 @@ void warn_of_snapshot(WarningList& list) {
   warn_of_health(list);
   for (const Remark& remark : list.snapshot.disagreements)
     list.add(remark.code, plan::Severity::Warning, remark.text);
+  const Version& release = list.desired.operator_version;
+  if (release >= since::kUnknown && release == list.snapshot.spec.operator_version &&
+      !list.simulation.steps.empty())
+    list.warn("operator-version", unmodelled_release(release));
   warn_of_unchecked(list);
 }
 

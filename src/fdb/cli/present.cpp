@@ -19,6 +19,7 @@
 #include "core/terminal_layout.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/model/spec.hpp"
 #include "operators/cli/planner.hpp"
 
 namespace ballast::fdb {
@@ -59,10 +60,13 @@ report::Document with_remarks(report::Document document, const Cluster& snapshot
   return document;
 }
 
-constexpr std::string_view kSpreadProposal =
-    "Proposal: operator 2.33 has no logical fault domains, and no field of its CRD assigns a "
-    "process group to a domain. This report shows what an operator with faultDomain.distribution "
-    "would do.";
+std::string spread_proposal() {
+  return fmt::format(
+      "Proposal: operator {} has no logical fault domains, and no field of its CRD assigns a "
+      "process group to a domain. This report shows what an operator with faultDomain.distribution "
+      "would do.",
+      release_name(since::kNewest));
+}
 
 /// How the operator gets there, in a line.
 std::string operator_text(const Simulation& simulation) {
@@ -135,12 +139,12 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
   if (settings.is_json()) {
     report::Document document =
         with_remarks(spread_document(spread, loaded.snapshot), loaded.snapshot);
-    document.findings.push_back({Severity::Warning, "proposal", std::string(kSpreadProposal)});
+    document.findings.push_back({Severity::Warning, "proposal", spread_proposal()});
     document.summary.set("operator_steps", simulation.steps.size()).set("is_blocked", is_blocked);
     streams.out(report::document_to_json(document));
   } else {
-    streams.out(fitted(std::string(kSpreadProposal) + "\n\n" +
-                       spread_to_text(spread, loaded.snapshot) + operator_text(simulation)));
+    streams.out(fitted(spread_proposal() + "\n\n" + spread_to_text(spread, loaded.snapshot) +
+                       operator_text(simulation)));
   }
   if (is_blocked) return cli::kBlocked;
   return settings.detailed_exit_code && !simulation.steps.empty() ? cli::kHasChanges : cli::kDone;

@@ -8,6 +8,7 @@
 #include "ballast/cli/option_table.hpp"
 #include "ballast/core/collect.hpp"
 #include "fdb/cli/settings.hpp"
+#include "fdb/model/spec.hpp"
 #include "fdb/simulation/operator_flags.hpp"
 #include "operators/cli/settings.hpp"
 
@@ -36,7 +37,9 @@ Status set_operator_version(LoadRequest& load, std::string_view given) {
   load.running_operator = has_both ? release(given.substr(0, colon)) : Version{};
   load.operator_version = release(has_both ? given.substr(colon + 1) : given);
   if (load.operator_version.is_known() && has_both == load.running_operator.is_known()) return {};
-  return fail(quoted(given) + ": expected a release such as 1.55, or two such as 1.55:2.33");
+  return fail(fmt::format("{0}: expected a release such as {1}, or two such as {1}:{2}",
+                          quoted(given), release_name(since::kLastOfFirstMajor),
+                          release_name(since::kNewest)));
 }
 
 Value operator_version_of(const LoadRequest& load) {
@@ -97,12 +100,12 @@ cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
       {"profile", "all hplan", kRulesHeading, InPlan::No,
        cli::field::choice(s.plan.profile, {{"today", Profile::Today}, {"original-design", Profile::Seed}, {"seed", Profile::Seed}})
            .then([&s] { s.load.is_seed = s.plan.profile == Profile::Seed; }),
-       "operator rules: release 2.33 (default) or its original design; seed is an alias"},
+       "operator rules: release " + release_name(since::kNewest) + " (default) or its original design; seed is an alias"},
       {"operator-flag", "all hplan", kRulesHeading, InPlan::Reapplied,
        cli::field::parsed(s.operator_flags, "NAME=VALUE", "none", [&s](auto& all, OptionValue v) { return set_operator_flag(s.plan.flags, all.emplace_back(*v)); })
            .as_list(cli::ListKind::Repeated),
        "a command-line flag of the operator; repeatable"},
-      {"operator-version", "all hplan", kRulesHeading, InPlan::Reapplied,
+      {"operator-version", "all hplan kubectl", kRulesHeading, InPlan::Reapplied,
        cli::field::custom("[RUNNING:]RELEASE", "none", [&s](OptionValue v) { return set_operator_version(s.load, *v); })
            .recorded_as([&s] { return operator_version_of(s.load); }),
        "the operator's release; one that is newer than the running one plans its upgrade"},

@@ -60,39 +60,23 @@ inline std::string go_string(std::string_view text) {
 
 // What differs between the releases of the operator.
 
-/// The first release of the operator with each behavior, from the history of its source.
+/// The first release of the operator with each behavior, from data/operators/releases.tsv.
 namespace since {
-inline constexpr Version kModelled{1, 40, 0};
-inline constexpr Version kImageType{1, 41, 0};          ///< unified pods change, too
-inline constexpr Version kNodeNameVariable{1, 42, 0};   ///< in unified pods
-inline constexpr Version kCoordinatorsFirst{1, 43, 0};  ///< they move before an exclusion
-inline constexpr Version kLargerPods{1, 45, 0};         ///< 8 GiB, and another unified image
-inline constexpr Version kMigrationFields{1, 49, 0};    ///< storage_migration_type and the wiggle
-inline constexpr Version kJointExclusions{1, 51, 0};    ///< a transaction class stops all others
-inline constexpr Version kNoUnifiedInit{1, 55, 0};      ///< unified pods lose the init container
-inline constexpr Version kNewDefaults{2, 0, 0};         ///< unified image, DNS, localities, FDB 7.1
-inline constexpr Version kFixedNames{2, 0, 0};          ///< of PVCs and the ConfigMap
-inline constexpr Version kExclusionFirst{2, 2, 0};
-inline constexpr Version kFamilyReplacement{2, 2, 0};  ///< for a new podIPFamily
-inline constexpr Version kMaintenanceLag{2, 2, 0};     ///< keeps maintenance mode on
-inline constexpr Version kPodStartWait{2, 2, 0};       ///< before the next pods are recreated
-inline constexpr Version kMetadataCondition{2, 3, 0};  ///< apart from IncorrectPodSpec
-inline constexpr Version kExclusionDelay{2, 3, 0};     ///< 5 min after a partial exclusion
-inline constexpr Version kRemovalDelay{2, 5, 0};       ///< 15 s while an exclusion runs
-inline constexpr Version kPodsFirst{2, 6, 0};          ///< with DNS names, before the status
-inline constexpr Version kForcedDowngrade{2, 7, 0};    ///< with ignoreUpgradabilityChecks
-inline constexpr Version kUpgradeAlone{2, 9, 0};       ///< pod changes wait for an upgrade
-inline constexpr Version kTlsAlone{2, 11, 0};          ///< pod changes wait for a change of TLS
-inline constexpr Version kMarkedMetadata{2, 12, 0};    ///< is updated, too
-inline constexpr Version kCoordinatorWait{2, 17, 0};
-inline constexpr Version kMaintenanceReset{2, 19, 0};  ///< counts in the same reconcile
-inline constexpr Version kTerminalPods{2, 27, 0};      ///< are deleted
-inline constexpr Version kZoneVariable{2, 27, 0};      ///< faultDomain.valueFrom groups the pods
-inline constexpr Version kGroupMaintenance{2, 27, 0};  ///< with deletionMode ProcessGroup
-inline constexpr Version kExclusionRecheck{2, 32, 0};  ///< if the processes no longer report
-inline constexpr Version kNewest{2, 33, 0};
-inline constexpr Version kUnknown{2, 34, 0};
+using Release = Version;
+#include "fdb_releases.inc"
+inline constexpr Version kUnknown{kNewest.major, kNewest.minor + 1, 0};
 }  // namespace since
+
+/// MAJOR.MINOR, as messages name a release of the operator.
+inline std::string release_name(const Version& release) {
+  return std::to_string(release.major) + "." + std::to_string(release.minor);
+}
+
+/// The warning about a release that is older or newer than the modelled ones.
+inline std::string unmodelled_release(const Version& release) {
+  return "Operator " + to_string(release) + " is not modelled. The plan follows release " +
+         release_name(std::clamp(release, since::kModelled, since::kNewest)) + ".";
+}
 
 /// Whether the operator that reconciles `spec` is older than `release`.
 inline bool predates(const ClusterSpec& spec, const Version& release) {

@@ -205,7 +205,7 @@ bool stops_for_want_of_service(World& world) {
   return true;
 }
 
-/// The steps of release 2.33. Once a pass was quiet, only the status and the removals are looked at
+/// The steps of the operator. Once a pass was quiet, only the status and the removals are looked at
 /// until the status changes: thousands of zones may have to be emptied one by one.
 void run_today(World& world) {
   const std::size_t first_step = world.steps.size();

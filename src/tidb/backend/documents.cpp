@@ -18,6 +18,7 @@
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "kube/objects.hpp"
+#include "operators/input/crds.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
@@ -102,6 +103,7 @@ class Reader {
     } else if (is_group_kind(kind) && !is_foreign(document)) {
       add_object(document, file, Documents::Kind::Groups);
     } else if (document.find("kind") != nullptr) {
+      if (operators::is_operator_crd(document)) result_.definitions.push_back(document);
       skip(document, file);
     } else if (const Tree* spec = document.find("spec")) {
       add_patch(document, *spec, file);

@@ -60,10 +60,10 @@ struct PrunedFields {
   std::vector<Remark> remarks;  ///< about the unknown fields that the edit does not add
   bool has_changed = false;     ///< whether the specs must be read again
 };
-/// Removes from both normalized sides what the API server and the operator drop. Unless `knows_crd`
-/// is set, the CRD may be newer than that of the tables, so that a new field is only unplanned.
+/// Removes from both normalized sides what the API server and the operator drop, and the fields
+/// whose effect is unknown. With `is_accepted`, a field that the CRD lacks is only unplanned.
 PrunedFields prune_fields(Documents& current, Documents& desired, const Documents& written_current,
-                          const Documents& written_desired, bool knows_crd);
+                          const Documents& written_desired, bool is_accepted);
 /// Rejects the values of the `config` mappings in `spec` that operator v1 cannot decode.
 void reject_mapping_types(const doc::Tree& spec, const std::string& path, EditList& edits);
 

@@ -12,7 +12,7 @@
 namespace ballast::tidb {
 
 // What TiDB Operator does when a field of its custom resources changes. The tables cover the CRDs
-// of v1.6.6 and v2.0.0. tests/tidb/crd_fields.py checks that no field is missing, and
+// of the recorded releases. tests/tidb/crd_fields.py checks that no field is missing, and
 // tests/operator/tidb compares each effect with a recording of the operator.
 
 enum class Effect : std::uint8_t {

@@ -6,6 +6,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/operators/input/stored_values.hpp"
 #include "ballast/tidb/backend/readers.hpp"
+#include "operators/input/crds.hpp"
 #include "operators/input/schema.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/live_builder.hpp"
@@ -144,8 +145,12 @@ class Loader {
     select_cluster(current, desired, request_.object_name, request_.ns);
     const bool readable = errors_.empty();
     sources_.kube = read_kube(request_.kube, evidence_, errors_);
-    sources_.has_kube_files = !request_.kube.empty();
+    sources_.has_kube_files =
+        !request_.kube.empty() &&
+        (sources_.kube.objects.empty() ||
+         !std::ranges::all_of(sources_.kube.objects, operators::is_operator_crd));
     if (!readable) return;
+    read_crds(current, desired);
     if (current.patch) {
       errors_.add("E015", "-", "--current needs an object or a values file, not a patch",
                   current.patch->place());
@@ -173,6 +178,7 @@ class Loader {
     operator_version_ = request_.operator_version.empty()
                             ? running_operator(sources_.kube, desired_, request_.ns)
                             : request_.operator_version;
+    desired_.crds->set_release(operator_version_);
     undone_edits_ = undo_group_moves(current_, desired_);
     append_all(undone_edits_, drop_newer_fields(operator_version_, current_, desired_));
     SpecOptions& options = options_ = selection_of(request_);
@@ -193,17 +199,29 @@ class Loader {
     if (errors_.empty()) prune();
   }
 
+  void read_crds(Documents& current, Documents& desired) {
+    current.crds = desired.crds = std::make_shared<operators::Crds>();
+    for (const auto* objects :
+         {&current.definitions, &sources_.kube.objects, &desired.definitions}) {
+      for (const doc::Tree& object : *objects) {
+        if (const auto read = desired.crds->add(object); !read)
+          errors_.add("E015", "-", read.error().message, read.error().place);
+      }
+    }
+    // CRDs are large, and the sides are copied often.
+    current.definitions.clear();
+    desired.definitions.clear();
+  }
+
   /// The readers have seen the unknown keys by now, because a misspelled key explains a missing
   /// one.
   void prune() {
-    const auto release = parse_release(operator_version_);
-    const Release newest = result_.profile == Profile::V2 ? Release{2, 0, 0} : Release{1, 6, 6};
-    const bool knows_crd = !request_.is_accepted && (!release || *release <= newest);
     // The way back is not an edit that somebody wrote.
-    PrunedFields pruned = prune_fields(current_, desired_, result_.current_documents,
-                                       result_.desired_documents, knows_crd && !is_way_back_);
-    if (!pruned.has_changed) return;
+    PrunedFields pruned =
+        prune_fields(current_, desired_, result_.current_documents, result_.desired_documents,
+                     request_.is_accepted || is_way_back_);
     pruned_edits_ = std::move(pruned.edits);
+    if (!pruned.has_changed) return;
     result_.desired = read_spec(desired_, options_, errors_);
     append_all(result_.desired.remarks, pruned.remarks);
     if (result_.current) result_.current = read_spec(current_, options_, errors_);
@@ -401,7 +419,7 @@ class Loader {
 
   void profile(bool groups) {
     const auto release = parse_release(request_.operator_version);
-    if (release && groups != (*release >= Release{2, 0, 0})) {
+    if (release && groups != (*release >= since_v2::kModelled)) {
       errors_.add("E020", "-",
                   fmt::format("--operator-version {}: the input is for operator {}",
                               request_.operator_version, groups ? "v2" : "v1"));

@@ -18,6 +18,7 @@
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/fields.hpp"
 #include "ballast/tidb/model/spec.hpp"
+#include "operators/input/crds.hpp"
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/fields.hpp"
 
@@ -195,6 +196,11 @@ Tree manifest_of(Tree object) {
 
 namespace {
 
+const operators::Schema& with_crd(const operators::Schema& base, const Documents& side,
+                                  const Tree& object) {
+  return side.crds ? side.crds->extended(base, object) : base;
+}
+
 std::vector<operators::Violation> counterpart_violations(const Tree& object,
                                                          const operators::Schema& schema,
                                                          const Documents& side) {
@@ -247,9 +253,9 @@ void check_types(const Documents& side, const Documents& current, Diagnostics& e
   }
   const Documents live = stored_objects(current);
   for (const Tree& object : side.objects) {
-    const auto stored = counterpart_violations(object, input_schema(object), live);
-    for (const operators::Violation& one :
-         operators::object_violations(object, input_schema(object))) {
+    const operators::Schema& schema = with_crd(input_schema(object), side, object);
+    const auto stored = counterpart_violations(object, schema, live);
+    for (const operators::Violation& one : operators::object_violations(object, schema)) {
       if (one.kind == operators::Violation::Kind::Unquoted && contains(stored, one)) continue;
       if (one.is_wrong_type()) {
         errors.add("E015", one.path, one.message, one.place);
@@ -261,16 +267,18 @@ void check_types(const Documents& side, const Documents& current, Diagnostics& e
 }
 
 Documents stored_objects(const Documents& side) {
-  return tidb_clusters(filtered(side.objects, [](const Tree& object) {
+  Documents stored = tidb_clusters(filtered(side.objects, [](const Tree& object) {
     return object.find("status") != nullptr || object.at({"metadata", "uid"}) != nullptr;
   }));
+  stored.crds = side.crds;
+  return stored;
 }
 
 void check_output(const Tree& document, const Documents& accepted, Diagnostics& errors) {
   for (const Tree& object : kube::flatten_lists({document})) {
     if (object.find("spec") == nullptr || is_proposal(tidb_clusters({object}))) continue;
     const std::string kind = kind_of_object(object);
-    const operators::Schema& schema = operators::schema_named(kind);
+    const operators::Schema& schema = with_crd(operators::schema_named(kind), accepted, object);
     const auto known = counterpart_violations(object, schema, accepted);
     auto found = operators::object_violations(object, schema);
     std::erase_if(found, [&](const operators::Violation& one) {
@@ -487,10 +495,13 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
   const auto object = target_object(side, object_name, path);
   if (!object) return tl::unexpected(object.error());
   cut_prefix(path, "spec");
-  if (Status valid = check_object_path(kind_of_object(**object), path_keys(path)); !valid)
+  const operators::Schema& schema = with_crd(input_schema(**object), side, **object);
+  const auto keys = path_keys(path);
+  const bool is_only_in_crd = has_field(schema, keys) && !has_field(input_schema(**object), keys);
+  if (Status valid = check_object_path(kind_of_object(**object), keys); !valid && !is_only_in_crd)
     return valid;
   return set_through_config(*(*object)->find("spec"),
-                            typed_assignment(input_schema(**object), with_names(path) + value));
+                            typed_assignment(schema, with_names(path) + value));
 }
 
 }  // namespace

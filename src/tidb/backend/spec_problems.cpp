@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml.hpp"
@@ -12,6 +14,7 @@
 #include "ballast/tidb/backend/documents.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "operators/input/crds.hpp"
 #include "operators/input/schema.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/live_builder.hpp"
@@ -199,47 +202,26 @@ std::vector<Edit> invalid_fields(const Documents& current, const Documents& desi
   return edits.take();
 }
 
-// Which TiDB Operator runs, and which fields of v1.6.6 an older release lacks.
+// Which TiDB Operator runs, and which fields an older release lacks.
 
 namespace {
 
-/// Keys that came after v1.4.0, by the CRDs and the source of each release.
-struct NewKeys {
+/// A row `fields` of data/operators/releases.tsv.
+struct AddedFieldRow {
   std::string_view since;    ///< The first release of each series that has the keys.
   std::string_view parents;  ///< The keys of the mappings that hold them. "*" is any component.
   std::string_view keys;
 };
 
-constexpr auto kNewKeys = std::to_array<NewKeys>({
-    {"v1.5.0", "annotations",
-     "tidb.pingcap.com/pd-check-quorum-before-upgrade "
-     "tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade"},
-    {"v1.5.0", "*", "bootstrapSQLConfigMapName startTimeout waitLeaderTransferBackTimeout"},
-    {"v1.5.0", "tiproxy", "config"},
-    {"v1.5.2", "spec", "startScriptV2FeatureFlags"},
-    {"v1.5.3", "discovery", "livenessProbe"},
-    {"v1.5.4 v1.6.1", "spec", "enablePVCReplace"},
-    {"v1.5.4 v1.6.1", "*", "spareVolReplaceReplicas"},
-    {"v1.5.5 v1.6.1", "annotations", "tidb.pingcap.com/pd-min-ready-seconds"},
-    {"v1.5.5 v1.6.1", "pd", "initWaitTime"},
-    {"v1.6.0", "annotations", "tiproxy.pingcap.com/tiproxy-min-ready-seconds"},
-    {"v1.6.0", "spec", "pdms"},
-    {"v1.6.0", "* initializer logTailer slowLogTailer", "claims"},
-    {"v1.6.0", "pd tidb tiproxy",
-     "arguments customizedStartupProbe mode scalePolicy sslEnableTiDB"},
-    {"v1.6.0", "topologySpreadConstraints", "matchLabels maxSkew minDomains nodeAffinityPolicy"},
-    {"v1.6.1", "service tiproxy", "certLayout loadBalancerClass"},
-    {"v1.6.5", "* storageClaims storageVolumes", "volumeAttributesClassName"},
-    {"v1.6.6", "* initializer logTailer slowLogTailer",
-     "automountServiceAccountToken securityContext"},
-    {"v1.6.6", "tlsCluster", "enableDiscoveryMTLS"},
+constexpr auto kAddedFieldRows = std::to_array<AddedFieldRow>({
+#include "tidb1_fields.inc"
 });
 
 /// The release that added the key, if `version` lacks it.
 std::string_view added_in(std::string_view version, std::string_view parent, std::string_view key) {
   const bool is_component = parent == "discovery" || row_at_key(parent) != nullptr;
   const auto running = parse_release(version).value_or(Release{});
-  for (const NewKeys& row : kNewKeys) {
+  for (const AddedFieldRow& row : kAddedFieldRows) {
     const bool is_here =
         is_listed(row.parents, parent) || (is_component && is_listed(row.parents, "*"));
     if (!is_here || !is_listed(row.keys, key)) continue;
@@ -316,7 +298,7 @@ std::vector<Edit> drop_newer_fields(std::string_view version, Documents& current
   EditList edits;
   for (const auto& [path, value] : remove_new_keys(version, desired)) {
     if (lookup(before, path) != value)
-      edits.ignored(path, fmt::format("operator {} lacks this setting, which {} added", version,
+      edits.ignored(path, fmt::format("operator {} lacks this setting, which v{} added", version,
                                       value.second));
   }
   return edits.take();
@@ -338,16 +320,60 @@ std::string spec_path(const Documents& side, const doc::Tree& object) {
   return is_part(side, object) ? object_name_of(object) + ".spec" : "spec";
 }
 
-/// The field table also has the fields of groups from the releases before and after v2.0.0.
+/// The field table also has the fields of groups from the releases around the recorded one.
 bool is_of_other_release(const UnknownField& field) {
   return field.keys.size() == 1 && find_field(Scope::Group, field.keys.front()) != nullptr;
 }
 
 std::vector<UnknownField> prune_object(doc::Tree* object, const std::string& path) {
-  if (object == nullptr) return {};
+  if (object == nullptr || object->is_null()) return {};
   const bool is_group = !component_of_group(kind_of_object(*object)).empty();
   return operators::prune(*object->find("spec"), input_schema(*object), path,
                           is_group ? is_of_other_release : nullptr);
+}
+
+/// Leaves out the fields that htidb reads although the recorded CRD lacks them.
+std::vector<UnknownField> rejected_by(const operators::Crd& crd, const doc::Tree& before,
+                                      const doc::Tree& after, const std::string& path) {
+  auto found = crd.rejected_fields(value_at(before, {"spec"}), value_at(after, {"spec"}), path);
+  const bool is_group = !component_of_group(kind_of_object(after)).empty();
+  std::erase_if(found, [&](const UnknownField& field) {
+    return !has_field(*crd.recorded, field.keys) &&
+           (is_group ? is_of_other_release(field) : has_field(input_schema(after), field.keys));
+  });
+  return found;
+}
+
+/// Adds the changed fields whose effect is unknown to `edits`. Returns remarks about those that may
+/// be mistakes.
+std::vector<Remark> compare_unknown_fields(doc::Tree current, doc::Tree desired,
+                                           const std::string& path, const operators::Crd& crd,
+                                           const std::vector<UnknownField>& rejected,
+                                           EditList& edits) {
+  const auto before = prune_object(&current, path);
+  const auto after = prune_object(&desired, path);
+  const auto peer = [&](const std::vector<UnknownField>& side, const UnknownField& field) {
+    return crd.may_have(field) ? find_by(side, field.path, &UnknownField::path)
+                               : same_field(side, field);
+  };
+  std::vector<Remark> remarks;
+  for (const UnknownField& field : after) {
+    if (contains(rejected, field.path, &UnknownField::path)) continue;
+    const UnknownField* old = peer(before, field);
+    const bool changes = old == nullptr || old->value != field.value;
+    if (changes) edits.unknown(field.path);
+    if (crd.has(field) || (crd.is_newer && !changes)) continue;
+    remarks.push_back({"W-UNKNOWN-KEY", field.path,
+                       fmt::format("{}: unknown key {}{}", to_string(field.value.place()),
+                                   quoted(field.keys.back()), field.advice)});
+  }
+  // The API server stores a field only if its CRD has it.
+  const bool is_stored = current.at({"metadata", "resourceVersion"}) != nullptr;
+  for (const UnknownField& field : before) {
+    if ((is_stored || crd.may_have(field)) && peer(after, field) == nullptr)
+      edits.unknown(field.path);
+  }
+  return remarks;
 }
 
 /// The operator writes a field that is a float in Go with a decimal point, also if it is whole.
@@ -397,7 +423,7 @@ void EditList::not_in_crd(const std::string& path, std::string advice) {
 }
 
 PrunedFields prune_fields(Documents& current, Documents& desired, const Documents& written_current,
-                          const Documents& written_desired, bool knows_crd) {
+                          const Documents& written_desired, bool is_accepted) {
   PrunedFields result;
   if (current.kind == Documents::Kind::Values || is_proposal(current) || is_proposal(desired))
     return result;
@@ -405,25 +431,16 @@ PrunedFields prune_fields(Documents& current, Documents& desired, const Document
   for (doc::Tree& object : desired.objects) {
     const std::string path = spec_path(desired, object);
     doc::Tree* known = writable_counterpart(current, object);
-    const auto before = prune_object(known, path);
-    const auto after = prune_object(&object, path);
-    for (const UnknownField& field : after) {
-      const UnknownField* old = same_field(before, field);
-      if (old == nullptr && knows_crd) {
-        edits.not_in_crd(field.path, field.advice);
-        continue;
-      }
-      result.remarks.push_back({"W-UNKNOWN-KEY", field.path,
-                                fmt::format("{}: unknown key {}{}", to_string(field.value.place()),
-                                            quoted(field.keys.back()), field.advice)});
-      if (old == nullptr || old->value != field.value) edits.unknown(field.path);
-    }
-    // The API server stores a field only if its CRD has it.
-    for (const UnknownField& field : before) {
-      if (known->at({"metadata", "resourceVersion"}) != nullptr &&
-          same_field(after, field) == nullptr)
-        edits.unknown(field.path);
-    }
+    result.has_changed |= !prune_object(known, path).empty();
+    result.has_changed |= !prune_object(&object, path).empty();
+    // Normalization adds defaults and drops empty values, so the written objects are compared.
+    const doc::Tree& before = or_null(counterpart(written_current, object));
+    const doc::Tree& after = or_null(counterpart(written_desired, object));
+    const operators::Crd crd = desired.crds->of(object);
+    const auto rejected =
+        is_accepted ? std::vector<UnknownField>() : rejected_by(crd, before, after, path);
+    for (const UnknownField& field : rejected) edits.not_in_crd(field.path, field.advice);
+    append_all(result.remarks, compare_unknown_fields(before, after, path, crd, rejected, edits));
     const auto old_settings =
         prune_mappings(known, counterpart(written_current, object), path, result);
     const auto settings =
@@ -435,8 +452,7 @@ PrunedFields prune_fields(Documents& current, Documents& desired, const Document
                 fmt::format("the operator drops {} from a mapping. Write config as TOML text{}",
                             field.path, field.advice));
     }
-    result.has_changed |=
-        !before.empty() || !after.empty() || !old_settings.empty() || !settings.empty();
+    result.has_changed |= !result.remarks.empty() || !old_settings.empty() || !settings.empty();
   }
   result.edits = edits.take();
   return result;

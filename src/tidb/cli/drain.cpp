@@ -17,6 +17,7 @@
 #include "tidb/cli/parts.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
 #include "tidb/simulation/forecast.hpp"
 
 namespace ballast::tidb {
@@ -295,9 +296,9 @@ class DrainPlanner {
       return fmt::format(
           "Run {}{}",
           kubectl(input_, fmt::format("delete {} {} --wait=false", row.name, shell_word(instance))),
-          row.is_store()
-              ? "; before operator v2.0.1, also set its spec.offline to true. Wait until it is gone"
-              : "");
+          row.is_store() ? "; before operator " + release_name(since_v2::kGroupDrain) +
+                               ", also set its spec.offline to true. Wait until it is gone"
+                         : "");
     }
     if (row.is_member())
       return fmt::format(

@@ -104,7 +104,7 @@ cli::OptionTable operator_rows(Settings& s) {
        cli::field::choice(s.load.profile, {{"v1.6", Profile::V16}, {"v1.0", Profile::V10}, {"v2", Profile::V2}})
            .then([&s] { s.load.profile_given = true; }),
        "the operator's rules (default: v1.6, or v2 for groups)"},
-      {"operator-version", "all hplan", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.load.operator_version, "VERSION", "none", set_operator_release),
+      {"operator-version", "all hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.load.operator_version, "VERSION", "none", set_operator_release),
        "the operator's release, such as v1.5.4 (default: from the pods of --kube)"},
       {"order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::texts(s.load.orders, "COMPONENT=A,B", "none"),
        "the order in which the sets of a component change; repeatable"},

@@ -164,9 +164,15 @@ std::optional<Release> parse_release(std::string_view text) {
 }
 
 bool is_modelled_release(std::string_view version, Profile profile) {
-  const auto [major, minor, patch] = parse_release(version).value_or(Release{});
-  if (profile == Profile::V16) return major == 1 && minor >= 4 && minor <= 6;
-  return major == (profile == Profile::V2 ? 2 : 1) && minor == 0;
+  Release series = parse_release(version).value_or(Release{});
+  series.back() = 0;
+  if (profile == Profile::V16) return series >= since::kModelled && series <= since::kNewest;
+  if (profile == Profile::V2) return series >= since_v2::kModelled && series <= since_v2::kNewest;
+  return series == parse_release(name_of(profile));
+}
+
+std::string release_name(const Release& release) {
+  return fmt::format("v{}.{}.{}", release[0], release[1], release[2]);
 }
 
 bool predates(const Live& live, const Release& release) {

@@ -17,13 +17,24 @@ std::string base_image(std::string_view image);
 /// Major, minor and patch.
 using Release = std::array<int, 3>;
 
+// The first release of operator v1 and v2 with each behavior, from data/operators/releases.tsv.
+namespace since {
+#include "tidb1_releases.inc"
+}
+namespace since_v2 {
+#include "tidb2_releases.inc"
+}
+
+/// vMAJOR.MINOR.PATCH
+std::string release_name(const Release& release);
+
 /// Reads "v1.5.2", and "v1.5" as v1.5.0. Anything else, such as a pre-release, gives nothing.
 std::optional<Release> parse_release(std::string_view text);
 
 /// Whether the rules of `profile` cover this version of the operator.
 bool is_modelled_release(std::string_view version, Profile profile);
 
-/// Whether the operator is known to be one of v1.4 to v1.6, and older than `release`.
+/// Whether the operator is known to be a modelled release of v1, and older than `release`.
 bool predates(const Live& live, const Release& release);
 
 }  // namespace ballast::tidb

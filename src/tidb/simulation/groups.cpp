@@ -19,6 +19,7 @@
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 
@@ -324,8 +325,8 @@ Violation cannot_sync(std::string cause) {
 
 std::optional<Violation> overlay_failure(const SetSpec& desired, bool has_topology) {
   if (!has_topology || !desired.group || !desired.group->overlay_lacks_spec) return std::nullopt;
-  return cannot_sync(
-      "operator v2.0.0 fails if overlay.pod has no spec and the group is spread over topologies");
+  return cannot_sync("operator " + release_name(since_v2::kRecorded) +
+                     " fails if overlay.pod has no spec and the group is spread over topologies");
 }
 
 }  // namespace
@@ -367,9 +368,9 @@ std::optional<Violation> deletion_failure(const GroupState& group) {
       std::ranges::count_if(group.instances, std::not_fn(&Instance::is_leaving));
   if (!row_of(group.component).is_store() || stores == 0) return std::nullopt;
   return Violation{"B-DELETE-WITH-STORES", "a group must be scaled to 0 before it is deleted",
-                   fmt::format("it has {}. Operator v2.0.0 does not drain the stores of a deleted "
+                   fmt::format("it has {}. Operator {} does not drain the stores of a deleted "
                                "group, so the deletion never finishes",
-                               counted(stores, "store"))};
+                               counted(stores, "store"), release_name(since_v2::kModelled))};
 }
 
 /// The operator writes the topology into the pod's node selector. If that is not known, the node

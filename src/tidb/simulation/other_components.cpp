@@ -341,9 +341,10 @@ class TidbRules final : public ComponentRules {
   void review_plan() override {
     for (const SetSpec& spec : sets()) {
       const LiveSet* live = initial(spec.name);
-      if (is_v16() && !predates(live_, {1, 6, 6}) && live != nullptr &&
+      if (is_v16() && !predates(live_, since::kDdlPause) && live != nullptr &&
           spec.version != live->spec.version && smooth_upgrade(live->spec.version, spec.version)) {
-        journal_.note("N-SMOOTH", "operator v1.6.6 and later pause DDL during the TiDB upgrade");
+        journal_.note("N-SMOOTH", "operator " + release_name(since::kDdlPause) +
+                                      " and later pause DDL during the TiDB upgrade");
       }
     }
   }
@@ -360,7 +361,7 @@ class TidbRules final : public ComponentRules {
 
   /// Between some versions, the operator asks a healthy pod to pause DDL before it upgrades.
   [[nodiscard]] bool pauses_ddl(const SetSpec& spec, const LiveSet& live) const {
-    return is_v16() && !predates(live_, {1, 6, 6}) && !live.pods.empty() &&
+    return is_v16() && !predates(live_, since::kDdlPause) && !live.pods.empty() &&
            smooth_upgrade(live.spec.version, spec.version) &&
            parse_version(spec.version) > parse_version(live.spec.version);
   }
@@ -486,8 +487,9 @@ class TiproxyRules final : public ComponentRules {
     return journal_.block(
         at(live.name, live.statefulset),
         {"B-OPERATOR-ERROR", "TiProxy needs statefulSetUpdateStrategy RollingUpdate to upgrade",
-         "with OnDelete, operator v1.6.6 crashes in every reconcile until you delete the outdated "
-         "pods"});
+         fmt::format("with OnDelete, operator {} crashes in every reconcile until you delete the "
+                     "outdated pods",
+                     release_name(since::kRecorded))});
   }
 
   bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override {

@@ -76,7 +76,7 @@ void add_operator_assumptions(const Input& input, Outcome& outcome) {
          "no unseen edit of a later component waits for the changes in progress"});
 }
 
-/// How operator v1.6.6 is known to depart from the simulation for this set; empty if it does not.
+/// How the operator is known to depart from the simulation for this set; empty if it does not.
 std::string_view known_difference(const Input& input, const LiveSet& live, const SetSpec& spec) {
   const std::vector<std::string> fields = restart_fields(live.spec, spec);
   const std::int64_t added = spec.replicas + live.failover_pods(Profile::V16) - live.replicas;
@@ -500,9 +500,10 @@ std::string_view rollout_difference(const Input& input, const LiveSet& live, con
   const std::string_view running = input.live.operator_version;
   const auto release = parse_release(running.substr(0, running.find('-')));
   if (!release || spec == nullptr || !live.rolling()) return "";
-  if (*release < Release{1, 1, 3} && (spec->replicas != live.replicas || !live.failures.empty()))
+  if (*release < since::kScalingInRollout &&
+      (spec->replicas != live.replicas || !live.failures.empty()))
     return "does not scale or fail over during a rollout, so one pod that is not Ready blocks both";
-  if (*release < Release{1, 5, 1} && !restart_fields(live.spec, *spec).empty())
+  if (*release < since::kRolloutRevert && !restart_fields(live.spec, *spec).empty())
     return "does not roll updated pods back if this edit reverts the rollout; delete them yourself";
   return "";
 }
@@ -511,15 +512,16 @@ std::string_view rollout_difference(const Input& input, const LiveSet& live, con
 std::string_view fixed_component_bug(const Live& state, const LiveSet& live, const SetSpec& spec) {
   const bool has_custom_tag = !spec.version.empty() && spec.version != "latest" &&
                               spec.version != "nightly" && !parse_version(spec.version);
-  if (live.component == Component::Tidb && has_custom_tag && predates(state, {1, 4, 4}))
+  if (live.component == Component::Tidb && has_custom_tag && predates(state, since::kCustomTidbTag))
     return "fails in every reconcile of TiDB, because its tag is not a version";
-  if (live.component == Component::Ticdc && has_custom_tag && predates(state, {1, 4, 6}))
+  if (live.component == Component::Ticdc && has_custom_tag &&
+      predates(state, since::kCustomTicdcTag))
     return "stops TiCDC pods without draining them, because their tag is not a version";
   if (live.component == Component::Tiflash && live.replicas == 0 && spec.replicas > 0 &&
-      predates(state, {1, 5, 0}))
+      predates(state, since::kEmptyTiflashReset))
     return "keeps the empty StatefulSet, so the new pods get its old volume size";
   if (live.component == Component::Pd && live.spec.service != spec.service &&
-      predates(state, {1, 5, 0}))
+      predates(state, since::kPdServiceMetadata))
     return "does not update the labels and annotations of PD's Service";
   return "";
 }
@@ -531,20 +533,21 @@ std::string_view release_difference(const Input& input, const LiveSet& live, con
   if (spec == nullptr) {
     const bool drains = input.options.profile == Profile::V2 && !live.pods.empty() &&
                         row_of(live.component).is_store() &&
-                        parse_release(input.live.operator_version) >= Release{2, 0, 1};
+                        parse_release(input.live.operator_version) >= since_v2::kGroupDrain;
     return drains ? "takes all stores of a deleted group offline at once" : "";
   }
   const bool grows = spec->storage_bytes > live.spec.storage_bytes;
   const bool changes_volumes = spec->storage_bytes != live.spec.storage_bytes ||
                                spec->volumes != live.spec.volumes ||
                                spec->storage_class != live.spec.storage_class;
-  if (changes_volumes && predates(input.live, {1, 4, 6}) &&
+  if (changes_volumes && predates(input.live, since::kVolumeChanges) &&
       !input.options.features.contains("VolumeModifying"))
     return "leaves the volumes as they are, unless it has the feature VolumeModifying";
-  if (changes_volumes && !spec->config_rollout && predates(input.live, {1, 5, 3}))
+  if (changes_volumes && !spec->config_rollout && predates(input.live, since::kStableConfigName))
     return "restarts all pods without moving their leaders, if configUpdateStrategy was ever "
            "RollingUpdate";
-  if (grows && live.component == Component::Tikv && predates(input.live, {1, 5, 0}))
+  if (grows && live.component == Component::Tikv &&
+      predates(input.live, since::kGrowthWithoutEviction))
     return "evicts the leaders of each store before it expands the volume, which can stall if "
            "the disks are full";
   const std::string_view bug = fixed_component_bug(input.live, live, *spec);
@@ -563,15 +566,15 @@ void check_operator_release(const Input& input, Outcome& outcome) {
         {"A-OPERATOR-VERSION",
          fmt::format("operator {} behaves like {}", running, name_of(input.options.profile))});
   }
-  if (predates(input.live, {1, 6, 0})) {
+  if (predates(input.live, since::kRecordedSeries)) {
     outcome.assumptions.push_back(
-        {"A-OLDER-OPERATOR",
-         fmt::format("operator {} differs from v1.6.6 only in the known ways", running)});
+        {"A-OLDER-OPERATOR", fmt::format("operator {} differs from {} only in the known ways",
+                                         running, release_name(since::kRecorded))});
   }
   const auto evicts = [](const Line& step) {
     return step.action == Action::RestartPod && step.component == Component::Tikv;
   };
-  if (predates(input.live, {1, 5, 3}) && std::ranges::any_of(outcome.steps, evicts)) {
+  if (predates(input.live, since::kEvictionRetry) && std::ranges::any_of(outcome.steps, evicts)) {
     outcome.assumptions.push_back(
         {"A-EVICTION-KEPT",
          fmt::format("PD keeps each eviction scheduler. Operator {} does not add a lost one again, "

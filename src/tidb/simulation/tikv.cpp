@@ -94,7 +94,7 @@ bool TikvRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {
 }
 
 void TikvRules::drain(const Store& store, const LivePod& pod, Line& step) {
-  const bool evicts = is_v16() && !predates(live_, {1, 6, 2}) &&
+  const bool evicts = is_v16() && !predates(live_, since::kScaleInEviction) &&
                       store.state != StoreState::Offline && store.leaders.value_or(1) > 0;
   if (evicts) {
     step.evicts = true;
@@ -361,7 +361,7 @@ void TikvRules::evict_and_restart(const SetSpec& spec, const LiveSet& live, cons
     step.substeps.emplace_back("remove the eviction scheduler");
     const std::int64_t leaders =
         pod.evict_begin && store.leaders_before ? *store.leaders_before : store.leaders.value_or(0);
-    if (leaders >= kFewLeaders && !predates(live_, {1, 5, 0}))
+    if (leaders >= kFewLeaders && !predates(live_, since::kLeaderReturn))
       step.substeps.push_back(fmt::format("wait until it leads {} regions again, at most {} s",
                                           leaders * 2 / 3, spec.transfer_back_s));
   }
@@ -416,7 +416,7 @@ bool TikvRules::end_rollout(LiveSet& live, std::span<LivePod> pods, bool has_res
 /// needed.
 bool TikvRules::await_leaders(const SetSpec& spec, const LivePod& pod) {
   const Store* store = live_.store_of(pod.name);
-  if (!is_v16() || store == nullptr || predates(live_, {1, 5, 0})) return false;
+  if (!is_v16() || store == nullptr || predates(live_, since::kLeaderReturn)) return false;
   if (pod.evict_end && input_.options.now - *pod.evict_end > spec.transfer_back_s) return false;
   // Without the status, the earlier count is unknown, and only a recent restart is a reason to
   // wait.

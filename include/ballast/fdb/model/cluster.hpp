@@ -342,7 +342,7 @@ struct Cluster {
   std::vector<Remark> disagreements;  ///< between status, pods, volumes and database
   std::vector<Remark> assumptions;    ///< made while loading; every plan lists them
   std::shared_ptr<const kube::SchedulingState> scheduling;  ///< null if no nodes were given
-  /// Paths in either spec that the CRD of operator 2.33 does not have, but that may have an effect.
+  /// Paths in either spec that hfdb does not know, but that may have an effect.
   std::vector<std::string> unknown_fields;
   /// The paths that the edit adds and the API server rejects, each with advice on the real name.
   std::map<std::string, std::string> rejected_fields{};

@@ -194,7 +194,7 @@ inline bool excludes_servers(const TraceStep& step) {
   return step.action == Action::Exclude && step.reason != "former-address";
 }
 
-/// Which flow is planned: the operator of release 2.33, or the flow of the first design document.
+/// Which flow is planned: the released operator, or the flow of the first design document.
 enum class Profile : std::uint8_t { Today, Seed };
 
 /// Flags of the operator's own process that change its answers; values are its defaults, times in

@@ -12,7 +12,7 @@
 
 namespace ballast::operators {
 
-/// The type of a value. Schemas are static, so pointers to them stay valid.
+/// The type of a value. Pointers to the results of schema_named stay valid.
 struct Schema {
   enum class Type {
     Any,
@@ -43,8 +43,8 @@ struct Schema {
   [[nodiscard]] const Schema* find(std::string_view key) const;
 };
 
-/// The schema of `spec` for a kind such as "TidbCluster", or another type of crd_schemas.hpp. An
-/// unknown name gives a schema that accepts anything.
+/// The schema of `spec` for a kind such as "TidbCluster", or a type of data/operators/other.json.
+/// An unknown name gives a schema that accepts anything.
 const Schema& schema_named(std::string_view name);
 
 /// A reason for the API server to reject an object.

@@ -2,6 +2,7 @@
 // The documents of a cluster, and the blocks of its components.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,6 +12,10 @@
 #include "ballast/doc/tree.hpp"
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/tidb/model/components.hpp"
+
+namespace ballast::operators {
+class Crds;
+}
 
 namespace ballast::tidb {
 
@@ -26,6 +31,8 @@ struct Documents {
   std::optional<doc::Tree> patch;  // a file with `spec` and without `kind`
   std::string file;                // the first one, for messages
   std::vector<ballast::Remark> repeated_keys = {};  // of read_desired_documents
+  std::vector<doc::Tree> definitions = {};     // the CRDs in the files, until load() reads them
+  std::shared_ptr<operators::Crds> crds = {};  // those of all inputs; null: the built-in ones
 };
 
 /// What one side's files hold. Texts are given with their names, so that nothing here reads files.
