@@ -278,9 +278,11 @@ Status write_temporary_capture(const Capture& capture, const std::string& direct
     const bool is_whole = std::fwrite(text.data(), 1, text.size(), file) == text.size();
     return std::fclose(file) == 0 && is_whole;
   };
+  // An index without this key counts as one of release 0.2.0, whose invalid values are tolerated.
+  doc::Tree index = doc::parse_json(saved_index(capture.index), "")->front();
+  index.set(kChecksums, doc::Tree::map());
   const auto write_entry = [&](const auto& file) { return write(file.first, file.second); };
-  if (std::ranges::all_of(capture.files, write_entry) &&
-      write(kSavedIndex, saved_index(capture.index)))
+  if (std::ranges::all_of(capture.files, write_entry) && write(kSavedIndex, doc::emit_json(index)))
     return {};
   return fail(system_error_at("cannot write to the directory", directory));
 }

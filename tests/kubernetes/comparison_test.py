@@ -7,7 +7,7 @@ import os
 import random
 import subprocess
 
-from clusters_test import FLUX, HELM, ReadOnlyTest, pods_of, tidb
+from clusters_test import DENIED, FLUX, HELM, ReadOnlyTest, pods_of, tidb
 from recorded import example, main
 from server import assumptions, resource
 
@@ -188,7 +188,7 @@ class Comparison(ReadOnlyTest):
         for _ in range(2):
             self.assertEqual(self.save("-f", self.directory / "head.yaml").returncode, 0)
         self.assertIn("Incomplete plan", self.run_tool("htidb", "plan", "--current", self.saved, "--desired", self.directory / "head.yaml").stdout)
-        self.respond("customresourcedefinitions", "", "Error from server (Forbidden): customresourcedefinitions is forbidden: cannot get resource", 1)
+        self.respond("customresourcedefinitions", "", DENIED, 1)
         self.assertEqual(self.compare([tidb("shop")], newer), [1, "tc/shop error"])
         self.assertEqual(self.compare([tidb("shop")], [tidb("shop", tikv=4)])[0], 0)
 

@@ -119,6 +119,10 @@ class OwnCrd(Case):
                 self.assertEqual(self.judge(system, system.objects(), [system.crd("later", schema), *system.objects()]), "stopped")
                 self.assertRegex(self.output, r"new\.yaml:2:\d+: the CRD of \w+ has an invalid schema")
 
+    def test_a_wrong_type_in_a_pod_is_an_error(self):
+        for system in SYSTEMS:
+            self.assertEqual(self.judge(system, system.objects(), system.objects({system.pod_part + ".fsGroup": "7"})), "stopped")
+
     def test_templates_of_v1beta1_are_checked(self):
         for path, result in ((FDB.pod_part + ".later", "stopped"), ("later", "unplanned")):
             sides = ([one | {"apiVersion": "apps.foundationdb.org/v1beta1"} for one in FDB.objects(edit)] for edit in ({}, {path: 1}))
