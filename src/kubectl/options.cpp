@@ -410,7 +410,8 @@ std::string option_entry(const CLI::Option& option) {
   std::string head = (option.get_snames().empty() ? "    " : "") + join(names, ", ");
   // CLI11 appends a validator's description to the name of the value, after a colon.
   const std::string type = option.get_type_name();
-  if (option.get_expected_max() > 0) head += "=" + type.substr(0, type.find(':'));
+  if (option.get_expected_max() > 0)
+    head += "=" + (type.starts_with('[') ? type : type.substr(0, type.find(':')));
   return cli::help_entry(head, option.get_description());
 }
 

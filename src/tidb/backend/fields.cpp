@@ -275,7 +275,7 @@ constexpr auto kGroupFields = std::to_array<Field>({
     // The operator itself writes these two.
     {"bootstrapped", Effect::None, "pd"},
     {"features", Effect::None},
-    // These are from releases before and after v2.0.0.
+    // These are from releases before and after the recorded one.
     {"maxSurge", Effect::None},
     {"minReadySeconds", Effect::None},
     {"version", Effect::Modelled},

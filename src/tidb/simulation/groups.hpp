@@ -180,7 +180,7 @@ class GroupUpdater : public ComponentView {
   bool over_maximum_ = false;    ///< the group had too many instances before the last move
 };
 
-// The edits of a group that the API server accepts, but that operator v2.0.0 can never complete.
+// The edits of a group that the API server accepts, but that the operator can never complete.
 
 /// Why a new instance of the group gets no pod.
 std::optional<Violation> creation_failure(const GroupState& group);
