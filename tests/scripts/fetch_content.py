@@ -40,7 +40,7 @@ def run(*command):
 
 def make_repository(repository):
     """The repository holds the working tree's build files and no tests, so configuring them would fail."""
-    for name in ("cmake", "data/settings", "examples", "include", "src"):
+    for name in ("cmake", "data/operators", "data/settings", "examples", "include", "src"):
         shutil.copytree(ROOT / name, repository / name)
     shutil.copy(ROOT / "CMakeLists.txt", repository)
     git = ["git", "-C", repository, "-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"]

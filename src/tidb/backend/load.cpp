@@ -145,10 +145,12 @@ class Loader {
     select_cluster(current, desired, request_.object_name, request_.ns);
     const bool readable = errors_.empty();
     sources_.kube = read_kube(request_.kube, evidence_, errors_);
+    const auto is_crd = [](const doc::Tree& one) {
+      return kind_of_object(one) == "CustomResourceDefinition";
+    };
     sources_.has_kube_files =
         !request_.kube.empty() &&
-        (sources_.kube.objects.empty() ||
-         !std::ranges::all_of(sources_.kube.objects, operators::is_operator_crd));
+        (sources_.kube.objects.empty() || !std::ranges::all_of(sources_.kube.objects, is_crd));
     if (!readable) return;
     read_crds(current, desired);
     if (current.patch) {
