@@ -20,13 +20,22 @@ namespace ballast::plan {
 namespace {
 
 /// Custom parameters show only in the generated files, once for each process class.
-std::optional<std::string> fdb_field(const std::string& path) {
-  if (path.starts_with("status.") || path.starts_with("image of ")) return std::nullopt;
-  const std::size_t option = path.find("--");
-  if (option == std::string::npos)
-    return path.starts_with("data.") ? std::nullopt : std::optional(path);
-  if (path.ends_with("--version")) return std::nullopt;
-  return "fdbserver " + path.substr(option);
+std::optional<std::string> edited_field(const Step& step, const Change& change) {
+  switch (change.kind) {
+    case ChangeKind::Status:
+    case ChangeKind::Image:
+    case ChangeKind::File:
+      return std::nullopt;
+    case ChangeKind::Argument:
+    case ChangeKind::FileArgument:
+      if (change.key == "version") return std::nullopt;
+      return change.key.empty() ? change.path : "fdbserver --" + change.key;
+    case ChangeKind::VolumeSize:
+      // Each PVC has a step of its own, but the user edited one field of the set.
+      return step.subject.group.substr(0, step.subject.group.rfind("/default")) + " PVC size";
+    default:
+      return change.path;
+  }
 }
 
 std::optional<std::string> short_value(const Value& value) {
@@ -54,23 +63,17 @@ std::string change_in_short(const Change& change) {
 
 std::vector<Change> changes_of_steps(const Plan& plan) {
   std::vector<Change> fields;
-  std::unordered_map<std::string, std::vector<Change>> by_path;
+  std::unordered_map<std::string, std::vector<std::pair<Value, Value>>> by_path;
   for (const Step& step : plan.steps) {
     // A new StatefulSet lists its image, which is not a change of anything.
     if (step.action == "create-statefulset") continue;
     for (Change change : step.changes) {
-      if (plan.system == System::Fdb) {
-        auto field = fdb_field(change.path);
-        if (!field) continue;
-        change.path = std::move(*field);
-      }
-      // Each PVC has a step of its own, but the user edited one field of the set.
-      if (step.action == "expand-volume" && plan.system == System::Tidb)
-        change.path =
-            step.subject.group.substr(0, step.subject.group.rfind("/default")) + " PVC size";
-      std::vector<Change>& seen = by_path[change.path];
-      if (contains(seen, change)) continue;
-      seen.push_back(change);
+      auto field = edited_field(step, change);
+      if (!field) continue;
+      change.path = std::move(*field);
+      auto& seen = by_path[change.path];
+      if (contains(seen, std::pair(change.from, change.to))) continue;
+      seen.emplace_back(change.from, change.to);
       fields.push_back(std::move(change));
     }
   }
@@ -100,7 +103,7 @@ Coverage coverage_by_path(const Change& change) {
                           change.path.find("ontainers[") == std::string::npos &&
                           repository(change.from) == repository(change.to);
   const bool is_planned =
-      is_new_tag || change.path.ends_with(" PVC size") ||
+      is_new_tag || change.kind == ChangeKind::VolumeSize ||
       (!is_opaque && std::ranges::find_first_of(keys, kPlannedKeys) != keys.end());
   return is_planned ? Coverage::Planned : Coverage::Unchecked;
 }

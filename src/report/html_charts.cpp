@@ -31,11 +31,12 @@ std::string bar(double share, int y, std::string_view look) {
 
 /// "60.0 → 28.0 of 64.0 GiB" where the total stays.
 std::string figure_change_text(const FigureSection& section, const FigureRow& row) {
-  const std::string before = big_figure_text(section.is_bytes, row.before);
-  const std::string after = big_figure_text(section.is_bytes, row.after);
-  const std::size_t of = before.find(" of ");
-  const bool is_same_total = of != std::string::npos && after.ends_with(before.substr(of));
-  return fmt::format("{} → {}", is_same_total ? before.substr(0, of) : before, after);
+  const auto before = gauge_of(row.before);
+  const auto after = gauge_of(row.after);
+  const auto text = [&](const Value& value) { return big_figure_text(section.is_bytes, value); };
+  const bool is_same_total = before && after && text(before->total) == text(after->total);
+  return fmt::format("{} → {}", is_same_total ? text(before->used) : text(row.before),
+                     text(row.after));
 }
 
 std::string gauge_row(const FigureSection& section, const FigureRow& row, const ShortNames& names) {

@@ -42,6 +42,8 @@ template <class T>
 std::string_view json_word(T value) {
   if constexpr (std::is_same_v<T, plan::Coverage>) {
     return plan::coverage_word(value);
+  } else if constexpr (std::is_same_v<T, plan::ChangeKind>) {
+    return plan::change_kind_word(value);
   } else {
     return plan::to_string(value);
   }
@@ -123,6 +125,9 @@ void describe(Archive& a, Field<Archive, plan::Change> change) {
   a.required("path", change.path);
   a.optional("from", change.from);
   a.optional("to", change.to);
+  a.optional("kind", change.kind);
+  a.optional("owner", change.owner);
+  a.optional("key", change.key);
 }
 
 template <class Archive>
@@ -185,6 +190,7 @@ void describe(Archive& a, Field<Archive, plan::Warning> warning) {
   a.required("text", warning.text);
   a.optional("steps", warning.steps);
   a.optional("subject", warning.subject);
+  a.optional("rule", warning.rule);
 }
 
 template <class Archive>

@@ -47,6 +47,8 @@ template <>
 constexpr std::size_t kWords<plan::CommandUse> = 5;
 template <>
 constexpr std::size_t kWords<plan::Coverage> = 5;
+template <>
+constexpr std::size_t kWords<plan::ChangeKind> = 9;
 
 /// Reads one map; the first error wins and stops everything after it.
 class Reader {
@@ -285,6 +287,7 @@ tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
     reader.optional("verdict", verdict);
     reader.optional("assessment", text);
     if (verdict.empty()) upgrade_compared_parts(plan);
+    if (!plan.differences) upgrade_changes(plan);
     reader.expect_no_other_keys();
     if (!unknown_keys.empty()) {
       plan.warnings.push_back(
@@ -367,6 +370,25 @@ void upgrade_block(const plan::Plan& plan, plan::Blocked& blocked) {
   for (plan::Remedy& remedy : blocked.remedies) upgrade_remedy(remedy);
 }
 
+/// Restores as much as differences_of() needs.
+void upgrade_change(plan::System system, const plan::Step& step, plan::Change& change) {
+  using Kind = plan::ChangeKind;
+  if (system == plan::System::Tidb && step.action == "expand-volume")
+    change.kind = Kind::VolumeSize;
+  if (system != plan::System::Fdb) return;
+  const std::string& path = change.path;
+  if (path.starts_with("status.")) {
+    change.kind = Kind::Status;
+  } else if (path.starts_with("image of ")) {
+    change.kind = Kind::Image;
+  } else if (const std::size_t option = path.find("--"); option != std::string::npos) {
+    change.kind = path.starts_with("data.") ? Kind::FileArgument : Kind::Argument;
+    change.key = path.substr(option + 2);
+  } else if (path.starts_with("data.")) {
+    change.kind = Kind::File;
+  }
+}
+
 }  // namespace
 
 Result<Value> parse_plan_json(std::string_view text, const std::string& file) {
@@ -400,6 +422,14 @@ void upgrade_compared_parts(plan::Plan& plan) {
           text.replace(at, old.size(), current);
       }
       substep = std::move(text);
+    }
+  }
+}
+
+void upgrade_changes(plan::Plan& plan) {
+  for (plan::Step& step : plan.steps) {
+    for (plan::Change& change : step.changes) {
+      if (change.kind == plan::ChangeKind::Field) upgrade_change(plan.system, step, change);
     }
   }
 }

@@ -17,6 +17,10 @@ void upgrade(plan::Plan& plan);
 /// today's.
 void upgrade_compared_parts(plan::Plan& plan);
 
+/// For a plan without the key `differences`, which then follow from the kinds of its changes.
+/// Releases up to 0.4.0 wrote no kinds.
+void upgrade_changes(plan::Plan& plan);
+
 /// Parses a plan. Releases up to 0.3.0 wrote the placeholder for the assumed pods of a TiDB group
 /// as a repeated key, which is kept so that the checksum matches.
 Result<Value> parse_plan_json(std::string_view text, const std::string& file);

@@ -478,7 +478,7 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally)
   std::string text = phrase(noun + " " + step.subject.name);
   if (step.action == "change_tier" && !step.changes.empty())
     text += fmt::format(" to {}", value_text(step.changes.back().to));
-  if (step.action == "create-statefulset" && step.detail.starts_with("replicas "))
+  if (step.action == "create-statefulset" && !step.detail.empty())
     text += fmt::format(" ({})", detail_text(step));
   return text;
 }

@@ -41,16 +41,22 @@ class PlanGenerator {
     if (random_.chance(50)) {
       plan.differences.emplace();
       some([&] {
-        plan.differences->push_back({{word(), maybe_value(), maybe_value()},
-                                     static_cast<plan::Coverage>(random_.below(5)),
-                                     maybe_word()});
+        plan.differences->push_back(
+            {{word(), maybe_value(), maybe_value(), static_cast<plan::ChangeKind>(random_.below(9)),
+              maybe_word(), maybe_word()},
+             static_cast<plan::Coverage>(random_.below(5)),
+             maybe_word()});
       });
     }
     if (random_.chance(10)) plan.assumptions.push_back({"reported-unhealthy", word()});
     plan.later = texts();
     some([&] {
-      plan.warnings.push_back(
-          {word(), static_cast<plan::Severity>(random_.below(3)), word(), {}, maybe_subject()});
+      plan.warnings.push_back({word(),
+                               static_cast<plan::Severity>(random_.below(3)),
+                               word(),
+                               {},
+                               maybe_subject(),
+                               maybe_word()});
       if (count > 0)
         plan.warnings.back().steps.push_back(static_cast<int>(random_.between(1, count)));
     });

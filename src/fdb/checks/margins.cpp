@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <sstream>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -273,21 +272,15 @@ std::set<std::string> served_groups(const Cluster& cluster) {
   return ids;
 }
 
-/// Those that the step chooses, from its command.
 std::vector<Coordinator> chosen_coordinators(const TraceStep& step,
                                              const std::set<std::string>& served) {
   std::vector<Coordinator> list;
-  std::istringstream words(step.commands.empty() ? std::string() : step.commands.front());
-  std::vector<bool> named;
-  for (std::string word; words >> word;) {
-    const auto address = parse_address(word);
-    if (address && word != "coordinators") named.push_back(!is_ip(address->host));
-  }
-  const bool all_named = !named.empty() && std::ranges::all_of(named, [](bool n) { return n; });
+  const std::vector<std::string>& hosts = step.coordinator_hosts;
+  const bool all_named = !hosts.empty() && std::ranges::none_of(hosts, is_ip);
   for (const std::string& id : step.targets)
     list.push_back({id, all_named || served.contains(id), true});
   // The others are servers of other objects of the database, which no step here takes away.
-  while (list.size() < named.size()) list.push_back({"", all_named, true});
+  while (list.size() < hosts.size()) list.push_back({"", all_named, true});
   return list;
 }
 

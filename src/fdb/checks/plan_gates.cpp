@@ -239,8 +239,7 @@ class GateWriter {
     const plan::Change& change = step.changes.front();
     const auto* text = change.to.get<std::string>();
     if (text == nullptr) return;
-    const std::string_view words =
-        change.path == "status.requiredAddresses" ? "keys" : "map(tostring)";
+    const std::string_view words = change.key == "requiredAddresses" ? "keys" : "map(tostring)";
     require(fmt::format("{} is {}", change.path, *text), object_,
             fmt::format("((.{} // []) | {} | sort) == ({} | split(\",\") | sort) or {}",
                         change.path, words, plan::jq_text(*text), kReconciled));
@@ -254,12 +253,10 @@ class GateWriter {
       filters.push_back(fmt::format("(.data | has({}) | not)", plan::jq_text(key)));
     for (const plan::Change& change : step.changes) {
       const auto* before = change.from.get<std::string>();
-      const bool is_verbatim =
-          change.path == "data.cluster-file" || change.path == "data.running-version";
+      const bool is_verbatim = change.owner == "cluster-file" || change.owner == "running-version";
       if (before == nullptr || !is_verbatim) continue;
-      filters.push_back(fmt::format(".data[{}] != {}",
-                                    plan::jq_text(change.path.substr(change.path.find('.') + 1)),
-                                    plan::jq_text(*before)));
+      filters.push_back(
+          fmt::format(".data[{}] != {}", plan::jq_text(change.owner), plan::jq_text(*before)));
       has_new_files_ = true;
     }
     const std::string& map = step.targets.front();
@@ -333,19 +330,12 @@ class GateWriter {
             "0)");
   }
 
-  /// The command is "include A B ...".
   void included(const TraceStep& step) {
-    std::vector<std::string> words;
-    for (const std::string& command : step.commands) {
-      for (const std::string_view word : ballast::split(command, ' ')) {
-        if (word != "include") words.emplace_back(word);
-      }
-    }
-    if (words.empty()) return;
+    if (step.included.empty()) return;
     require("the database no longer lists them as excluded", kStatus,
             fmt::format("[.cluster.configuration.excluded_servers[]? | (.locality // .address) | "
                         "select(. as $e | {} | index($e))] | length == 0",
-                        plan::jq_list(words)));
+                        plan::jq_list(step.included)));
   }
 
   const Cluster& snapshot_;

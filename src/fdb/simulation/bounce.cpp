@@ -11,6 +11,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/pods.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -173,9 +174,10 @@ bool restarted_with_old_files(const World& world, const Member& group) {
       group.pod->image_type != ImageType::Split ||
       group.processes.front().started <= world.snapshot->now)
     return false;
-  const std::string path =
-      "data." + monitor_key(group.process_class, ImageType::Split, group.pod->servers) + ".";
-  const auto is_of_file = [&](const plan::Change& change) { return change.path.starts_with(path); };
+  const std::string file = monitor_key(group.process_class, ImageType::Split, group.pod->servers);
+  const auto is_of_file = [&](const plan::Change& change) {
+    return change.kind == plan::ChangeKind::FileArgument && change.owner == file;
+  };
   bool has_restarted = false;
   for (auto step = world.steps.rbegin(); step != world.steps.rend(); ++step) {
     if (has_restarted && std::ranges::any_of(step->changes, is_of_file)) return true;
@@ -236,8 +238,9 @@ void kill_servers(World& world, const std::vector<Member*>& matches) {
   const std::string command = kill_command(matches, processes);
   Changes changes = command_changes(world, ids);
   if (world.is_upgrading)
-    add_change(changes, "status.runningVersion", to_string(world.status.running_version),
-               to_string(world.spec.version));
+    record_change(changes,
+                  {"status.runningVersion", to_string(world.status.running_version),
+                   to_string(world.spec.version), plan::ChangeKind::Status, "", "runningVersion"});
   TraceStep& step = world.emit(Reconciler::BounceProcesses, Action::KillProcesses, ids,
                                fmt::format("processes {}", processes));
   step.reason = world.is_upgrading ? "version" : world.is_tls_conversion() ? "tls" : "command-line";

@@ -394,6 +394,7 @@ void set_coordinators(World& world, Reconciler reconciler, const CoordinatorChoi
   step.reason = std::move(reason);
   step.because = std::move(because);
   step.commands = {command};
+  step.coordinator_hosts = mapped(choice.addresses, &Address::host);
   step.needs_lock = world.spec.uses_locks;
   if (!choice.foreign.empty())
     step.listing.push_back(

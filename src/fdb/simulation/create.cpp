@@ -214,11 +214,10 @@ std::vector<std::string> sections(const World& world, const std::string& key) {
 
 /// Start commands of the templates that are new or change, and the new cluster file.
 std::vector<std::string> new_templates(const World& world,
-                                       const std::vector<std::string>& changes) {
+                                       const std::map<std::string, char>& changes) {
   std::vector<std::string> lines;
-  for (const std::string& change : changes) {
-    const std::string key = change.substr(1);
-    if (change.front() == '-') continue;
+  for (const auto& [key, sign] : changes) {
+    if (sign == '-') continue;
     if (key == "cluster-file") lines.push_back(key + ": " + on_one_line(world.config_map.at(key)));
     append_all(lines, sections(world, key));
   }
@@ -255,22 +254,22 @@ void update_config_map(World& world) {
   if (world.config_map_epoch == world.epoch()) return;
   world.config_map_epoch = world.epoch();
   auto data = config_map_data(world.inputs());
-  std::vector<std::string> changes;
+  std::map<std::string, char> changes;  // By key, with the sign of the brief format.
   Changes fields;
   for (const auto& [key, value] : data) {
     const auto old = world.config_map.find(key);
     if (old == world.config_map.end()) {
-      changes.push_back("+" + key);
-      add_text_changes(fields, "data." + key + ".", "", value);
+      changes[key] = '+';
+      add_file_changes(fields, key, "", value);
     } else if (old->second != value && !old->second.empty()) {
-      changes.push_back("~" + key);
-      add_text_changes(fields, "data." + key + ".", old->second, value);
+      changes[key] = '~';
+      add_file_changes(fields, key, old->second, value);
     }
   }
   for (const auto& [key, value] : world.config_map) {
     if (!data.contains(key) && !world.spec.config_map_overlay.contains(key)) {
-      changes.push_back("-" + key);
-      add_text_changes(fields, "data." + key + ".", value, "");
+      changes[key] = '-';
+      add_file_changes(fields, key, value, "");
     }
   }
   const auto& metadata = world.spec.config_map_metadata;
@@ -283,17 +282,17 @@ void update_config_map(World& world) {
   world.has_config_map = true;
   if (is_same && !is_new) return;
   std::vector<std::string> templates = new_templates(world, changes);
-  std::ranges::sort(changes, {}, [](const std::string& change) { return change.substr(1); });
-  TraceStep& step = world.emit(Reconciler::UpdateConfigMap,
-                               is_new ? Action::CreateConfigMap : Action::UpdateConfigMap,
-                               {config_map_name(world.snapshot->name)}, joined(changes, " "));
+  const auto with_sign = [](const auto& change) { return change.second + change.first; };
+  TraceStep& step = world.emit(
+      Reconciler::UpdateConfigMap, is_new ? Action::CreateConfigMap : Action::UpdateConfigMap,
+      {config_map_name(world.snapshot->name)}, joined(changes, " ", with_sign));
   step.because = changes.empty() && !is_new ? "the ConfigMap's labels or annotations have changed"
                                             : "the ConfigMap is out of date";
   step.listing = std::move(templates);
-  for (const std::string& change : changes) {
-    if (change.front() != '-') world.pass.config_keys_written.insert(change.substr(1));
-    if (change.front() == '+') step.keys_added.push_back(change.substr(1));
-    if (change.front() == '-') step.keys_removed.push_back(change.substr(1));
+  for (const auto& [key, sign] : changes) {
+    if (sign != '-') world.pass.config_keys_written.insert(key);
+    if (sign == '+') step.keys_added.push_back(key);
+    if (sign == '-') step.keys_removed.push_back(key);
   }
   if (!is_new) step.changes = std::move(fields);
   world.pass.config_map_written = world.pass.config_map_written || is_new || !changes.empty();

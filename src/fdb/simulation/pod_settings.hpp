@@ -14,6 +14,7 @@ struct PodSetting {
   Value value;
   /// `value` is the effective value of the field at `path`, with its default filled in.
   bool is_effective = true;
+  std::string_view container{};  ///< set if `value` is the image of this container
 };
 
 std::vector<PodSetting> pod_settings(const ClusterSpec& spec);

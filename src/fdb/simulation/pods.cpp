@@ -22,6 +22,7 @@
 #include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/simulation/pod_settings.hpp"
+#include "fdb/simulation/pods.hpp"
 
 namespace ballast::fdb {
 
@@ -284,14 +285,16 @@ Value or_null(const Fields& fields, const std::string& key) {
   return found == fields.end() ? Value() : Value(found->second);
 }
 
-void compare(Changes& changes, const std::string& prefix, const Fields& before,
-             const Fields& after) {
+void compare(Changes& changes, const std::string& prefix, const Fields& before, const Fields& after,
+             plan::ChangeKind kind = plan::ChangeKind::Field, const std::string& owner = "") {
   std::set<std::string> keys;
   for (const Fields* fields : {&before, &after}) {
     for (const auto& entry : *fields) keys.insert(entry.first);
   }
-  for (const std::string& key : keys)
-    add_change(changes, prefix + key, or_null(before, key), or_null(after, key));
+  for (const std::string& key : keys) {
+    record_change(changes, {prefix + key, or_null(before, key), or_null(after, key), kind, owner,
+                            kind == plan::ChangeKind::Field ? "" : key});
+  }
 }
 
 Fields fields_of(const Pairs& pairs) { return {pairs.begin(), pairs.end()}; }
@@ -306,8 +309,11 @@ std::string template_path(const ClusterSpec& spec, ProcessClass c, bool of_volum
 void compare_settings(Changes& changes, const ClusterSpec& before, const ClusterSpec& after) {
   const std::vector<PodSetting> old = pod_settings(before);
   const std::vector<PodSetting> now = pod_settings(after);
-  for (std::size_t i = 0; i < now.size(); ++i)
-    add_change(changes, std::string(now[i].path), old[i].value, now[i].value);
+  for (std::size_t i = 0; i < now.size(); ++i) {
+    record_change(changes, now[i].container.empty()
+                               ? plan::Change{std::string(now[i].path), old[i].value, now[i].value}
+                               : image_change(now[i].container, old[i].value, now[i].value));
+  }
   compare(changes, "spec.labels.matchLabels.", fields_of(before.match_labels),
           fields_of(after.match_labels));
 }
@@ -339,7 +345,7 @@ void compare_pod(Changes& changes, const World& world, const Member& group) {
     const Container* other = find_by(wanted.pod.containers, name, &Container::name);
     if (own == nullptr || own->image.empty()) continue;
     if (other != nullptr && !other->image.empty()) continue;
-    add_change(changes, fmt::format("image of {}", name), own->image, *image);
+    record_change(changes, image_change(name, own->image, *image));
   }
 }
 
@@ -376,7 +382,7 @@ std::optional<Fields> arguments_of(std::string_view text) {
     if (!line.starts_with("--")) return std::nullopt;
     const auto equals = line.find('=');
     if (equals == std::string_view::npos) return std::nullopt;
-    fields[std::string(line.substr(0, equals))] = line.substr(equals + 1);
+    fields[std::string(line.substr(2, equals - 2))] = line.substr(equals + 1);
   }
   return fields;
 }
@@ -386,13 +392,26 @@ Value text_or_null(std::string_view text) {
   return text.empty() ? Value() : Value(std::string(text));
 }
 
+/// If both texts list arguments, each that differs is a change of `kind` whose path starts with
+/// `prefix`. Otherwise, the texts are the values of `whole`.
+void compare_texts(Changes& changes, plan::Change whole, const std::string& prefix,
+                   plan::ChangeKind kind, std::string_view before, std::string_view after) {
+  const auto old_arguments = arguments_of(before);
+  const auto arguments = arguments_of(after);
+  if (old_arguments && arguments && !before.empty() && !after.empty())
+    return compare(changes, prefix + "--", *old_arguments, *arguments, kind, whole.owner);
+  whole.from = text_or_null(before);
+  whole.to = text_or_null(after);
+  record_change(changes, std::move(whole));
+}
+
 }  // namespace
 
 std::vector<PodSetting> pod_settings(const ClusterSpec& spec) {
   return {{"spec.version", to_string(spec.version)},
           {"spec.imageType", to_string(spec.image_type)},
-          {"image of foundationdb", spec.main_image, false},
-          {"image of foundationdb-kubernetes-sidecar", spec.sidecar_image, false},
+          {"image of foundationdb", spec.main_image, false, "foundationdb"},
+          {"image of foundationdb-kubernetes-sidecar", spec.sidecar_image, false, kSidecarName},
           {"spec.routing.publicIPSource", to_string(spec.routing.public_ip_source)},
           {"spec.routing.podIPFamily", spec.routing.ip_family},
           {"spec.routing.defineDNSLocalityFields", spec.routing.dns_localities},
@@ -409,9 +428,17 @@ std::vector<PodSetting> pod_settings(const ClusterSpec& spec) {
           {"spec.trustedCAs", spec.trusted_cas.size(), false}};
 }
 
+void record_change(Changes& changes, plan::Change change) {
+  if (change.from != change.to) append_once(changes, std::move(change));
+}
+
 void add_change(Changes& changes, std::string path, Value from, Value to) {
-  if (from == to) return;
-  append_once(changes, {std::move(path), std::move(from), std::move(to)});
+  record_change(changes, {std::move(path), std::move(from), std::move(to)});
+}
+
+plan::Change image_change(std::string_view container, Value from, Value to) {
+  return {fmt::format("image of {}", container), std::move(from), std::move(to),
+          plan::ChangeKind::Image, std::string(container)};
 }
 
 Changes pod_changes(const World& world, const std::vector<std::string>& groups) {
@@ -462,31 +489,32 @@ Changes command_changes(World& world, const std::vector<std::string>& groups) {
     const int wanted = world.command_id(group);
     for (const Process& process : group.processes) {
       if (!seen.emplace(group.process_class, process.command, wanted).second) continue;
-      const std::string path = fmt::format("fdbserver of {} ", name(group.process_class));
+      const std::string owner(name(group.process_class));
+      const plan::Change whole{"fdbserver of " + owner, {}, {}, plan::ChangeKind::Argument, owner};
       if (const std::string* text = world.commands.text(process.command))
-        add_text_changes(list, path, *text, *world.commands.text(wanted));
+        compare_texts(list, whole, whole.path + " ", whole.kind, *text,
+                      *world.commands.text(wanted));
     }
   });
 }
 
 void add_text_changes(Changes& changes, const std::string& path, std::string_view before,
                       std::string_view after) {
-  const auto old_arguments = arguments_of(before);
-  const auto arguments = arguments_of(after);
-  if (old_arguments && arguments && !before.empty() && !after.empty()) {
-    compare(changes, path, *old_arguments, *arguments);
-  } else {
-    std::string own = path;
-    while (own.ends_with('.') || own.ends_with(' ')) own.pop_back();
-    add_change(changes, std::move(own), text_or_null(before), text_or_null(after));
-  }
+  compare_texts(changes, {path.substr(0, path.find_last_not_of(". ") + 1), {}, {}}, path,
+                plan::ChangeKind::Field, before, after);
+}
+
+void add_file_changes(Changes& changes, const std::string& file, std::string_view before,
+                      std::string_view after) {
+  const plan::Change whole{"data." + file, {}, {}, plan::ChangeKind::File, file};
+  compare_texts(changes, whole, whole.path + ".", plan::ChangeKind::FileArgument, before, after);
 }
 
 Changes configuration_changes(const DatabaseConfiguration& before,
                               const DatabaseConfiguration& after) {
   Changes changes;
   compare(changes, "databaseConfiguration.", configuration_fields(before),
-          configuration_fields(after));
+          configuration_fields(after), plan::ChangeKind::Configuration);
   return changes;
 }
 

@@ -10,6 +10,16 @@
 
 namespace ballast::fdb {
 
+/// Adds the change unless its values are equal, or the list has it.
+void record_change(Changes& changes, plan::Change change);
+
+/// For an image that the operator derives from the spec.
+plan::Change image_change(std::string_view container, Value from, Value to);
+
+/// Adds what differs in an entry of the ConfigMap. An empty text stands for an absent entry.
+void add_file_changes(Changes& changes, const std::string& file, std::string_view before,
+                      std::string_view after);
+
 /// Zones for pods that start.
 class NewZones {
  public:

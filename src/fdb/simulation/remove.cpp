@@ -161,6 +161,7 @@ void include(World& world, const std::vector<Member*>& terminating) {
     step.because =
         "all their resources are deleted, so their addresses and localities can be reused";
     step.commands = {"include " + joined(all_targets, " ")};
+    step.included = all_targets;
     step.needs_lock = world.spec.uses_locks;
     for (const std::string& target : all_targets) world.db.exclusions.erase(target);
     world.recovered();

@@ -9,6 +9,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/simulation/pods.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/pods.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -264,7 +265,8 @@ void set_field(World& world, std::string_view field, T ClusterStatus::*member, T
     TraceStep& step = world.emit(Reconciler::UpdateStatus, Action::SetStatus, {},
                                  fmt::format("{} {}->{}", field, text(value), text(wanted)));
     step.because = "the operator updates the status to match the pods and the spec";
-    add_change(step.changes, fmt::format("status.{}", field), text(value), text(wanted));
+    record_change(step.changes, {fmt::format("status.{}", field), text(value), text(wanted),
+                                 plan::ChangeKind::Status, "", std::string(field)});
   }
   world.set_status(member, std::move(wanted));
 }

@@ -13,7 +13,9 @@
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/pods.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
+#include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/pods.hpp"
 #include "fdb/simulation/upgrade.hpp"
 
 namespace ballast::fdb {
@@ -163,8 +165,8 @@ void update_sidecars(World& world) {
   TraceStep& step =
       world.emit(Reconciler::UpdateSidecarVersions, Action::UpdateSidecarImage, std::move(changed));
   step.reason = "version";
-  add_change(step.changes, "image of foundationdb-kubernetes-sidecar",
-             world.snapshot->spec.sidecar_image, world.spec.sidecar_image);
+  record_change(step.changes, image_change(kSidecarName, world.snapshot->spec.sidecar_image,
+                                           world.spec.sidecar_image));
   step.because =
       "the sidecars copy the new binaries before the processes restart; no pod is recreated";
 }

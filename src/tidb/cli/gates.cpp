@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 #include <span>
 
 #include "ballast/core/contains.hpp"
@@ -128,7 +129,7 @@ class GateWriter {
     for (const plan::Change& change : step.changes) {
       const auto* value = change.to.get<std::string>();
       if (value == nullptr || value->empty()) continue;
-      if (change.path.find(kLineMark) != std::string::npos) {
+      if (change.kind == plan::ChangeKind::Line) {
         // Operator v2 reformats the file, so only the last word of the line is certain to be kept.
         const std::size_t word = value->find_last_of(" ='\"", value->find_last_not_of(" '\""));
         std::string last = value->substr(word == std::string::npos ? 0 : word + 1);
@@ -347,21 +348,29 @@ std::string jq_get(std::span<const std::string> path) {
   return fmt::format("getpath([{}])", joined(path, ", ", part));
 }
 
+bool is_config_value(const AppliedValue& value) {
+  return value.kind == "TidbCluster" && value.path.size() > 3 && value.path[2] == "config";
+}
+
+bool is_amount_value(const AppliedValue& value) {
+  const std::string& parent = value.path[value.path.size() - 2];
+  return !is_config_value(value) && value.json != "null" &&
+         (parent == "requests" || parent == "limits" || parent == "resources" ||
+          value.path.back() == "storage");
+}
+
 /// Operator v1 rewrites the object, so a configuration or a quantity may be spelled differently
 /// from the manifest. Empty if the value cannot be recognized.
 std::string jq_is_applied(const AppliedValue& value) {
   const std::vector<std::string>& path = value.path;
   const bool is_string = value.json.starts_with('"');
-  if (value.kind == "TidbCluster" && path.size() > 3 && path[2] == "config") {
+  if (is_config_value(value)) {
     if (value.json == "null" || is_index(path.back()) || contains(value.json, '\\')) return {};
     const std::string text = is_string ? value.json.substr(1, value.json.size() - 2) : value.json;
     return fmt::format("({} | {})", jq_get(std::span(path).first(3)),
                        jq_sets_toml(path.back(), text));
   }
-  const std::string& parent = path[path.size() - 2];
-  const bool is_amount = parent == "requests" || parent == "limits" || parent == "resources" ||
-                         path.back() == "storage";
-  if (is_amount && value.json != "null")
+  if (is_amount_value(value))
     return fmt::format("({} | amount) == ({} | amount)", jq_get(path), value.json);
   // Go omits these zero values, and rewrites durations.
   if (value.json == "false" || value.json == "0")
@@ -396,7 +405,9 @@ std::string jq_sets_toml(std::string_view key, std::string_view value) {
 
 std::vector<plan::Gate> edit_gates(const Input& input) {
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> tests;
+  std::set<std::pair<std::string, std::string>> with_amounts;
   for (const AppliedValue& value : input.desired.applied) {
+    if (is_amount_value(value)) with_amounts.emplace(value.kind, value.name);
     if (std::string test = jq_is_applied(value); !test.empty())
       tests[{value.kind, value.name}].push_back(std::move(test));
   }
@@ -404,7 +415,7 @@ std::vector<plan::Gate> edit_gates(const Input& input) {
   std::vector<plan::Gate> gates;
   for (const auto& [object, conditions] : tests) {
     const std::string filter = join(conditions, " and ");
-    const bool has_amount = filter.find("| amount)") != std::string::npos;
+    const bool has_amount = with_amounts.contains(object);
     gates.push_back(
         plan::json_gate(fmt::format("the edit is applied to {} {}", object.first, object.second),
                         kube.get(shell_word(resource_of(object.first)), object.second),

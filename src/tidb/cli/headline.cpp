@@ -404,8 +404,7 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
   });
   for (plan::Change& change : fields) {
     // One line of a file means little without the others, so only the file is named.
-    if (const std::size_t line = change.path.find(kLineMark); line != std::string::npos)
-      change = {change.path.substr(0, line), "", ""};
+    if (change.kind == plan::ChangeKind::Line) change = {change.owner, "", ""};
     for (const std::string_view rules : {".affinity", ".tolerations"}) {
       if (const std::size_t at = change.path.find(rules); at != std::string::npos)
         change = {change.path.substr(0, at + rules.size()), "", ""};

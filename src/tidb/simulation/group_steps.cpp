@@ -384,7 +384,7 @@ void GroupUpdater::expand() {
     Line& step = emit(Action::ExpandVolume, on(claim), "STORAGE_RAISED",
                       "the PVC is expanded in place if its StorageClass allows it", change);
     step.changes = {{claim + ".spec.resources.requests.storage", kube::format_bytes(*before),
-                     kube::format_bytes(*after)}};
+                     kube::format_bytes(*after), plan::ChangeKind::VolumeSize}};
     if (!claim.ends_with('?')) step.commands = {kubectl(CommandUse::Watch, "get pvc {}", claim)};
   }
 }

@@ -255,8 +255,11 @@ void diff_lines(const std::string& path, const Lines& now, const Lines& then,
       }
     }
     for (std::size_t k = 0; k < std::max(gone.size(), come.size()); ++k) {
-      plan::Change change{
-          fmt::format("{}{}{}", path, kLineMark, place + std::min(k, gone.size())), {}, {}};
+      plan::Change change{fmt::format("{}{}{}", path, kLineMark, place + std::min(k, gone.size())),
+                          {},
+                          {},
+                          plan::ChangeKind::Line,
+                          path};
       if (k < gone.size()) change.from = gone[k];
       if (k < come.size()) change.to = come[k];
       into.push_back(std::move(change));

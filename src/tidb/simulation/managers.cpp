@@ -286,7 +286,8 @@ void PvcManager::expand_claim(const LiveSet& live, const LivePod& pod, const Res
   Line& step = emit(Action::ExpandVolume, at(live.name, name), "STORAGE_RAISED",
                     "the PVC is expanded in place, lowest ordinal first", from + "->" + size);
   step.ordinal = pod.ordinal;
-  step.changes = {{name + ".spec.resources.requests.storage", from, size}};
+  step.changes = {
+      {name + ".spec.resources.requests.storage", from, size, plan::ChangeKind::VolumeSize}};
   step.substeps = {fmt::format("set the request of {} to {}", name, size)};
   if (is_last)
     step.substeps.push_back(fmt::format(

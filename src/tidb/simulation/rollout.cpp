@@ -95,7 +95,8 @@ bool Scaler::create_set(const SetSpec& spec) {
                     fmt::format("replicas {}", pods.size()));
   step.count = std::ssize(pods);
   if (!resumes) {
-    step.changes = {{"image", {}, spec.image}};
+    step.changes = {
+        {"image", {}, spec.image, plan::ChangeKind::Image, std::string(name_of(component_))}};
   } else if (const SetSpec* before =
                  input_.current ? input_.current->find(component_, spec.name) : nullptr) {
     step.changes = template_changes(*before, spec, input_.desired.form);

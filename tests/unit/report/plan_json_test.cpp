@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "ballast/plan/changes.hpp"
 #include "ballast/report/formats.hpp"
 
 #include "support/plan_generator.hpp"
@@ -203,4 +204,29 @@ TEST_CASE("an error is a document too") {
         "\"tool\": \"hbal\",\n"
         "  \"message\": \"no \\\"x\\\"\",\n  \"place\": {\n    \"file\": \"f\",\n    \"line\": 3\n "
         " },\n  \"exit\": 1\n}\n");
+}
+
+TEST_CASE("a change still unpacks into three values") {
+  plan::Change change{"spec.version", 1, 2};
+  auto& [path, from, to] = change;
+  to = 3;
+  CHECK(change.to == Value(3));
+  const auto [copied_path, copied_from, copied_to] = change;
+  CHECK(plan::Change{copied_path, copied_from, copied_to} == change);
+}
+
+TEST_CASE("only the reader infers the kind of a change from its path") {
+  plan::Plan plan = small_plan();
+  plan.system = plan::System::Fdb;
+  plan.steps[0].changes = {{"image of foundationdb", "a", "b"},
+                           {"status.runningVersion", "a", "b"},
+                           {"data.cluster-file", "a", "b"},
+                           {"data.conf.--knob_x", "1", "2"},
+                           {"fdbserver of log --knob_x", "1", "2"}};
+  CHECK(plan::changed_fields(plan).size() == 5);
+  const auto stored = plan_from_json(plan_to_json(plan), "");
+  REQUIRE(stored);
+  const auto fields = plan::changed_fields(stored->plan);
+  REQUIRE(fields.size() == 1);
+  CHECK(fields[0].path == "fdbserver --knob_x");
 }
