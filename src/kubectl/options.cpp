@@ -17,6 +17,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
 #include "fdb/cli/settings.hpp"
+#include "kubectl/acceptance.hpp"
 #include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
@@ -51,10 +52,6 @@ constexpr const char* kExamples = R"(Examples:
 Arguments after -- go to hfdb or htidb unchanged. Nothing is written to the cluster.
 Exit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With --detailed-exit-code, 2 means that )"
                                   "the plan has steps.";
-
-/// What --accept takes. All but the last are verdicts.
-constexpr auto kFindings = std::to_array<std::string_view>(
-    {"deleted", "may-be-deleted", "blocked", "unsafe", "caution", "unchecked", kSchemaFinding});
 
 /// Declares an option that is handed to another program under the same long name.
 CLI::Option* pass_on(CLI::App& app, const std::string& name, const std::string& value_name,
@@ -313,11 +310,11 @@ std::string comparison_problem(const Options& options) {
   if (contains(options.files, "-") && contains(options.previous, "-"))
     return "-f and --previous cannot both read standard input";
   for (const std::string& one : options.accepted) {
-    if (!matches_glob("?*/?*=?*", one) || !contains(kFindings, one.substr(one.rfind('=') + 1))) {
+    if (!matches_glob("?*/?*=?*", one) || !is_finding_name(one.substr(one.rfind('=') + 1))) {
       return fmt::format(
           "--accept {}: expected NAMESPACE/KIND/NAME=FINDING, such as "
-          "db/tc/shop=deleted; the findings are {}",
-          quoted(one), fmt::join(kFindings, ", "));
+          "db/tc/shop=deleted; the output of a failed comparison names its findings",
+          quoted(one));
     }
   }
   if (options.one_cluster_option.empty() || (!options.is_offline && options.accepted.empty()))

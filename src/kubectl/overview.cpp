@@ -2,6 +2,7 @@
 #include "kubectl/overview.hpp"
 
 #include <fmt/format.h>
+#include <range/v3/view/filter.hpp>
 
 #include <algorithm>
 #include <array>
@@ -18,6 +19,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
+#include "kubectl/acceptance.hpp"
 #include "kubectl/comparison.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/planner.hpp"
@@ -29,6 +31,7 @@ namespace {
 using cli::PlanFormat;
 
 constexpr const char* kNoChanges = "No changes.";
+constexpr std::size_t kMostEntries = 20;
 
 /// In the order of Rank. They include the verdicts of plans and of health reports.
 constexpr auto kRankWords = std::to_array<std::string_view>(
@@ -131,19 +134,38 @@ std::string acceptance_of(const Row& row, std::string_view finding) {
   return acceptance(row.name_space, row.cluster, finding);
 }
 
+/// Sorts the findings of a row into the accepted ones and the rest.
+void apply_acceptances(const Options& options, Row& row) {
+  using report::Level;
+  std::vector<NamedFinding> findings;
+  if (row.plan) findings = named_findings(*row.plan);
+  if (findings.empty()) {
+    if (row.rank > Rank::Unchecked || row.rank == Rank::Unhealthy) return;
+    findings.push_back({Level::Blocked, {word_of(row.rank)}});
+    // The same acceptance must work with and without cluster access.
+    if (row.rank == Rank::MayBeDeleted) findings.back().names.push_back(word_of(Rank::Deleted));
+  }
+  const Level failing = options.fail_on == cli::FailOn::Nothing  ? Level::Blocked
+                        : options.fail_on == cli::FailOn::Danger ? Level::Unsafe
+                                                                 : Level::Unchecked;
+  const auto is_accepted = [&](const std::string& name) {
+    return contains(options.accepted, acceptance_of(row, name));
+  };
+  for (const NamedFinding& finding : findings) {
+    for (const std::string& name : finding.names | ranges::views::filter(is_accepted))
+      append_once(row.accepted, name);
+    if (finding.level >= std::min(failing, findings.front().level) &&
+        std::ranges::none_of(finding.names, is_accepted))
+      append_once(row.unaccepted, finding.names.front());
+  }
+  if (row.unaccepted.empty())
+    row.status = options.detailed_exit_code ? cli::kHasChanges : cli::kDone;
+}
+
 /// Applies --previous and --accept to the verdict and the status of the row.
 void settle(const Options& options, Row& row) {
   if (!row.is_touched) return excuse(row);
-  const auto is_accepted = [&](Rank rank) {
-    return contains(options.accepted, acceptance_of(row, word_of(rank)));
-  };
-  // The same acceptance must work with and without cluster access.
-  const Rank finding =
-      row.rank == Rank::MayBeDeleted && is_accepted(Rank::Deleted) ? Rank::Deleted : row.rank;
-  if (is_accepted(finding)) {
-    row.accepted.push_back(word_of(finding));
-    row.status = options.detailed_exit_code ? cli::kHasChanges : cli::kDone;
-  }
+  apply_acceptances(options, row);
   if (options.compares() && options.detailed_exit_code && row.needs_attention &&
       row.status == cli::kDone)
     row.status = cli::kHasChanges;
@@ -151,27 +173,45 @@ void settle(const Options& options, Row& row) {
 
 std::string verdict_label(const Row& row) {
   if (row.accepted.empty()) return word_of(row.rank);
-  return word_of(row.rank) +
-         (row.accepted.back() == kSchemaFinding ? " (schema accepted)" : " (accepted)");
+  return word_of(row.rank) + (row.accepted.back() == kSchemaFinding ? " (schema accepted)"
+                              : row.unaccepted.empty()              ? " (accepted)"
+                                                                    : " (partly accepted)");
+}
+
+/// Names the entries of --accept that match nothing. Empty if there are none.
+std::string unused_note(const Options& options, const std::vector<Row>& rows) {
+  Words unused = options.accepted;
+  std::erase_if(unused, [&](const std::string& entry) {
+    const std::string name = entry.substr(entry.rfind('=') + 1);
+    return std::ranges::any_of(rows, [&](const Row& row) {
+      return entry == acceptance_of(row, name) &&
+             (contains(row.accepted, name) ||
+              (row.is_touched && row.plan && mentions_finding(*row.plan, name)));
+    });
+  });
+  return unused.empty() ? ""
+                        : fmt::format("Accepted, but not found: {}.", listed(unused, kMostEntries));
 }
 
 /// What the reader must know about the whole table.
 Words notes_on(const Options& options, const std::vector<Row>& rows) {
   Words notes;
   Words failing;
-  Words unused = options.accepted;
   for (const Row& row : rows) {
     const auto* premise = row.plan && row.is_touched
                               ? find_by(row.plan->assumptions, kPremise, &plan::CodedText::code)
                               : nullptr;
     if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
-    for (const std::string& finding : row.accepted) std::erase(unused, acceptance_of(row, finding));
-    if (options.compares() && row.status == cli::kBlocked && row.cluster != "-")
-      failing.push_back(acceptance_of(row, word_of(row.rank)));
+    if ((!options.compares() && options.accepted.empty()) || row.status != cli::kBlocked ||
+        row.cluster == "-")
+      continue;
+    for (const std::string& name : row.unaccepted) failing.push_back(acceptance_of(row, name));
   }
   if (!failing.empty())
-    notes.push_back(fmt::format("If the change is intended, accept {}.", listed(failing)));
-  if (!unused.empty()) notes.push_back(fmt::format("Accepted, but not found: {}.", listed(unused)));
+    notes.push_back(
+        fmt::format("If the change is intended, accept {}.", listed(failing, kMostEntries)));
+  if (std::string note = unused_note(options, rows); !note.empty())
+    notes.push_back(std::move(note));
   return notes;
 }
 
@@ -428,6 +468,9 @@ int present_overview(const Options& options, std::vector<Row> rows, cli::Streams
                                     : "";
     streams.err(visible(fmt::format("{}: {}{}", kTool, subject, row.summary)) + "\n");
   }
+  if (const std::string note = unused_note(options, rows);
+      !note.empty() && options.format == PlanFormat::Json)
+    streams.err(fmt::format("{}: warning: {}\n", kTool, visible(note)));
   const auto is_news = [](const Row& row) {
     return row.needs_attention || row.status == cli::kBlocked;
   };

@@ -24,6 +24,7 @@ struct Row {
   bool is_touched = true;       ///< false if the row is the same without the change
   bool is_cluster = true;       ///< false for another part of the input
   Words accepted{};             ///< the findings that --accept lets pass
+  Words unaccepted{};  ///< the findings that fail the run, or else those that give the verdict
 };
 
 Row error_row(const Capture& capture, std::string message);

@@ -21,6 +21,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/tidb/cli/run.hpp"
 #include "core/terminal_layout.hpp"
+#include "kubectl/acceptance.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/comparison.hpp"
 #include "kubectl/origins.hpp"
@@ -357,11 +358,22 @@ class PluginRun {
                           is_sampled ? Surroundings::Extent::Sample : Surroundings::Extent::Merged);
     if (is_sampled && may_lack_nodes(capture, row))
       row = planned_row(capture, Surroundings::Extent::Merged);
+    if (row.plan && !row.plan->blocked.empty() && !options_.accepted.empty())
+      look_past_block(capture, *row.plan);
     capture.files.clear();
     if (!row.plan) return row;
     for (plan::Warning& one : row.plan->warnings)
       one.text = with_user_places(options_, capture, directory(), std::move(one.text));
     return row;
+  }
+
+  /// The directory must still hold the input of `plan`.
+  void look_past_block(const Capture& capture, plan::Plan& plan) const {
+    cli::Streams held;
+    held.hold();
+    run_planner(capture, {"--json", "--allow-unsafe"}, held);
+    if (const auto continued = report::plan_from_json(held.take(), ""))
+      add_later_dangers(continued->plan, plan);
   }
 
   Row planned_row(const Capture& capture, Surroundings::Extent extent) {

@@ -28,6 +28,7 @@ struct Mention {
   bool is_danger = false;
   bool is_block = false;
   bool has_steps = false;
+  std::string_view rule{};
 };
 
 bool is_failure(Effect effect) {
@@ -62,19 +63,19 @@ CodeRow code_row_of(std::string_view code, plan::Severity severity, const plan::
 
 std::vector<Mention> mentions_in(const plan::Plan& plan) {
   std::vector<Mention> mentions;
-  std::set<std::tuple<std::string_view, plan::Severity, bool>> seen;
+  std::set<std::tuple<std::string_view, plan::Severity, bool, std::string_view>> seen;
   const auto add = [&](std::string_view code, std::string_view text, plan::Severity severity,
-                       bool has_steps = false) {
+                       bool has_steps = false, std::string_view rule = "") {
     const auto is_same = [&](const plan::Blocked& block) {
       return block.code == code && block.text == text;
     };
-    if (!seen.emplace(code, severity, has_steps).second) return;
+    if (!seen.emplace(code, severity, has_steps, rule).second) return;
     mentions.push_back({code, text.empty() ? code : text, code_row_of(code, severity, plan),
                         severity == plan::Severity::Danger,
-                        std::ranges::any_of(plan.blocked, is_same), has_steps});
+                        std::ranges::any_of(plan.blocked, is_same), has_steps, rule});
   };
   for (const plan::Warning& warning : plan.warnings)
-    add(warning.code, warning.text, warning.severity, !warning.steps.empty());
+    add(warning.code, warning.text, warning.severity, !warning.steps.empty(), warning.rule);
   for (const plan::Blocked& block : plan.blocked) add(block.code, block.text, plan::Severity::Note);
   for (const plan::CodedText& text : plan.assumptions)
     add(text.code, text.text, plan::Severity::Note);
@@ -117,6 +118,8 @@ void add_failure(const Mention& mention, Findings& found) {
       found.fail(clause.empty() ? first_clause(std::string(mention.text)) : std::string(clause));
   check.is_danger = mention.is_danger;
   check.is_implied = mention.is_block;
+  check.cause = mention.code;
+  check.rule = mention.rule;
   // To stop a process of a database that is already in danger adds to that danger.
   const auto stops = [](const plan::Step& step) {
     return is_kind(step.action, ActionKind::Disruptive);
@@ -131,14 +134,19 @@ void add_failure(const Mention& mention, Findings& found) {
 
 void apply_mention(const Mention& mention, Findings& found, Review& review) {
   const CodeRow& row = mention.row;
+  const auto leave_open = [&](std::string_view clause) {
+    found.unknown(row.needs, clause);
+    found.results.back().cause = mention.code;
+    found.results.back().rule = mention.rule;
+  };
   if (row.effect == Effect::Premise) return;
   if (is_failure(row.effect)) return add_failure(mention, found);
-  if (row.effect == Effect::Unchecked) return found.unknown(row.needs, row.clause);
+  if (row.effect == Effect::Unchecked) return leave_open(row.clause);
   if (row.effect == Effect::Doubts && contains(split(row.checks, ' '), found.code()))
-    return found.unknown(row.needs, row.clause);
+    return leave_open(row.clause);
   // The other effects concern only checks that the steps make relevant.
   if (found.results.empty()) return;
-  if (row.effect == Effect::Doubts) return found.unknown(row.needs);
+  if (row.effect == Effect::Doubts) return leave_open("");
   const auto asks = [](const Check& check) { return !check.needs.empty(); };
   if (row.effect == Effect::Lacks) {
     std::erase_if(found.results, [&](const Check& check) {
@@ -151,7 +159,7 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
     review.reported.insert(mention.code);
   }
   if (row.effect != Effect::Confirms) {
-    found.unknown(row.needs, row.clause);
+    leave_open(row.clause);
     found.results.back().is_denied = row.effect == Effect::Denied;
   } else if (!contains(found.results, CheckResult::Passed, &Check::result)) {
     found.pass(std::string(row.clause));
@@ -246,6 +254,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
       }
       if (premise != nullptr) apply_premise(*premise, row, found);
       if (counts_cures) apply_cures(found);
+      append_all(review.by_cause, found.results);
       settle(std::move(found.results), review.checks);
       append_all(review.side_effects, found.side_effects);
     }

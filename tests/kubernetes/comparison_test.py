@@ -5,6 +5,7 @@ import copy
 import json
 import os
 import random
+import re
 import subprocess
 
 from clusters_test import DENIED, FLUX, HELM, ReadOnlyTest, pods_of, tidb
@@ -132,6 +133,42 @@ class Comparison(ReadOnlyTest):
         self.assertEqual([row["accepted"] for row in self.rows], [["deleted"], ["blocked"]])
         for wrong in ("shop", "db/tc/shop=error"):
             self.assertEqual(self.run_tool("kubectl-ballast", "plan", "-f", "-", "--accept", wrong).returncode, 2)
+
+    def offered(self, *words):
+        """The entries that the text offers for the last comparison."""
+        text = self.run_tool("kubectl-ballast", "plan", "--offline", "-f", "head.yaml", "--previous", "base.yaml", "--fail-on=danger", *words,
+                             cwd=self.directory).stdout
+        return re.search(r"intended, accept (.*)\.\n", text)[1].split(", ")
+
+    def test_each_offered_finding_is_needed(self):
+        (orders,) = example("fdb.yaml")
+        older = edited(tidb("shop", tikv=2), "spec.version", "v7.5.0")
+        starved = edited(edited(older, "spec.tidb.requests.cpu", "2"), "spec.tidb.limits.cpu", "1")
+        variables = edited(tidb("shop"), "spec.tidb.env", [{"name": "A", "value": "1"}, {"name": "B $(b)=", "value": "2"}])
+        broken = edited(edited(orders, "spec.processes.general.customParameters", ["memory=lots"]), "spec.databaseConfiguration.redundancy_mode", "three_data_hall")
+        for base, head, level in ((tidb("shop"), starved, "danger"), (tidb("shop"), variables, "unchecked"), (orders, broken, "danger")):
+            strict = f"--fail-on={level}"
+            self.assertEqual(self.offline([base], [head], strict)[0], 3, self.output)
+            entries = [f"--accept={one}" for one in self.offered(strict)]
+            self.assertGreater(len(entries), 1, entries)
+            self.assertEqual(self.offline([base], [head], strict, *entries)[0], 0)
+            for missing in entries:
+                others = [one for one in entries if one != missing]
+                self.assertEqual(self.offline([base], [head], strict, *others)[0], 3)
+                self.assertEqual(self.offered(strict, *others), [missing.removeprefix("--accept=")])
+
+    def test_an_accepted_block_hides_no_danger(self):
+        blocked, moved = tidb("shop", tikv=2), edited(tidb("shop"), "spec.pd.dataSubDir", "data")
+        for head, status in ((blocked, 0), (moved, 0), (edited(blocked, "spec.version", "v7.5.0"), 3),
+                             (edited(moved, "spec.tikv.storageVolumes", [{"name": "raft", "storageSize": "1Gi", "mountPath": "/raft"}]), 3)):
+            self.assertEqual(self.offline([tidb("shop")], [head], "--accept=db/tc/shop=blocked"), [status, "tc/shop blocked"])
+
+    def test_an_entry_that_matches_nothing_is_named(self):
+        self.offline([tidb("shop")], [tidb("shop", tikv=4)])
+        for form in ("text", "json"):
+            done = self.run_tool("kubectl-ballast", "plan", "--offline", "-f", "head.yaml", "--previous", "base.yaml", "-o", form,
+                                 "--accept=db/tc/shop=W-DOWNGRADE", cwd=self.directory)
+            self.assertIn("Accepted, but not found: db/tc/shop=W-DOWNGRADE.", done.stdout + done.stderr)
 
     def test_near_misses(self):
         for version, kind, is_near in (
