@@ -17,7 +17,7 @@ PD_RESPONSES = {
     "member": {"members": PD_MEMBERS, "leader": PD_MEMBERS[1]},
     "health": [member | {"health": True} for member in PD_MEMBERS],
     "placement-rules": [{"group_id": "pd", "id": "default", "role": "voter", "count": 3, "start_key": "", "end_key": ""}],
-    "config": {"replication": {"max-replicas": 3}},
+    "config": {"replication": {"max-replicas": 3}, "schedule": {}},
 }
 
 

@@ -197,7 +197,7 @@ class Tidb:
                 "pd-stores": {"count": len(stores), "stores": stores},
                 "pd-members": {"header": {"cluster_id": self.cluster_id}, "members": members, "leader": members[2]},
                 "pd-health": [member | {"health": self.is_up("pd", i)} for i, member in enumerate(members)],
-                "pd-config": {"replication": {"max-replicas": state.max_replicas, "enable-placement-rules": "true"}},
+                "pd-config": {"replication": {"max-replicas": state.max_replicas, "enable-placement-rules": "true"}, "schedule": {"low-space-ratio": 0.8}},
                 "pd-rules": [{"group_id": "pd", "id": "default", "role": "voter", "count": state.rule_count}]} | infrastructure(state, claims)
 
 

@@ -168,14 +168,14 @@ class FoundationDB(Case):
         self.assertIn({"code": "settings", "from": "safe", "to": "unsafe"}, report["changed_checks"])
 
     def test_health_report(self):
-        self.assert_report(["hfdb", "analyze", *self.inputs()], "healthy", [0, 0], is_quiet=True)
+        self.assert_report(["hfdb", "analyze", *self.inputs(), "--now", NOW], "healthy", [0, 0], is_quiet=True)
         for count in (2, 4):
-            self.assert_report(["hfdb", "analyze", *self.inputs()[:count]], "unchecked", [0, 3], is_quiet=True)
+            self.assert_report(["hfdb", "analyze", *self.inputs()[:count], "--now", NOW], "unchecked", [0, 3], is_quiet=True)
         (self.directory / "failed.json").write_text("ERROR: Could not communicate with a quorum of coordination servers\n")
         done = self.run_tool("hfdb", "analyze", *self.inputs()[:2], "--status", "failed.json", "--metrics", "health.prom")
         self.assertEqual((done.returncode, re.findall(r'verdict="(\w+)"', (self.directory / "health.prom").read_text())), (1, ["error"]))
         self.fail_storage("storage-5")
-        self.assert_report(["hfdb", "analyze", *self.inputs()], "unhealthy", [3, 3])
+        self.assert_report(["hfdb", "analyze", *self.inputs(), "--now", NOW], "unhealthy", [3, 3])
 
 
 class TiDB(Case):
@@ -219,7 +219,7 @@ class TiDB(Case):
         self.assertEqual(self.plan("tidb.replicas=1"), ("existing-problem", {("service", "inherited")}, [0, 0]))
         # Without PD's stores and configuration, the removal may never finish.
         self.assertIn(("service", "inherited"), self.plan("tikv.replicas=4")[1])
-        config = self.write("config.json", {"replication": {"max-replicas": 3, "enable-placement-rules": "false"}})
+        config = self.write("config.json", {"replication": {"max-replicas": 3, "enable-placement-rules": "false"}, "schedule": {}})
         pd = ["--pd", self.store_list(), "--pd", config]
         self.assertIn(("service", "cured"), self.judge("htidb", "plan", *self.inputs(), *pd, "--set=tikv.replicas=4")[1])
         self.assertEqual(self.plan("tidb.requests.cpu=2"), ("caution", {("service", "inherited"), ("service", "worsened")}, [0, 3]))

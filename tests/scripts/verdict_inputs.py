@@ -91,8 +91,12 @@ def main():
         classes = pathlib.Path(scratch) / "classes.json"
         classes.write_text(json.dumps({"kind": "StorageClass", "provisioner": "csi.example.com", "volumeBindingMode": "WaitForFirstConsumer",
                                        "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}))
+        volumes = pathlib.Path(scratch) / "volumes.json"
+        claims = [one for one in json.loads((DENSITY / "pods.json").read_text())["items"] if one["kind"] == "PersistentVolumeClaim"]
+        volumes.write_text(json.dumps({"kind": "List", "items": [
+            {"kind": "PersistentVolume", "metadata": {"name": claim["spec"]["volumeName"]}, "status": {"phase": "Bound"}} for claim in claims]}))
         fdb = {"status": (["--status", DENSITY / "status.json"], []), "pods": (["--kube", DENSITY / "pods.json"], []),
-               "nodes": (["--nodes", nodes, "--pvs", classes], [])}
+               "nodes": (["--nodes", nodes, "--pvs", classes, "--pvs", volumes], [])}
         for edit in FDB_EDITS:
             trial.subsets(["hfdb", "plan", "--current", DENSITY / "cluster.yaml", "--set", edit], fdb)
         for edit in TIDB_EDITS:

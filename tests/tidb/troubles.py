@@ -34,7 +34,8 @@ def claims(component, *times):
 
 def stores(*states, available="90GiB"):
     return {"stores": [{"store": {"id": i + 1, "address": f"shop-tikv-{i}.shop-tikv-peer.db.svc:20160", "state_name": state},
-                        "status": {"capacity": "100GiB", "available": available, "used_size": "10GiB", "last_heartbeat_ts": STOPPED}}
+                        "status": {"capacity": "100GiB", "available": available, "used_size": "10GiB",
+                                   "last_heartbeat_ts": NOW if state == "Up" else STOPPED}}
                        for i, state in enumerate(states) if state]}
 
 

@@ -110,6 +110,13 @@ class Loader {
     context_ = {&errors_, &result_.snapshot.notes, nullptr, kReadCodes};
   }
 
+  /// The time of a saved directory replaces an absent --now, but comes from another clock.
+  Loader& with_times(const operators::SavedInput& saved, std::optional<Time> given_now) {
+    if (!saved.kube.empty()) evidence_.saved_at(saved.now);
+    given_now_ = given_now;
+    return *this;
+  }
+
   tl::expected<Loaded, std::vector<Diagnostic>> run() {
     auto object = read_current();
     std::vector<Tree> objects;
@@ -172,6 +179,7 @@ class Loader {
     operators::relate_objects(
         {{&inputs.resource, 1}, inputs.objects, inputs.objects, inputs.objects}, evidence_);
     const auto newest = evidence_.find_outdated();
+    result_.collected = evidence_.check_age(given_now_);
     return request_.now.value_or(taken ? newest.value_or(*taken) : request_.clock);
   }
 
@@ -747,6 +755,7 @@ class Loader {
 
   const LoadRequest& request_;
   bool was_looked_up_;
+  std::optional<Time> given_now_ = request_.now;
   operators::StoredValues stored_;
   operators::InputEvidence evidence_;
   Diagnostics errors_;
@@ -778,7 +787,9 @@ tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
          Place{request.current, 0, 0}}});
   }
   const LoadRequest expanded = with_saved_input(request, *saved);
-  auto loaded = Loader(expanded, true, request.kube.empty() && !request.status).run();
+  auto loaded = Loader(expanded, true, request.kube.empty() && !request.status)
+                    .with_times(*saved, request.now)
+                    .run();
   if (loaded) append_all(loaded->snapshot.assumptions, saved->assumptions);
   return loaded;
 }

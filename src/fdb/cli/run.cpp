@@ -21,6 +21,7 @@
 #include "ballast/operators/cli/planner.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
+#include "operators/cli/planner.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -39,10 +40,21 @@ constexpr std::array<std::pair<std::string_view, Presenter>, 6> kAnswers{
      {"drain", present_drain},
      {"fix-addresses", present_fixed_addresses}}};
 
+void note_old_input(std::string_view command, const Settings& settings, Loaded& loaded) {
+  if (command == "analyze") {
+    if (const auto warning = operators::old_input_warning(settings, loaded.collected))
+      loaded.snapshot.disagreements.push_back(*warning);
+  } else if (command == "plan" || command == "drain") {
+    if (const auto assumption = operators::old_input_assumption(settings, loaded.collected))
+      loaded.snapshot.assumptions.push_back(*assumption);
+  }
+}
+
 /// Several objects of one database.
 Answer plan_objects(const Settings& settings, cli::Streams& streams) {
-  const auto objects = load_together(requests_of(settings));
+  auto objects = load_together(requests_of(settings));
   if (!objects) return tl::unexpected(objects.error());
+  note_old_input("plan", settings, objects->front());
   Answer answer = present_plan_together(*objects, settings, streams);
   for (const Loaded& loaded : *objects) {
     if (answer) streams.err(input_remarks(loaded.snapshot, false));
@@ -67,8 +79,9 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
         {"F018", "--write-state",
          "cannot be used with --peer, because a state describes one cluster"});
   if (!settings.peers.empty()) return plan_objects(settings, streams);
-  const auto loaded = load(settings.load);
+  auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(loaded.error());
+  note_old_input(command, settings, *loaded);
   const auto* const found =
       std::ranges::find(kAnswers, command, &std::pair<std::string_view, Presenter>::first);
   Answer answer = found->second(*loaded, settings, streams);

@@ -14,6 +14,7 @@
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/pods.hpp"
+#include "operators/plan/volume_gaps.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -295,6 +296,9 @@ std::vector<Remark> PodScheduling::assumptions(const World& world) const {
     return {{"A-SCHEDULING", fmt::format("new pods can be scheduled ({})", reason)}};
   }
   std::vector<Remark> list = scheduler_->assumptions();
+  const kube::SchedulingState& given = *world.snapshot->scheduling;
+  if (!given.volumes.empty() || !given.classes.empty())
+    operators::add_volume_gaps(list, !given.classes.empty());
   list.insert(list.begin(), assumptions_.begin(), assumptions_.end());
   return list;
 }

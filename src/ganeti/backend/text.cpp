@@ -138,10 +138,26 @@ class TextReader {
     cluster.tags.assign(sections_.at[3].begin(), sections_.at[3].end());
     PolicyReader policies(cluster);
     status = read_section(sections_.at[4], kPolicyLine, [&](const std::string_view& line) {
+      check_surplus(split_fields(line, 6), line.starts_with('|') ? ParameterLine::ClusterPolicy
+                                                                 : ParameterLine::GroupPolicy);
       return policies.read(line, {file_, sections_.line_number(line), 1});
     });
     cluster.is_saved_in_full = has_parameters(cluster);
     return status;
+  }
+
+  /// A generated file repeats its mistake on every line, so only the first few are reported.
+  void warn(const char* code, const std::string& text) {
+    constexpr std::size_t kMostWarnings = 10;
+    if (snapshot_.input_warnings.size() == kMostWarnings) return;
+    snapshot_.input_warnings.push_back(
+        {code, fmt::format("{}:{}: {}", file_, sections_.line_number(*line_), text)});
+  }
+
+  void check_surplus(const Fields& fields, ParameterLine line) {
+    if (!fields.has_rest) return;
+    if (const std::string text = ignored_parameter(fields, line); !text.empty())
+      warn("UNKNOWN_COLUMN", text);
   }
 
   Status read_group(std::string_view line);
@@ -175,6 +191,7 @@ Status TextReader::read_group(std::string_view line) {
   const std::optional<AllocPolicy> policy = parse_alloc_policy(fields.at[2]);
   if (!policy)
     return fail("Invalid string value for type AllocPolicy: " + shown_string(fields.at[2]));
+  check_surplus(fields, ParameterLine::Other);
   Group group;
   group.name = fields.at[0];
   group.uuid = fields.at[1];
@@ -214,6 +231,7 @@ Status TextReader::read_node(const std::string_view& line) {
   const std::int32_t group = group_index_.find(fields.at[8]);
   if (group < 0)
     return fail(fmt::format("Unknown group '{}' for node {}", fields.at[8], fields.at[0]));
+  check_surplus(fields, ParameterLine::Other);
   Node node;
   node.name = fields.at[0];
   node.group = GroupId(group);
@@ -225,6 +243,10 @@ Status TextReader::read_node(const std::string_view& line) {
     RowReader row(fields.at[0]);
     read_node_numbers(row, fields, node);
     if (row.failed()) return fail(row.error());
+    if (!node.is_offline && !node.is_master && fields.at[7] != "N")
+      warn("UNKNOWN_ROLE",
+           fmt::format("the role {} counts as online; write Y for offline, M for the master, or N",
+                       quoted(fields.at[7])));
     if (Status status = read_units(line, fields, node); !status) return status;
   }
   node_index_.put(fields.at[0], static_cast<std::int32_t>(snapshot_.cluster.nodes.size()));
@@ -274,6 +296,7 @@ Status TextReader::read_instance(const std::string_view& line) {
   Fields fields = split_fields(line, kNeeded + 3);
   if (fields.count < kNeeded)
     return fail(fmt::format("Invalid/incomplete instance data: '{}'", shown_fields(line)));
+  check_surplus(fields, ParameterLine::Instance);
   const std::string_view name = fields.at[0];
   RowReader row(name);
   Instance instance;

@@ -92,6 +92,12 @@ Status read_instance_parameters(Fields& fields, const Place& place, Instance& in
 Status read_policy_parameters(const Fields& fields, const Place& place, Cluster& cluster,
                               Group* group);
 
+enum class ParameterLine : std::uint8_t { Instance, ClusterPolicy, GroupPolicy, Other };
+
+/// Describes the first surplus column that resembles a parameter, but is not read on such a line.
+/// Empty if there is none.
+std::string ignored_parameter(const Fields& fields, ParameterLine line);
+
 // Each column starts with its bar. Unknown values have none.
 std::string instance_parameters(const Instance& instance);
 std::string policy_parameters(const Cluster& cluster, const Group* group);

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
+#include <utility>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
@@ -71,6 +73,34 @@ Status read_policy_parameters(const Fields& fields, const Place& place, Cluster&
   if (group != nullptr) return read_rate(fields, place, kResyncKey, 1, group->resync_kib_per_s);
   cluster.ganeti_version = find_parameter(fields, kVersionKey).value_or("");
   return read_rate(fields, place, kBandwidthKey, 0, cluster.migration_mib_per_s);
+}
+
+std::string ignored_parameter(const Fields& fields, ParameterLine line) {
+  constexpr std::array kAll{kMigrationKey, kResyncKey, kBandwidthKey, kVersionKey};
+  std::vector<std::string_view> expected;
+  if (line == ParameterLine::Instance) expected = {kMigrationKey};
+  if (line == ParameterLine::ClusterPolicy) expected = {kBandwidthKey, kVersionKey};
+  if (line == ParameterLine::GroupPolicy) expected = {kResyncKey};
+  bool is_escaped = false;
+  for (const std::string_view column : split(fields.rest, '|')) {
+    const std::string_view name = column.substr(0, column.find('='));
+    // The entries of storage units and disks have commas, and may contain an escaped bar.
+    if (std::exchange(is_escaped, column.ends_with('\\')) || contains(name, ',')) continue;
+    std::string advice;
+    if (name == column) {
+      if (!nearest(name.substr(0, name.find_first_of(": ")), kAll) &&
+          (name.empty() || !contains(kMigrationWords, name)))
+        continue;
+      advice = "write a parameter as NAME=VALUE";
+    } else if (std::erase(expected, name) > 0) {
+      continue;
+    } else {
+      advice = contains(kAll, name) ? "the parameter is repeated, or belongs on another line"
+                                    : "no parameter has this name" + did_you_mean(name, expected);
+    }
+    return fmt::format("the column {} is ignored: {}", quoted(column), advice);
+  }
+  return "";
 }
 
 std::string instance_parameters(const Instance& instance) {

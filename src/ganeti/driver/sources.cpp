@@ -31,6 +31,10 @@ OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& loa
   auto snapshot = read_text(*content, path, TextOptions{load.ignore_storage}, hint);
   if (!snapshot)
     return tl::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
+  // A file for htools has no parameters, so the output for it stays that of htools.
+  for (const InputWarning& warning : snapshot->input_warnings) {
+    if (warning.code == "UNKNOWN_COLUMN") output.note(fmt::format("Warning: {}\n", warning.text));
+  }
   return std::move(*snapshot);
 }
 

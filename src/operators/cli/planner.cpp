@@ -3,6 +3,7 @@
 #include "operators/cli/planner.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -21,6 +22,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include "ballast/plan/estimate.hpp"
@@ -30,6 +32,7 @@
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/metrics_file.hpp"
+#include "operators/input/evidence.hpp"
 #include "report/checks.hpp"
 #include "report/text.hpp"
 
@@ -395,6 +398,53 @@ Status write_folder(const std::string& folder, const Files& files) {
   fs::remove_all(staging, error);
   if (!result && is_new) fs::remove(folder, error);
   return result;
+}
+
+namespace {
+
+/// This leaves time for a collector that runs hourly, and for the slow heartbeats of nodes.
+constexpr std::int64_t kOldInputHours = 2;
+
+bool is_old_by_clock(const CommonSettings& settings, std::optional<std::int64_t> collected) {
+  if (settings.now || settings.is_plugin || !collected) return false;
+  // A time in the future comes from a wrong clock, which would hide the age of the inputs.
+  const std::int64_t now = system_clock();
+  return *collected < now - kOldInputHours * 3600 || *collected > now + kOldInputHours * 3600;
+}
+
+/// When the last of the Kubernetes exports was written. None if one of them is not a file.
+std::optional<std::int64_t> time_of_files(const CommonSettings& settings) {
+  std::optional<std::int64_t> newest;
+  for (const auto* files : {&settings.current, &settings.kube}) {
+    for (const std::string& file : *files) {
+      struct stat info {};
+      if (::stat(file.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
+      if (info.st_mtime > newest) newest = info.st_mtime;
+    }
+  }
+  return newest;
+}
+
+}  // namespace
+
+std::optional<Remark> old_input_assumption(const CommonSettings& settings,
+                                           std::optional<std::int64_t> collected) {
+  if (!is_old_by_clock(settings, collected)) return std::nullopt;
+  return Remark{"A-INPUT-TIME",
+                fmt::format("the inputs from {} are still current", kube::format_time(*collected))};
+}
+
+std::optional<Remark> old_input_warning(const CommonSettings& settings,
+                                        std::optional<std::int64_t> collected) {
+  const bool is_unattended = settings.files.quiet_if_nothing || !settings.files.metrics.empty() ||
+                             settings.fail_on != cli::FailOn::Nothing ||
+                             settings.detailed_exit_code;
+  if (!collected) collected = time_of_files(settings);
+  if (!is_unattended || !is_old_by_clock(settings, collected)) return std::nullopt;
+  return Remark{std::string(InputEvidence::kOutdated),
+                fmt::format("the inputs are from {}, not from the last {} hours; check the job "
+                            "that collects them, or give --now",
+                            kube::format_time(*collected), kOldInputHours)};
 }
 
 bool health_fails(report::Health health, cli::FailOn level) {

@@ -37,6 +37,12 @@ std::string comparable_id(const std::string& value) {
   return is_number ? fmt::format("{}", std::strtod(value.c_str(), nullptr)) : value;
 }
 
+bool is_long_before(std::int64_t time, std::int64_t later, std::int64_t slack_s) {
+  // Any number can stand for a time, so integers could overflow.
+  return static_cast<double>(later) - static_cast<double>(time) >
+         static_cast<double>(slack_s + kOneMomentSeconds);
+}
+
 bool is_newer_than(const Statement& one, const Statement& other) {
   if (one.revision && other.revision && one.revision != other.revision)
     return one.revision > other.revision;
@@ -103,9 +109,7 @@ void InputEvidence::taken_at(std::int64_t time, const Place& place, std::int64_t
 std::optional<std::int64_t> InputEvidence::find_outdated() {
   assert(outdated_.empty() && (taken_.empty() || newest_));
   for (const Moment& one : taken_) {
-    // Any number can stand for a time, so integers could overflow.
-    const double age_s = static_cast<double>(newest_->time) - static_cast<double>(one.time);
-    if (age_s <= static_cast<double>(one.slack_s + kOneMomentSeconds)) continue;
+    if (!is_long_before(one.time, newest_->time, one.slack_s)) continue;
     outdated_.push_back(fmt::format("{} is from {}, but {} already has the time {}",
                                     file_and_line(one.place), kube::format_time(one.time),
                                     file_and_line(newest_->place),
@@ -114,6 +118,19 @@ std::optional<std::int64_t> InputEvidence::find_outdated() {
   if (outdated_.empty()) return std::nullopt;
   are_simultaneous_ = false;
   return newest_->time;
+}
+
+std::optional<std::int64_t> InputEvidence::check_age(std::optional<std::int64_t> now) {
+  std::vector<Moment> moments = taken_;
+  if (saved_) moments.push_back({*saved_, {}});
+  if (moments.empty()) return std::nullopt;
+  const Moment* old = find_where(moments, [&](const Moment& one) {
+    return now && is_long_before(one.time, *now, one.slack_s);
+  });
+  if (old != nullptr && outdated_.empty())
+    outdated_.push_back(fmt::format("the inputs are from {}, but --now is {}",
+                                    kube::format_time(old->time), kube::format_time(*now)));
+  return std::ranges::max(moments, {}, &Moment::time).time;
 }
 
 bool InputEvidence::prefers_second(std::string_view subject, const Statement& first,
@@ -145,11 +162,12 @@ std::vector<Remark> InputEvidence::doubts() const {
   std::vector<Remark> list;
   append_remarks(list, kOutdated, outdated_);
   append_remarks(list, conflict_code_, conflicts_);
+  append_all(list, ignored_);
   return list;
 }
 
 std::vector<Remark> InputEvidence::assumptions() const {
-  std::vector<Remark> list;
+  std::vector<Remark> list = gaps_;
   append_remarks(list, kStatusBehind, lags_);
   return list;
 }

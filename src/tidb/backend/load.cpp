@@ -66,6 +66,8 @@ class Loader {
     evidence_.reject_foreign(spec.ns.empty() ? spec.name : spec.ns + "/" + spec.name, "E014",
                              errors_);
     const auto now = evidence_.find_outdated();
+    if (!request_.kube.empty()) evidence_.saved_at(request_.saved_at);
+    result_.collected = evidence_.check_age(request_.now);
     Live& live = result_.live = build_live(sources_, evidence_);
     live.newest = std::max(live.newest, now.value_or(0));
     live.replication_known = live.max_replicas || request_.max_replicas;

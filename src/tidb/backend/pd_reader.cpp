@@ -434,6 +434,7 @@ Isolation isolation_of(const Tree& labels, const std::string& level) {
 bool read_scheduling(const Tree& document, PdScheduling& into, Diagnostics& errors) {
   const Tree& first = document.items().empty() ? document : document.items().front();
   if (is_placement_rule(first)) {
+    if (document.is_list()) into.has_rule_list = true;
     if (!document.is_list()) read_rule(document, into, errors);
     for (const Tree& item : document.items()) read_rule(item, into, errors);
   } else if (document.is_list() && is_rule_group(first)) {
@@ -465,6 +466,7 @@ void read_schedule_settings(const Tree& schedule, PdScheduling& into, Diagnostic
   append_all(into.stopping_settings, filtered(kStopping, [&](const StoppingSetting& setting) {
                return text_at(schedule, {setting.name}) == setting.value;
              }));
+  if (schedule.is_map()) into.are_settings_known = true;
   if (text_at(schedule, {"store-limit-version"}) == "v2") into.has_flow_control = true;
   read_limits(value_at(schedule, {"store-limit"}), into, errors);
 }

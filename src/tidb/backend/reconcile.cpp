@@ -168,6 +168,38 @@ Component component_of_store(const Store& store) {
   return store.tiflash ? Component::Tiflash : Component::Tikv;
 }
 
+/// PD rejects rules that leave any key without a voter, so a list with such a gap is an excerpt.
+bool covers_all_keys(std::vector<RangedRule> rules) {
+  std::ranges::sort(rules, {}, &RangedRule::start_key);
+  std::string covered;
+  for (const RangedRule& rule : rules) {
+    if (!rule.is_voter || rule.start_key > covered) continue;
+    if (rule.end_key.empty()) return true;
+    covered = std::max(covered, rule.end_key);
+  }
+  return false;
+}
+
+void relate_pd_scheduling(const LiveSources& from, InputEvidence& evidence) {
+  const PdScheduling& given = from.pd.scheduling;
+  if (!given.rules.empty() && !(given.has_rule_list && covers_all_keys(given.rules))) {
+    evidence.lacks({"A-RULES-NOT-LISTED",
+                    "the placement rules that --pd lacks are satisfied (run pd-ctl config "
+                    "placement-rules show without options)"});
+  }
+  if (evidence.are_simultaneous() || (!from.pd.has_stores && from.base.stores.empty())) return;
+  std::vector<std::string> unknown;
+  for (const auto& [id, limit] : given.add_peer_limits) {
+    if (!from.pd.store_statements.contains(id) && !contains(from.base.stores, id, &Store::id))
+      unknown.push_back(std::to_string(id));
+  }
+  if (unknown.empty()) return;
+  evidence.ignores({"W-STORE-LIMIT-UNKNOWN",
+                    fmt::format("the store limits name stores that no other input has ({}); check "
+                                "that they are current and from this cluster",
+                                listed(unknown))});
+}
+
 }  // namespace
 
 void identify_inputs(const LiveSources& from, const Documents& current, InputEvidence& evidence) {
@@ -177,6 +209,7 @@ void identify_inputs(const LiveSources& from, const Documents& current, InputEvi
     identify_pd(from, current, evidence);
     identify_kube(from, current, evidence);
   }
+  relate_pd_scheduling(from, evidence);
   operators::relate_objects(
       {current.objects, from.kube.objects, from.infra.nodes, from.infra.volumes}, evidence);
 }
@@ -306,6 +339,11 @@ void compare_pods(const LiveSet& set, const SetStatus& status, const LiveSources
   const std::int64_t count = std::ssize(set.pods);
   if (status.ready_replicas > count) return report("pods", *status.ready_replicas, count);
   if (status.replicas && status.replicas < count) return report("pods", *status.replicas, count);
+  if (status.replicas > count) {
+    evidence.lacks({"A-PODS-NOT-LISTED",
+                    fmt::format("{} has only the {} in --kube (its status counts {})",
+                                set.statefulset, counted(count, "pod"), *status.replicas)});
+  }
   for (const Store& store : from.pd.stores) {
     if (store.state != StoreState::Up || !is_instance_of(set.statefulset, store.pod) ||
         contains(set.pods, store.pod, &LivePod::name))

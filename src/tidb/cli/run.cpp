@@ -159,7 +159,9 @@ Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams
 
 Answer answer_show(const Settings& settings, const Loaded& loaded, std::string remarks,
                    cli::Streams& streams) {
-  const Input input = input_of(loaded, settings);
+  Input input = input_of(loaded, settings);
+  if (const auto old = operators::old_input_warning(settings, loaded.collected))
+    input.live.doubts.push_back({old->code, "", old->text});
   report::Document document = show(input);
   std::string text = show_text(input, document);
   operators::HealthReport health{namespace_of_cluster(input), input.desired.name,
@@ -194,6 +196,9 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (const auto error = read_files(settings)) return refuse(*error);
   const auto loaded = load_files(settings, false);
   if (!loaded) return tl::unexpected(loaded.error());
+  if (const auto old = operators::old_input_assumption(settings, loaded->collected);
+      old && (command == "plan" || command == "drain"))
+    settings.assumptions.push_back({old->code, old->text});
   if (command == "plan") return answer_plan(settings, *loaded, streams);
   if (command == "drain") return answer_drain(settings, *loaded, streams);
   std::string remarks;
@@ -325,7 +330,7 @@ std::optional<Error> expand_saved_input(Settings& settings) {
   }
   if (settings.name.empty()) settings.name = saved->name;
   if (settings.name_space.empty()) settings.name_space = saved->name_space;
-  if (!settings.now) settings.now = saved->now;
+  settings.load.saved_at = saved->now;
   for (const auto& one : saved->assumptions) settings.assumptions.push_back({one.code, one.text});
   return std::nullopt;
 }
@@ -340,6 +345,7 @@ std::optional<Error> read_files(Settings& settings) {
   load.sets = std::exchange(settings.sets, own_sets);
   load.object_name = settings.name;
   load.ns = settings.name_space;
+  load.now = settings.now;
   settings.plan.assume_healthy = settings.assume_healthy;
   settings.plan.allow_unsafe = settings.allow_unsafe;
   settings.plan.rate_mib = settings.rate_mib;
@@ -381,8 +387,9 @@ Input input_of(const Loaded& loaded, const Settings& settings) {
     if (!loaded.order[index_of(c)].empty()) input.options.order[c] = loaded.order[index_of(c)];
   }
   input.max_replicas = loaded.max_replicas;
-  input.options.now = settings.now.value_or(input.live.newest);
-  if (!settings.now && input.options.now == 0) input.options.now = operators::system_clock();
+  const auto now = settings.now ? settings.now : settings.load.saved_at;
+  input.options.now = now.value_or(input.live.newest);
+  if (!now && input.options.now == 0) input.options.now = operators::system_clock();
   return input;
 }
 

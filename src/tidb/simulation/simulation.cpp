@@ -10,12 +10,16 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/simulation/review.hpp"
+#include "operators/plan/volume_gaps.hpp"
 
 namespace ballast::tidb {
 
 Outcome Simulation::finish() {
   if (capacity.is_active()) journal.leftovers = capacity.leftovers();
-  for (const auto& [code, text] : capacity.assumptions()) journal.assume(code, text);
+  std::vector<ballast::Remark> assumed = capacity.assumptions();
+  operators::add_volume_gaps(assumed,
+                             input.live.scheduling && !input.live.scheduling->classes.empty());
+  for (const auto& [code, text] : assumed) journal.assume(code, text);
   return journal.finish();
 }
 

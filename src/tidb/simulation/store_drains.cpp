@@ -391,6 +391,13 @@ void check_removals(const Input& input, Outcome& outcome, Component component) {
   StoreChanges changes = store_changes(input, outcome.steps, component);
   if (row_of(component).holds_regions() && !changes.are_rules_known)
     assume_rules(input.live, outcome);
+  // Without any configuration, the removal of a TiKV store already asks for it.
+  if (input.live.store_labels_known && !pd_scheduling_of(input.live).are_settings_known &&
+      (input.live.replication_known || !row_of(component).holds_regions())) {
+    append_once(outcome.assumptions, {"A-PD-SCHEDULE",
+                                      "PD moves replicas with its default settings (no input has "
+                                      "the section schedule of pd-ctl config show)"});
+  }
   // Operator v2 chooses the instance, so only the pods show which store that is.
   if (input.live.store_labels_known &&
       std::ranges::any_of(removals, [](const auto& pod) { return pod.ends_with('?'); })) {

@@ -6,7 +6,7 @@ import re
 PORTS = [2379, 8301, 10080, 20180, 20292]
 STORE_PORTS = {"tikv": 20160, "tiflash": 3930}
 RULE = {"group_id": "pd", "id": "default", "role": "voter", "count": 3, "start_key": "", "end_key": ""}
-CONFIG = {"replication": {"max-replicas": 3}}
+CONFIG = {"replication": {"max-replicas": 3}, "schedule": {}}
 
 
 def split_pod_name(pod):

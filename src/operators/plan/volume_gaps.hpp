@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Whether a list of volumes covers the pods that a plan starts.
+#pragma once
+
+#include <vector>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/remark.hpp"
+
+namespace ballast::operators {
+
+/// `assumptions` are those of the scheduler. If it had to guess although volumes were given, this
+/// adds what they lack, so that scheduling counts as not checked.
+inline void add_volume_gaps(std::vector<Remark>& assumptions, bool has_storage_classes) {
+  if (contains(assumptions, "A-VOLUME-AFFINITY", &Remark::code))
+    assumptions.push_back({"A-VOLUMES-NOT-LISTED",
+                           "the volumes that the list lacks do not tie their pods to a node"});
+  if (!has_storage_classes && contains(assumptions, "A-PROVISIONING", &Remark::code))
+    assumptions.push_back(
+        {"A-CLASSES-NOT-LISTED", "the StorageClasses of the new PVCs exist (none is listed)"});
+}
+
+}  // namespace ballast::operators
