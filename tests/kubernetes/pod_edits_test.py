@@ -120,7 +120,7 @@ def compare(target, edits, directory):
         lines = []
         for tool, opinion in {planner: ask_planner(planner, old, new), "gate": ask_gate(old, new)}.items():
             faults = {"missed": reason and not opinion.rejections, "wrongly rejected": not reason and opinion.rejections,
-                      "called safe": reason and opinion.verdict in ("safe", "no-danger", "no-changes"),
+                      "called safe": reason and opinion.verdict in ("safe", "no-danger", "unchanged"),
                       "other danger": not reason and opinion.other_dangers}
             found = [fault for fault, applies in faults.items() if applies]
             counts[tool].update(found)

@@ -66,8 +66,8 @@ def tested_codes(is_always):
     for text in assertions():
         if " not in " not in text:
             yield from (code for code in LITERAL.findall(text) if is_always.get(code) or "danger" in text.lower())
-    for page in (ROOT / "docs").glob("rules.md"):
-        yield from re.findall(r"`([\w-]+)`", page.read_text())
+    for codes in re.findall(r"\| danger:[^|]*\|([^|]*)", (ROOT / "docs/rules.md").read_text()):
+        yield from re.findall(r"`([\w-]+)`", codes)
 
 
 def main():

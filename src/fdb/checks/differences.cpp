@@ -16,6 +16,7 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/spec.hpp"
 #include "ballast/plan/changes.hpp"
+#include "core/notations.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/pod_settings.hpp"
@@ -260,7 +261,7 @@ void new_seed(const SpecEdit& edit, RuleFindings& found) {
 void shutdown_delay(const SpecEdit& edit, RuleFindings& found) {
   const auto* text = edit.change.to.get<std::string>();
   found.reason = "the pods take longer to terminate";
-  found.add_if(text != nullptr && !text->ends_with('s') /*DURATION*/);
+  found.add_if(text != nullptr && !go_duration_ns(*text));
 }
 
 constexpr auto kFieldRules = std::to_array<operators::Rule<const SpecEdit>>({

@@ -607,8 +607,9 @@ constexpr auto kRules = std::to_array<PodRule>({
       .summary = "a topology spread constraint is invalid",
       .consequence = Consequence::Rejected,
       .fields = "topologySpreadConstraints",
-      .failing = "spec: {topologySpreadConstraints: [{topologyKey: zone, maxSkew: -1, "
-                 "whenUnsatisfiable: DoNotSchedule}]}",
+      .failing =
+          "spec: {topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, minDomains: -1, "
+          "whenUnsatisfiable: DoNotSchedule}]}",
       .passing = "spec: {topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, "
                  "whenUnsatisfiable: DoNotSchedule}]}"},
      in_spec<spread>},

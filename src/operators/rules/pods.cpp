@@ -13,6 +13,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "operators/rules/diff.hpp"
 
@@ -173,6 +174,26 @@ void no_grace_period(const DatabasePod& pod, RuleFindings& found) {
   found.add_if(value_at(pod.spec(), {"terminationGracePeriodSeconds"}).as_int().value_or(1) <= 0);
 }
 
+void active_deadline(const DatabasePod& pod, RuleFindings& found) {
+  found.add_if(pod.spec().find("activeDeadlineSeconds") != nullptr);
+}
+
+/// The API server accepts any text as an image, and only the kubelet parses it.
+void malformed_image(const DatabasePod& pod, RuleFindings& found) {
+  for (const Tree* container : pod.containers()) {
+    const std::string image = text_at(*container, {"image"});
+    const std::string_view repository = image_repository(image);
+    // Only the registry and the tag can have capital letters.
+    const std::string_view path = repository.substr(repository.find('/') + 1);
+    // A deployer may still substitute a variable.
+    if (contains(image, '$') ||
+        (lower_case(path) == path && !image.ends_with(':') && !path.starts_with('/')))
+      continue;
+    found.add(fmt::format("{} is not a valid name of an image, so its container does not start",
+                          ballast::quoted(image)));
+  }
+}
+
 /// The volume that holds a directory of the main container, and the path in it. Empty if none does.
 std::string location_of(const DatabasePod& pod, const std::string& directory) {
   std::string location;
@@ -315,6 +336,21 @@ constexpr auto kRules = std::to_array<PodRule>({
       .failing = "spec: {terminationGracePeriodSeconds: 0}",
       .passing = "spec: {terminationGracePeriodSeconds: 60}"},
      newly<no_grace_period>},
+    {{.name = "active-deadline",
+      .summary = "the kubelet stops the pods when activeDeadlineSeconds has passed",
+      .consequence = Consequence::Outage,
+      .fields = "activeDeadlineSeconds",
+      .failing = "spec: {activeDeadlineSeconds: 3600}",
+      .passing = "spec: {terminationGracePeriodSeconds: 60}"},
+     newly<active_deadline>},
+    {{.name = "malformed-image",
+      .summary = "the image of an added container has an empty tag, a scheme or capital letters in "
+                 "its path",
+      .consequence = Consequence::DoesNotStart,
+      .failing = "spec: {initContainers: [{name: setup, image: 'busybox:'}]}\n"
+                 "spec: {initContainers: [{name: setup, image: 'example.com/Tools'}]}",
+      .passing = "spec: {initContainers: [{name: setup, image: 'example.com/tools:RC1'}]}"},
+     newly<malformed_image>},
     {{.name = "data-unmounted",
       .summary = "a directory with data or a write-ahead log is no longer on its volume",
       .consequence = Consequence::DataLoss,

@@ -138,7 +138,8 @@ Tree v1_spread(const Tree* constraints, std::string_view component, const std::s
     rule.set("whenUnsatisfiable", kube::text("DoNotSchedule"));
     for (const char* key : {"topologyKey", "maxSkew", "minDomains", "nodeAffinityPolicy"}) {
       const Tree* value = given.find(key);
-      if (value != nullptr && (value->as_int() != 0 || key == std::string_view("minDomains")))
+      if (value != nullptr &&
+          (value->as_int().value_or(1) > 0 || key == std::string_view("minDomains")))
         rule.set(key, *value);
     }
     list.items().push_back(std::move(rule));
@@ -247,6 +248,12 @@ Tree v2_spec(const ComponentRow& row, const Tree& group) {
   if (is_tcp || (is_listed("pd tidb tiproxy", row.name) &&
                  std::ranges::none_of(entries_of(patch.find("readinessProbe")), is_handler)))
     main.set("readinessProbe", with_tcp_handler(Tree::map()));
+  if (is_listed("ticdc tidb tikv tiproxy", row.name)) {
+    doc::map_at(doc::map_at(main, "lifecycle"), "preStop")
+        .set("exec", Tree::map({{"command", Tree::list({kube::text("built-in")})}}));
+  }
+  if (is_listed("ticdc tikv", row.name))
+    spec.set("terminationGracePeriodSeconds", Tree::integer(65535));
   add_volume("ti-config", fmt::format("/etc/{}", row.name), spec, main);
   for (const Tree& volume : items_of(group.find("volumes"))) {
     const std::string name = "ti-vol-" + text_at(volume, {"name"});

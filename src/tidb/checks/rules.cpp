@@ -273,10 +273,10 @@ void unknown_storage_class(const SetEdit& edit, RuleFindings& found) {
 }
 
 void short_eviction(const SetEdit& edit, RuleFindings& found) {
-  // Operator v1.0 had the lowest default.
-  constexpr std::int64_t kShortestDefault = 180;
-  found.add_if(edit.spec.component == Component::Tikv &&
-               edit.spec.evict_leader_s < kShortestDefault && edit.has_step(Action::RestartPod));
+  // PingCAP's example of a small cluster has this timeout.
+  constexpr std::int64_t kShortest = 60;
+  found.add_if(edit.spec.component == Component::Tikv && edit.spec.evict_leader_s < kShortest &&
+               edit.has_step(Action::RestartPod));
 }
 
 void leftover_force(const SetEdit& edit, RuleFindings& found) {
@@ -561,7 +561,7 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
      unknown_storage_class},
     {{.name = "short-eviction",
       .summary =
-          "evictLeaderTimeout is below 3 min, so a store can stop while it still leads Regions",
+          "evictLeaderTimeout is below 1 min, so a store can stop while it still leads Regions",
       .consequence = Consequence::Degrades,
       .failing = "version: v8.5.3, tikv: {evictLeaderTimeout: 10s}",
       .passing = "version: v8.5.3, tikv: {evictLeaderTimeout: 30m}"},
