@@ -523,7 +523,7 @@ class DifferenceReview {
     for (const FieldChange& edit : changed_fields(old_, desired_)) {
       const auto covers = [&](const std::string& path) { return is_within(edit.path, path); };
       if (const std::string* unknown = find_where(snapshot_.unknown_fields, covers)) {
-        flag_unmodelled(*unknown, "The CRD of operator 2.33 has no such field.");
+        flag_unmodelled(*unknown, "hfdb does not know its effect.");
         continue;
       }
       if (std::ranges::any_of(snapshot_.dropped_fields, covers)) continue;
@@ -645,9 +645,11 @@ class DifferenceReview {
     plan_.warnings.insert(plan_.warnings.begin(),
                           {"proposal",
                            plan::Severity::Warning,
-                           "Logical fault domains are a proposal. The CRD of operator 2.33 has no "
-                           "faultDomain.distribution or distributionConfig, so the API server "
-                           "rejects or drops the field.",
+                           "Logical fault domains are a proposal. The CRD of operator " +
+                               release_name(since::kNewest) +
+                               " has no "
+                               "faultDomain.distribution or distributionConfig, so the API server "
+                               "rejects or drops the field.",
                            {},
                            {}});
   }

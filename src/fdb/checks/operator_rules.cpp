@@ -352,8 +352,9 @@ constexpr auto kOperatorRules = std::to_array<ClusterRule>({
       .consequence = Consequence::Degrades,
       .code = "prefix-missing",
       .failing = "faultDomain: {key: foundationdb.org/kubernetes-cluster, value: a}",
-      .passing = "processGroupIDPrefix: east, faultDomain: {key: foundationdb.org/kubernetes-cluster, "
-                 "value: a}"},
+      .passing =
+          "processGroupIDPrefix: east, faultDomain: {key: foundationdb.org/kubernetes-cluster, "
+          "value: a}"},
      new_violation<missing_prefix>},
     {{.name = "mixed-upgrade",
       .summary = "pods change during an upgrade. It is a warning if the operator waits with them",
@@ -458,10 +459,11 @@ void warn_of_operator_rules(WarningList& list) {
   };
   if (predates(list.desired, since::kNewest) && !list.simulation.steps.empty() &&
       std::ranges::any_of(list.snapshot.groups, is_unsettled)) {
-    list.warn("operator-version",
-              fmt::format("Some process groups are unhealthy or being removed. The plan handles "
-                          "them as operator 2.33 does, but {} may differ.",
-                          to_string(list.desired.operator_version)));
+    list.warn(
+        "operator-version",
+        fmt::format("Some process groups are unhealthy or being removed. The plan handles "
+                    "them as operator {} does, but {} may differ.",
+                    release_name(since::kRecorded), to_string(list.desired.operator_version)));
   }
 }
 

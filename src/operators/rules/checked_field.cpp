@@ -52,7 +52,7 @@ bool is_label_value(std::string_view text) {
   return text.size() <= kLongestLabel && is_word(text, "-._");
 }
 
-bool is_label_key(std::string_view text) {
+bool is_qualified_name(std::string_view text) {
   const auto parts = split(text, '/');
   return (parts.size() == 1 || (parts.size() == 2 && is_subdomain(parts[0]))) &&
          is_label_value(parts.back());
@@ -108,8 +108,9 @@ constexpr auto kRows = std::to_array<Row>({
     {Syntax::DnsSubdomain, is_subdomain,
      "must be lower-case letters and digits, with '-' or '.' only between them"},
     {Syntax::SearchDomain, is_search_domain, "must be a domain in lower case"},
-    {Syntax::LabelKey, is_label_key, kKeyDemand},
-    {Syntax::AnnotationKey, [](auto text) { return is_label_key(lower_case(text)); }, kKeyDemand},
+    {Syntax::LabelKey, is_qualified_name, kKeyDemand},
+    {Syntax::AnnotationKey, [](auto text) { return is_qualified_name(lower_case(text)); },
+     kKeyDemand},
     {Syntax::LabelValue, is_label_value,
      "must be up to 63 letters and digits, with '-', '_' or '.' only between them"},
     {Syntax::ConfigKey, is_config_key, "may have only letters, digits, '-', '_' and '.'"},

@@ -16,6 +16,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/plan/changes.hpp"
+#include "core/notations.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::operators {
@@ -138,9 +139,7 @@ std::string_view below_keys(std::string_view keys, std::string_view field) {
 }
 
 std::string_view image_repository(std::string_view image) {
-  image = image.substr(0, image.find('@'));
-  const std::size_t colon = image.rfind(':');
-  return image.find('/', colon) == std::string_view::npos ? image.substr(0, colon) : image;
+  return split_image_name(image).repository;
 }
 
 // The rules for differences that all operators share.

@@ -19,6 +19,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/notations.hpp"
 #include "tidb/backend/fields.hpp"
 
 namespace ballast::tidb {
@@ -693,7 +694,7 @@ void add_plan_warning(plan::Plan& plan, const Remark& warning) {
 }
 
 std::string version_in(const SetSpec& spec) {
-  const std::string tag = image_tag(spec.image.substr(0, spec.image.find('@'))).value_or("");
+  const std::string tag = std::string(split_image_name(spec.image).tag.value_or(""));
   return tag.empty() ? spec.version : tag;
 }
 
