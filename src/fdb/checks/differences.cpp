@@ -433,11 +433,11 @@ class DifferenceReview {
     operators::Configuration running = server_settings(old_, c);
     if (const Version& version = snapshot_.status.running_version; version.is_known())
       running.version = to_string(version);
-    const std::string prefix = fmt::format("fdbserver of {} --", name(c));
     for (const plan::Step& step : plan_.steps) {
       for (const plan::Change& change : step.changes) {
-        if (!change.path.starts_with(prefix)) continue;
-        const std::string key = change.path.substr(prefix.size());
+        const std::string& key = change.key;
+        if (change.kind != plan::ChangeKind::Argument || change.owner != name(c) || key.empty())
+          continue;
         const auto* text = change.from.get<std::string>();
         // The operator passes other arguments too, and replaces the variables in a value.
         const bool is_pending =
@@ -556,11 +556,12 @@ class DifferenceReview {
                               lists("spec.sidecarContainer.imageConfigs");
     for (const plan::Step& step : plan_.steps) {
       for (plan::Change change : step.changes) {
-        if (change.path.starts_with("databaseConfiguration.")) change.path.insert(0, "spec.");
+        if (change.kind == plan::ChangeKind::Configuration)
+          change = {"spec." + change.path, change.from, change.to};
         const auto repository = [](const Value& image) {
           return image.is_string() ? operators::image_repository(*image.get<std::string>()) : "";
         };
-        const bool is_other_image = change.path.starts_with("image of ") && !edits_images &&
+        const bool is_other_image = change.kind == plan::ChangeKind::Image && !edits_images &&
                                     repository(change.from) != repository(change.to);
         if (!change.path.starts_with("spec.") && !is_other_image) continue;
         // A change of the image type also adds or removes the operator's init container.

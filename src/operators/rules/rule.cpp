@@ -22,7 +22,7 @@ const ConsequenceRow& consequence_row(Consequence consequence) {
   using enum plan::Severity;
   static constexpr auto kRows = std::to_array<ConsequenceRow>({
       {Consequence::Advice, Note, "N-ADVICE", "note"},
-      {Consequence::Unknown, Warning, "A-UNVERIFIED", "not checked"},
+      {Consequence::Unknown, Warning, "W-UNVERIFIED", "not checked"},
       {Consequence::Degrades, Warning, "W-DEGRADES", "warning"},
       {Consequence::Rejected, Danger, "W-INVALID-TEMPLATE", "danger: Kubernetes rejects it"},
       {Consequence::DoesNotStart, Danger, "U-DOES-NOT-START", "danger: does not start"},

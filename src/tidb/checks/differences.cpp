@@ -334,7 +334,9 @@ class DifferenceReview {
     auto old_settings = server_settings(*before);
     for (plan::Change& change : pending_changes(running, current, spec)) {
       // The steps name the field without the part, and a group without its spec.
-      if (!spec.group) change.path.insert(0, path.substr(0, path.size() - spec.path.size()));
+      const std::string part = spec.group ? "" : path.substr(0, path.size() - spec.path.size());
+      change.path.insert(0, part);
+      if (change.kind == plan::ChangeKind::Line) change.owner.insert(0, part);
       const auto is_known = [&](const plan::Difference& one) {
         return operators::overlaps(one.change.path, change.path);
       };
