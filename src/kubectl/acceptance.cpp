@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cctype>
 #include <functional>
+#include <tuple>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
@@ -105,6 +106,27 @@ void add_later_dangers(const plan::Plan& continued, plan::Plan& plan) {
     danger.steps.clear();  // The blocked plan lacks these steps.
     plan.warnings.push_back(std::move(danger));
   }
+}
+
+void add_later_blocks(const plan::Plan& continued, plan::Plan& plan) {
+  for (const plan::Blocked& block : continued.blocked) {
+    if (!contains(plan.blocked, block.code, &plan::Blocked::code))
+      plan.blocked.emplace_back(block).step.reset();
+  }
+}
+
+std::vector<std::string> smallest_fix(const plan::Plan& plan) {
+  // An assignment that starts with a plus adds a whole object.
+  const auto size_of = [](const std::vector<std::string>& fix) {
+    return std::tuple(fix.empty(), !fix.empty() && fix.front().starts_with('+'), fix.size());
+  };
+  std::vector<std::string> smallest;
+  for (const plan::Blocked& block : plan.blocked) {
+    for (const plan::Remedy& remedy : block.remedies) {
+      if (size_of(remedy.set) < size_of(smallest)) smallest = remedy.set;
+    }
+  }
+  return smallest;
 }
 
 bool is_finding_name(const std::string& text) {

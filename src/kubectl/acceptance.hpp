@@ -25,6 +25,12 @@ bool mentions_finding(const plan::Plan& plan, const std::string& name);
 /// block, from a plan of the same input with --allow-unsafe.
 void add_later_dangers(const plan::Plan& continued, plan::Plan& plan);
 
+/// Likewise, this adds the blocks at which the operator does stop.
+void add_later_blocks(const plan::Plan& continued, plan::Plan& plan);
+
+/// The assignments of the remedy that changes the fewest fields. Empty if no edit lifts a block.
+std::vector<std::string> smallest_fix(const plan::Plan& plan);
+
 /// Whether the text can name a finding. Such a name needs no quotes in a shell.
 bool is_finding_name(const std::string& text);
 

@@ -16,6 +16,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
+#include "core/strings.hpp"
 #include "fdb/cli/settings.hpp"
 #include "kubectl/acceptance.hpp"
 #include "tidb/cli/settings.hpp"
@@ -200,6 +201,8 @@ void add_plan_options(CLI::App& app, Options& options) {
   app.add_option("--accept", options.accepted,
                  "Let one finding of one cluster pass, such as db/tc/shop=deleted; repeatable")
       ->type_name("CLUSTER=FINDING")
+      ->delimiter(',')
+      ->transform([](const std::string& entry) { return std::string(trimmed(entry)); })
       ->allow_extra_args(false);
   app.add_flag("--server-side", options.is_server_side, "Merge as server-side apply does");
   app.add_flag("--force-conflicts", options.forces_conflicts,

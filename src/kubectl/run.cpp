@@ -369,11 +369,21 @@ class PluginRun {
 
   /// The directory must still hold the input of `plan`.
   void look_past_block(const Capture& capture, plan::Plan& plan) const {
-    cli::Streams held;
-    held.hold();
-    run_planner(capture, {"--json", "--allow-unsafe"}, held);
-    if (const auto continued = report::plan_from_json(held.take(), ""))
+    constexpr int kMostBlocks = 5;
+    Words words{"--json", "--allow-unsafe"};
+    for (int passed = 0; passed < kMostBlocks; ++passed) {
+      cli::Streams held;
+      held.hold();
+      run_planner(capture, words, held);
+      const auto continued = report::plan_from_json(held.take(), "");
+      if (!continued) return;
       add_later_dangers(continued->plan, plan);
+      if (passed == 0) add_later_blocks(continued->plan, plan);
+      // The rest of the edit runs once somebody has lifted the block, and no review sees it then.
+      const Words fix = smallest_fix(continued->plan);
+      if (fix.empty()) return;
+      for (const std::string& assignment : fix) words.push_back("--set=" + assignment);
+    }
   }
 
   Row planned_row(const Capture& capture, Surroundings::Extent extent) {

@@ -163,6 +163,13 @@ class Comparison(ReadOnlyTest):
                              (edited(moved, "spec.tikv.storageVolumes", [{"name": "raft", "storageSize": "1Gi", "mountPath": "/raft"}]), 3)):
             self.assertEqual(self.offline([tidb("shop")], [head], "--accept=db/tc/shop=blocked"), [status, "tc/shop blocked"])
 
+    def test_findings_behind_a_block_need_their_own_entries(self):
+        entries = ["db/tc/shop=B-TIKV-MAXREPLICAS", "db/tc/shop=U-DATA-SUBDIR"]
+        for component in ("pd", "tikv"):
+            head = edited(tidb("shop", tikv=2), f"spec.{component}.dataSubDir", "data")
+            for accepted, status in ((entries[0], 3), (entries[1], 3), (", ".join(entries), 0)):
+                self.assertEqual(self.offline([tidb("shop")], [head], "--accept", accepted)[0], status, (component, accepted))
+
     def test_an_entry_that_matches_nothing_is_named(self):
         self.offline([tidb("shop")], [tidb("shop", tikv=4)])
         for form in ("text", "json"):
