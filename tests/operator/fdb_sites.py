@@ -52,6 +52,17 @@ def storage_classes():
                    for name in ("standard", "fast", "slow")])
 
 
+def bind_claims(kube):
+    """Binds each PVC to a network volume, and returns the volumes with the storage classes."""
+    volumes = []
+    for claim in (item for item in kube["items"] if item["kind"] == "PersistentVolumeClaim"):
+        name = claim["spec"]["volumeName"] = "pv-" + claim["metadata"]["name"]
+        volumes.append({"kind": "PersistentVolume", "metadata": {"name": name}, "status": {"phase": "Bound"},
+                        "spec": {"capacity": claim["spec"]["resources"]["requests"], "csi": {"driver": "csi.example.com", "volumeHandle": name},
+                                 "claimRef": {key: claim["metadata"][key] for key in ("name", "namespace")}}})
+    return listed(volumes + storage_classes()["items"])
+
+
 def operator_deployment(libraries=("7.1.67", "7.3.63", "7.4.5"), args=()):
     certificate = [{"name": f"FDB_TLS_{kind}_FILE", "value": f"/certs/{kind.lower()}.pem"} for kind in ("CERTIFICATE", "KEY", "CA")]
     pod = {"containers": [{"name": "manager", "image": "foundationdb/fdb-kubernetes-operator:v2.33.0", "args": list(args), "env": certificate}],
@@ -182,7 +193,7 @@ def database_files(program, specs, is_degraded=False):
                 "fault_tolerance": {f"max_zone_failures_without_losing_{what}": left - 1 for what in ("data", "availability")},
                 "clients": client_section([("web", 3, ["7.1.67", "7.3.63", "7.4.5"])])}
     kube = listed([item for site in sites for item in site.kube["items"]] + [operator_deployment()])
-    return {"current": sites[0].resource, "kube": kube, "status": status, "nodes": node_list(), "pvs": storage_classes()} | {
+    return {"current": sites[0].resource, "kube": kube, "status": status, "nodes": node_list(), "pvs": bind_claims(kube)} | {
         f"peer-{i}": site.resource for i, site in enumerate(sites) if i}
 
 

@@ -42,7 +42,8 @@ constexpr std::array<std::pair<std::string_view, Presenter>, 6> kAnswers{
 
 void note_old_input(std::string_view command, const Settings& settings, Loaded& loaded) {
   if (command == "analyze") {
-    if (const auto warning = operators::old_input_warning(settings, loaded.collected))
+    if (const auto warning =
+            operators::old_input_warning(settings, loaded.collected, loaded.snapshot.given.status))
       loaded.snapshot.disagreements.push_back(*warning);
   } else if (command == "plan" || command == "drain") {
     if (const auto assumption = operators::old_input_assumption(settings, loaded.collected))

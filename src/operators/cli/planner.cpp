@@ -435,11 +435,11 @@ std::optional<Remark> old_input_assumption(const CommonSettings& settings,
 }
 
 std::optional<Remark> old_input_warning(const CommonSettings& settings,
-                                        std::optional<std::int64_t> collected) {
+                                        std::optional<std::int64_t> collected, bool has_status) {
   const bool is_unattended = settings.files.quiet_if_nothing || !settings.files.metrics.empty() ||
                              settings.fail_on != cli::FailOn::Nothing ||
                              settings.detailed_exit_code;
-  if (!collected) collected = time_of_files(settings);
+  if (!collected && (has_status || !settings.kube.empty())) collected = time_of_files(settings);
   if (!is_unattended || !is_old_by_clock(settings, collected)) return std::nullopt;
   return Remark{std::string(InputEvidence::kOutdated),
                 fmt::format("the inputs are from {}, not from the last {} hours; check the job "

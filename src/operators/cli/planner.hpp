@@ -18,9 +18,9 @@ namespace ballast::operators {
 std::optional<Remark> old_input_assumption(const CommonSettings& settings,
                                            std::optional<std::int64_t> collected);
 /// The warning with which an unattended health report says that its inputs are no longer collected.
-/// If they show no time, that of their files counts.
+/// If they show no time, that of their files counts, unless they are only manifests.
 std::optional<Remark> old_input_warning(const CommonSettings& settings,
-                                        std::optional<std::int64_t> collected);
+                                        std::optional<std::int64_t> collected, bool has_status);
 
 struct HealthReport {
   std::string name_space;

@@ -160,7 +160,8 @@ Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams
 Answer answer_show(const Settings& settings, const Loaded& loaded, std::string remarks,
                    cli::Streams& streams) {
   Input input = input_of(loaded, settings);
-  if (const auto old = operators::old_input_warning(settings, loaded.collected))
+  if (const auto old = operators::old_input_warning(
+          settings, loaded.collected, input.live.stores_known || !input.live.uid.empty()))
     input.live.doubts.push_back({old->code, "", old->text});
   report::Document document = show(input);
   std::string text = show_text(input, document);
