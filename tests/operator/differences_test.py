@@ -301,6 +301,15 @@ class Pods(Case):
         self.assertFalse(self.plan(unused, volumes("/log"))["fails"])
         self.warning(self.plan(edited(unused, **{"tikv.config": "[rocksdb]\nwal-dir = '/wal/kv'\n"}), volumes("/log")), "U-DATA-LOSS")
 
+    def test_a_volume_with_the_name_of_the_data_volume(self):
+        self.warning(self.plan(FDB, {"processes.general.podTemplate.spec.volumes": [{"name": "data", "emptyDir": {}}]}), "U-DATA-LOSS")
+        self.assertFalse(self.plan(TIDB, {"tikv.additionalVolumes": [{"name": "tikv", "emptyDir": {}}]})["fails"])
+
+    def test_the_image_of_the_database_is_examined(self):
+        for before, path, value in [(TIDB, "tidb.baseImage", "pingcap/tidb:v8.5.1"), (GROUP, "template.spec.image", "PingCAP/TiKV"),
+                                    (FDB, "mainContainer.imageConfigs", [{"baseImage": "https://example.com/fdb"}])]:
+            self.warning(self.plan(before, {path: value}), "U-DOES-NOT-START")
+
     def test_an_overlay_sets_the_limits_of_the_server(self):
         def limits(**amounts):
             return {"template.spec.overlay.pod.spec.containers": [{"name": "tikv", "resources": {"limits": amounts}}]}

@@ -215,12 +215,19 @@ class Settings(Case):
         current = edited(tidb_cluster(), "spec.tidb.service.type", "LoadBalancer")
         for edit, is_checked in [
             ("tidb.annotations.sidecar.istio.io/inject='true'", False),
-            ("tidb.slowLogTailer.limits.memory=5Mi", False), ("tidb.annotations.owner=ann", True), ("tidb.requests.cpu=2", True),
+            ("tidb.annotations.owner=ann", True), ("tidb.requests.cpu=2", True),
             ("tidb.annotations.tidb.pingcap.com/restartedAt=now", True),
         ]:
             with self.subTest(edit):
                 self.assertEqual("the change to" not in self.text("plan", f"--set={edit}", current=current), is_checked)
         self.assertIn("the change to annotations.scheme", self.text("plan", "--set=tidb.service.annotations.scheme=internal", current=current))
+
+    def test_the_rules_for_pods_see_sidecars_and_mounts(self):
+        self.assertIn("the container slowlog cannot start", self.text("plan", "--set=tidb.slowLogTailer.limits.memory=5Mi"))
+        self.assertIn("fit in less memory", self.text("plan", "--set=tidb.slowLogTailer.limits.memory=50Mi"))
+        mount = "tidb.additionalVolumeMounts=[{name: a, mountPath: /a}]"
+        self.assertIn("W-INVALID-TEMPLATE", codes(self.plan(mount)))
+        self.assertNotIn("W-INVALID-TEMPLATE", codes(self.plan(mount, "tidb.additionalVolumes=[{name: a, emptyDir: {}}]")))
 
     def test_changefeeds_are_not_checked(self):
         current = tidb_cluster(ticdc={"replicas": 2})
@@ -234,7 +241,6 @@ class Settings(Case):
             ("tidb.podSecurityContext.sysctls=[{name: net.core.somaxconn, value: '9'}]", "tidb.annotations.tidb.pingcap.com/sysctl-init='true'"),
             ("tidb.podSecurityContext.runAsNonRoot=true", "tidb.podSecurityContext.runAsUser=1000"),
             ("podSecurityContext.runAsUser=1000", "podSecurityContext.fsGroup=1000"),
-            ("tidb.additionalVolumeMounts=[{name: a, mountPath: /a}]", "tidb.additionalVolumes=[{name: a, emptyDir: {}}]"),
             ("tikv.config.security.cert-allowed-cn=a", "tikv.config.security.cert-allowed-cn=[a]"),
             ("hostNetwork=true", "dnsPolicy=ClusterFirst", "dnsPolicy=ClusterFirstWithHostNet"),
             ("tikv.annotations.runmode=debug", "tikv.annotations.runmode=normal"),

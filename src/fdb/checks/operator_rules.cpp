@@ -95,6 +95,27 @@ std::string one_zone(const ClusterSpec& spec, ProcessClass /*c*/) {
   return fmt::format("faultDomain.valueFrom {} puts all pods in one zone.", source);
 }
 
+std::string one_node(const ClusterSpec& spec, ProcessClass c) {
+  const FaultDomain& domain = spec.fault_domain;
+  if (c != ProcessClass::Storage || spec.redundancy().minimum_domains < 2 ||
+      spec.shares_database() || domain.key.starts_with("foundationdb.org/") ||
+      !spec.of(c).pod.fields.contains("nodeSelector.kubernetes.io/hostname"))
+    return "";
+  return "The nodeSelector puts all storage pods on one node, but the replicas need several.";
+}
+
+std::string unusable_volume(const ClusterSpec& spec, ProcessClass c) {
+  // A smaller size is a number without its unit.
+  constexpr std::int64_t kLeastBytes = 100'000;
+  const VolumeTemplate& volume = spec.of(c).volume;
+  if (c != ProcessClass::Storage && !is_log_class(c)) return "";
+  if (lookup(volume.fields, "volumeMode") == "Block")
+    return "The pods mount their volume as a directory, so they do not start with volumeMode "
+           "Block.";
+  if (volume.bytes <= 0 || volume.bytes >= kLeastBytes) return "";
+  return fmt::format("The {} volumes have only {} bytes. Check the unit.", name(c), volume.bytes);
+}
+
 std::string missing_prefix(const ClusterSpec& spec, ProcessClass /*c*/) {
   if (!spec.group_prefix.empty() || spec.fault_domain.key != "foundationdb.org/kubernetes-cluster")
     return "";
@@ -333,6 +354,22 @@ constexpr auto kOperatorRules = std::to_array<ClusterRule>({
       .failing = "faultDomain: {valueFrom: metadata.namespace}",
       .passing = "faultDomain: {valueFrom: spec.nodeName}"},
      new_violation<one_zone>},
+    {{.name = "one-node",
+      .summary = "a node selector puts all storage pods on one node",
+      .consequence = Consequence::Outage,
+      .failing = "processes: {general: {podTemplate: {spec: {nodeSelector: "
+                 "{kubernetes.io/hostname: a}}}}}",
+      .passing = "processes: {general: {podTemplate: {spec: {nodeSelector: {pool: a}}}}}"},
+     new_violation<one_node>},
+    {{.name = "unusable-volume",
+      .summary = "a volume is a block device, or its size lacks a unit",
+      .consequence = Consequence::DoesNotStart,
+      .failing = "processes: {storage: {volumeClaimTemplate: {spec: {volumeMode: Block}}}}\n"
+                 "processes: {storage: {volumeClaimTemplate: {spec: {resources: {requests: "
+                 "{storage: 200}}}}}}",
+      .passing = "processes: {storage: {volumeClaimTemplate: {spec: {resources: {requests: "
+                 "{storage: 200Gi}}}}}}"},
+     new_violation<unusable_volume>},
     {{.name = "custom-address",
       .summary = "a parameter sets an address, but the operator supports only its own ports",
       .consequence = Consequence::Degrades,

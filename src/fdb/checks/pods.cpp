@@ -78,8 +78,8 @@ void undo_pending_edits(const std::map<std::string, std::string>& running, Tree&
 
 template <class Template>
 Tree metadata_of(const Template& of) {
-  return Tree::map({{"labels", kube::texts(of.labels)},
-                    {"annotations", kube::texts(of.annotations)}});
+  return Tree::map(
+      {{"labels", kube::texts(of.labels)}, {"annotations", kube::texts(of.annotations)}});
 }
 
 Tree claim_of(const VolumeTemplate& volume) {
@@ -122,6 +122,7 @@ operators::DatabasePod pod_of(const ClusterSpec& spec, ProcessClass c, const Pod
       .least_bytes = {{kMain, operators::kLeastServerBytes},
                       {kSidecar, kLeastForSidecar},
                       {kInit, kLeastForSidecar}},
+      .image = spec.main_image,
       .has_official_image = has_official_images(spec),
       .uses_cluster_dns = spec.routing.dns_in_cluster_file};
   if (const std::int64_t bytes = size_in_pod(spec, c, "memory"); bytes > 0) pod.most_bytes = bytes;
@@ -144,7 +145,7 @@ std::vector<operators::PodEdit> pod_edits(const WarningList& list) {
   std::vector<operators::PodEdit> edits;
   for (const ProcessClass c : desired_classes(list)) {
     operators::PodEdit& edit = edits.emplace_back();
-    edit.name = fmt::format("the {} pods", name(c));
+    edit.name = fmt::format("class {}", name(c));
     edit.after = pod_building::pod_of(list.desired, c, nullptr);
     edit.starts_pods = (starting & class_bit(c)) != 0;
     if (!contains(list.snapshot.groups, c, &ProcessGroup::process_class)) continue;

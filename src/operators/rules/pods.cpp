@@ -96,6 +96,31 @@ void tiny_cpu_limit(const PodEdit& edit, RuleFindings& found) {
   }
 }
 
+void tiny_disk_limit(const PodEdit& edit, RuleFindings& found) {
+  for (const Amount& limit : lowered(edit, "limits", "ephemeral-storage")) {
+    if (limit.after >= 1'000'000 && !limit.has_lost_unit()) continue;
+    found.add(
+        fmt::format("the kubelet evicts the pods when the container {} exceeds {} of "
+                    "ephemeral-storage. Check its unit",
+                    limit.container, limit.text));
+  }
+}
+
+void huge_request(const DatabasePod& pod, RuleFindings& found) {
+  for (const Tree* container : pod.containers()) {
+    for (const auto& [resource, huge] :
+         {std::pair("cpu", std::int64_t{200'000}), {"memory", std::int64_t{4} << 40}}) {
+      // Kubernetes copies a limit to a missing request.
+      const char* kind =
+          container->at({"resources", "requests", resource}) != nullptr ? "requests" : "limits";
+      if (amount_in(*container, kind, resource) < huge) continue;
+      found.add(fmt::format(
+          "hardly any node fits a {} request of {}. Check its unit in the container {}", resource,
+          text_at(*container, {"resources", kind, resource}), text_at(*container, {"name"})));
+    }
+  }
+}
+
 void less_memory(const PodEdit& edit, RuleFindings& found) {
   if (!edit.before) return;
   for (const Amount& limit : lowered(edit, "limits", "memory")) {
@@ -174,6 +199,23 @@ void no_grace_period(const DatabasePod& pod, RuleFindings& found) {
   found.add_if(value_at(pod.spec(), {"terminationGracePeriodSeconds"}).as_int().value_or(1) <= 0);
 }
 
+void slow_readiness(const DatabasePod& pod, RuleFindings& found) {
+  for (const Tree* container : pod.containers()) {
+    for (const char* key : {"initialDelaySeconds", "periodSeconds"})
+      found.add_if(value_at(*container, {"readinessProbe", key}).as_int() > 3600);
+  }
+}
+
+void empty_node_term(const DatabasePod& pod, RuleFindings& found) {
+  const std::vector<Tree>& terms = items_of(
+      pod.spec().at({"affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution",
+                     "nodeSelectorTerms"}));
+  found.add_if(!terms.empty() && std::ranges::all_of(terms, [](const Tree& term) {
+    return items_of(term.find("matchExpressions")).empty() &&
+           items_of(term.find("matchFields")).empty();
+  }));
+}
+
 void active_deadline(const DatabasePod& pod, RuleFindings& found) {
   found.add_if(pod.spec().find("activeDeadlineSeconds") != nullptr);
 }
@@ -181,45 +223,52 @@ void active_deadline(const DatabasePod& pod, RuleFindings& found) {
 /// The API server accepts any text as an image, and only the kubelet parses it.
 void malformed_image(const DatabasePod& pod, RuleFindings& found) {
   for (const Tree* container : pod.containers()) {
-    const std::string image = text_at(*container, {"image"});
+    const std::string image =
+        text_at(*container, {"name"}) == pod.main ? pod.image : text_at(*container, {"image"});
     const std::string_view repository = image_repository(image);
     // Only the registry and the tag can have capital letters.
     const std::string_view path = repository.substr(repository.find('/') + 1);
     // A deployer may still substitute a variable.
-    if (contains(image, '$') ||
-        (lower_case(path) == path && !image.ends_with(':') && !path.starts_with('/')))
+    if (contains(image, '$') || (lower_case(path) == path && !contains(path, ':') &&
+                                 !image.ends_with(':') && !path.starts_with('/')))
       continue;
     found.add(fmt::format("{} is not a valid name of an image, so its container does not start",
                           ballast::quoted(image)));
   }
 }
 
-/// The volume that holds a directory of the main container, and the path in it. Empty if none does.
-std::string location_of(const DatabasePod& pod, const std::string& directory) {
-  std::string location;
+/// The volumes that hold a directory of the main container, each with the path in it. Two spellings
+/// of one mount path leave open which of their volumes is on top.
+std::vector<std::pair<Tree, std::string>> locations_of(const DatabasePod& pod,
+                                                       const std::string& directory) {
+  const auto name_of = [](const Tree& item) { return text_at(item, {"name"}); };
+  std::vector<std::pair<Tree, std::string>> locations;
   std::size_t longest = 0;
   for (const Tree& mount : items_of(pod.container(pod.main).find("volumeMounts"))) {
     std::string path = text_at(mount, {"mountPath"});
     if (path.ends_with('/')) path.pop_back();
     if (path.size() < longest || !(directory + "/").starts_with(path + "/")) continue;
-    longest = path.size();
-    const std::string inner = text_at(mount, {"subPath"});
-    location =
-        text_at(mount, {"name"}) + (inner.empty() ? "" : "/" + inner) + directory.substr(longest);
+    if (std::exchange(longest, path.size()) < path.size()) locations.clear();
+    const Tree* volume = find_by(items_of(pod.spec().find("volumes")), name_of(mount), name_of);
+    const std::string inner = text_at(mount, {"subPath"}) + text_at(mount, {"subPathExpr"});
+    locations.emplace_back(doc::or_null(volume),
+                           (inner.empty() ? "" : "/" + inner) + directory.substr(longest));
   }
-  return location;
+  return locations;
 }
 
 void data_unmounted(const PodEdit& edit, RuleFindings& found) {
   if (!edit.before) return;
   for (const std::string& directory : edit.after.data_directories) {
-    const std::string old = location_of(*edit.before, directory);
-    if (old.empty() || old == location_of(edit.after, directory) ||
+    const auto old = locations_of(*edit.before, directory);
+    const auto now = locations_of(edit.after, directory);
+    // The removal of one of two competing mounts is a repair.
+    if (old.empty() || old == now || (now.size() == 1 && contains(old, now.front())) ||
         !contains(edit.before->data_directories, directory))
       continue;
-    found.add(
-        fmt::format("the volume {} is no longer mounted at {}, so the pods lose the data there",
-                    old, directory));
+    found.add(fmt::format(
+        "{} no longer leads to the present files of the volume {}, so the pods lose that data",
+        directory, text_at(old.front().first, {"name"})));
   }
 }
 
@@ -290,6 +339,18 @@ constexpr auto kRules = std::to_array<PodRule>({
       .failing = "main: {resources: {requests: {cpu: 8m}, limits: {cpu: 8m}}}",
       .passing = "main: {resources: {requests: {cpu: 8}, limits: {cpu: 8}}}"},
      tiny_cpu_limit},
+    {{.name = "tiny-disk-limit",
+      .summary = "a limit of ephemeral-storage is below 1 MB, or shrinks 500-fold",
+      .consequence = Consequence::Outage,
+      .failing = "main: {resources: {limits: {ephemeral-storage: 10}}}",
+      .passing = "main: {resources: {limits: {ephemeral-storage: 10Gi}}}"},
+     tiny_disk_limit},
+    {{.name = "huge-request",
+      .summary = "a container requests at least 200 CPUs or 4 TiB of memory",
+      .consequence = Consequence::Degrades,
+      .failing = "main: {resources: {requests: {cpu: 500}, limits: {cpu: 500}}}",
+      .passing = "main: {resources: {requests: {cpu: 64}, limits: {cpu: 64}}}"},
+     newly<huge_request>},
     {{.name = "less-memory",
       .summary = "a container gets less memory, and its processes may not fit",
       .consequence = Consequence::Unknown,
@@ -336,6 +397,24 @@ constexpr auto kRules = std::to_array<PodRule>({
       .failing = "spec: {terminationGracePeriodSeconds: 0}",
       .passing = "spec: {terminationGracePeriodSeconds: 60}"},
      newly<no_grace_period>},
+    {{.name = "slow-readiness",
+      .summary = "a readiness probe waits for more than an hour, which delays every restart. Its "
+                 "times are in seconds",
+      .consequence = Consequence::Degrades,
+      .before = "main: {readinessProbe: {tcpSocket: {port: 8080}}}",
+      .failing = "main: {readinessProbe: {initialDelaySeconds: 30000}}",
+      .passing = "main: {readinessProbe: {initialDelaySeconds: 30}}"},
+     newly<slow_readiness>},
+    {{.name = "empty-node-term",
+      .summary = "the required node affinity has only empty terms, which match no node",
+      .consequence = Consequence::DoesNotStart,
+      .before = "spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+                "{nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: Exists}]}]}}}}",
+      .failing = "spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+                 "{nodeSelectorTerms: [{matchExpressions: []}]}}}}",
+      .passing = "spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+                 "{nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: Exists}]}]}}}}"},
+     newly<empty_node_term>},
     {{.name = "active-deadline",
       .summary = "the kubelet stops the pods when activeDeadlineSeconds has passed",
       .consequence = Consequence::Outage,
@@ -344,8 +423,7 @@ constexpr auto kRules = std::to_array<PodRule>({
       .passing = "spec: {terminationGracePeriodSeconds: 60}"},
      newly<active_deadline>},
     {{.name = "malformed-image",
-      .summary = "the image of an added container has an empty tag, a scheme or capital letters in "
-                 "its path",
+      .summary = "an image has an empty or a second tag, a scheme, or capital letters in its path",
       .consequence = Consequence::DoesNotStart,
       .failing = "spec: {initContainers: [{name: setup, image: 'busybox:'}]}\n"
                  "spec: {initContainers: [{name: setup, image: 'example.com/Tools'}]}",

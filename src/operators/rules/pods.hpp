@@ -30,6 +30,8 @@ struct DatabasePod {
   /// The memory to which the database limits itself, if that does not follow the container's limit.
   std::optional<std::int64_t> most_bytes{};
   std::vector<std::string> data_directories{};  ///< empty if the pod stores nothing
+  std::string
+      image{};  ///< of the main container. The manifest has placeholders for the operator's images.
   bool has_official_image = false;
   bool uses_cluster_dns = true;
 
@@ -47,7 +49,7 @@ struct DatabasePod {
 };
 
 struct PodEdit {
-  std::string name;                   ///< for findings: "shop-tikv", "storage pods"
+  std::string name;                   ///< for findings: "shop-tikv", "class storage"
   std::optional<DatabasePod> before;  ///< none if no such pod runs
   DatabasePod after;
   bool starts_pods = false;  ///< whether the plan creates or recreates such a pod

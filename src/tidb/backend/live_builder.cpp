@@ -164,12 +164,12 @@ class Builder {
 
   void sets(Component c) {
     const bool complete = sets_complete(c);
-    // Without a status, the cluster is what its current spec describes.
+    // Without a status, a TidbCluster is what its current spec describes.
     const std::vector<SetSpec>& specs = from_.current->of(c);
-    const bool is_suspended =
-        live_.phase_of(c).empty()
-            ? !specs.empty() && std::ranges::all_of(specs, &SetSpec::suspended)
-            : live_.phase_of(c) == "Suspend";
+    const bool is_suspended = live_.phase_of(c).empty()
+                                  ? !specs.empty() && !specs.front().group &&
+                                        std::ranges::all_of(specs, &SetSpec::suspended)
+                                  : live_.phase_of(c) == "Suspend";
     live_.suspended_of(c) = is_suspended && status(c).sets.empty() && !complete;
     if (live_.suspended_of(c) || is_never_created(c)) return;
     std::set<std::string> done;

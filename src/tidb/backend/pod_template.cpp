@@ -154,7 +154,7 @@ void add_v1_volumes(const ComponentRow& row, const Tree& block, Tree& spec, Tree
                main);
     add_volume("startup-script", "/usr/local/bin", spec, main);
   }
-  append_all(list_at(spec, "volumes"), items_of(block.find("additionalVolumes")));
+  const std::ptrdiff_t own = std::ssize(list_at(spec, "volumes"));
   if (!row.data_volume.empty())
     add_volume(std::string(row.data_volume), data_directory(row.component, false), spec, main);
   for (std::size_t i = 1; i < items_of(block.find("storageClaims")).size(); ++i)
@@ -162,6 +162,12 @@ void add_v1_volumes(const ComponentRow& row, const Tree& block, Tree& spec, Tree
   for (const Tree& volume : items_of(block.find("storageVolumes")))
     add_volume(fmt::format("{}-{}", row.name, text_at(volume, {"name"})),
                text_at(volume, {"mountPath"}), spec, main);
+  // A PVC template of a StatefulSet replaces a volume of the same name.
+  std::vector<Tree>& volumes = list_at(spec, "volumes");
+  const Tree claims = Tree::list({volumes.begin() + own, volumes.end()});
+  for (const Tree& volume : items_of(block.find("additionalVolumes"))) {
+    if (item_named(&claims, text_at(volume, {"name"})) == nullptr) volumes.push_back(volume);
+  }
 }
 
 /// The main container is not among them.

@@ -90,6 +90,7 @@ operators::DatabasePod database_pod(const ClusterSpec& cluster, const SetSpec& s
                              .main = name,
                              .least_bytes = {{name, operators::kLeastServerBytes}},
                              .data_directories = data_directories_of(spec, fields),
+                             .image = spec.image,
                              .has_official_image = has_official_image(spec)};
   add_companion("Service", value_at(fields, {"service"}), pod);
   add_companion("template.metadata", value_at(block, {"template", "metadata"}), pod);

@@ -94,12 +94,20 @@ bool cache_exceeds_memory(const SetSettings& settings) {
       kCaches, [&](const char* name) { return reaches_memory_limit(settings, name); });
 }
 
+bool cache_nears_memory(const SetSettings& settings) {
+  const std::int64_t size = size_setting(settings, kCaches.front()).value_or(0);
+  const std::int64_t limit = size > 0 ? settings.memory_limit() : 0;
+  return size < limit && size > limit - limit / 10;
+}
+
 bool has_tiny_size(const SetSettings& settings) {
   const auto is_below = [&](std::string_view name, std::int64_t least) {
     const std::int64_t bytes = size_setting(settings, name).value_or(0);
     return bytes > 0 && bytes < least;
   };
-  return is_below(kCaches.front(), 1 << 20) || is_below("memory-usage-limit", 128 << 20);
+  return is_below(kCaches.front(),
+                  std::max<std::int64_t>(1 << 20, settings.memory_limit() / 1000)) ||
+         is_below("memory-usage-limit", 128 << 20);
 }
 
 bool own_limit_exceeds_memory(const SetSettings& settings) {
@@ -121,8 +129,7 @@ bool capacity_exceeds_volume(const SetSettings& settings) {
 bool writes_binlog_without_pump(const SetSettings& settings) {
   return (settings["binlogEnabled"] == "true" || settings["config.binlog.enable"] == "true") &&
          settings.cluster.form == Form::Single && settings.cluster.joins.empty() &&
-         total_replicas(settings.cluster.of(Component::Pump)) == 0 &&
-         parse_version(version_in(settings.set)) < parse_version("v8.4.0");
+         total_replicas(settings.cluster.of(Component::Pump)) == 0;
 }
 
 bool waits_beyond_grace_period(const SetSettings& settings) {
@@ -161,6 +168,14 @@ void new_conflict(const SetEdit& edit, RuleFindings& found) {
                                                    !breaks(*edit.input.current, edit.live->spec)));
 }
 
+void binlog_without_pump(const SetEdit& edit, RuleFindings& found) {
+  RuleFindings conflict{found.rule, found.system};
+  new_conflict<writes_binlog_without_pump, Component::Tidb>(edit, conflict);
+  if (!conflict.list.empty())
+    found.add_possible(parse_version(version_in(edit.spec)) < parse_version("v8.4.0"),
+                       conflict.list.front().text);
+}
+
 /// A cache that does not fit may neither grow nor get less memory.
 void oversized_cache(const SetEdit& edit, RuleFindings& found) {
   const SetSettings after{edit.cluster, edit.spec};
@@ -174,6 +189,11 @@ void oversized_cache(const SetEdit& edit, RuleFindings& found) {
   };
   found.add_if(before.set.replicas == 0 || !cache_exceeds_memory(before) ||
                after.memory_limit() < before.memory_limit() || std::ranges::any_of(kCaches, grows));
+}
+
+bool has_invalid_service_type(const SetSettings& settings) {
+  return !is_listed(" ClusterIP LoadBalancer NodePort",
+                    text_at(doc::or_null(settings.set.block.get()), {"service", "type"}));
 }
 
 bool has_invalid_port_name(const SetSettings& settings) {
@@ -582,6 +602,13 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .failing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '16GB'\"}",
       .passing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '8GB'\"}"},
      oversized_cache},
+    {{.name = "large-block-cache",
+      .summary =
+          "the block cache takes over 90 % of the memory limit, so TiKV can run out of memory",
+      .consequence = Consequence::Degrades,
+      .failing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '15GB'\"}",
+      .passing = "tikv: {config: \"[storage.block-cache]\\ncapacity = '8GB'\"}"},
+     new_conflict<cache_nears_memory, Component::Tikv>},
     {{.name = "own-memory-limit",
       .summary = "the server's own memory limit is not below that of its container, so the kernel "
                  "kills it first",
@@ -638,7 +665,7 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .failing = "pump: null\n"
                  "pump: {replicas: 0}",
       .passing = "tidb: {binlogEnabled: false}"},
-     new_conflict<writes_binlog_without_pump, Component::Tidb>},
+     binlog_without_pump},
     {{.name = "wait-beyond-grace",
       .summary = "graceful-wait-before-shutdown exceeds terminationGracePeriodSeconds, so TiDB is "
                  "killed before it closes its connections",
@@ -655,6 +682,13 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .failing = "tidb: {service: {type: ClusterIP, mysqlNodePort: 30400}}",
       .passing = "tidb: {service: {type: NodePort, mysqlNodePort: 30400}}"},
      new_conflict<exposes_internal_service, Component::Tidb>},
+    {{.name = "invalid-service-type",
+      .summary = "service.type is not ClusterIP, NodePort or LoadBalancer, so Kubernetes rejects "
+                 "the Service",
+      .consequence = Consequence::Rejected,
+      .failing = "tidb: {service: {type: Loadbalancer}}",
+      .passing = "tidb: {service: {type: LoadBalancer}}"},
+     new_conflict<has_invalid_service_type>},
     {{.name = "invalid-service-port",
       .summary = "service.portName is not a DNS label, so Kubernetes rejects the Service",
       .consequence = Consequence::Rejected,
@@ -716,7 +750,8 @@ std::string failing_setting(const Input& input, const SetSpec& running) {
   const auto explains = [](const plan::Warning& one) {
     return one.severity == Severity::Danger ||
            is_listed(
-               "oversized-reserve own-memory-limit root-forbidden unsafe-sysctl user-without-group",
+               "binlog-without-pump oversized-reserve own-memory-limit root-forbidden "
+               "unsafe-sysctl user-without-group",
                one.rule);
   };
   const plan::Warning* cause = find_where(warnings, explains);
