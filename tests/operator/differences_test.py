@@ -340,6 +340,9 @@ class Upgrades(Case):
         plan = self.plan(edited(TIDB, version="v7.5.1", **{"tidb.config": "[binlog]\nwrite-timeout = '20s'\n"}), {"version": "v8.5.1"})
         self.assertIn("binlog", self.warning(plan, "W-SETTING-IGNORED"))
 
+    def test_an_upgrade_that_ends_a_misreading_passes(self):
+        self.assert_results(self.plan(edited(FDB, version="7.1.57", **{PARAMETERS: ["knob_fetch_keys_parallelism_bytes=5e6"]}), {"version": "7.3.63"}))
+
     def test_a_downgrade_through_the_image_is_a_danger(self):
         self.warning(self.plan(GROUP, {"template.spec.image": "pingcap/tikv:v7.5.0"}), "W-DOWNGRADE")
 

@@ -146,8 +146,12 @@ std::optional<Fault> judge_setting(const std::string& name, const Reading& befor
     return judge_removal(name, *old, after);
   }
   if (setting->fault) {
-    const bool is_inherited = is_unchanged && knows_old && old->fault &&
-                              old->fault->judgement == setting->fault->judgement;
+    // A value that is no longer misread, but ignored, has become less of a fault.
+    const Judgement now = setting->fault->judgement;
+    const bool is_inherited =
+        is_unchanged && knows_old && old->fault &&
+        (old->fault->judgement == now ||
+         (old->fault->judgement == Judgement::Misread && now == Judgement::Ignored));
     return is_inherited ? std::nullopt : setting->fault;
   }
   const bool is_deprecated = setting->row->has("deprecated");
