@@ -4,16 +4,21 @@
 #include <fmt/format.h>
 #include <range/v3/range/conversion.hpp>
 #include <range/v3/view/filter.hpp>
+#include <range/v3/view/transform.hpp>
 
 #include <algorithm>
 #include <cctype>
 #include <functional>
 #include <tuple>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
+#include "fdb/checks/warnings.hpp"
 #include "report/verdict.hpp"
+#include "tidb/checks/rules.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -127,6 +132,23 @@ std::vector<std::string> smallest_fix(const plan::Plan& plan) {
     }
   }
   return smallest;
+}
+
+std::string acceptance_hint(std::string_view name) {
+  operators::Registry rules = operators::shared_rules();
+  append_all(rules, fdb::own_rules());
+  append_all(rules, tidb::own_rules());
+  const auto name_of = [](const operators::ListedRule& rule) { return rule.about->name; };
+  const operators::ListedRule* rule = find_by(rules, name, name_of);
+  if (rule == nullptr) {
+    const auto near = nearest(name, rules | ranges::views::transform(name_of) | ranges::to_vector);
+    return near ? fmt::format(" (did you mean {}?)", *near) : "";
+  }
+  // Differences and assumptions do not carry the name of their rule.
+  if (rule->judges_field) return " (write unchecked:PATH for this rule)";
+  return rule->about->code.starts_with("A-")
+             ? fmt::format(" (write {} for this rule)", rule->about->code)
+             : "";
 }
 
 bool is_finding_name(const std::string& text) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ballast/plan/plan.hpp"
@@ -30,6 +31,10 @@ void add_later_blocks(const plan::Plan& continued, plan::Plan& plan);
 
 /// The assignments of the remedy that changes the fewest fields. Empty if no edit lifts a block.
 std::vector<std::string> smallest_fix(const plan::Plan& plan);
+
+/// For a name that matches no finding: what to write instead, in parentheses after a space, or
+/// nothing.
+std::string acceptance_hint(std::string_view name);
 
 /// Whether the text can name a finding. Such a name needs no quotes in a shell.
 bool is_finding_name(const std::string& text);

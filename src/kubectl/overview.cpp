@@ -189,6 +189,7 @@ std::string unused_note(const Options& options, const std::vector<Row>& rows) {
               (row.is_touched && row.plan && mentions_finding(*row.plan, name)));
     });
   });
+  for (std::string& entry : unused) entry += acceptance_hint(entry.substr(entry.rfind('=') + 1));
   return unused.empty() ? ""
                         : fmt::format("Accepted, but not found: {}.", listed(unused, kMostEntries));
 }

@@ -177,6 +177,13 @@ class Comparison(ReadOnlyTest):
                                  "--accept=db/tc/shop=W-DOWNGRADE", cwd=self.directory)
             self.assertIn("Accepted, but not found: db/tc/shop=W-DOWNGRADE.", done.stdout + done.stderr)
 
+    def test_a_wrong_name_of_a_rule_gets_a_hint(self):
+        self.offline([tidb("shop")], [tidb("shop", tikv=4)])
+        for name, hint in (("invalid-mounts", "did you mean invalid-mount?"), ("less-memory", "A-LESS-MEMORY"), ("never-pulled", "unchecked:PATH")):
+            done = self.run_tool("kubectl-ballast", "plan", "--offline", "-f", "head.yaml", "--previous", "base.yaml", f"--accept=db/tc/shop={name}",
+                                 cwd=self.directory)
+            self.assertIn(hint, done.stdout)
+
     def test_near_misses(self):
         for version, kind, is_near in (
                 ("pingcap.com/v1alpha1", "TiDBCluster", True), ("pingcap.io/v1alpha1", "TidbCluster", True), (None, "TidbCluster", True),
