@@ -145,7 +145,8 @@ class Comparison(ReadOnlyTest):
         older = edited(tidb("shop", tikv=2), "spec.version", "v7.5.0")
         starved = edited(edited(older, "spec.tidb.requests.cpu", "2"), "spec.tidb.limits.cpu", "1")
         variables = edited(tidb("shop"), "spec.tidb.env", [{"name": "A", "value": "1"}, {"name": "B $(b)=", "value": "2"}])
-        broken = edited(edited(orders, "spec.processes.general.customParameters", ["memory=lots"]), "spec.databaseConfiguration.redundancy_mode", "three_data_hall")
+        broken = edited(edited(orders, "spec.processes.general.customParameters", ["memory=lots"]),
+                        "spec.databaseConfiguration.redundancy_mode", "three_data_hall")
         for base, head, level in ((tidb("shop"), starved, "danger"), (tidb("shop"), variables, "unchecked"), (orders, broken, "danger")):
             strict = f"--fail-on={level}"
             self.assertEqual(self.offline([base], [head], strict)[0], 3, self.output)
