@@ -59,6 +59,11 @@ class FoundationDB(Case):
         removal = "processGroupsToRemoveWithoutExclusion=[storage-1]"
         self.assert_danger("data-loss-density", fdb(removal, "storageServersPerPod=2"), fdb(removal))
 
+    def test_a_deadline_is_shortened(self):
+        pod = "processes.general.podTemplate.spec"
+        files = {"current": edited(FDB["current"], f"spec.{pod}.activeDeadlineSeconds", 99999999)}
+        self.assert_danger("U-OUTAGE", fdb(f"{pod}.activeDeadlineSeconds=5", files=files), fdb(f"{pod}.terminationGracePeriodSeconds=60", files=files))
+
     def test_all_pods_are_deleted_at_once(self):
         edit = "processes.general.podTemplate.spec.terminationGracePeriodSeconds=60"
         self.assert_danger("mode-all", fdb(edit, "automationOptions.deletionMode=All"), fdb(edit))

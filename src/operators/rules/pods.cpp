@@ -217,7 +217,8 @@ void empty_node_term(const DatabasePod& pod, RuleFindings& found) {
 }
 
 void active_deadline(const DatabasePod& pod, RuleFindings& found) {
-  found.add_if(pod.spec().find("activeDeadlineSeconds") != nullptr);
+  if (const Tree* deadline = pod.spec().find("activeDeadlineSeconds"))
+    found.add(fmt::format("{} ({} s)", found.rule.summary, text_at(*deadline, {})));
 }
 
 /// The API server accepts any text as an image, and only the kubelet parses it.
