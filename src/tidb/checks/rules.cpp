@@ -789,9 +789,12 @@ void check_rules(const Input& input, const Outcome& outcome, plan::Plan& plan) {
 }
 
 void claim_checked_field(const Input& input, std::string_view field, plan::Difference& difference) {
-  operators::Registry rules;
-  enlist(kSetRules, operators::Sample::TidbCluster, rules);
-  claim_by_rules(rules, rule_context(input.live),
+  static const operators::Registry kCovering = [] {
+    operators::Registry rules;
+    enlist(kSetRules, operators::Sample::TidbCluster, rules);
+    return rules;
+  }();
+  claim_by_rules(kCovering, rule_context(input.live),
                  operators::below_keys("storageClaims storageVolumes volumes", field), difference);
   operators::claim_pod_field(difference, field_in_pod(field), plan::System::Tidb);
 }
