@@ -494,7 +494,7 @@ void warn_of_operator_rules(WarningList& list) {
   const auto is_unsettled = [](const ProcessGroup& group) {
     return group.is_marked() || group.carried.any() || group.processes.empty();
   };
-  if (predates(list.desired, since::kNewest) && !list.simulation.steps.empty() &&
+  if (predates(list.desired, since::kRecorded) && !list.simulation.steps.empty() &&
       std::ranges::any_of(list.snapshot.groups, is_unsettled)) {
     list.warn(
         "operator-version",
