@@ -443,5 +443,11 @@ class SetInsideConfig(Case):
         self.assertIn("max-backups = 3", converted[-1]["spec"]["template"]["spec"]["config"])
 
 
+class VersionPrefix(unittest.TestCase):
+    def test_a_custom_image_does_not_hide_the_danger_for_an_official_one(self):
+        current = edited(tidb_cluster(), "spec.pd.baseImage", "registry.example.org/mine/placement")
+        self.assertEqual(Htidb().plan("--set=version=8.5.2", current=current)["verdict"], "unsafe")
+
+
 if __name__ == "__main__":
     run_tests(__doc__)

@@ -335,11 +335,16 @@ void too_few_nodes(const SetEdit& edit, RuleFindings& found) {
 
 // The rules for new versions and images.
 
-/// Makes a rule for running sets that stops at its first finding, because most sets share a
-/// version.
+/// Makes a rule for running sets that keeps only its first danger, or else its first finding,
+/// because most sets share a version.
 template <void (*Check)(const SetEdit&, const SetSpec& running, RuleFindings&)>
 void first_set(const SetEdit& edit, RuleFindings& found) {
-  if (edit.live != nullptr && found.list.empty()) Check(edit, edit.live->spec, found);
+  if (edit.live == nullptr || contains(found.list, Severity::Danger, &plan::Warning::severity))
+    return;
+  std::vector<plan::Warning> earlier = std::exchange(found.list, {});
+  Check(edit, edit.live->spec, found);
+  if (!earlier.empty() && !contains(found.list, Severity::Danger, &plan::Warning::severity))
+    found.list = std::move(earlier);
 }
 
 /// PingCAP's image tags start with "v", and the operator uses the version as the tag.
