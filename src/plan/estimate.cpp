@@ -40,6 +40,10 @@ std::optional<std::int64_t> paced_seconds(const Step& step) {
   return number_fact(step, "copy_seconds");
 }
 
+std::optional<std::int64_t> least_paced_seconds(const Step& step) {
+  return number_fact(step, "copy_seconds_at_least");
+}
+
 /// What a Ganeti move takes besides its copy: its commands and its migrations.
 std::optional<std::int64_t> other_seconds(const Step& step) {
   return number_fact(step, "other_seconds");
@@ -64,7 +68,8 @@ std::int64_t whole(double seconds) {
 double seconds_of_work(const Plan& plan, const Step& step, const Transfer& transfer) {
   const double copy = copy_seconds(step.cost.bytes, transfer) /
                       static_cast<double>(transfers_of_step(plan, transfer));
-  const auto paced = static_cast<double>(paced_seconds(step).value_or(0));
+  const auto paced =
+      static_cast<double>(least_paced_seconds(step).value_or(paced_seconds(step).value_or(0)));
   const auto other = other_seconds(step);
   if (!other) return std::max(copy, paced);
   return (transfer.rate_mib ? std::ceil(copy) : paced) + static_cast<double>(*other);
@@ -182,9 +187,11 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
   const auto parallel = static_cast<double>(transfer.parallel);
   const double end = told_end(plan);
   double total = 0;
+  std::optional<double> slack;  // by which the expected time exceeds the minimum
   for (std::size_t first = 0; first < plan.steps.size();) {
     double longest = 0;
     double copies = 0;
+    double expected = 0;
     std::size_t i = first;
     for (; i < plan.steps.size() && plan.steps[i].phase == plan.steps[first].phase; ++i) {
       Step& step = plan.steps[i];
@@ -193,10 +200,15 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
         step.cost.seconds_at_least = whole(work);
       tell_downtime(step, transfer);
       longest = std::max(longest, seconds_waited(step) + work);
+      if (least_paced_seconds(step))
+        expected = std::max(
+            expected, seconds_waited(step) + static_cast<double>(paced_seconds(step).value_or(0)));
       if (is_transfer(step))
         copies += other_seconds(step) ? work : copy_seconds(step.cost.bytes, transfer);
     }
-    total += std::max({longest, copies / parallel, pause_after(plan, first, i, end)});
+    const double least = std::max({longest, copies / parallel, pause_after(plan, first, i, end)});
+    total += least;
+    if (expected > 0) slack = slack.value_or(0) + std::max(0.0, expected - least);
     first = i;
   }
   if (parallel_copies(plan) > 0) {
@@ -207,6 +219,7 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
   // Some copies belong to no step: a rebalance after the last.
   total = std::max(total, copy_seconds(plan.totals.bytes, transfer) / parallel);
   if (transfer.rate_mib || total > 0) plan.totals.seconds_at_least = whole(total);
+  if (slack) plan.totals.seconds_expected = whole(total + *slack);
   std::erase_if(plan.assumptions, [](const CodedText& text) { return text.code == kCode; });
   if (!plan.steps.empty()) plan.assumptions.push_back({kCode, assumption(plan, transfer)});
 }

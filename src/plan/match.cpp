@@ -72,12 +72,11 @@ std::vector<std::string_view> differing_parts(const Step& stored, const Step& to
           "changes");
   require(std::ranges::equal(stored.waits_for, today.waits_for, is_same), "waits");
   require(has_same_gates(stored, today, is_same_release), "completion checks");
-  // Up to 0.3.0, the removal of a TiDB store had the size of that store as its bytes.
-  const Value* store_bytes = today.system.find("store_bytes");
-  const bool is_store_size = store_bytes != nullptr &&
-                             stored.system.find("store_bytes") == nullptr && stored.cost.bytes &&
-                             *store_bytes == Value(*stored.cost.bytes);
-  require(stored.cost.bytes == today.cost.bytes || is_store_size ||
+  // Only the same model of PD gives the same forecast. Plans up to 0.4.0 do not mark theirs.
+  const bool is_other_forecast =
+      today.system.find("bytes_are_forecast") != nullptr &&
+      (!is_same_release || stored.system.find("bytes_are_forecast") == nullptr);
+  require(stored.cost.bytes == today.cost.bytes || is_other_forecast ||
               (!is_same_release && !stored.cost.bytes),
           "bytes");
   require(is_preserved(stored.before, today.before) && is_preserved(stored.after, today.after),

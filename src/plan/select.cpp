@@ -74,6 +74,7 @@ void count(Plan& plan) {
   }
   // Times were those of other steps; they can be estimated again.
   plan.totals.seconds_at_least.reset();
+  plan.totals.seconds_expected.reset();
   std::erase_if(plan.assumptions, [](const CodedText& text) { return text.code == "TIME"; });
   for (auto* of_all : {&plan.totals.added, &plan.totals.removed, &plan.totals.replaced,
                        &plan.totals.restarted, &plan.totals.recreated})

@@ -91,8 +91,8 @@ class HtmlPrinter {
     }
     if (totals.bytes.value_or(0) > 0) card("to copy", size_text(*totals.bytes));
     if (totals.seconds_at_least)
-      card(is_estimated_in_full(plan_) ? "estimated time" : "at least",
-           duration_text(*totals.seconds_at_least));
+      card(is_estimated_in_full(plan_) || totals.seconds_expected ? "estimated time" : "at least",
+           duration_text(totals.seconds_expected.value_or(*totals.seconds_at_least)));
     count_card("added", totals.added);
     count_card("removed", totals.removed);
     count_card("replaced", totals.replaced);

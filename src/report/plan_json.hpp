@@ -234,6 +234,7 @@ void describe(Archive& a, Field<Archive, plan::Totals> totals) {
   a.required("phases", totals.phases);
   a.optional("bytes", totals.bytes);
   a.optional("seconds_at_least", totals.seconds_at_least);
+  a.optional("seconds_expected", totals.seconds_expected);
   a.optional("added", totals.added);
   a.optional("removed", totals.removed);
   a.optional("replaced", totals.replaced);

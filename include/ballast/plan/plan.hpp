@@ -261,6 +261,7 @@ struct Totals {
   std::optional<Peak> peak;
   std::vector<NodeTraffic> per_node;                   ///< nodes with any, by name
   std::optional<std::int64_t> fullest_disk_percent{};  ///< at its peak
+  std::optional<std::int64_t> seconds_expected{};  ///< if it is estimated apart from the minimum
   friend bool operator==(const Totals&, const Totals&) = default;
 };
 
