@@ -53,6 +53,26 @@ std::optional<Error> repeated_definition(const std::vector<Manifest>& manifests)
   return std::nullopt;
 }
 
+/// Whether a spec or a status has replicas, in the block of a component or of its StatefulSet.
+bool has_replicas(const doc::Tree& node) {
+  return std::ranges::any_of(node.items(), has_replicas) ||
+         std::ranges::any_of(node.entries(), [](const auto& entry) {
+           return entry.first == "replicas" ? entry.second.as_int() != 0
+                                            : has_replicas(entry.second);
+         });
+}
+
+/// A TidbCluster that was scaled to 0 has handed its data and its PD members over to others.
+bool is_emptied(const doc::Tree& object) {
+  return text_at(object, {"kind"}) == "TidbCluster" &&
+         !has_replicas(doc::value_at(object, {"spec"})) &&
+         !has_replicas(doc::value_at(object, {"status"}));
+}
+
+bool runs_pd(const doc::Tree& object) {
+  return has_replicas(doc::value_at(object, {"spec", "pd"}));
+}
+
 }  // namespace
 
 std::vector<std::pair<const Deployer*, Change>> deployer_changes(const Input& input) {
@@ -124,6 +144,21 @@ bool Comparison::follow_deployers(Manifest& manifest, const Rendering& revision)
   return is_edited;
 }
 
+bool Comparison::takes_over(const Manifest& manifest, const std::string& origin) const {
+  const std::string name = "TidbCluster/" + origin;
+  const doc::Tree* own = lookup(live_, {manifest.name_space, qualified_name(manifest.object)});
+  const doc::Tree* live = lookup(live_, {manifest.name_space, name});
+  // Whatever stays with the origin would be left without PD, or would start a new database.
+  const auto stays_behind = [&](const Manifest& one) {
+    return cluster_of(one.object, one.name_space) ==
+               ClusterId{cluster_kind(manifest.object), manifest.name_space, origin} &&
+           !is_emptied(as_written(one.object));
+  };
+  return doc::value_at(manifest.object, {"spec", "cluster"}).is_null() && own != nullptr &&
+         runs_pd(*own) && live != nullptr && is_emptied(*live) &&
+         std::ranges::none_of(input_.head.manifests, stays_behind);
+}
+
 void Comparison::complete(Capture& capture) const {
   const auto [first, last] =
       base_clusters_.equal_range({capture.kind, capture.index.name_space, capture.index.name});
@@ -133,7 +168,7 @@ void Comparison::complete(Capture& capture) const {
     if (const Manifest* old = lookup(base_objects_, {one.name_space, qualified_name(one.object)})) {
       one.previous = old->object;
       if (const std::string from = cluster_of(old->object, old->name_space).name;
-          from != capture.index.name) {
+          from != capture.index.name && !takes_over(one, from)) {
         capture.unplanned = {Rank::Unsafe,
                              fmt::format("The change moves {} from the cluster {} to {}. Its pods "
                                          "cannot take their data or membership along.",
@@ -284,6 +319,32 @@ bool is_dropped(const Capture& capture) {
     return capture.manifests.empty() || !one.holder.empty() ||
            (one.is_removed && !one.is_kept && one.name == root_of(capture));
   });
+}
+
+std::optional<Unplanned> retirement_of(const Capture& capture,
+                                       const std::vector<LiveObject>& live) {
+  const ClusterId cluster{capture.kind, capture.index.name_space, capture.index.name};
+  const auto own = filtered(
+      live, [&](const LiveObject& one) { return one.cluster == cluster; }, &LiveObject::object);
+  if (own.empty() || !capture.manifests.empty() || !std::ranges::all_of(own, is_emptied) ||
+      std::ranges::any_of(capture.omitted, [](const Omitted& one) { return !one.holder.empty(); }))
+    return std::nullopt;
+  // The operator never empties a whole database, so something else must have the data.
+  const doc::Tree& spec = doc::value_at(own.front(), {"spec"});
+  const auto may_succeed = [&](const LiveObject& one) {
+    return one.cluster.kind == cluster.kind && one.cluster.name_space == cluster.name_space &&
+           runs_pd(one.object);
+  };
+  if (spec.find("cluster") == nullptr && !doc::is_true(spec.find("acrossK8s")) &&
+      std::ranges::none_of(live, may_succeed))
+    return std::nullopt;
+  const std::string removal = "The change removes " + listed(mapped(own, qualified_name));
+  if (std::ranges::all_of(own, [](const doc::Tree& one) { return one.find("status") != nullptr; }))
+    return Unplanned{Rank::NoDanger, removal + ", whose pods are gone."};
+  return Unplanned{Rank::Unchecked,
+                   removal +
+                       ", which was scaled to 0. Not checked: whether that has finished. "
+                       "Remaining pods would be deleted before their data has moved."};
 }
 
 Unplanned deletion_of(const Options& options, const Capture& capture,

@@ -40,6 +40,9 @@ class Comparison {
   [[nodiscard]] std::optional<Deployed> deployed_result(const LiveObject& live) const;
 
  private:
+  /// Whether a TidbCluster with its own PD members drops its link to an origin that has no pods
+  /// left.
+  [[nodiscard]] bool takes_over(const Manifest& manifest, const std::string& origin) const;
   using Key = std::pair<std::string, std::string>;  ///< the namespace and KIND/NAME
 
   /// Returns whether the change edits a deployer whose settings are not followed.

@@ -400,7 +400,8 @@ class ClusterFinder {
             Rank::Unchecked,
             fmt::format("Not planned: the readable part of the input lacks {}.", removed->name)};
       } else if (is_dropped(capture)) {
-        capture.unplanned = deletion_of(options_, capture, created);
+        capture.unplanned =
+            retirement_of(capture, live_).value_or(deletion_of(options_, capture, created));
       }
     }
   }

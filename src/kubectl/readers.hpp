@@ -34,6 +34,9 @@ bool is_dropped(const Capture& capture);
 Unplanned deletion_of(const Options& options, const Capture& capture,
                       const std::vector<ClusterId>& created);
 
+/// The result for a dropped TidbCluster that was scaled to 0 beforehand. None for any other.
+std::optional<Unplanned> retirement_of(const Capture& capture, const std::vector<LiveObject>& live);
+
 /// Removes the objects that are certain to be deleted from the desired state. The other omitted
 /// objects become an assumption.
 /// Returns false if the planner cannot be told of a deletion.
