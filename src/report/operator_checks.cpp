@@ -182,9 +182,12 @@ void check_changefeeds(Findings& found) {
 
 void check_store_space(Findings& found) {
   // Only the placement rules show which TiFlash stores can take a replica.
-  if (has_step(found.plan, "scale-in", "tikv") ||
-      contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code))
+  if (const auto& peak = found.plan.totals.fullest_disk_percent) {
+    found.pass(fmt::format("the fullest store peaks at {} %", *peak));
+  } else if (has_step(found.plan, "scale-in", "tikv") ||
+             contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code)) {
     found.pass("the remaining stores can hold the data");
+  }
 }
 
 /// With a list of volumes, the scheduling check covers this.

@@ -213,8 +213,9 @@ std::string_view health_word(Health health) {
 }
 
 Health health_of(const Finding& finding) {
-  constexpr auto kFailures = std::to_array<std::string_view>(
-      {"unhealthy", "store-unhealthy", "member-unhealthy", "pod-not-ready"});
+  constexpr auto kFailures =
+      std::to_array<std::string_view>({"unhealthy", "store-unhealthy", "member-unhealthy",
+                                       "pod-not-ready", "no-pd-quorum", "no-region-majority"});
   if (finding.severity == Severity::Error || contains(kFailures, finding.code))
     return Health::Unhealthy;
   if (finding.severity == Severity::Warning) return Health::Caution;
@@ -319,8 +320,10 @@ std::string effort_of(const plan::Plan& plan) {
       (has_operator(plan.system) ? plan::is_paced(plan) : is_estimated_in_full(plan));
   const std::string work = join(parts, ", ");
   if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
-    return fmt::format("{}. {} {}{}.", work, is_estimate ? "About" : "At least",
-                       duration_text(seconds), omits_copying ? ", plus copying" : "");
+    return fmt::format(
+        "{}. {} {}{}.", work, is_estimate ? "About" : "At least",
+        duration_text(is_estimate ? plan.totals.seconds_expected.value_or(seconds) : seconds),
+        omits_copying ? ", plus copying" : "");
   }
   return work + (has_bytes ? ". Add --rate to estimate the time." : ". The time is not estimated.");
 }

@@ -3,7 +3,8 @@
 """bench_htidb.py --bin DIR [--limit SECONDS] [KIND-STORES-SETS...]: CPU seconds and peak memory of whole htidb processes on made-up
 clusters of many TiKV stores, as a Markdown table. KIND: upgrade (all pods restart, half of the sets grow, the others shrink), nodes (the
 same, and every new pod must find a node without another store, and a local volume), blocked (every set shrinks below the copies, remedies are tried), groups
-(as nodes, with the groups of operator v2), zones (as upgrade, with stores in four zones and a table that has its own placement rules).
+(as nodes, with the groups of operator v2), zones (as upgrade, with stores in four zones and a table that has its own placement rules),
+balance (as upgrade, with the sizes of the new stores, so that PD's balancer is simulated).
 There is no other program to compare with; --reference is accepted and not used.
 """
 import json
@@ -14,7 +15,8 @@ import tempfile
 
 import measured
 
-ROWS = ["upgrade-100-5", "upgrade-1000-20", "upgrade-5000-50", "nodes-100-5", "nodes-1000-20", "blocked-1000-20", "groups-1000-20", "zones-5000-50"]
+ROWS = ["upgrade-100-5", "upgrade-1000-20", "upgrade-5000-50", "nodes-100-5", "nodes-1000-20", "blocked-1000-20", "groups-1000-20", "zones-5000-50",
+        "balance-5000-50"]
 REQUESTS = "tikv.resources={requests: {cpu: 4, memory: 8Gi, storage: 500Gi}}"
 APART = ("tikv.affinity={podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, "
          "labelSelector: {matchLabels: {app.kubernetes.io/component: tikv}}}]}}")
@@ -48,6 +50,8 @@ def arguments_of(kind, folder, stores):
     arguments = ["plan", "--current", folder / "current.yaml", "--pd", folder / "store.json", "--now", "0", "--format", "brief"]
     if kind == "blocked":
         return [*arguments, "--desired", folder / "current.yaml", "--set", "tikv.replicas=0", "--set", "tikv.extra=null"]
+    if kind == "balance":
+        return [*arguments, "--desired", folder / "desired.yaml", "--set", "tikv.resources={requests: {storage: 1Ti}}"]
     if kind == "nodes":
         (folder / "nodes.yaml").write_text(node_list(stores))
         return [*arguments, "--desired", folder / "desired.yaml", "--nodes", folder / "nodes.yaml", "--set", REQUESTS, "--set", APART,

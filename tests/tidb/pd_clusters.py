@@ -49,7 +49,7 @@ def inputs(stores, rules=None, more=(), replicas=3, **schedule):
                                                    "storageClaims": [{"resources": {"requests": {"storage": "500Gi"}}}]})
     config = {"replication": {"max-replicas": replicas, "location-labels": "zone,host", "enable-placement-rules": "true"},
               "schedule": {key.replace("_", "-"): value for key, value in schedule.items()}}
-    limits = {str(number): {"add-peer": one["limit"]} for number, one in enumerate(stores, 1) if one["limit"]}
+    limits = {str(number): {"add-peer": one["limit"], "remove-peer": one["limit"]} for number, one in enumerate(stores, 1) if one["limit"]}
     pods = [pod(one["pod"], one["state"] in ("Up", "Offline")) for one in stores] + [pod(f"pd-{i}") for i in range(3)] + [pod("tidb-0"), pod("tidb-1")]
     return {"current": cluster, "kube": pods, "pd": [store_list(stores), config, rules or [rule()], *([limits] if limits else []), *more]}
 
@@ -68,3 +68,28 @@ def judgement(found):
 
 def forecast(found):
     return next((step["tidb"]["forecast"] for step in found["steps"] if "forecast" in step["tidb"]), None)
+
+
+def node(name, zone):
+    labels = {"kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone}
+    return {"kind": "Node", "metadata": {"name": name, "labels": labels},
+            "status": {"allocatable": {"cpu": "16", "memory": "64Gi", "pods": "110"}, "conditions": [{"type": "Ready", "status": "True"}]}}
+
+
+def change(stores, added=(), removed=0, labels=("zone", "host"), isolation="", **schedule):
+    """All inputs for a change of stores. Each pair of a zone and a size in GiB in `added` becomes a TidbCluster with one store on a
+    node of its own. The stores keep only the `labels` that PD asks for, and their nodes have the zones."""
+    listed = [one | {"labels": {key: value for key, value in one["labels"].items() if key in labels}} for one in stores]
+    members = [{"name": f"shop-pd-{i}", "member_id": i + 1, "health": True} for i in range(3)]
+    files = inputs(listed, [rule(labels=labels, isolation=isolation)], [{"members": members, "leader": members[0]}, members], **schedule)
+    files["pd"][1]["replication"] |= {"location-labels": ",".join(labels), "isolation-level": isolation}
+    files["desired"] = [edited(files["current"], "spec.tikv.replicas", len(stores) - removed)]
+    zones = {f"of-{one['pod']}": one["labels"]["zone"] for one in stores}
+    files["nodes"] = [node(name, zones.get(name, "a")) for name in (one["spec"]["nodeName"] for one in files["kube"])]
+    files["pvs"] = {"kind": "StorageClass", "provisioner": "disks.example.org",
+                    "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
+    for i, (zone, gib) in enumerate(added):
+        tikv = {"replicas": 1, "requests": {"storage": f"{gib}Gi"}, "config": {}, "nodeSelector": {"kubernetes.io/hostname": f"new-{i}"}}
+        files["desired"].append(tidb_cluster(f"new{i}", cluster={"name": "shop"}, tikv=tikv))
+        files["nodes"].append(node(f"new-{i}", zone))
+    return files

@@ -188,17 +188,17 @@ class Rules(unittest.TestCase):
 class Time(unittest.TestCase):
     def test_the_receivers_and_their_limits_set_the_time(self):
         for zones, receivers in (([None] * 6, 5), ("abcabcabc", 2), ("abcabc", 1)):
-            seconds = plan(f"tikv.replicas={len(zones) - 1}", zoned(zones))["totals"]["seconds_at_least"]
+            seconds = plan(f"tikv.replicas={len(zones) - 1}", zoned(zones))["totals"]["seconds_expected"]
             self.assertAlmostEqual(seconds / (3200 / 15 / receivers * 60), 1, delta=0.03, msg=zones)
 
     def test_small_regions_cost_less(self):
         stores = [one | {"region_mib": one["regions"] * 10} for one in zoned("abcabc")]
-        self.assertAlmostEqual(plan("tikv.replicas=5", stores)["totals"]["seconds_at_least"], 2560, delta=2)
+        self.assertAlmostEqual(plan("tikv.replicas=5", stores)["totals"]["seconds_expected"], 2560, delta=2)
 
     def test_a_slow_rate_wins(self):
         for rate, seconds in ((1, 102400), (1000, 12800)):
             found = Htidb().plan("--set=tikv.replicas=5", f"--rate={rate}", **inputs(zoned("abcabc")))
-            self.assertAlmostEqual(found["totals"]["seconds_at_least"], seconds, delta=2)
+            self.assertAlmostEqual(found["totals"]["seconds_expected"], seconds, delta=2)
 
     def test_default_limits_are_named(self):
         self.assertIn("store limit", text_of(plan("tikv.replicas=5", [one | {"limit": None} for one in zoned("abcabc")]), "A-STORE-LIMITS"))

@@ -507,7 +507,8 @@ void match_to_pods(const ClusterSpec& spec, Live& live) {
     if (std::string pod = pod_of_member(member.name, spec, live); pod != member.name)
       member.pd_name = std::exchange(member.name, std::move(pod));
     if (member.name.find('.') != std::string::npos) member.peer = true;
-    if (has_parts && runs_in_a_set(live, Component::Pd, member.name)) member.peer = false;
+    const bool is_own = runs_in_a_set(live, Component::Pd, member.name);
+    if (is_own ? has_parts : spec.is_part) member.peer = !is_own;
   }
   std::ranges::sort(live.members, {}, &Member::name);
   live.leader = pod_of_member(live.leader, spec, live);
@@ -525,10 +526,10 @@ void match_to_pods(const ClusterSpec& spec, Live& live) {
     } else if (store.peer && own_pods.contains(store.pod)) {
       // A pod has one store, so this is a namesake in another cluster whose address does not tell.
       store.pod += "." + std::to_string(store.id);
-    } else if (has_parts &&
-               runs_in_a_set(live, store.tiflash ? Component::Tiflash : Component::Tikv,
-                             store.pod)) {
-      store.peer = false;
+    } else if (const bool is_own = runs_in_a_set(
+                   live, store.tiflash ? Component::Tiflash : Component::Tikv, store.pod);
+               is_own ? has_parts : spec.is_part) {
+      store.peer = !is_own;
     }
   }
 }

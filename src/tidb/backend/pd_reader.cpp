@@ -125,6 +125,10 @@ class PdReader {
   void config(const Tree& document) {
     const Tree* section = document.find("replication");
     const Tree& settings = section == nullptr ? document : *section;
+    if (section != nullptr || document.find("max-replicas") != nullptr)
+      data_.scheduling.config.set("replication", settings);
+    if (const Tree* schedule = document.find("schedule"))
+      data_.scheduling.config.set("schedule", *schedule);
     const std::string has_rules = text_at(settings, {"enable-placement-rules"});
     if (has_rules == "true") data_.placement_rules_enabled = true;
     if (has_rules == "false") data_.are_rules_off = true;
@@ -193,6 +197,9 @@ class PdReader {
     for (auto* amount : {&store.regions, &store.region_mib}) {
       if (*amount < 0) amount->reset();
     }
+    if (const double weight = value_at(item, {"status", "region_weight"}).as_double().value_or(1);
+        weight != 1)
+      data_.scheduling.region_weights[store.id] = weight > 1e-6 ? std::min(weight, 1e6) : 1e-6;
     store.capacity_bytes = pd_size(status.string("capacity"));
     store.available_bytes = pd_size(status.string("available"));
     store.used_bytes = pd_size(status.string("used_size"));
@@ -401,7 +408,10 @@ void read_rule(const Tree& item, PdScheduling& into, Diagnostics& errors) {
 
 void read_limits(const Tree& limits, PdScheduling& into, Diagnostics& errors) {
   // PD takes this for no limit, and 0 too.
-  constexpr double kUnlimited = 1e8;
+  static constexpr double kUnlimited = 1e8;
+  const auto bounded = [](double limit) {
+    return limit == 0 ? kUnlimited : std::clamp(limit, 1 / kUnlimited, kUnlimited);
+  };
   for (const auto& [key, entry] : limits.entries()) {
     const auto id = parse_number<std::uint64_t>(key);
     const auto limit = value_at(entry, {"add-peer"}).as_double();
@@ -411,8 +421,10 @@ void read_limits(const Tree& limits, PdScheduling& into, Diagnostics& errors) {
                  entry.place());
       continue;
     }
-    into.add_peer_limits[*id] =
-        *limit == 0 ? kUnlimited : std::clamp(*limit, 1 / kUnlimited, kUnlimited);
+    into.add_peer_limits[*id] = bounded(*limit);
+    if (const double removal = value_at(entry, {"remove-peer"}).as_double().value_or(-1);
+        removal >= 0)
+      into.remove_peer_limits[*id] = bounded(removal);
   }
 }
 
@@ -420,6 +432,7 @@ void read_schedulers(const Tree& names, PdScheduling& into) {
   constexpr std::string_view kEviction = "evict-leader-scheduler";
   into.has_evictions = std::ranges::any_of(
       names.items(), [&](const Tree& name) { return name.text().starts_with(kEviction); });
+  into.has_balancer = contains(names.items(), "balance-region-scheduler", &Tree::text);
 }
 
 }  // namespace
@@ -454,20 +467,29 @@ bool read_scheduling(const Tree& document, PdScheduling& into, Diagnostics& erro
   } else {
     return false;
   }
+  into.documents.push_back(document);
   return true;
 }
 
 void read_schedule_settings(const Tree& schedule, PdScheduling& into, Diagnostics& errors) {
-  static const std::array<StoppingSetting, 3> kStopping{{
-      {"halt-scheduling", "true", "false", true, true},
+  static const std::array<StoppingSetting, 4> kStopping{{
+      {"halt-scheduling", "true", "false", true, true, true},
       {"replica-schedule-limit", "0", "64", true, false},
       {"leader-schedule-limit", "0", "4", false, true},
+      {"region-schedule-limit", "0", "2048", false, false, true},
   }};
   append_all(into.stopping_settings, filtered(kStopping, [&](const StoppingSetting& setting) {
                return text_at(schedule, {setting.name}) == setting.value;
              }));
   if (schedule.is_map()) into.are_settings_known = true;
   if (text_at(schedule, {"store-limit-version"}) == "v2") into.has_flow_control = true;
+  if (const Tree* version = schedule.find("region-score-formula-version"))
+    into.balancer.has_old_score = version->text() != "v2";
+  for (const auto& [key, value] : {std::pair{"high-space-ratio", &into.balancer.high_space_ratio},
+                                   {"tolerant-size-ratio", &into.balancer.tolerated_regions}}) {
+    if (const double given = value_at(schedule, {key}).as_double().value_or(-1); given >= 0)
+      *value = std::min(given, 1e9);
+  }
   read_limits(value_at(schedule, {"store-limit"}), into, errors);
 }
 

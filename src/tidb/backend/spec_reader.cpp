@@ -94,6 +94,8 @@ class SpecReader {
     spec_.cluster_domain = host_name(root, "clusterDomain");
     spec_.joins = host_name(root.child("cluster"), "name");
     spec_.joins_ns = host_name(root.child("cluster"), "namespace");
+    spec_.is_part =
+        !spec_.joins.empty() || spec_.across_k8s || !root.value("pdAddresses").items().empty();
     spec_.reclaim_claims = root.flag("enablePVReclaim");
     spec_.replace_volumes = root.flag("enablePVCReplace");
     const auto has_replicas = [&](std::string_view name) {

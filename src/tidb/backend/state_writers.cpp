@@ -8,6 +8,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/tidb/backend/writers.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -223,10 +224,10 @@ Tree member_of(const Member& member) {
   return one;
 }
 
-Tree store_of(const Store& store, const std::string& ns) {
+Tree store_of(const Store& store, const Live& live) {
   Tree inner = Tree::map({{"id", id_node(store.id)},
                           {"address", text(fmt::format("{}.{}-peer.{}.svc:{}", store.pod,
-                                                       store.tiflash ? "tiflash" : "tikv", ns,
+                                                       store.tiflash ? "tiflash" : "tikv", live.ns,
                                                        store.tiflash ? 3930 : 20160))},
                           {"state_name", text(name_of(store.state))}});
   if (Tree labels = labels_of(store); !labels.items().empty())
@@ -240,6 +241,10 @@ Tree store_of(const Store& store, const std::string& ns) {
   bytes("used_size", store.used_bytes);
   put(status, "leader_count", store.leaders);
   put(status, "region_count", store.regions);
+  put(status, "region_size", store.region_mib);
+  if (const double weight = lookup(pd_scheduling_of(live).region_weights, store.id, 1.0);
+      weight != 1)
+    status.set("region_weight", Tree::floating(fmt::format("{}", weight)));
   return Tree::map({{"store", std::move(inner)}, {"status", std::move(status)}});
 }
 
@@ -324,7 +329,7 @@ std::optional<Tree> pd_stores_of(const Live& live) {
   if (!live.stores_known || is_out_of_date(live, Component::Tikv)) return std::nullopt;
   Tree stores = Tree::list();
   for (const Store& store : live.stores) {
-    if (store.id != 0) stores.items().push_back(store_of(store, live.ns));
+    if (store.id != 0) stores.items().push_back(store_of(store, live));
   }
   const auto count = static_cast<std::int64_t>(stores.items().size());
   return Tree::map({{"count", Tree::integer(count)}, {"stores", std::move(stores)}});
@@ -348,14 +353,18 @@ std::optional<Tree> pd_health_of(const Live& live) {
 }
 
 std::optional<Tree> pd_config_of(const Live& live) {
-  if (!live.max_replicas && live.location_labels.empty()) return std::nullopt;
-  Tree replication = Tree::map();
+  Tree config = pd_scheduling_of(live).config;
+  if (!live.max_replicas && live.location_labels.empty() && config.entries().empty())
+    return std::nullopt;
+  Tree& replication = map_at(config, "replication");
   put(replication, "max-replicas", live.max_replicas);
   put(replication, "location-labels", join(live.location_labels, ","));
   if (live.placement_rules_off) replication.set("enable-placement-rules", text("false"));
-  Tree ratio = Tree::floating(fmt::format("{}", live.low_space_ratio));
-  return Tree::map({{"replication", std::move(replication)},
-                    {"schedule", Tree::map({{"low-space-ratio", std::move(ratio)}})}});
+  // A section that no input had would pass for PD's own.
+  if (live.low_space_ratio != Live().low_space_ratio)
+    map_at(config, "schedule")
+        .set("low-space-ratio", Tree::floating(fmt::format("{}", live.low_space_ratio)));
+  return config;
 }
 
 Tree status_of(const Live& live) {

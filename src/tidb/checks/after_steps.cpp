@@ -158,6 +158,8 @@ class Applier {
       const std::string name =
           is_v2() ? set.statefulset + "-?" : pod_name(set.statefulset, ordinal);
       set.pods.push_back(new_pod(set, name, ordinal));
+      if (set.pods.size() <= step.nodes.size())
+        set.pods.back().node = step.nodes[set.pods.size() - 1];
       if (live_.store_of(c, set.pods.back().name) == nullptr) join(c, set.pods.back().name);
     }
     set.replicas = step.count;
@@ -197,6 +199,7 @@ class Applier {
     if (!is_v2()) {
       LivePod& pod =
           set.add_pod(new_pod(set, step.object, step.ordinal), wished, result_.options.profile);
+      pod.node = step.node;
       if (!pod.updated) pod.revision = set.current_revision;
       join(set.component, step.object);
       for (const std::string& claim_template : wished.claim_templates) {
@@ -208,6 +211,7 @@ class Applier {
       if (LivePod* pod = instance(set, step.object, false)) pod->updated = true;
     } else {
       set.pods.push_back(new_pod(set, step.object, set.replicas));
+      if (!step.nodes.empty()) set.pods.back().node = step.nodes.front();
       join(set.component, set.pods.back().name);
       set.replicas = std::ssize(set.pods);
     }

@@ -157,7 +157,7 @@ std::vector<plan::Margin> Peers::margins() const {
   margins.reserve(sides_.size());
   for (const Component c : kAllComponents) {
     const Side& side = sides_[index_of(c)];
-    if (!side.is_touched) continue;
+    if (!side.is_touched || needs_unseen_peers(input_, c)) continue;
     const std::string where(name_of(c));
     margins.push_back(
         {row_of(c).is_member() ? "quorum" : "replicas", where, side.left(), required(c), where});

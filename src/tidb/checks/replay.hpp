@@ -12,6 +12,7 @@
 
 #include "ballast/plan/replay.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
 
@@ -80,7 +81,7 @@ class Rules : public plan::StateOf<Line> {
     if (safe() && members > 0 && healthy < members / 2 + 1) breaks("PD loses its majority");
   }
   void require_stores(std::int64_t up) {
-    if (safe() && up < input_.max_replicas)
+    if (safe() && up < input_.max_replicas && !needs_unseen_peers(input_, Component::Tikv))
       breaks("TiKV has fewer stores than replicas per Region");
   }
   static bool is_member(Component c) { return row_of(c).is_member(); }

@@ -165,7 +165,7 @@ void add_store_symptoms(const Live& live, std::vector<std::string>& found) {
       found.push_back(
           fmt::format("an evict-leader-scheduler keeps Region leaders away from store {} on {}",
                       store.id, store.pod));
-    } else if (store.leaders == 0 && expects_leaders) {
+    } else if (store.leaders == 0 && store.regions != 0 && expects_leaders) {
       found.push_back(
           fmt::format("store {} on {} has no Region leaders{}", store.id, store.pod,
                       pd_scheduling_of(live).has_evictions

@@ -18,7 +18,7 @@
 #include "tidb/cli/settings.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
-#include "tidb/simulation/forecast.hpp"
+#include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -9,8 +9,9 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "tidb/simulation/forecast.hpp"
+#include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/review.hpp"
+#include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -19,7 +20,20 @@ class DrainMargins {
  public:
   DrainMargins(const Input& input, const std::vector<DrainedPod>& pods,
                const std::vector<std::string>& zones, plan::Plan& plan)
-      : input_(input), live_(input.live), pods_(pods), zones_(zones), plan_(plan) {}
+      : input_(input),
+        live_(input.live),
+        pods_(pods),
+        zones_(zones),
+        plan_(plan),
+        stores_(tikv_stores(input, live_)) {
+    for (const DrainedPod& one : pods) stopped_.insert(one.pod->name);
+    for (const Store& store : live_.stores) {
+      if (!store.tiflash && store.state != StoreState::Tombstone &&
+          contains(zones, zone_of_store(store)))
+        stopped_.insert(store.pod);
+    }
+    state_ = assess(live_, stores_, stopped_);
+  }
 
   void check() {
     for (const ComponentRow& row : kComponentTable) {
@@ -46,20 +60,8 @@ class DrainMargins {
   }
 
  private:
-  [[nodiscard]] bool stops(const std::string& pod) const {
-    const Store* store = live_.store_of(pod);
-    return contains(pods_, pod, [](const DrainedPod& one) { return one.pod->name; }) ||
-           (store != nullptr && contains(zones_, zone_of_store(*store)));
-  }
-
   void tolerate(std::int64_t count, const std::string& what) {
     tolerated_.push_back(count > 0 ? counted(count, "more " + what) : "no other " + what);
-  }
-
-  /// PD notices a failure later than the kubelet does.
-  [[nodiscard]] bool is_not_ready(Component component, const std::string& name) const {
-    return std::ranges::any_of(all_pods(live_, component),
-                               [&](const LivePod& pod) { return pod.name == name && !pod.ready; });
   }
 
   void add_margin(const char* what, Component component, std::int64_t left, std::int64_t required) {
@@ -94,68 +96,40 @@ class DrainMargins {
   }
 
   void check_quorum() {
-    const auto is_down = [&](const Member& member) {
-      return !member.healthy || is_not_ready(Component::Pd, member.name) || stops(member.name);
-    };
-    std::vector<std::string> down = filtered(live_.members, is_down, &Member::name);
-    const std::vector<std::string> unstarted = unstarted_members(live_);
-    append_all(down,
-               mapped(unstarted, [](const auto& host) { return host + ", which never started"; }));
-    const std::int64_t all = std::ssize(live_.members) + std::ssize(unstarted);
-    const std::int64_t left = all - std::ssize(down);
-    add_margin("quorum", Component::Pd, left, all / 2 + 1);
-    assume_elsewhere(Component::Pd, filtered(live_.members, std::not_fn(is_down), &Member::name));
+    const Quorum& pd = state_.pd;
+    add_margin("quorum", Component::Pd, std::ssize(pd.up), pd.voters / 2 + 1);
+    assume_elsewhere(Component::Pd, pd.up);
     if (!live_.members_known)
       plan_.assumptions.push_back({"A-MEMBERS", "all PD members are healthy"});
-    if (left > all / 2) return tolerate(left - (all / 2 + 1), "PD member");
+    if (pd.holds()) return tolerate(pd.spare(), "PD member");
     block("U-PD-QUORUM",
-          fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", down.size(),
-                      all, listed(down), all / 2 + 1),
-          unstarted.empty()
+          fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", pd.lost,
+                      pd.voters, listed(pd.down), pd.voters / 2 + 1),
+          unstarted_members(live_).empty()
               ? "first repair the unhealthy members, add members, or move one PD pod at a time"
               : "first start the member that never started, or remove it with pd-ctl member delete "
                 "id");
   }
 
   void check_regions() {
-    const StoreChanges changes = store_changes(input_, {}, Component::Tikv);
-    const ReplicaLayout layout = layout_of(changes);
-    std::vector<bool> is_down;
-    std::vector<std::string> down;
-    std::vector<std::string> up;
-    for (const StoreLoad& store : changes.stores) {
-      is_down.push_back(has_failed(store.state) || is_not_ready(Component::Tikv, store.pod) ||
-                        stops(store.pod));
-      // PD has already replaced the replicas of such a store.
-      if (store.state != StoreState::Up && store.weight == 0) continue;
-      (is_down.back() ? down : up).push_back(store.pod);
-    }
+    const Quorum& regions = state_.regions;
     const std::int64_t voters = fewest_voters(live_, input_.max_replicas);
-    add_margin("replicas", Component::Tikv, std::ssize(up), voters);
-    assume_elsewhere(Component::Tikv, up);
+    add_margin("replicas", Component::Tikv, std::ssize(regions.up), voters);
+    assume_elsewhere(Component::Tikv, regions.up);
     if (!live_.stores_known) plan_.assumptions.push_back({"A-STORES", "all stores are Up"});
     if (live_.stores_known && !live_.replication_known)
       plan_.assumptions.push_back(assumed_replication(input_));
-    const auto loss = majority_loss(layout, is_down);
-    assume_rules(changes, voters);
-    if (!loss) assume_isolation(changes, is_down);
-    std::set<std::string> stopping;
-    for (const DrainedPod& one : pods_) stopping.insert(one.pod->name);
-    if (std::string text = leader_obstacle(input_, stopping); !text.empty())
+    assume_rules(stores_, voters);
+    if (regions.needs_isolation) plan_.assumptions.push_back(assumed_isolation());
+    if (std::string text = leader_obstacle(input_, stopped_); !text.empty())
       warn("W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text));
-    if (!loss) {
-      std::int64_t spare = voters;
-      for (std::size_t set = 0; set < layout.set_count(); ++set)
-        spare = std::min(spare, (layout.voters(set) - 1) / 2 - layout.most_on(set, is_down, true));
-      return tolerate(spare, "TiKV store");
-    }
+    if (regions.holds()) return tolerate(regions.spare(), "TiKV store");
     block("U-REGION-MAJORITY",
-          fmt::format(
-              "{} would be down ({}), so a Region{} can lose {} of its {}",
-              counted(down.size(), "TiKV store"), listed(down),
-              layout.set_count() > 1 ? " of rule " + layout.replicas_of(loss->set)[0]->name : "",
-              loss->lost, counted(loss->voters, "replica")),
-          down.size() == 1 ? "first give these Regions at least 3 voters"
+          fmt::format("{} would be down ({}), so a Region{} can lose {} of its {}",
+                      counted(regions.down.size(), "TiKV store"), listed(regions.down),
+                      regions.rule.empty() ? "" : " of rule " + regions.rule, regions.lost,
+                      counted(regions.voters, "replica")),
+          regions.down.size() == 1 ? "first give these Regions at least 3 voters"
           : zones_.empty()
               ? "first repair the failed stores, add stores, or move one TiKV pod at a time"
               : "first repair the failed stores and spread the replicas over three zones with PD's "
@@ -173,25 +147,9 @@ class DrainMargins {
     }
   }
 
-  /// No input shows that PD has isolated every single Region.
-  void assume_isolation(const StoreChanges& changes, const std::vector<bool>& is_down) {
-    std::vector<RuleSet> unisolated = changes.rules.sets;
-    for (RuleSet& set : unisolated) {
-      for (RangedRule& rule : set) {
-        rule.location_labels.clear();
-        rule.isolation.clear();
-      }
-    }
-    if (majority_loss(ReplicaLayout(changes.stores, unisolated, {}, false), is_down)) {
-      plan_.assumptions.push_back(
-          {"A-REGION-PLACEMENT",
-           "PD has put the replicas of every Region as far apart as the location labels allow"});
-    }
-  }
-
   void check_pods(const ComponentRow& row) {
     const auto stays = [&](const LivePod& pod) {
-      return pod.ready && pod.healthy && !stops(pod.name);
+      return pod.ready && pod.healthy && !stopped_.contains(pod.name);
     };
     add_margin("replicas", row.component,
                std::ranges::count_if(all_pods(live_, row.component), stays), 1);
@@ -231,6 +189,9 @@ class DrainMargins {
   const std::vector<DrainedPod>& pods_;
   const std::vector<std::string>& zones_;
   plan::Plan& plan_;
+  StoreChanges stores_;
+  PodNames stopped_;
+  Assessment state_;
   std::vector<std::string> tolerated_;  ///< the further failures that PD and TiKV survive
   bool is_down_ = false;
 };

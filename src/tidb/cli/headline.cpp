@@ -16,6 +16,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -80,10 +81,9 @@ class Ailments {
     if (nameless) found_.emplace_back("PD lists a member that has not started");
     if (sick.empty()) return;
     const auto all = static_cast<std::int64_t>(input_.live.members.size());
-    const std::int64_t healthy = all - static_cast<std::int64_t>(sick.size());
     std::string text =
         fmt::format("{} of {} PD members unhealthy ({})", sick.size(), all, names_of(sick));
-    if (healthy * 2 > all && (healthy - 1) * 2 <= all) text += ", one more loss stops PD";
+    if (pd_quorum(input_.live).spare() == 0) text += ", one more loss stops PD";
     found_.push_back(std::move(text));
   }
 
@@ -125,16 +125,13 @@ class Ailments {
 
   /// More stores away than the copies of a region survive.
   void lost_copies() {
-    const auto away = std::ranges::count_if(input_.live.stores, [&](const Store& store) {
-      return !store.tiflash && !store.peer && store.regions != 0 && has_failed(store.state);
-    });
-    const std::int64_t voters = fewest_voters(input_.live, input_.max_replicas);
-    const std::int64_t survived = (voters - 1) / 2;
-    if (away <= survived) return;
+    if (!input_.live.stores_known || failed_stores(input_.live).empty()) return;
+    const Quorum regions = assess(input_.live, tikv_stores(input_, input_.live)).regions;
+    if (regions.holds()) return;
     found_.push_back(
-        fmt::format("{} replicas tolerate the loss of {}, so Regions may have lost their majority, "
+        fmt::format("with {} of {} down, Regions may have lost their majority, "
                     "which new pods do not restore",
-                    voters, survived));
+                    regions.lost, counted(regions.voters, "replica")));
   }
 
   /// Leaders that are kept away, and no roll-out that would end it.

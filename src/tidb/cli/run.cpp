@@ -26,9 +26,11 @@
 #include "ballast/tidb/cli/settings.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/planner.hpp"
+#include "tidb/backend/manifests.hpp"
 #include "tidb/cli/drain.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/cli/settings.hpp"
+#include "tidb/simulation/store_changes.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -94,7 +96,15 @@ tl::expected<void, std::vector<Diagnostic>> write_folders(const Settings& settin
     if (!written) return written;
   }
   if (settings.write_state.empty()) return {};
-  const Input after = after_steps(input, outcome, line_of_step(outcome, settings.stop_after));
+  const std::size_t count = line_of_step(outcome, settings.stop_after);
+  const std::size_t done = std::min(count, stuck_line(input, outcome.steps).value_or(count));
+  if (done < count) {
+    streams.err(fmt::format(
+        "htidb: warning: the removal of {} does not finish, so the written state ends there\n",
+        visible(outcome.steps[done].object)));
+  }
+  Input after = after_steps(input, outcome, done);
+  move_data(input, outcome.steps, std::min(count, done + 1), after.live);
   const auto files = state_files(after, current, desired, settings.load);
   if (!files) return tl::unexpected(files.error());
   return write_files("--write-state", settings.write_state, *files);
@@ -117,11 +127,30 @@ OrLines<Planned> checked_plan(const Settings& settings, const Loaded& loaded, Va
   return Planned{std::move(input), std::move(outcome), std::move(plan)};
 }
 
+/// A saved plan is also checked while it runs, when the objects that it adds exist already.
+void edit_added_objects(LoadRequest& request) {
+  if (std::ranges::none_of(request.sets, [](const auto& one) { return one.starts_with('+'); }))
+    return;
+  LoadRequest unedited = request;
+  unedited.sets.clear();
+  const auto loaded = load(unedited);
+  if (!loaded) return;
+  for (const doc::Tree& object : loaded->desired_documents.objects) {
+    const std::string name = object_name_of(object) + ".";
+    for (std::string& assignment : request.sets) {
+      if (assignment.starts_with("+" + name) ||
+          assignment.starts_with(fmt::format("+{}/{}", kind_of_object(object), name)))
+        assignment.erase(0, 1);
+    }
+  }
+}
+
 OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   if (settings.current.empty() && settings.desired.empty())
     return tl::unexpected(std::vector<std::string>{"--current or --desired is required"});
   if (const auto error = read_files(settings))
     return tl::unexpected(std::vector{to_string(*error)});
+  edit_added_objects(settings.load);
   const auto loaded = load_files(settings, is_rollback);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
   if (!settings.drained_nodes.empty()) {

@@ -14,6 +14,8 @@
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/terminal_layout.hpp"
 #include "tidb/cli/parts.hpp"
+#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -82,6 +84,55 @@ std::vector<std::pair<std::string, std::string>> unknown_parts(const Live& live)
   return parts;
 }
 
+/// Adds what the inputs show of the assessment to the summary, and in words as a note.
+void add_assessment(const Input& input, report::Document& document) {
+  const Live& live = input.live;
+  const StoreChanges stores = tikv_stores(input, live);
+  const Assessment state = assess(live, stores);
+  const auto warn = [&](const std::string& code, std::string text) {
+    document.findings.push_back({ballast::Severity::Warning, code, std::move(text)});
+  };
+  std::vector<std::string> facts;
+  if (live.members_known && state.pd.voters > 0 &&
+      !contains(live.assumptions, "A-MEMBER-HEALTH", &Remark::code)) {
+    document.summary.set("pd_member_failures", state.pd.spare());
+    if (state.pd.holds()) {
+      facts.push_back("PD tolerates the failure of " + counted(state.pd.spare(), "member"));
+    } else {
+      warn("no-pd-quorum", fmt::format("PD has no quorum: {} of {} members are down", state.pd.lost,
+                                       state.pd.voters));
+    }
+  }
+  const Capacity capacity(input);
+  if (const std::string zone = critical_pd_zone(live, ZoneFinder(input, capacity)).value_or("");
+      !zone.empty() && !has_unseen_peers(input, Component::Pd))
+    facts.push_back(fmt::format("PD loses its quorum if zone {} fails", zone));
+  if (live.stores_known && !state.regions.holds()) {
+    warn("no-region-majority",
+         fmt::format("a Region can have {} of its {} on {}, and then has no majority",
+                     state.regions.lost, counted(state.regions.voters, "voter"),
+                     listed(state.regions.down)));
+  }
+  if (live.stores_known && state.regions.voters > 0 &&
+      (stores.are_rules_known || live.placement_rules_off)) {
+    document.summary.set("tolerated_failure", tolerance_value(state.tolerance));
+    facts.push_back(state.tolerance.count == 0
+                        ? "Some Regions tolerate no further failure"
+                        : "All Regions tolerate the failure of " + tolerance_text(state.tolerance));
+    if (stores.zone_label.empty() && !live.nodes_known)
+      facts.emplace_back("The zones are not known (give --nodes)");
+  }
+  if (stores.has_sizes && !state.fullest.pod.empty()) {
+    document.summary.set("fullest_store", fullness_value(state.fullest));
+    facts.push_back(fmt::format("The fullest TiKV store is {} % full ({})",
+                                percent(state.fullest.share), state.fullest.pod));
+  }
+  if (!facts.empty())
+    document.findings.push_back({ballast::Severity::Note, "N-STATE", join(facts, ". ")});
+  for (const plan::Warning& one : store_problems(input))
+    warn(one.code, one.subject.name + ": " + one.text);
+}
+
 }  // namespace
 
 report::Document show(const Input& input) {
@@ -105,6 +156,7 @@ report::Document show(const Input& input) {
     document.summary.set("namespace", ns);
   for (const report::DataTable& table : document.tables)
     document.summary.set(table.name, table.rows.size());
+  add_assessment(input, document);
   return document;
 }
 
@@ -122,6 +174,7 @@ std::string show_text(const Input& input, const report::Document& document) {
   }
   std::string problems;
   for (const report::Finding& finding : document.findings) {
+    if (finding.code == "N-STATE") text += fitted("\n" + visible(finding.text) + ".\n");
     if (finding.severity != ballast::Severity::Note)
       problems += "  " + visible(finding.text) + "\n";
   }

@@ -139,6 +139,14 @@ void fill_totals(plan::Plan& plan, const Counts& counts) {
   plan.totals.added = counts.added;
   plan.totals.removed = counts.removed;
   plan.totals.restarted = counts.restarted;
+  for (const plan::Step& step : plan.steps) {
+    const Value* peak = &step.system;
+    for (const char* key : {"forecast", "peak", "fullest_store", "percent_at_most"})
+      peak = peak == nullptr ? nullptr : peak->find(key);
+    if (peak == nullptr) continue;
+    auto& fullest = plan.totals.fullest_disk_percent;
+    fullest = std::clamp<std::int64_t>(*peak->get<std::int64_t>(), fullest.value_or(0), 100);
+  }
 }
 
 /// Empty where the step is of no set.
@@ -334,8 +342,10 @@ void put_live(Fingerprint& print, const Live& live) {
                                    store.leaders.value_or(-1), store.used_bytes.value_or(-1),
                                    store.since.value_or(0)));
   }
-  for (const StoppingSetting& setting : pd_scheduling_of(live).stopping_settings)
-    print.put("stopped", setting.name);
+  for (const StoppingSetting& setting : pd_scheduling_of(live).stopping_settings) {
+    // Saved plans have fingerprints without the settings of the balancer.
+    if (setting.stops_replicas || setting.stops_leaders) print.put("stopped", setting.name);
+  }
   for (const std::uint64_t id : pd_scheduling_of(live).evicted_stores)
     print.put("evicted", std::to_string(id));
   for (const Member& member : live.members)

@@ -5,6 +5,7 @@
 #include "ballast/tidb/backend/readers.hpp"
 #include "ballast/tidb/backend/writers.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/model/live.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
@@ -244,6 +245,11 @@ tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input
                                        std::pair{"pd-health.json", pd_health_of(input.live)},
                                        std::pair{"pd-config.json", pd_config_of(input.live)}}) {
     if (document) files.emplace_back(file, doc::emit_json(*document) + "\n");
+  }
+  if (const auto& documents = pd_scheduling_of(input.live).documents; !documents.empty()) {
+    files.emplace_back("pd-rules.json", joined(documents, "", [](const Tree& one) {
+                         return doc::emit_json(one) + "\n";
+                       }));
   }
   return files;
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/doc/tree.hpp"
 #include "ballast/tidb/model/live.hpp"
 
 namespace ballast::tidb {
@@ -39,6 +40,13 @@ struct StoppingSetting {
   std::string default_value;
   bool stops_replicas = false;
   bool stops_leaders = false;
+  bool stops_balancer = false;
+};
+
+struct BalancerSettings {
+  bool has_old_score = false;  ///< region-score-formula-version is not v2
+  double high_space_ratio = 0.7;
+  double tolerated_regions = 0;  ///< tolerant-size-ratio; with 0, PD chooses it
 };
 
 struct PdScheduling {
@@ -46,6 +54,10 @@ struct PdScheduling {
   std::map<std::string, RuleGroup> groups;
   bool are_groups_known = false;
   std::map<std::uint64_t, double> add_peer_limits;  ///< new replicas per minute, by store ID
+  std::map<std::uint64_t, double> remove_peer_limits;
+  std::map<std::uint64_t, double> region_weights;  ///< those that are not 1
+  BalancerSettings balancer;
+  bool has_balancer = true;  ///< false if the list of the schedulers lacks it
   /// With store-limit-version v2, PD limits snapshots by their duration instead.
   bool has_flow_control = false;
   std::vector<StoppingSetting> stopping_settings;
@@ -57,6 +69,10 @@ struct PdScheduling {
   std::map<std::string, std::int64_t> leader_priorities;  ///< by PD's name of the member
   bool are_settings_known = false;  ///< the section `schedule` of the configuration was given
   bool has_rule_list = false;       ///< false if only single rules or bundles were given
+  /// For --write-state: the configuration, and the rules, limits and schedulers, as they were
+  /// given.
+  doc::Tree config = doc::Tree::map();
+  std::vector<doc::Tree> documents;
 };
 
 /// The replicas on such a store do not vote.

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tidb/simulation/replica_layout.hpp"
 #include "tidb/simulation/simulation.hpp"
 
 namespace ballast::tidb {
@@ -271,6 +272,7 @@ class TikvRules final : public StoreRules {
   [[nodiscard]] bool keeps_max_replicas(const Store* store, std::int64_t up) const;
   bool check_max_replicas(const LiveSet& live, const LivePod& pod);
   bool check_other_stores(const SetSpec& spec, const LivePod& pod);
+  void assess_restart(const LivePod& pod);
 
   void serve_eviction_annotation(const LiveSet& live, LivePod& pod);
   [[nodiscard]] std::vector<std::string> pods_just_added(const std::string& set) const;
@@ -283,6 +285,8 @@ class TikvRules final : public StoreRules {
   void end_eviction(const std::string& set, LivePod& pod);
   bool await_leaders(const SetSpec& spec, const LivePod& pod);
 
+  /// The stores during the rollout of a set. None if its restarts need no more assessment.
+  std::optional<ReplicaLayout> layout_;
   std::vector<std::string> just_added_;  ///< pods that have no store yet when the rollout starts
 };
 

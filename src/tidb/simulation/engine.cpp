@@ -8,6 +8,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/groups.hpp"
+#include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
 
@@ -154,7 +155,9 @@ std::int64_t completed_reconciles(const Journal& journal, const Line& block) {
 /// A TidbCluster that leaves a larger cluster keeps its PD pods until its other pods are gone.
 bool leaves_with_pd(const Input& input) {
   const bool is_joined = input.desired.form == Form::Hetero;
-  if (!is_joined && !contains(input.live.members, true, &Member::peer)) return false;
+  if (!is_joined && !has_unseen_peers(input, Component::Pd) &&
+      !contains(input.live.members, true, &Member::peer))
+    return false;
   return std::ranges::any_of(input.live.of(Component::Pd), [&](const LiveSet& pd) {
     return !pd.pods.empty() &&
            std::ranges::none_of(all_sets(input.desired), [&](const SetSpec& set) {

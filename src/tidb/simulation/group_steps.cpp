@@ -420,6 +420,7 @@ bool GroupUpdater::add() {
       fmt::format("replicas {}->{}", count, count + 1));
   step.replicas_before = count;
   step.replicas_after = count + 1;
+  step.nodes = {instance.pod.node};
   if (instance.topology) {
     const std::vector<Topology>& spread = group_.spec().spread;
     step.substeps = {fmt::format("it is placed in {}; instances afterwards: {}",

@@ -9,6 +9,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/components.hpp"
 
 namespace ballast::tidb {
@@ -28,6 +29,7 @@ bool PdRules::is_quorum_lost() const { return live_.members_known && has_lost_ma
 bool PdRules::is_available() const {
   if (is_v16() && !input_.options.assume_healthy && !live_.synced_of(component_).value_or(true))
     return false;
+  if (needs_unseen_peers(input_, component_)) return true;
   const auto& own = live_.of(component_);
   const std::int64_t peers = std::ranges::count_if(live_.members, [&](const Member& member) {
     const auto split = split_pod_name(member.name);
@@ -153,6 +155,15 @@ std::int64_t PdRules::unstarted() const {
 
 bool PdRules::check_removal(const Target& target, std::int64_t healthy, std::int64_t remaining) {
   if (remaining > 0) remaining += unstarted();
+  // The operator asks only whether the same TidbCluster still needs PD.
+  const auto has_stores = [](const SetSpec& set) { return set.replicas > 0; };
+  if (const SetSpec* user = find_where(input_.desired.of(Component::Tikv), has_stores);
+      remaining <= 0 && user != nullptr && input_.desired.form == Form::Hetero &&
+      !has_unseen_peers(input_, component_)) {
+    return journal_.reject(
+        target, {"U-PD-QUORUM", user->statefulset + " needs PD, so a member must remain",
+                 "this is the last one. First give another TidbCluster its own PD members"});
+  }
   if (remaining <= 0 || healthy >= majority_of(remaining)) return true;
   return journal_.reject(target, {"U-PD-QUORUM",
                                   fmt::format("this removal leaves {}, of which {} must be healthy",
@@ -171,7 +182,7 @@ bool PdRules::check_restart(const Target& target, std::int64_t healthy, std::str
 }
 
 void PdRules::warn_if_too_small_to_restart() {
-  if (members() == 0 || members() >= 3) return;
+  if (members() == 0 || members() >= 3 || needs_unseen_peers(input_, component_)) return;
   journal_.warn("W-PD-SMALL", "pd",
                 fmt::format("with only {}, PD is unavailable during each restart",
                             counted(members(), "PD member")));
@@ -452,8 +463,8 @@ std::string PdRules::danger_of_removing(std::int64_t count) const {
 
 bool PdRules::may_force() const {
   const std::int64_t replicas = sum_of(live_.of(component_), &LiveSet::replicas);
-  return input_.desired.force_upgrade ||
-         (replicas < 2 && std::ranges::none_of(live_.members, &Member::peer));
+  return input_.desired.force_upgrade || (replicas < 2 && !needs_unseen_peers(input_, component_) &&
+                                          std::ranges::none_of(live_.members, &Member::peer));
 }
 
 bool PdRules::force_upgrade() {

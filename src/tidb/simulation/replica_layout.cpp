@@ -235,7 +235,7 @@ std::int64_t ReplicaLayout::voters(std::size_t set) const {
 }
 
 std::int64_t ReplicaLayout::most_on(std::size_t set, const std::vector<bool>& marked,
-                                    bool only_voters) const {
+                                    bool only_voters, bool trusts_isolation) const {
   double most = 0;
   std::vector<bool> is_used(stores_.size());
   for (const BoundRule& rule : sets_[set].rules) {
@@ -243,7 +243,7 @@ std::int64_t ReplicaLayout::most_on(std::size_t set, const std::vector<bool>& ma
     const auto replicas =
         static_cast<double>(std::min<std::int64_t>(rule.count, std::ssize(rule.holders)));
     most += most_marked(rule, rule.holders, replicas,
-                        is_isolated_ ? 0 : rule.location_labels.size(), marked);
+                        is_isolated_ && trusts_isolation ? 0 : rule.location_labels.size(), marked);
     for (const std::size_t store : rule.holders) is_used[store] = marked[store];
   }
   return std::min<std::int64_t>(static_cast<std::int64_t>(most), std::ranges::count(is_used, true));

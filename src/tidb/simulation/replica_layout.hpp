@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -33,12 +32,27 @@ struct StoreLoad {
   double available_bytes = 0;
   /// PD does not call a store with few Regions low on space, so it can take this much in any case.
   double exempt_bytes = 0;
+  std::uint64_t id = 0;  ///< 0 if the store is new, or PD does not list it
+  double regions = 0;
+  double region_mib = 0;         ///< before compression
+  double remove_peer_limit = 0;  ///< per minute
+  double region_weight = 1;      ///< the balancer divides the store's score by this
+
+  /// The share of the capacity that is not available; 0 if that is not known.
+  [[nodiscard]] double fill() const {
+    return capacity_bytes > 0 ? 1 - available_bytes / capacity_bytes : 0;
+  }
 };
 
 /// Region counts differ by about this share while operators run and heartbeats lag.
 inline constexpr double kCountNoise = 0.01;
 
 inline constexpr std::size_t kNoStore = std::numeric_limits<std::size_t>::max();
+
+/// How well a Region is protected against the failure of zones, hosts or stores. With kSurvives, a
+/// replica survives any one failure, and with kSurvives + N, a majority survives any N.
+using Protection = int;
+inline constexpr Protection kSurvives = 1;
 
 /// Regions that have the same rules and the same stores.
 struct RegionGroup {
@@ -47,6 +61,8 @@ struct RegionGroup {
   /// The store of each replica, in the order of ReplicaLayout::replicas_of. It is kNoStore if the
   /// replica is missing.
   std::vector<std::size_t> stores;
+  /// By level, the lowest protection that it has had. Empty until one of its replicas moves.
+  std::vector<Protection> lowest{};
 };
 
 /// For each store, the values of some labels as numbers. 0 stands for a missing label.
@@ -58,11 +74,6 @@ struct BoundRule : RangedRule {
   Locations locations{};               ///< of its location labels
   std::vector<std::size_t> holders{};  ///< the matching stores that have replicas, by location
 };
-
-/// How well a Region is protected against the failure of zones, hosts or stores. With kSurvives, a
-/// replica survives any one failure, and with kSurvives + N, a majority survives any N.
-using Protection = int;
-inline constexpr Protection kSurvives = 1;
 
 class ReplicaLayout {
  public:
@@ -79,13 +90,17 @@ class ReplicaLayout {
   }
   /// The labels that all stores have, and then "store".
   [[nodiscard]] const std::vector<std::string>& levels() const { return levels_; }
+  /// Two stores fail together at a level if this is equal.
+  [[nodiscard]] int domain(std::size_t store, std::size_t level) const {
+    return domains_[store][level];
+  }
   /// False if the counts show that PD has not been able to isolate all Regions as well as it tries.
   [[nodiscard]] bool is_isolated() const { return is_isolated_; }
 
   [[nodiscard]] std::int64_t voters(std::size_t set) const;
   /// The most replicas, or voters, that one Region of the set can have on the marked stores.
   [[nodiscard]] std::int64_t most_on(std::size_t set, const std::vector<bool>& marked,
-                                     bool only_voters) const;
+                                     bool only_voters, bool trusts_isolation = true) const;
 
   /// A placement of the Regions that fits the stores, if each rule set has the given share of all
   /// replicas. Equal arguments give equal results.
@@ -130,47 +145,5 @@ using DataDivision = std::vector<double>;
 /// The first division is the expected one, and each of the others is an extreme. `regions` is their
 /// total number, if the weights of the stores are their numbers of Regions.
 std::vector<DataDivision> divisions_of(const ReplicaLayout& layout, std::optional<double> regions);
-
-// Simulates how PD moves the replicas of removed stores. docs/internals/pd-model.md has the method.
-
-/// The stores that are deleted in PD at the same time. A wave starts when the one before has ended.
-using Waves = std::vector<std::vector<std::size_t>>;
-
-/// What becomes of the stores that are Disconnected now.
-enum class Outage : std::uint8_t { Lasts, Ends, BecomesDown };
-
-struct MoveOptions {
-  /// PD gives no replica to a store that is fuller than this. None ignores the free space.
-  std::optional<double> low_space_ratio;
-  Outage outage = Outage::Lasts;
-  bool exempts_small_stores = true;
-  std::vector<std::size_t>
-      kept{};  ///< stores whose replicas stay, even if they are Down or Offline
-};
-
-struct Removal {
-  double bytes = 0;    ///< to copy, including what earlier removals have put on the store
-  double seconds = 0;  ///< from the start of its wave, under the store limits
-};
-
-struct StuckRemoval {
-  std::size_t store = 0;
-  double bytes = 0;                 ///< that stay on it
-  const BoundRule* rule = nullptr;  ///< of a replica for which PD finds no store
-  std::size_t set = 0;
-};
-
-struct Moves {
-  std::map<std::size_t, Removal> removals;  ///< by store, up to the first wave that is stuck
-  std::vector<StuckRemoval> stuck;
-  /// A rule that was satisfied only by a replica of another rule, which PD does not always try.
-  const BoundRule* refitted = nullptr;
-  std::vector<RegionGroup> groups;      ///< at the end
-  std::vector<double> available_bytes;  ///< by store, at the end
-};
-
-/// PD also moves the replicas of Down and Offline stores, which compete with those of the waves.
-Moves move_replicas(const ReplicaLayout& layout, std::vector<RegionGroup> groups,
-                    const Waves& waves, const MoveOptions& options);
 
 }  // namespace ballast::tidb

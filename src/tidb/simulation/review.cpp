@@ -14,6 +14,7 @@
 #include "ballast/tidb/simulation/review.hpp"
 #include "operators/rules/diff.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -33,6 +34,22 @@ void assume_pd_config(const Input& input, Outcome& outcome) {
     outcome.assumptions.push_back(assumed_replication(input));
 }
 
+void assume_other_parts(const Input& input, Outcome& outcome) {
+  std::vector<std::string> components;
+  for (const Line& line : outcome.steps) {
+    const bool removes = line.action == Action::ScaleIn;
+    if (!line.component || (!removes && line.action != Action::RestartPod)) continue;
+    if (removes && row_of(*line.component).is_store() ? has_unseen_peers(input, *line.component)
+                                                      : needs_unseen_peers(input, *line.component))
+      append_once(components, std::string(name_of(*line.component)));
+  }
+  if (components.empty()) return;
+  outcome.assumptions.push_back(
+      {"A-OTHER-PARTS", fmt::format("the other TidbClusters of this database, which the input "
+                                    "lacks, can take over from its {} pods",
+                                    listed(components))});
+}
+
 /// Operator v1 ends each reconcile early while a store drains, before it looks at any volume.
 void check_late_expansion(const Input& input, Outcome& outcome) {
   if (input.options.profile != Profile::V16) return;
@@ -43,23 +60,6 @@ void check_late_expansion(const Input& input, Outcome& outcome) {
     return add_warning(outcome, "W-EXPANSION-WAITS", removal->object,
                        "the volumes grow only after this store has been drained, so its data must "
                        "fit on their current size. Grow them first, in a separate edit");
-  }
-}
-
-/// No step waits for the rebalancing, so it is not part of the bytes of a step.
-void note_rebalancing(const Input& input, Outcome& outcome) {
-  const bool rebalances = std::ranges::any_of(outcome.steps, [&](const Line& line) {
-    const bool adds_pods = line.action == Action::ScaleOut
-                               ? line.replicas_after > line.replicas_before
-                               : line.action == Action::CreateStatefulSet && line.count > 0;
-    return adds_pods && line.bytes == 0 && row_of(*line.component).is_store() &&
-           std::ranges::any_of(input.live.of(*line.component),
-                               [](const LiveSet& set) { return !set.pods.empty(); });
-  });
-  if (rebalances) {
-    outcome.notes.push_back({"N-REBALANCE",
-                             "PD moves Regions to the new stores in the background, and the plan "
-                             "does not wait for it"});
   }
 }
 
@@ -269,8 +269,9 @@ void review(const Input& input, Outcome& outcome) {
     is_blocked = true;
   }
   check_pd_obstacles(input, outcome);
-  check_drains(input, outcome);
+  check_stores(input, outcome);
   assume_pd_config(input, outcome);
+  assume_other_parts(input, outcome);
   check_late_expansion(input, outcome);
   check_independent_sets(input, outcome);
   if (input.options.profile == Profile::V16) check_known_differences(input, outcome);
@@ -281,7 +282,6 @@ void review(const Input& input, Outcome& outcome) {
   check_chart_config_maps(input, outcome);
   check_first_configs(input, outcome);
   assume_starting_pods(input, outcome);
-  note_rebalancing(input, outcome);
 }
 
 void add_warning(Outcome& outcome, std::string code, std::string subject, std::string text) {
@@ -322,7 +322,9 @@ void warn_totals(const Input& input, Outcome& outcome) {
                           });
     const std::int64_t pods = peers + total_replicas(input.desired.of(row.component));
     const std::int64_t now = peers + sum_of(input.live.of(row.component), &LiveSet::replicas);
-    if (!input.desired.given_of(row.component) || now == pods) continue;
+    if (!input.desired.given_of(row.component) || now == pods ||
+        has_unseen_peers(input, row.component))
+      continue;
     const auto warn = [&](const char* code, std::string text) {
       add_warning(outcome, code, std::string(row.name), std::move(text));
     };
@@ -405,17 +407,29 @@ void check_overlap(const Input& input, Outcome& outcome, Component c, std::int64
 
 /// A TiDB Service selects only the pods of its own TidbCluster or group.
 void check_services(const Input& input, Outcome& outcome) {
-  const bool is_v1 = input.desired.form == Form::Hetero;
+  const bool is_v1 = input.desired.form != Form::Groups;
+  const bool has_others = needs_unseen_peers(input, Component::Tidb);
   const std::int64_t total = total_replicas(input.desired.of(Component::Tidb));
   for (const LiveSet& set : input.live.of(Component::Tidb)) {
     const SetSpec* spec = input.desired.find(Component::Tidb, set.name);
     const std::int64_t left = spec == nullptr ? 0 : spec->replicas;
     // If no other set has pods, the margin of TiDB already shows the outage.
-    if (total == left || set.pods.empty() || (is_v1 && set.spec.service.empty())) continue;
+    if ((total == left && !has_others) || set.pods.empty() || (is_v1 && set.spec.service.empty()))
+      continue;
     if (left > 0 && !(is_v1 && left == 1 && restarts(outcome, set))) continue;
     add_warning(outcome, "W-SERVICE-EMPTY", set.statefulset,
                 fmt::format("this Service has no pod {}. Move its clients to another Service first",
                             left == 0 ? "afterwards" : "during the restart"));
+    // If a successor of the same size already runs, the clients can have moved to it.
+    const auto succeeds = [&](const LiveSet& other) {
+      const SetSpec* desired = input.desired.find(Component::Tidb, other.name);
+      return desired != nullptr &&
+             std::min<std::int64_t>(desired->replicas,
+                                    std::ranges::count_if(other.pods, &LivePod::ready)) >=
+                 std::ssize(set.pods);
+    };
+    if (left == 0 && (has_others || std::ranges::any_of(input.live.of(Component::Tidb), succeeds)))
+      outcome.warnings.back().severity = Severity::Warning;
   }
 }
 
@@ -467,8 +481,10 @@ void check_versions_left_behind(const Input& input, Outcome& outcome) {
 void check_independent_sets(const Input& input, Outcome& outcome) {
   const Form form = input.desired.form;
   check_versions_left_behind(input, outcome);
-  if ((form != Form::Hetero && form != Form::Groups) || outcome.made().empty()) return;
-  check_services(input, outcome);
+  const bool are_independent = form == Form::Hetero || form == Form::Groups;
+  if (outcome.made().empty()) return;
+  if (are_independent || needs_unseen_peers(input, Component::Tidb)) check_services(input, outcome);
+  if (!are_independent) return;
   check_overlap(input, outcome, Component::Tikv,
                 (fewest_voters(input.live, input.max_replicas) - 1) / 2,
                 "Regions can lose their majority");

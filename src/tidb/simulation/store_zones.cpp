@@ -8,10 +8,12 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/components.hpp"
 #include "tidb/simulation/forecast.hpp"
+#include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -64,7 +66,7 @@ struct Slots {
 std::optional<Slots> even_slots(const Input& input, const Outcome& outcome,
                                 const StoreChanges& changes) {
   if (changes.zone_label.empty() || input.options.profile == Profile::V2 ||
-      changes.line_of.size() > kMostRemovals)
+      changes.line_of.empty() || changes.line_of.size() > kMostRemovals)
     return std::nullopt;
   const Line& first = outcome.steps[changes.line_of.begin()->second];
   Slots slots{input.desired.find(*first.component, first.set)};
@@ -125,6 +127,39 @@ std::string slots_text(const Input& input, const Slots& slots) {
           : " (this needs the feature AdvancedStatefulSet; without it, use one set per zone)");
 }
 
+/// The quorum after the failure of the worst zone, if PD isolates the replicas as well as the rules
+/// and the final stores allow.
+Quorum after_zone_failure(const StoreChanges& changes, const std::vector<RuleSet>& sets) {
+  std::vector<StoreLoad> stores = changes.stores;
+  std::set<std::string> zones;
+  for (std::size_t i = 0; i < stores.size(); ++i) {
+    const bool is_gone = stores[i].state == StoreState::Offline || changes.line_of.contains(i) ||
+                         (stores[i].state == StoreState::Down && stores[i].weight == 0);
+    stores[i].weight = is_gone ? 0 : 1;
+    zones.insert(lookup(stores[i].labels, changes.zone_label));
+  }
+  const ReplicaLayout layout(std::move(stores), sets, {}, false);
+  Quorum quorum;
+  for (auto zone = zones.begin(); zone != zones.end() && quorum.holds(); ++zone) {
+    quorum = region_quorum(layout, mapped(changes.stores, [&](const StoreLoad& store) {
+                             return lookup(store.labels, changes.zone_label) == *zone;
+                           }));
+  }
+  return quorum;
+}
+
+/// Whether the stores are in enough zones for all rules, whatever PD knows of those.
+bool could_survive_zone(const StoreChanges& changes) {
+  std::vector<RuleSet> sets = changes.rules.sets;
+  for (RuleSet& set : sets) {
+    for (RangedRule& rule : set) {
+      rule.location_labels = {changes.zone_label};
+      rule.isolation.clear();
+    }
+  }
+  return after_zone_failure(changes, sets).holds();
+}
+
 }  // namespace
 
 std::string emptied_domain(const StoreChanges& changes, const std::string& label) {
@@ -134,6 +169,29 @@ std::string emptied_domain(const StoreChanges& changes, const std::string& label
     if (counts.at(domain) == 0) return domain;
   }
   return "";
+}
+
+std::string labels_advice(const Input& input, const StoreChanges& changes, std::size_t set,
+                          const std::string& level) {
+  const RangedRule* rule = find_where(changes.rules.sets[set], [&](const RangedRule& one) {
+    return one.is_voter && one.count > 1 && !contains(one.location_labels, level);
+  });
+  if (rule == nullptr || !contains(changes.labels, level)) return "";
+  if (contains(changes.absent_labels, level)) {
+    return fmt::format(
+        ". PD asks for the label {}, but no store has it. Check that the operator may read the "
+        "nodes, "
+        "and wait until pd-ctl store shows the label",
+        level);
+  }
+  std::vector<std::string> labels = changes.labels;
+  for (const std::string& label : rule->location_labels) append_once(labels, label);
+  // PD copies the setting only to its default rule.
+  if (!rule->name.empty() && rule->name != "pd/default")
+    return fmt::format(". First set the location_labels of rule {} to {}", rule->name,
+                       join(labels, ","));
+  return ". First run: " +
+         pdctl(input, "config set location-labels " + shell_word(join(labels, ",")));
 }
 
 std::string zone_counts_text(const StoreChanges& changes) {
@@ -151,7 +209,9 @@ std::string slots_advice(const Input& input, const Outcome& outcome, const Store
 
 std::string set_advice(const StoreChanges& changes) {
   constexpr int kMostStores = 6;
-  if (changes.zone_label.empty() || changes.line_of.size() > kMostRemovals) return "";
+  if (changes.zone_label.empty() || changes.line_of.empty() ||
+      changes.line_of.size() > kMostRemovals)
+    return "";
   StoreChanges tried = changes;
   ZoneCounts added;
   for (int i = 0; i < kMostStores; ++i) {
@@ -165,6 +225,7 @@ std::string set_advice(const StoreChanges& changes) {
     const StoreLoad& old = changes.stores[model.first];
     tried.stores.push_back({"", old.labels, StoreState::Up, 0, 0, 0, old.add_peer_limit,
                             old.capacity_bytes, old.capacity_bytes});
+    tried.stores.back().remove_peer_limit = old.remove_peer_limit;
     ++added[zone_of(model)];
     if (!passes_forecast(tried)) continue;
     return fmt::format(". To avoid this, first add {}, {}",
@@ -193,40 +254,50 @@ void warn_of_uneven_zones(const Input& input, Outcome& outcome, const StoreChang
               "the zones become uneven" + zone_counts_text(changes) + slots_text(input, *slots));
 }
 
-void warn_of_zone_loss(const Input& input, Outcome& outcome) {
-  if (std::ranges::none_of(outcome.steps, [](const Line& line) {
+void warn_of_zone_loss(const Input& input, Outcome& outcome, const StoreChanges& changes,
+                       const std::optional<Tolerance>& reached) {
+  const std::string& zone = changes.zone_label;
+  if (zone.empty()) return;
+  StoreChanges kept = changes;
+  kept.line_of.clear();
+  const std::string advice = labels_advice(input, changes, 0, zone);
+  // Without the label, the Regions are exposed until the last removal, even if they end up apart.
+  const StoreChanges& worst = advice.empty() ? changes : kept;
+  const Quorum by_rules = after_zone_failure(worst, {changes.rules.sets.front()});
+  // A failed store lowers the tolerance too, but that is reported as such.
+  const bool has_spilled =
+      reached && reached->count > 0 && changes.guessed_label.empty() &&
+      changes.rules.sets.size() == 1 &&
+      std::ranges::find(changes.labels, reached->level) > std::ranges::find(changes.labels, zone);
+  if (by_rules.holds() && !has_spilled) return;
+  ZoneCounts counts = stores_by(worst, zone, true);
+  std::erase_if(counts, [](const auto& one) { return one.second == 0; });
+  const std::string stores =
+      fmt::format("stores in {}: {}", zone_names(counts), store_numbers(counts));
+  if (could_survive_zone(worst)) {
+    return add_warning(
+        outcome, "W-ZONE-EXPOSED", "tikv",
+        fmt::format("Regions lose their majority if one zone fails, because {} ({}){}",
+                    advice.empty() ? "a zone lacks the space for a replica of each"
+                                   : "no location label of the stores names their zone",
+                    stores,
+                    advice.empty() ? ". Add a store to the zone with the least capacity" : advice));
+  }
+  // To run in too few zones is a choice, which matters only to a plan for the stores.
+  if (by_rules.holds() || std::ranges::none_of(outcome.steps, [](const Line& line) {
         return line.component == Component::Tikv && is_step(line);
       }))
     return;
-  const StoreChanges changes = store_changes(input, outcome.steps, Component::Tikv);
-  if (changes.zone_label.empty()) return;
-  // PD isolates the replicas as well as the final stores allow, whatever they hold now.
-  std::vector<StoreLoad> stores = changes.stores;
-  for (std::size_t i = 0; i < stores.size(); ++i)
-    stores[i].weight =
-        changes.line_of.contains(i) || stores[i].state == StoreState::Offline ? 0 : 1;
-  const ReplicaLayout layout(std::move(stores), {changes.rules.sets.front()}, {}, false);
-  ZoneCounts counts = stores_by(changes, changes.zone_label, true);
-  std::erase_if(counts, [](const auto& zone) { return zone.second == 0; });
-  for (const auto& zone : counts) {
-    const auto loss = majority_loss(layout, mapped(changes.stores, [&](const StoreLoad& store) {
-                                      return lookup(store.labels, changes.zone_label) == zone.first;
-                                    }));
-    if (!loss) continue;
-    return add_warning(
-        outcome, "W-ZONE-LOSS", "tikv",
-        fmt::format(
-            "with {} and {}, one zone can hold {} of a Region. Its failure leaves {}, and a "
-            "majority is {} (stores in {}: {})",
-            counted(counts.size(), "zone"), counted(loss->voters, "replica"),
-            counted(loss->lost, "replica"), loss->voters - loss->lost, loss->voters / 2 + 1,
-            zone_names(counts), store_numbers(counts)));
-  }
+  add_warning(
+      outcome, reached && could_survive_zone(kept) ? "W-ZONE-EXPOSED" : "W-ZONE-LOSS", "tikv",
+      fmt::format("with {} and {}, one zone can hold {} of a Region. Its failure leaves {}, and a "
+                  "majority is {} ({})",
+                  counted(counts.size(), "zone"), counted(by_rules.voters, "replica"),
+                  counted(by_rules.lost, "replica"), by_rules.voters - by_rules.lost,
+                  by_rules.voters / 2 + 1, stores));
 }
 
 namespace {
-
-using ZoneCounts = std::map<std::string, std::int64_t>;
 
 /// The desired pods per zone; empty if any zone is unknown.
 ZoneCounts desired_counts(const Input& input, const ZoneFinder& zones, Component component) {
@@ -255,7 +326,8 @@ void review_tikv_zones(Simulation& simulation) {
                              join(zones.location_labels(), ",")));
   }
   for (const Machine& node : input.live.nodes) {
-    if (zones.label_key().empty() || node.labels.contains(zones.label_key())) continue;
+    if (zones.label_key().empty() || !copied_label(input, node, zones.label_key()).empty())
+      continue;
     journal.warn(
         "W-NODE-UNLABELLED", node.name,
         fmt::format("the node has no label {}, so stores on it get none", zones.label_key()));
@@ -265,14 +337,16 @@ void review_tikv_zones(Simulation& simulation) {
 void review_pd_zones(Simulation& simulation) {
   if (!simulation.journal.has_steps(Component::Pd)) return;
   const Input& input = simulation.input;
-  const ZoneCounts counts =
-      desired_counts(input, ZoneFinder(input, simulation.capacity), Component::Pd);
-  if (counts.empty()) return;
+  const ZoneFinder zones(input, simulation.capacity);
+  const ZoneCounts counts = desired_counts(input, zones, Component::Pd);
+  if (counts.empty() || has_unseen_peers(input, Component::Pd) ||
+      contains(input.live.members, true, &Member::peer))
+    return;
   const std::int64_t all = total_replicas(input.desired.of(Component::Pd));
   const auto& [zone, most] = *std::ranges::max_element(counts, {}, &ZoneCounts::value_type::second);
   if (all - most >= all / 2 + 1) return;
   simulation.journal.warn(
-      "W-PD-ZONE-LOSS", "pd",
+      critical_pd_zone(input.live, zones) == "" ? "W-PD-ISOLATION-LOST" : "W-PD-ZONE-LOSS", "pd",
       fmt::format("zone {} holds {} of {} PD members. Its failure leaves {}, and the quorum is {}",
                   zone, most, all, all - most, all / 2 + 1));
 }

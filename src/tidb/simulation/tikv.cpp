@@ -7,7 +7,9 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/components.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -23,16 +25,18 @@ bool TikvRules::is_available() const {
   const bool has_peer = std::ranges::any_of(live_.stores, [&](const Store& store) {
     return owns(store) && store.peer && store.state == StoreState::Up;
   });
-  return has_peer || (live_.up_stores() > 0 && StoreRules::is_available());
+  return has_peer || needs_unseen_peers(input_, component_) ||
+         (live_.up_stores() > 0 && StoreRules::is_available());
 }
 
 bool TikvRules::is_single_store() const {
-  return pod_count() < 2 && std::ranges::none_of(live_.stores, &Store::peer);
+  return pod_count() < 2 && !needs_unseen_peers(input_, component_) &&
+         std::ranges::none_of(live_.stores, &Store::peer);
 }
 
 bool TikvRules::keeps_max_replicas(const Store* store, std::int64_t up) const {
   const bool is_up = store != nullptr && store->state == StoreState::Up;
-  return up - (is_up ? 1 : 0) >= input_.max_replicas;
+  return up - (is_up ? 1 : 0) >= input_.max_replicas || needs_unseen_peers(input_, component_);
 }
 
 /// The operator lowers the replicas only when every pod of a batch is drained. One pod that can
@@ -115,18 +119,22 @@ void TikvRules::drain(const Store& store, const LivePod& pod, Line& step) {
 
 bool TikvRules::before_upgrade(const SetSpec& spec, const LiveSet& live) {
   just_added_ = pods_just_added(spec.name);
+  layout_.reset();
+  if (!failed_stores(live_).empty()) {
+    StoreChanges now = tikv_stores(input_, live_);
+    layout_.emplace(std::move(now.stores), now.rules.sets, now.labels, now.has_counts);
+  }
   return is_single_store() || StoreRules::before_upgrade(spec, live);
 }
 
 /// With the annotation tikv-check-all-stores-up-before-upgrade, a store that is not Up blocks the
-/// restart. Otherwise it is a danger.
+/// restart.
 bool TikvRules::check_other_stores(const SetSpec& spec, const LivePod& pod) {
   const auto is_down = [&](const Store& store) {
     return owns(store) && store.state != StoreState::Up && store.state != StoreState::Tombstone;
   };
   const auto down = std::ranges::find_if(live_.stores, is_down);
-  if (down == live_.stores.end()) return true;
-  if (input_.desired.check_stores_up && uses_partition()) {
+  if (down != live_.stores.end() && input_.desired.check_stores_up && uses_partition()) {
     if (!journal_.block_or_wait(
             at(spec.name, pod.name),
             {"B-STORES-NOT-UP",
@@ -137,18 +145,32 @@ bool TikvRules::check_other_stores(const SetSpec& spec, const LivePod& pod) {
       if (store.state != StoreState::Tombstone) store.state = StoreState::Up;
     }
   }
-  const Store* own = active_store(pod.name);
-  for (const Store& other : live_.stores) {
-    if (&other == own || !is_down(other)) continue;
-    journal_.warn("W-RESTART-WITH-DOWN", other.pod,
-                  fmt::format("store {} is {} while other TiKV pods restart", other.id,
-                              name_of(other.state)));
-  }
   return true;
+}
+
+/// A Region that needs this store even though no other has failed shows in the margins.
+void TikvRules::assess_restart(const LivePod& pod) {
+  if (!layout_) return;
+  const PodNames failed = failed_stores(live_);
+  const Quorum quorum =
+      region_quorum(*layout_, mapped(layout_->stores(), [&](const StoreLoad& store) {
+        return store.pod == pod.name || failed.contains(store.pod);
+      }));
+  if (quorum.needs_isolation) append_once(journal_.assumptions, assumed_isolation());
+  for (const std::string& name : quorum.down) {
+    const Store* other = active_store(name);
+    if (quorum.holds() || name == pod.name || other == nullptr) continue;
+    journal_.warn(
+        "W-RESTART-WITH-DOWN", name,
+        fmt::format("{} is {} while other TiKV pods restart", describe(*other),
+                    other->state == StoreState::Up ? "not Ready" : name_of(other->state)));
+    layout_.reset();
+  }
 }
 
 bool TikvRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) {
   if (!check_other_stores(spec, pod)) return false;
+  assess_restart(pod);
   const std::vector<std::string> added = std::exchange(just_added_, {});
   if (!uses_partition()) {
     journal_.warn("W-SINGLE-TIKV", pod.name,

@@ -212,6 +212,7 @@ struct ClusterSpec {
   bool awaits_restore = false;  // recoveryMode is on, and the restore has not prepared the volumes
   /// The fields that belong to no set, by the path of each object's spec. Null if there are none.
   std::shared_ptr<const doc::Tree> shared_fields{};
+  bool is_part = false;  ///< the database has, or may have, TidbClusters that the input lacks
 
   const std::vector<SetSpec>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<SetSpec>& of(Component c) { return element_for(c, sets, optional_sets); }

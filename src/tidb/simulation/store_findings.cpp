@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the model of PD says about the removal of stores.
+// What the model of PD says about the stores, as the findings and values of a plan.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,29 +16,23 @@
 #include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
-
-// What the placement model says about the store removals of a plan, as its findings and values.
-
 namespace {
 
-std::int64_t percent(double share) { return std::llround(100 * share); }
 std::int64_t rounded(double amount) { return std::llround(std::clamp(amount, 0.0, 1e18)); }
 
-std::string tolerance_text(const Tolerance& tolerance) {
-  return tolerance.count == 0 ? "none" : counted(std::int64_t{tolerance.count}, tolerance.level);
+bool needs_replacement(const StoreLoad& store) {
+  return store.state != StoreState::Up && store.weight > 0;
 }
 
-Value tolerance_value(const Tolerance& tolerance) {
-  return Value::map().set("level", tolerance.level).set("count", tolerance.count);
+plan::CodedText assumed_labels() {
+  return {"A-LOCATION-LABELS",
+          "PD has location-labels, without which it puts replicas of a Region in one zone or on "
+          "one host"};
 }
 
-Value fullness_value(const Fullness& fullness) {
-  return Value::map().set("pod", fullness.pod).set("percent", percent(fullness.share));
-}
-
-class RemovalCheck {
+class StoreCheck {
  public:
-  RemovalCheck(const Input& input, Outcome& outcome, Component component, StoreChanges changes)
+  StoreCheck(const Input& input, Outcome& outcome, Component component, StoreChanges changes)
       : input_(input),
         outcome_(outcome),
         is_tikv_(row_of(component).holds_regions()),
@@ -81,9 +75,29 @@ class RemovalCheck {
   }
 
   void report() {
-    add_assumptions();
-    const bool is_stopped = check_majority() || are_replicas_stopped(input_);
+    if (changes_.has_changes()) add_assumptions();
+    const bool is_stopped =
+        check_majority() || (!changes_.waves.empty() && are_replicas_stopped(input_));
     check_evicted_receivers();
+    report_harm();
+    report_repairs();
+    if (!changes_.has_changes() || !changes_.has_sizes || is_stopped) return;
+    add_bytes();
+    if (!expected().stuck.empty() || (forecast_.by_rules && !forecast_.by_rules->stuck.empty()))
+      return;
+    if (has_times()) add_times();
+    add_end_state();
+    if (changes_.waves.empty()) check_relief();
+  }
+
+  /// After a harm, the warning would repeat it, or describe a state that is never reached.
+  void report_zones() {
+    if (is_tikv_ && !forecast_.by_rules && !expected().is_harmful() && !expected().loss_anyway)
+      warn_of_zone_loss(input_, outcome_, changes_, expected().tolerance);
+  }
+
+ private:
+  void report_harm() {
     if (forecast_.by_rules || forecast_.is_certain()) {
       warn_of_harm();
     } else if (const Scenario* possible = forecast_.possible_harm()) {
@@ -101,27 +115,31 @@ class RemovalCheck {
         add_warning(outcome_, "W-LESS-TOLERANCE", loss->level, loss_text(*loss));
       warn_of_uneven_zones(input_, outcome_, changes_);
     }
+  }
+
+  /// What goes wrong with the stores that PD is already replacing.
+  void report_repairs() {
     if (const auto& loss = expected().loss_anyway) {
       add_warning(
           outcome_, "W-REPAIR-SPILLS", "tikv",
-          "with or without this change, PD must put replicas of a Region together to replace "
-          "the Down and Offline stores: " +
+          "PD must put replicas of a Region together to replace the Down and Offline stores: " +
               loss_text(*loss));
     }
-    if (!changes_.has_sizes || is_stopped) return;
-    for (const auto& [store, removal] : expected().removals) {
-      Line& line = outcome_.steps[changes_.line_of.at(store)];
-      if (line.bytes && line.bytes != rounded(removal.bytes))
-        line.facts.set("store_bytes", *line.bytes);
-      line.bytes = rounded(removal.bytes);
-    }
-    if (!expected().stuck.empty() || (forecast_.by_rules && !forecast_.by_rules->stuck.empty()))
-      return;
-    if (changes_.has_counts && !pd_scheduling_of(input_.live).has_flow_control) add_times();
-    add_end_state();
+    for (const StuckRemoval& stuck : expected().stranded)
+      add_warning(outcome_, "W-OFFLINE-STUCK", pod_of(stuck.store),
+                  stuck_text(stuck) + ". Add a store");
   }
 
- private:
+  [[nodiscard]] bool has_times() const {
+    return changes_.has_counts && !pd_scheduling_of(input_.live).has_flow_control;
+  }
+  [[nodiscard]] std::string subject() const { return is_tikv_ ? "tikv" : "tiflash"; }
+  /// The last step that changes the stores.
+  [[nodiscard]] Line& last_line() const {
+    return outcome_
+        .steps[changes_.waves.empty() ? changes_.adding_lines.back()
+                                      : changes_.line_of.at(changes_.waves.back().back())];
+  }
   [[nodiscard]] const Scenario& expected() const { return forecast_.scenarios.front(); }
   [[nodiscard]] const std::string& pod_of(std::size_t store) const {
     return changes_.stores[store].pod;
@@ -145,12 +163,27 @@ class RemovalCheck {
     return !stuck.rule->isolation.empty() && has_enough_stores(stuck);
   }
 
+  /// Whether some stores will, or may, share the largest domain whose failure is tolerated now.
+  [[nodiscard]] bool relies_on_labels() const {
+    const std::string& level = forecast_.tolerance_before.level;
+    std::set<std::string> domains;
+    for (const StoreLoad& store : changes_.stores) domains.insert(lookup(store.labels, level));
+    return contains(changes_.labels, level) &&
+           (domains.size() < changes_.stores.size() || level == changes_.guessed_label);
+  }
+
   void add_assumptions() {
     const auto assume = [&](const plan::CodedText& text) {
       append_once(outcome_.assumptions, text);
     };
-    if (!changes_.has_sizes) assume(assumed_store_sizes(input_.live));
-    if (const std::string& label = changes_.guessed_label; !label.empty()) {
+    const bool removes = !changes_.waves.empty();
+    if (removes && !changes_.has_sizes) assume(assumed_store_sizes(input_.live));
+    if (changes_.are_labels_assumed && changes_.adds() && relies_on_labels())
+      assume(assumed_labels());
+    // Wherever a new store is, it cannot cost the isolation at a level that PD knows.
+    if (const std::string& label = changes_.guessed_label;
+        !label.empty() &&
+        (removes || changes_.has_sizes || !labels_advice(input_, changes_, 0, label).empty())) {
       assume({"A-ISOLATION-LEVEL",
               fmt::format("each store without a known {0} label is in a {0} of its own. For a new "
                           "store, give --nodes or pin its set to a {0}",
@@ -162,23 +195,20 @@ class RemovalCheck {
   /// A Region without a majority cannot change its members, so none of its replicas moves.
   bool check_majority() {
     auto failed = mapped(changes_.stores, [](const auto& one) { return has_failed(one.state); });
-    const auto loss = majority_loss(layout_, failed);
-    if (!loss) return false;
-    const auto names = filtered(
-        changes_.stores, [](const auto& one) { return has_failed(one.state) && one.weight > 0; },
-        &StoreLoad::pod);
-    const std::int64_t on_failed = layout_.most_on(loss->set, failed, false);
+    const Quorum quorum = region_quorum(layout_, failed);
+    if (quorum.holds()) return false;
+    const std::int64_t on_failed = layout_.most_on(quorum.set, failed, false);
     for (const auto& [store, line] : changes_.line_of) {
       std::vector<bool> with_store = failed;
       with_store[store] = true;
       if (failed[store] ? changes_.stores[store].weight == 0
-                        : layout_.most_on(loss->set, with_store, false) == on_failed)
+                        : layout_.most_on(quorum.set, with_store, false) == on_failed)
         continue;
       add_warning(outcome_, "W-DRAIN-NO-MAJORITY", pod_of(store),
                   fmt::format("a Region with {} of its {} on the failed {} has no majority, so PD "
                               "cannot move it, and this store may hold its last replica. Repair "
                               "the failed stores first",
-                              loss->lost, counted(loss->voters, "voter"), listed(names)));
+                              quorum.lost, counted(quorum.voters, "voter"), listed(quorum.down)));
       return true;
     }
     return false;
@@ -225,16 +255,17 @@ class RemovalCheck {
   [[nodiscard]] std::string loss_text(const ProtectionLoss& loss) const {
     const std::string regions = fmt::format(
         "{} Regions{}",
-        loss.share > 0.995
-            ? "all"
-            : fmt::format("about {} % of the", std::max<std::int64_t>(1, percent(loss.share))),
+        !loss.lasts          ? "until the data has moved, some"
+        : loss.share < 0.005 ? "some"
+        : loss.share > 0.995 ? "all"
+                             : fmt::format("about {} % of the", percent(loss.share)),
         layout_.set_count() > 1 ? " of rule " + layout_.replicas_of(loss.set)[0]->name : "");
     if (loss.after > kSurvives) {
       return fmt::format("{} tolerate the loss of {} instead of {}", regions,
                          counted(std::int64_t{loss.after - kSurvives}, loss.level),
                          loss.before - kSurvives);
     }
-    return fmt::format("{} then lose {} if one {} fails", regions,
+    return fmt::format("{} {}lose {} if one {} fails", regions, loss.lasts ? "then " : "",
                        loss.before > kSurvives ? "their majority" : "all their replicas",
                        loss.level);
   }
@@ -242,8 +273,19 @@ class RemovalCheck {
   void warn_of_harm() {
     const Scenario by_rules = forecast_.by_rules.value_or(Scenario());
     const Scenario by_space = forecast_.is_certain() ? expected() : Scenario();
-    std::string advice;
-    if (is_tikv_) {
+    const bool is_by_rules = by_rules.loses_protection();
+    std::optional<ProtectionLoss> loss = is_by_rules ? by_rules.loss : by_space.loss;
+    const std::string emptied =
+        loss && is_by_rules && loss->lasts ? emptied_domain(changes_, loss->level) : "";
+    std::string advice =
+        loss && emptied.empty() ? labels_advice(input_, changes_, loss->set, loss->level) : "";
+    const bool lacks_label = !advice.empty();
+    // Only the sizes show how many Regions the balancer moves.
+    if (lacks_label && expected().loses_protection()) loss = expected().loss;
+    // Which Regions those are is chance, so their share is rough.
+    if (lacks_label && loss && loss->share > 0.1 && loss->share < 0.9)
+      loss->share = std::round(10 * loss->share) / 10;
+    if (is_tikv_ && !lacks_label) {
       advice = slots_advice(input_, outcome_, changes_);
       advice = zone_counts_text(changes_) + (advice.empty() ? set_advice(changes_) : advice);
     }
@@ -258,14 +300,12 @@ class RemovalCheck {
                        "and the other Up stores have too few",
                        std::max<std::int64_t>(2, stuck.rule->count), stuck.rule->isolation.back()));
     }
-    const bool is_by_rules = by_rules.loses_protection();
-    if (const auto& loss = is_by_rules ? by_rules.loss : by_space.loss;
-        loss && loss->after <= kSurvives) {
-      const std::string emptied = is_by_rules ? emptied_domain(changes_, loss->level) : "";
-      const std::string cause = is_by_rules
-                                    ? "no better store remains"
-                                    : fmt::format("the best isolated stores fill up to {} %",
-                                                  percent(changes_.low_space_ratio));
+    if (loss && loss->after <= kSurvives) {
+      const std::string cause =
+          lacks_label   ? "no location label of the stores names their " + loss->level
+          : is_by_rules ? "no better store remains"
+                        : fmt::format("the best isolated stores fill up to {} %",
+                                      percent(changes_.low_space_ratio));
       if (emptied.empty()) {
         warn("W-ISOLATION-LOST", "tikv",
              fmt::format("{}, so PD puts replicas of a Region together: {}", cause,
@@ -293,29 +333,55 @@ class RemovalCheck {
         "if the Disconnected stores do not return",
         "the data only just fits. If the stores fill up by another 2 %",
         "the data just misses the space that it needs. Unless PD overshoots its limit by 1 %",
+        "the data fits only if the balancer makes room in time. Otherwise",
     });
     const std::string_view premise = kPremises.at(static_cast<std::size_t>(harm.premise));
     const ProtectionLoss loss = harm.loss.value_or(ProtectionLoss());
     add_warning(
-        outcome_, "W-PLACEMENT-OPEN", pod_of(changes_.waves.back().back()),
+        outcome_, "W-PLACEMENT-OPEN",
+        changes_.waves.empty() ? subject() : pod_of(changes_.waves.back().back()),
         fmt::format("{}, {}", premise,
                     harm.stuck.empty() ? "PD cannot keep the replicas apart: " + loss_text(loss)
                                        : stuck_text(harm.stuck.front())));
   }
 
+  /// The last new store stands for all that PD copies apart from the removals.
+  void add_bytes() {
+    const auto set = [&](std::size_t index, double bytes) {
+      outcome_.steps[index].bytes = rounded(bytes);
+      outcome_.steps[index].facts.set("bytes_are_forecast", true);
+    };
+    for (const auto& [store, removal] : expected().removals) {
+      Line& line = outcome_.steps[changes_.line_of.at(store)];
+      if (line.bytes && line.bytes != rounded(removal.bytes))
+        line.facts.set("store_bytes", *line.bytes);
+      set(changes_.line_of.at(store), removal.bytes);
+    }
+    if (!changes_.adds()) return;
+    for (const std::size_t line : changes_.adding_lines) set(line, 0);
+    set(changes_.adding_lines.back(), expected().balanced_bytes + expected().settling.bytes);
+  }
+
   void add_times() {
     // TiKV sends snapshots at no more than about a fifth of this by default.
     constexpr double kFastBytesPerSecond = 500 << 20;
+    // PD's choices are random, and more so with the balancer. docs/validation.md has the spread.
+    const double least_share = changes_.adds() ? 0.8 : 0.9;
     double fastest = 0;
-    for (const auto& [store, removal] : expected().removals) {
-      double longest = 0;
-      for (const Scenario& scenario : forecast_.scenarios)
-        longest = std::max(longest, lookup(scenario.removals, store).seconds);
-      outcome_.steps[changes_.line_of.at(store)]
-          .facts.set("copy_seconds", rounded(std::ceil(removal.seconds)))
+    const auto add = [&](Line& line, auto work_of) {
+      const auto [shortest, longest] = std::ranges::minmax(filtered(
+          forecast_.scenarios, [](const Scenario& one) { return one.stuck.empty(); },
+          [&](const Scenario& one) { return work_of(one).seconds; }));
+      const Work work = work_of(expected());
+      line.facts.set("copy_seconds", rounded(std::ceil(work.seconds)))
+          .set("copy_seconds_at_least", rounded(least_share * shortest))
           .set("copy_seconds_at_most", rounded(std::ceil(longest)));
-      fastest = std::max(fastest, removal.bytes / std::max(1.0, removal.seconds));
-    }
+      fastest = std::max(fastest, work.bytes / std::max(1.0, work.seconds));
+    };
+    for (const auto& removal : changes_.line_of)
+      add(outcome_.steps[removal.second],
+          [&](const Scenario& one) { return lookup(one.removals, removal.first); });
+    if (changes_.waves.empty()) add(last_line(), [](const Scenario& one) { return one.settling; });
     if (!changes_.has_limits) {
       append_once(outcome_.assumptions,
                   {"A-STORE-LIMITS",
@@ -346,7 +412,20 @@ class RemovalCheck {
                         ? std::to_string(percent(most))
                         : fmt::format("between {} % and {}", percent(least), percent(most)),
                     after.pod);
-    if (is_tikv_ && (changes_.are_rules_known || input_.live.placement_rules_off)) {
+    const Fullness& peak = expected().peak;
+    if (percent(peak.share) > percent(std::max(most, forecast_.fullest_before.share)))
+      text += fmt::format(", and peaks at {} % on the way ({})", percent(peak.share), peak.pod);
+    const Work& settling = expected().settling;
+    Value rebalancing = Value::map().set("bytes", rounded(settling.bytes));
+    if (has_times()) rebalancing.set("seconds", rounded(settling.seconds));
+    if (changes_.waves.empty() && settling.bytes > 0)
+      text += ". PD copies the data in the background";
+    // No step has these bytes.
+    if (const double more = expected().balanced_bytes + settling.bytes;
+        !changes_.adds() && more > sum_of(changes_.stores, &StoreLoad::data_bytes) / 20)
+      text += fmt::format(". PD also copies {} between the other stores", size_text(rounded(more)));
+    if (is_tikv_ && (changes_.guessed_label.empty() || !changes_.waves.empty()) &&
+        (changes_.are_rules_known || input_.live.placement_rules_off)) {
       before_value.set("tolerated_failure", tolerance_value(forecast_.tolerance_before));
       after_value.set("tolerated_failure", tolerance_value(expected().tolerance));
       text += fmt::format(". Tolerated failure: {} now, {} afterwards",
@@ -354,9 +433,49 @@ class RemovalCheck {
                           tolerance_text(expected().tolerance));
     }
     outcome_.notes.push_back({"N-PLACEMENT", std::move(text)});
-    outcome_.steps[changes_.line_of.at(changes_.waves.back().back())].facts.set(
-        "forecast",
-        Value::map().set("before", std::move(before_value)).set("after", std::move(after_value)));
+    const double highest = std::ranges::max(
+        mapped(forecast_.scenarios, [](const auto& one) { return one.peak.share; }));
+    last_line().facts.set(
+        "forecast", Value::map()
+                        .set("before", std::move(before_value))
+                        .set("peak", Value::map().set("fullest_store",
+                                                      fullness_value(peak).set("percent_at_most",
+                                                                               percent(highest))))
+                        .set("after", std::move(after_value))
+                        .set("rebalancing", std::move(rebalancing)));
+  }
+
+  /// Warns if the fullest store gets far less relief than an even spread would give it.
+  void check_relief() {
+    const auto capacity = [](const StoreLoad& one) {
+      return one.state == StoreState::Up ? one.capacity_bytes : 0;
+    };
+    const Fullness& fullest = expected().fullest_old;
+    const StoreLoad* store = find_by(changes_.stores, fullest.pod, &StoreLoad::pod);
+    // New stores that replace failed ones are not meant to relieve the others.
+    if (store == nullptr || store->capacity_bytes <= 0 ||
+        std::ranges::any_of(changes_.stores, needs_replacement))
+      return;
+    const auto added = std::span(changes_.stores).subspan(changes_.running);
+    const double even_relief = store->data_bytes / store->capacity_bytes * sum_of(added, capacity) /
+                               sum_of(changes_.stores, capacity);
+    if (even_relief < 0.02 || forecast_.fullest_before.share - fullest.share > even_relief / 4)
+      return;
+    const auto zone_of = [&](const StoreLoad& one) {
+      return lookup(one.labels, changes_.zone_label);
+    };
+    std::string cause = balancer_obstacle(input_);
+    if (cause.empty() && !contains(added, zone_of(*store), zone_of)) {
+      cause = fmt::format(
+          "PD keeps the replicas of a Region apart, and zone {} gets no new store{}. Add stores to "
+          "every zone",
+          zone_of(*store), zone_counts_text(changes_));
+    }
+    add_warning(outcome_, "W-NO-RELIEF", fullest.pod,
+                fmt::format("its store stays {} % full. {}", percent(fullest.share),
+                            cause.empty()
+                                ? "PD's rules and scores move little of its data to the new stores"
+                                : cause));
   }
 
   const Input& input_;
@@ -380,15 +499,16 @@ void assume_rules(const Live& live, Outcome& outcome) {
   }
 }
 
-void check_removals(const Input& input, Outcome& outcome, Component component) {
+/// Names the inputs that a removal lacks. Returns false if it is not known which store is removed.
+bool assume_for_removals(const Input& input, Outcome& outcome, Component component,
+                         const StoreChanges& changes) {
   const auto removals = filtered(
       outcome.steps,
       [&](const Line& line) {
         return line.action == Action::ScaleIn && line.component == component;
       },
       &Line::object);
-  if (removals.empty()) return;
-  StoreChanges changes = store_changes(input, outcome.steps, component);
+  if (removals.empty()) return true;
   if (row_of(component).holds_regions() && !changes.are_rules_known)
     assume_rules(input.live, outcome);
   // Without any configuration, the removal of a TiKV store already asks for it.
@@ -404,18 +524,54 @@ void check_removals(const Input& input, Outcome& outcome, Component component) {
     append_once(outcome.assumptions,
                 {"A-REMOVED-STORE",
                  "the other stores can take the data of whichever store the operator removes"});
-    return;
+    return false;
   }
-  if (changes.waves.empty() || changes.rules.sets.empty()) return;
   // TiDB keeps a placement rule for each table that has TiFlash replicas.
-  if (!row_of(component).holds_regions())
+  if (!row_of(component).holds_regions() && !changes.waves.empty() && !changes.rules.sets.empty())
     std::erase_if(outcome.warnings, [](const plan::Warning& warning) {
       return warning.code == "W-TIFLASH-REPLICAS-NOT-CHECKED";
     });
-  RemovalCheck check(input, outcome, component, std::move(changes));
+  return true;
+}
+
+bool holds_data(const StoreChanges& changes) {
+  return !changes.rules.sets.empty() && sum_of(changes.stores, &StoreLoad::weight) > 0;
+}
+
+/// Whether PD has a store to fill or to empty, whatever the plan does.
+bool is_moving(const StoreChanges& changes) {
+  return changes.has_counts && std::ranges::any_of(changes.stores, [](const StoreLoad& store) {
+           return store.state == StoreState::Up ? store.weight == 0 : needs_replacement(store);
+         });
+}
+
+void check_stores_of(const Input& input, Outcome& outcome, Component component) {
+  StoreChanges changes = store_changes(input, outcome.steps, component);
+  const bool is_whole = !has_unseen_peers(input, component);
+  if (!is_whole && changes.adds() && changes.are_labels_assumed &&
+      row_of(component).holds_regions())
+    append_once(outcome.assumptions, assumed_labels());
+  const bool is_known =
+      assume_for_removals(input, outcome, component, changes) && is_whole && holds_data(changes);
+  // The pods of a failover already count the data of the failed stores.
+  if (changes.running > 0 && !(is_known && changes.has_sizes) &&
+      std::ranges::any_of(changes.adding_lines,
+                          [&](std::size_t i) { return outcome.steps[i].bytes == 0; })) {
+    append_once(outcome.notes,
+                {"N-REBALANCE",
+                 "PD moves Regions to the new stores in the background, and the plan "
+                 "does not wait for it"});
+  }
+  if (!is_known || !(changes.has_changes() || is_moving(changes))) {
+    if (is_whole && row_of(component).holds_regions())
+      warn_of_zone_loss(input, outcome, changes, std::nullopt);
+    return;
+  }
+  StoreCheck check(input, outcome, component, std::move(changes));
   // The removals before a block still happen.
-  if (check.block_if_impossible()) return check_removals(input, outcome, component);
+  if (check.block_if_impossible()) return check_stores_of(input, outcome, component);
   check.report();
+  check.report_zones();
 }
 
 }  // namespace
@@ -433,6 +589,11 @@ plan::CodedText assumed_replication(const Input& input) {
           fmt::format("max-replicas is {} (PD's configuration was not given)", input.max_replicas)};
 }
 
+plan::CodedText assumed_isolation() {
+  return {"A-REGION-PLACEMENT",
+          "PD has put the replicas of every Region as far apart as the location labels allow"};
+}
+
 plan::CodedText assumed_rule_groups(const EffectiveRules& rules) {
   return {"A-RULE-GROUPS",
           fmt::format("the rules of {} override those of other groups (give pd-ctl config "
@@ -440,100 +601,22 @@ plan::CodedText assumed_rule_groups(const EffectiveRules& rules) {
                       listed(mapped(rules.guessed_groups, std::identity())))};
 }
 
-void check_drains(const Input& input, Outcome& outcome) {
+void check_stores(const Input& input, Outcome& outcome) {
   // The operator reconciles TiFlash first, and a block there holds TiKV back.
   for (const Component component : {Component::Tiflash, Component::Tikv})
-    check_removals(input, outcome, component);
-  warn_of_zone_loss(input, outcome);
+    check_stores_of(input, outcome, component);
 }
 
-// Settings and schedulers of PD that keep it from moving replicas or Region leaders.
-
-namespace {
-
-struct Obstacle {
-  std::string cause;  ///< empty if there is none
-  std::string fix;    ///< a command
-};
-
-bool drains_store(const Input& input, const Line& line) {
-  if (line.action != Action::ScaleIn || !row_of(*line.component).is_store()) return false;
-  const Store* store = input.live.store_of(*line.component, line.object);
-  return store == nullptr || (store->state != StoreState::Tombstone && store->regions != 0);
-}
-
-Obstacle stopping_setting(const Input& input, bool StoppingSetting::*stops) {
-  const auto* setting = find_by(pd_scheduling_of(input.live).stopping_settings, true, stops);
-  if (setting == nullptr) return {};
-  return {fmt::format("{} is {}", setting->name, setting->value),
-          pdctl(input, fmt::format("config set {} {}", setting->name, setting->default_value))};
-}
-
-Obstacle evicted_from_all(const Input& input, const std::set<std::string>& stopping) {
-  std::vector<const Store*> evicted;
-  for (const Store& store : input.live.stores) {
-    if (store.tiflash || store.state != StoreState::Up || stopping.contains(store.pod)) continue;
-    if (!is_evicted(input.live, store)) return {};
-    evicted.push_back(&store);
+std::vector<plan::Warning> store_problems(const Input& input) {
+  Outcome outcome;
+  for (const Component component : {Component::Tiflash, Component::Tikv}) {
+    StoreChanges changes = store_changes(input, {}, component);
+    if (!input.live.store_labels_known || !holds_data(changes)) continue;
+    StoreCheck check(input, outcome, component, std::move(changes));
+    check.report();
+    check.report_zones();
   }
-  if (evicted.empty()) return {};
-  return {
-      "an evict-leader-scheduler keeps leaders away from " + listed(mapped(evicted, &Store::pod)),
-      pdctl(input, fmt::format("scheduler remove evict-leader-scheduler-{}", evicted[0]->id))};
-}
-
-}  // namespace
-
-std::string leader_obstacle(const Input& input, const std::set<std::string>& stopping) {
-  Obstacle obstacle = stopping_setting(input, &StoppingSetting::stops_leaders);
-  if (obstacle.cause.empty()) obstacle = evicted_from_all(input, stopping);
-  if (obstacle.cause.empty()) return "";
-  return fmt::format("PD moves no Region leader away while {}. First run: {}", obstacle.cause,
-                     obstacle.fix);
-}
-
-bool are_replicas_stopped(const Input& input) {
-  return !stopping_setting(input, &StoppingSetting::stops_replicas).cause.empty();
-}
-
-void check_pd_obstacles(const Input& input, Outcome& outcome) {
-  const PdScheduling& pd = pd_scheduling_of(input.live);
-  if (pd.stopping_settings.empty() && pd.evicted_stores.empty() && pd.has_evictions != true) return;
-  const Obstacle stopped = stopping_setting(input, &StoppingSetting::stops_replicas);
-  std::set<std::string> removed;
-  bool has_new_store = false;
-  for (std::size_t i = 0; i < outcome.steps.size(); ++i) {
-    const Line& line = outcome.steps[i];
-    const bool is_tikv = line.component == Component::Tikv;
-    has_new_store =
-        has_new_store ||
-        (is_tikv && (line.action == Action::ScaleOut || line.action == Action::CreateStatefulSet));
-    if (is_tikv && line.action == Action::RestartPod) {
-      removed.insert(line.object);
-      const bool has_target = has_new_store && pd.stopping_settings.empty();
-      if (const std::string text = leader_obstacle(input, removed); !text.empty() && !has_target)
-        add_warning(outcome, "W-EVICTION-STOPPED", "tikv", text);
-      removed.erase(line.object);
-    }
-    if (!drains_store(input, line)) continue;
-    if (!stopped.cause.empty()) {
-      add_warning(
-          outcome, "W-SCHEDULING-STOPPED", "pd",
-          fmt::format(
-              "PD moves no replica while {}, so the store of {} stays Offline. First run: {}",
-              stopped.cause, line.object, stopped.fix));
-    }
-    removed.insert(line.object);
-    const Obstacle evicted = evicted_from_all(input, removed);
-    if (!is_tikv || has_new_store || evicted.cause.empty()) continue;
-    Remedy remedy{"end the eviction on a store that stays"};
-    remedy.commands = {evicted.fix};
-    return block_at(
-        outcome, i,
-        blocked(line, "B-NO-LEADER-STORE",
-                "PD deletes a store only if another can take the Region leaders", evicted.cause),
-        std::move(remedy));
-  }
+  return std::move(outcome.warnings);
 }
 
 }  // namespace ballast::tidb
