@@ -16,6 +16,8 @@ namespace {
 constexpr double kSpaceMargin = 0.02;
 /// PD learns late that a store has become low on space, so it fills the store a little further.
 constexpr double kOvershoot = 0.01;
+/// The most that it has done so in the recordings.
+constexpr double kLargestOvershoot = 0.04;
 
 double share_below(const Histogram& histogram, Protection protection) {
   return sum_of(histogram,
@@ -168,6 +170,12 @@ Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout, bool
       options.outage = outage;
       Scenario& last = result.scenarios.emplace_back(trial.run(premise, options));
       if (stops_at_harm && last.is_harmful()) return result;
+      if (!stops_at_harm && !result.overshooting && !changes.waves.empty() && changes.has_sizes &&
+          last.peak.share > changes.low_space_ratio - kOvershoot) {
+        MoveOptions fuller = options;
+        fuller.low_space_ratio = changes.low_space_ratio + kLargestOvershoot;
+        result.overshooting = trial.run(premise, fuller);
+      }
       if (auto harm = close_call(trial, last, options)) close_calls.push_back(std::move(*harm));
     }
   }

@@ -53,6 +53,8 @@ struct Forecast {
   /// The result with unlimited space, if it is harmful. It depends on no amount of data.
   std::optional<Scenario> by_rules;
   std::vector<Scenario> scenarios;  ///< the first is the expected one
+  /// If stores fill up: the course with the most that PD overshoots, which can be much faster.
+  std::optional<Course> overshooting;
 
   /// Whether the expected scenario is harmful, and remains so whatever the open values are.
   [[nodiscard]] bool is_certain() const;

@@ -389,10 +389,13 @@ class Mover {
   }
 
   /// Returns whether anything has moved.
-  bool balance_fully() {
+  bool balance(int rounds = std::numeric_limits<int>::max()) {
     const double before = balancer_.bytes();
-    for (bool goes_on = options_.balancer.has_value(); goes_on; goes_on = balancer_.refine()) {
-      while (const auto seconds = balancer_.round()) seconds_ += *seconds;
+    for (; options_.balancer && rounds > 0; --rounds) {
+      auto seconds = balancer_.round();
+      while (!seconds && balancer_.refine()) seconds = balancer_.round();
+      if (!seconds) break;
+      seconds_ += *seconds;
     }
     return balancer_.bytes() > before;
   }
@@ -447,7 +450,8 @@ class Mover {
     for (int pass = 0; pass < kMostPasses; ++pass) {
       check_rules(wave);
       result_.stuck = stuck_among(wave);
-      if (result_.stuck.empty() || !balance_fully()) break;
+      // The removal goes on as soon as the balancer has made some room.
+      if (result_.stuck.empty() || !balance(4 << pass)) break;
     }
   }
 
@@ -460,7 +464,7 @@ class Mover {
       const bool has_full_store = std::ranges::any_of(receivers_, [&](std::size_t i) {
         return stores_[i].is_target && !duties_[i].is_receiver;
       });
-      if (balance_fully() && has_full_store) patrols_ = true;
+      if (balance() && has_full_store) patrols_ = true;
       if (!patrols_) break;
     }
     result_.settling = {copied_bytes_ + balancer_.bytes() - result_.balanced_bytes, seconds_};

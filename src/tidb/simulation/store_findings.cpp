@@ -367,11 +367,13 @@ class StoreCheck {
     constexpr double kFastBytesPerSecond = 500 << 20;
     // PD's choices are random, and more so with the balancer. docs/validation.md has the spread.
     const double least_share = changes_.adds() ? 0.8 : 0.9;
+    auto courses = mapped(forecast_.scenarios, [](const Course& one) { return &one; });
+    if (forecast_.overshooting) courses.push_back(&*forecast_.overshooting);
+    std::erase_if(courses, [](const Course* one) { return !one->stuck.empty(); });
     double fastest = 0;
     const auto add = [&](Line& line, auto work_of) {
-      const auto [shortest, longest] = std::ranges::minmax(filtered(
-          forecast_.scenarios, [](const Scenario& one) { return one.stuck.empty(); },
-          [&](const Scenario& one) { return work_of(one).seconds; }));
+      const auto [shortest, longest] = std::ranges::minmax(
+          mapped(courses, [&](const Course* one) { return work_of(*one).seconds; }));
       const Work work = work_of(expected());
       line.facts.set("copy_seconds", rounded(std::ceil(work.seconds)))
           .set("copy_seconds_at_least", rounded(least_share * shortest))
@@ -380,8 +382,8 @@ class StoreCheck {
     };
     for (const auto& removal : changes_.line_of)
       add(outcome_.steps[removal.second],
-          [&](const Scenario& one) { return lookup(one.removals, removal.first); });
-    if (changes_.waves.empty()) add(last_line(), [](const Scenario& one) { return one.settling; });
+          [&](const Course& one) { return lookup(one.removals, removal.first); });
+    if (changes_.waves.empty()) add(last_line(), [](const Course& one) { return one.settling; });
     if (!changes_.has_limits) {
       append_once(outcome_.assumptions,
                   {"A-STORE-LIMITS",
