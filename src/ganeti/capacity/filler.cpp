@@ -14,6 +14,8 @@ namespace ballast::ganeti::alloc {
 namespace {
 
 constexpr std::int64_t kSmallBurst = 10;
+/// After so many sizes in vain, it pays to ask whether any smaller one can fit.
+constexpr std::size_t kLongDescent = 4;
 
 // The work for each node: to copy it, to try a new size on it, and to choose among the nodes.
 constexpr std::int64_t kCopyWork = 300;
@@ -313,7 +315,7 @@ std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const Inst
     }
     tried.push_back(*next);
     const auto smaller = shrunk(*next, reason);
-    if (!smaller) break;
+    if (!smaller || (tried.size() == kLongDescent && !may_fit_by(reason, *next))) break;
     const Attempt attempt = ask(*next);
     if (attempt.placed) found = *next;
     if (attempt.placed || attempt.failures[static_cast<std::size_t>(reason)] == 0) break;
@@ -322,6 +324,25 @@ std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const Inst
   // All sizes on the way have the same answer.
   for (const InstanceSize& one : tried) fitting_[{reason, one}] = found;
   return found;
+}
+
+// The instance policy is left out, because it also rejects sizes that are too small.
+bool CapacityFiller::may_fit_by(FailReason reason, InstanceSize size) const {
+  while (const auto smaller = shrunk(size, reason)) size = *smaller;
+  const Wanted wanted(cluster_, scene_.options, size);
+  bool has_primary = false;
+  int usable = 0;
+  for (const CapacityCandidate& candidate : scene_.candidates) {
+    const NodeId node = candidate.primary;
+    const InstanceRef ref{{}, &wanted.of(cluster_[node].group), {node, {}, 0}, true};
+    NodeState after = state()[node];
+    const bool is_primary = !add_primary(cluster_, node, after, ref, Checks::All);
+    has_primary |= is_primary;
+    after = state()[node];
+    if (is_primary || !add_secondary(cluster_, node, after, ref, {}, Checks::All)) ++usable;
+    if (has_primary && usable >= (is_mirrored() ? 2 : 1)) return true;
+  }
+  return false;
 }
 
 Attempt CapacityFiller::ask(const InstanceSize& size) {

@@ -119,6 +119,8 @@ class CapacityFiller {
   /// With the candidate in place.
   [[nodiscard]] bool stays_redundant(const Wanted& wanted, const Placed& placed);
   std::optional<InstanceSize> fit_by(FailReason reason, const InstanceSize& size);
+  /// False if too few nodes have room however far the size shrinks for this reason.
+  [[nodiscard]] bool may_fit_by(FailReason reason, InstanceSize size) const;
   std::optional<InstanceSize> fit_by_any(const Tier& tier);
   Attempt ask(const InstanceSize& size);
   [[nodiscard]] const State& state() const { return trial_.state(); }
